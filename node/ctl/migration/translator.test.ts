@@ -86,6 +86,25 @@ test('lifetimes of Redis 6 and options of Redis 8 have the same effect', async (
   assert.deepEqual(ask('XRANGE s - +'), [['1-1', ['limit', '5']]]);
 });
 
+test('deletions from a stream treat its consumer groups as they did in the source', async () => {
+  // In the forms that Redis 8.8.0 sends to a replica.
+  const ask = await copied(
+    ...[1, 2, 3, 4, 5, 6, 7].map((id) => `XADD s KEEPREF MAXLEN = 9 ${id}-0 f v`),
+    'XGROUP CREATE s g 7',
+    'XCLAIM s g a 0 1 2 3 5 6 FORCE',
+    'XTRIM s MAXLEN = 6 LIMIT 110 DELREF',
+    'XADD s ACKED MAXLEN = 6 LIMIT 100 8-0 f v',
+    'XACKDEL s g ACKED IDS 1 3',
+    'XDELEX s DELREF IDS 1 5',
+    'XTRIM s MAXLEN = 3 KEEPREF',
+  );
+  assert.deepEqual(
+    ask('XRANGE s - +'),
+    ['6-0', '7-0', '8-0'].map((id) => [id, ['f', 'v']]),
+  );
+  assert.deepEqual(ask('XPENDING s g'), [2, '2-0', '6-0', [['a', '2']]]);
+});
+
 test('an entry that Redis 8.8 ignored as a duplicate is neither added nor trims the stream', async () => {
   // As Redis 8.8.0 sent them to a replica.
   const ask = await copied(
@@ -107,6 +126,5 @@ test('an entry that Redis 8.8 ignored as a duplicate is neither added nor trims 
 
 test('a write that PaxosKV can not repeat is named', async () => {
   await assert.rejects(copied('JSON.SET doc $ 1'), /JSON.SET "doc" can't be copied/);
-  await assert.rejects(copied('XTRIM s MAXLEN 1 ACKED'), /no option ACKED/);
   await assert.rejects(copied('SELECT 1', 'SET a 1'), /keys in database 1/);
 });

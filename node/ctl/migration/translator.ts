@@ -4,6 +4,7 @@
  * held and can be dropped.
  */
 import { commandByName } from '../../src/kv/execution/registry.ts';
+import { isDeletionPolicy } from '../../src/kv/commands/stream/references.ts';
 import { DEADLINE_KINDS } from '../../src/kv/commands/support/deadline.ts';
 import { digitsOf } from '../import/collection-line.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
@@ -31,7 +32,6 @@ const EXPIRE_UNITS: Readonly<Record<string, Unit>> = {
 };
 /** Options of `XADD` and `XTRIM` that do not change the outcome, with their number of words. */
 const SPENT_STREAM_OPTIONS: Readonly<Record<string, number>> = { LIMIT: 2, KEEPREF: 1, IDMP: 3, IDMPAUTO: 2 };
-const MISSING_STREAM_OPTIONS: ReadonlySet<string> = new Set(['DELREF', 'ACKED']);
 
 /** `HSETEX … KEEPTTL`, which is also what Redis 8 makes of `HINCRBYFLOAT`. */
 const SET_KEEPING_DEADLINES = `for at = 1, #ARGV, 2 do
@@ -194,7 +194,7 @@ function streamCommands(words: RedisCommand): RedisCommand[] {
     const spent = SPENT_STREAM_OPTIONS[option];
     if (spent !== undefined) kept.splice(at, spent);
     else if (option === 'MAXLEN' || option === 'MINID') at += /^[=~]$/.test(kept[at + 1] ?? '') ? 3 : 2;
-    else if (option === 'NOMKSTREAM' || MISSING_STREAM_OPTIONS.has(option)) at += 1;
+    else if (option === 'NOMKSTREAM' || isDeletionPolicy(option)) at += 1;
     else break;
     options.push(option);
   }
@@ -204,8 +204,6 @@ function streamCommands(words: RedisCommand): RedisCommand[] {
     if (options.some((option) => option.startsWith('IDMP'))) return [];
     throw unfollowable(words, 'the source did not send the id of the entry');
   }
-  const missing = options.find((option) => MISSING_STREAM_OPTIONS.has(option));
-  if (missing !== undefined) throw unfollowable(words, `PaxosKV has no option ${missing}`);
   return [kept];
 }
 

@@ -32,6 +32,7 @@ import { SORTED_SET_POP_COMMANDS } from './sorted-set/pops.ts';
 import { SORTED_SET_RANGE_COMMANDS } from './sorted-set/ranges.ts';
 import { SORTED_SET_COMMANDS } from './sorted-set/sorted-sets.ts';
 import { CLAIM_COMMANDS } from './stream/claims.ts';
+import { STREAM_DELETION_COMMANDS } from './stream/deletions.ts';
 import { GROUP_READ_COMMANDS } from './stream/group-reads.ts';
 import { STREAM_GROUP_COMMANDS } from './stream/groups.ts';
 import { STREAM_INFO_COMMANDS } from './stream/info.ts';
@@ -85,6 +86,7 @@ export const COMMANDS: readonly Command[] = [
   ...GROUP_READ_COMMANDS,
   ...PENDING_ENTRY_COMMANDS,
   ...CLAIM_COMMANDS,
+  ...STREAM_DELETION_COMMANDS,
   STOP_ON_ERROR,
   ROLLBACK_ON_ERROR,
 ];

@@ -21,6 +21,7 @@ export type KeyPlace =
 export type KeyAccess =
   | `RO${'' | ' access'}`
   | 'RW access'
+  | 'RW update delete'
   | `${'RW' | 'OW' | 'RM'}${'' | ' access'} ${'insert' | 'update' | 'delete'}`;
 
 export interface KeySpec {

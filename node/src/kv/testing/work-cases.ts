@@ -59,6 +59,11 @@ export function fill(caller: Caller): void {
   caller.words('HSET', 'hash:names', a, 'value', b, 'value', 'e1', 'value');
   caller.words('HEXPIRE', 'hash:names', '1000', 'FIELDS', '1', a);
   caller.words('XADD', 'stream:wide', '1-0', ...numbered(MANY * 4, () => ['', '']));
+  for (let index = 1; index <= 10; index += 1) caller.call(`XADD stream:groups ${index}-0 f v`);
+  for (const group of numbered(50, (index) => [`g${index}`])) {
+    caller.call(`XGROUP CREATE stream:groups ${group} 0`);
+    caller.call(`XREADGROUP GROUP ${group} reader STREAMS stream:groups >`);
+  }
 }
 
 export function requests(text: string): string[] {
@@ -101,6 +106,10 @@ export const SPARING_REQUESTS: readonly string[] = [
     GEOADD geo:@ 0 0 new; GEOPOS geo:@ $NAMES; GEOHASH geo:@ $NAMES; GEODIST geo:@ e1 e2
 
     XLEN stream:@; XADD stream:@ MAXLEN 5 * f v; XTRIM stream:@ MINID 15; XDEL stream:@ $IDS
+    XDELEX stream:@ IDS 500 $IDS; XDELEX stream:@ DELREF IDS 500 $IDS; XDELEX stream:groups ACKED IDS 500 $IDS
+    XACKDEL stream:@ group ACKED IDS 500 $IDS
+    XTRIM stream:@ MAXLEN 5 DELREF; XADD stream:@ ACKED MAXLEN 5 * f v; XTRIM stream:groups MAXLEN 0 ACKED
+    XADD stream:groups DELREF MAXLEN 5 * f v
     XSETID stream:@ 99999-0; XACK stream:@ group $IDS; XPENDING stream:@ group
     XPENDING stream:@ group - + 1000; XCLAIM stream:@ group other 0 $IDS JUSTID
     XAUTOCLAIM stream:@ group other 0 - JUSTID; XINFO GROUPS stream:@; XINFO CONSUMERS stream:@ group
@@ -151,6 +160,7 @@ export const OTHER_REQUESTS: readonly string[] = [
     GEORADIUS geo:@ 0 0 100 KM STORE new; GEORADIUSBYMEMBER geo:@ e1 1 M; GEORADIUS_RO geo:@ 0 0 100 KM COUNT 1
     GEORADIUSBYMEMBER_RO geo:@ e1 100 KM WITHCOORD WITHDIST
 
+    XACKDEL stream:groups g0 DELREF IDS 500 $IDS
     XADD stream:@ * f $A; XADD stream:@ * $PAIRS; XRANGE stream:@ - +; XREVRANGE stream:@ + - COUNT 1
     XRANGE stream:wide - +; XREAD STREAMS stream:@ 0; XREAD STREAMS $ABSENT $ZEROS; XINFO STREAM stream:@
     XINFO STREAM stream:@ FULL; XREADGROUP GROUP group reader STREAMS stream:@ >

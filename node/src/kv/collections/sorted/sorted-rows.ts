@@ -66,6 +66,11 @@ export class SortedRows {
     return this.#endOf(prefix) - this.#startOf(prefix);
   }
 
+  /** Counts the rows from the key `first` through the last key that begins with `last`. */
+  countBetween(first: string, last: string): number {
+    return this.#endOf(last) - this.#startOf(first);
+  }
+
   /** Yields the rows with a prefix, starting at `prefix + first`. The rows must not change meanwhile. */
   *within(prefix: string, first = ''): Generator<Row, undefined> {
     const start = this.#startOf(prefix + first);

@@ -146,6 +146,11 @@ export class StreamGroup {
     return this.#rows.count(consumer === undefined ? this.#key('p') : this.#key('o', consumer.number));
   }
 
+  /** Counts the pending entries of the group from `first` through `last`. */
+  pendingCountBetween(first: StreamId, last: StreamId): number {
+    return this.#rows.countBetween(this.#key('p', first), this.#key('p', last));
+  }
+
   pending(id: StreamId): PendingEntry | undefined {
     const value = this.#rows.get(this.#key('p', id));
     return value === undefined ? undefined : pendingOf(id, value);

@@ -23,19 +23,22 @@ import { NO_SUCH_KEY } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { STREAM_ENTRY_BYTES_MAX, STRING_BYTES_MAX } from '../../limits.ts';
 import { idArgument, NOT_AN_ID } from './id-arguments.ts';
-import { checkTrimOptions, readTrimOptions, trim } from './trim.ts';
+import { checkTrimOptions, planTrim, readTrimOptions, versionOfTrimOptions } from './trim.ts';
 import { hasLongStrings } from '../support/string-values.ts';
 
 export const STREAM_COMMANDS: readonly Command[] = [
   command({
-    syntax: 'XADD key [NOMKSTREAM] [(MAXLEN|MINID) [=|~] threshold [LIMIT count]] (*|id) (field value) ...',
+    syntax:
+      'XADD key [NOMKSTREAM] [KEEPREF|DELREF|ACKED] [(MAXLEN|MINID) [=|~] threshold [LIMIT count]] (*|id) (field value) ...',
     summary: 'Append an entry',
+    difference: 'KEEPREF, DELREF and ACKED are from Redis 8.2, and need version 4',
     group: 'stream',
     code: 400,
     since: 3,
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW update')],
     notifications: noNotifications,
+    versionOfArguments: (args) => versionOfTrimOptions(args, 'xadd'),
     run: add,
   }),
   command({
@@ -68,22 +71,25 @@ export const STREAM_COMMANDS: readonly Command[] = [
     },
   }),
   command({
-    syntax: 'XTRIM key (MAXLEN|MINID) [=|~] threshold [LIMIT count]',
+    syntax: 'XTRIM key (MAXLEN|MINID) [=|~] threshold [LIMIT count] [KEEPREF|DELREF|ACKED]',
     summary: 'Delete the oldest entries',
-    difference: 'Blocks for ~ are counted in entries, not in bytes',
+    difference:
+      'Blocks for ~ are counted in entries, not in bytes. KEEPREF, DELREF and ACKED are from Redis 8.2, and need version 4',
     group: 'stream',
     code: 405,
     since: 3,
     flags: ['write'],
     keys: [keyAt(1, 'RW delete')],
+    versionOfArguments: (args) => versionOfTrimOptions(args, 'xtrim'),
     run(keyspace, args) {
       const reader = new ArgumentReader(args);
       const key = reader.next();
-      const options = readTrimOptions(reader, 'xtrim');
+      const options = readTrimOptions(reader, 'xtrim', keyspace.agreedVersion);
       reader.end();
       checkTrimOptions(options, 'xtrim');
       const stream = new Stream(keyspace, key);
-      const trimmed = trim(keyspace, stream, options);
+      const trim = planTrim(keyspace, stream, options);
+      const trimmed = trim();
       if (trimmed > 0) stream.save();
       return trimmed;
     },
@@ -126,7 +132,7 @@ const ADDED_BELOW_LENGTH = new ErrorReply(
 function add(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
   const reader = new ArgumentReader(args);
   const key = reader.next();
-  const options = readTrimOptions(reader, 'xadd');
+  const options = readTrimOptions(reader, 'xadd', keyspace.agreedVersion);
   // A missing ID is reported further down, as a wrong number of arguments.
   const requestedText = reader.remaining === 0 ? '*' : reader.next();
   const requested = requestedText === '*' ? undefined : (parseIdOrTime(requestedText) ?? refuse(NOT_AN_ID));
@@ -143,8 +149,9 @@ function add(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): R
   const bytesMax = hasLongStrings(keyspace) ? STREAM_ENTRY_BYTES_MAX : STRING_BYTES_MAX;
   if (fieldsBytes(fields) > bytesMax) return TOO_LARGE;
   keyspace.chargeWork(args.length / 16);
+  const trim = planTrim(keyspace, stream, options, id);
   stream.add(id, fields);
-  const trimmed = trim(keyspace, stream, options);
+  const trimmed = trim();
   stream.save();
   stream.notify('xadd');
   if (trimmed > 0) stream.notify('xtrim');

@@ -1,11 +1,14 @@
 /** The options by which `XADD` and `XTRIM` remove the oldest entries of a stream. */
+import { SINCE } from '../../../paxos/cluster-version.ts';
 import { addIntegers } from '../../../redis/integer.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { StreamId } from '../../collections/stream/stream-id.ts';
 import type { Stream } from '../../collections/stream/stream.ts';
-import { type ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
+import { ArgumentReader, catchRefusal, refuse } from '../../declaration/argument-reader.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { planAcknowledged, type PlannedEntries, type PlannedTrim, planWithReferences } from './group-trim.ts';
 import { idArgument } from './id-arguments.ts';
+import { type DeletionPolicy, isDeletionPolicy } from './references.ts';
 import { asKeyword } from '../../declaration/keyword.ts';
 
 const TWO_STRATEGIES = new ErrorReply(
@@ -30,18 +33,24 @@ export interface TrimOptions {
   /** The threshold was preceded by `~`. */
   readonly isApproximate: boolean;
   readonly limit: number | undefined;
+  readonly policy: DeletionPolicy | undefined;
   /** `NOMKSTREAM` was not given. */
   readonly mayCreate: boolean;
 }
 
 /**
  * Reads options up to the first other argument. A keyword that lacks its value is not an option, so that
- * `XADD` reports it as an invalid ID, as Redis does.
+ * `XADD` reports it as an invalid ID, as Redis does. Neither is a second policy.
  */
-export function readTrimOptions(reader: ArgumentReader, name: 'xadd' | 'xtrim'): TrimOptions {
+export function readTrimOptions(
+  reader: ArgumentReader,
+  name: 'xadd' | 'xtrim',
+  version: number,
+): TrimOptions {
   let threshold: TrimOptions['threshold'];
   let isApproximate = false;
   let limit: number | undefined;
+  let policy: DeletionPolicy | undefined;
   let mayCreate = true;
   for (;;) {
     const keyword = asKeyword(reader.peek());
@@ -58,7 +67,10 @@ export function readTrimOptions(reader: ArgumentReader, name: 'xadd' | 'xtrim'):
     } else if (name === 'xadd' && keyword === 'NOMKSTREAM') {
       reader.next();
       mayCreate = false;
-    } else return { threshold, isApproximate, limit, mayCreate };
+    } else if (policy === undefined && isDeletionPolicy(keyword) && version >= SINCE.newerOptions) {
+      reader.next();
+      policy = keyword;
+    } else return { threshold, isApproximate, limit, policy, mayCreate };
   }
 }
 
@@ -77,18 +89,75 @@ export function checkTrimOptions(
   if (limit !== undefined && !isApproximate) refuse(LIMIT_WITHOUT_TILDE);
 }
 
-/** Returns the number of removed entries. The caller must save the stream. */
-export function trim(
+/** The cluster version that the options of a request need. */
+export function versionOfTrimOptions(args: readonly string[], name: 'xadd' | 'xtrim'): number {
+  const options = catchRefusal(() => readTrimOptions(new ArgumentReader(args, 1), name, SINCE.newerOptions));
+  return options instanceof ErrorReply || options.policy === undefined ? 0 : SINCE.newerOptions;
+}
+
+/**
+ * Refuses the command if trimming exceeds a budget. `XADD` calls this before it appends the entry `addedId`,
+ * and runs the plan afterwards.
+ */
+export function planTrim(
   keyspace: Keyspace,
   stream: Stream,
-  { threshold, isApproximate, limit }: TrimOptions,
+  options: TrimOptions,
+  addedId?: StreamId,
+): PlannedTrim {
+  const { threshold, isApproximate, limit, policy = 'KEEPREF' } = options;
+  if (threshold === undefined) return trimNothing;
+  if (policy === 'KEEPREF') return () => trimOldest(keyspace, stream, threshold, options);
+  const entries = addedId === undefined ? stream : withEntry(stream, addedId);
+  // As in Redis, these policies also remove a part of a block, so `~` only brings the limit into effect.
+  const countMax = isApproximate
+    ? roundToBlocks(entries, blockEntries(keyspace), entries.length, limit)
+    : entries.length;
+  const excess = excessOf(entries, threshold);
+  const count = Math.min(excess, countMax);
+  if (count === 0) return trimNothing;
+  if (policy === 'DELREF') return planWithReferences(keyspace, stream, entries, count);
+  // To reach `MAXLEN`, later entries are removed in place of those to which a group refers.
+  return planAcknowledged(
+    keyspace,
+    stream,
+    entries,
+    count,
+    typeof threshold === 'string' ? excess : entries.length,
+  );
+}
+
+function trimNothing(): number {
+  return 0;
+}
+
+function trimOldest(
+  keyspace: Keyspace,
+  stream: Stream,
+  threshold: number | StreamId,
+  { isApproximate, limit }: TrimOptions,
 ): number {
-  if (threshold === undefined) return 0;
-  const excess =
-    typeof threshold === 'string' ? stream.countBefore(threshold) : Math.max(0, stream.length - threshold);
+  const excess = excessOf(stream, threshold);
   const count = isApproximate ? roundToBlocks(stream, blockEntries(keyspace), excess, limit) : excess;
   if (count > 0) stream.remove(0, count);
   return count;
+}
+
+function excessOf(entries: PlannedEntries, threshold: number | StreamId): number {
+  return typeof threshold === 'string'
+    ? entries.countBefore(threshold)
+    : Math.max(0, entries.length - threshold);
+}
+
+/** Returns the entries as they will be after `id` has been appended. */
+function withEntry(stream: Stream, id: StreamId): PlannedEntries {
+  return {
+    added: addIntegers(stream.added, 1) ?? stream.added,
+    length: stream.length + 1,
+    countBefore: (other) => stream.countBefore(other) + Number(id < other),
+    countThrough: (other) => stream.countThrough(other) + Number(id <= other),
+    at: (position) => stream.at(position) ?? { id, fields: [] },
+  };
 }
 
 /**
@@ -100,20 +169,20 @@ export function blockEntries(keyspace: Keyspace): number {
 }
 
 /** Returns the position of the first entry within its block, assuming that only the oldest were deleted. */
-export function positionInBlock({ added, length }: Stream, size: number): number {
+export function positionInBlock({ added, length }: PlannedEntries, size: number): number {
   return Number(BigInt(addIntegers(added, -length) ?? 0) % BigInt(size));
 }
 
 /** Rounds the number of entries to remove down to the end of a block. A `limit` of 0 means no limit. */
 function roundToBlocks(
-  stream: Stream,
+  entries: PlannedEntries,
   size: number,
   excess: number,
   limit = TRIMMED_BLOCKS_MAX * size,
 ): number {
   const countMax = limit === 0 ? excess : Math.min(excess, limit);
   // The last block may not be full yet.
-  if (countMax === stream.length) return countMax;
-  const first = size - positionInBlock(stream, size);
+  if (countMax === entries.length) return countMax;
+  const first = size - positionInBlock(entries, size);
   return countMax < first ? 0 : countMax - ((countMax - first) % size);
 }

@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { commandByName } from '../../execution/registry.ts';
+import { versionNeeded } from '../../execution/version-needed.ts';
+import { Caller } from '../../testing/caller.ts';
+
+/** The stream `s` with entries from 1-0 on, all of which are pending in the groups from `g0` on. */
+function withPending(entries: number, groups: number): Caller {
+  const client = new Caller();
+  for (let id = 1; id <= entries; id += 1) client.call(`XADD s ${id} f v`);
+  for (let group = 0; group < groups; group += 1) {
+    client.call(`XGROUP CREATE s g${group} 0`);
+    client.call(`XREADGROUP GROUP g${group} a STREAMS s >`);
+  }
+  return client;
+}
+
+function idsOf(client: Caller): number[] {
+  return (client.call('XRANGE s - +') as [string][]).map(([id]) => Number.parseInt(id, 10));
+}
+
+function errorOf(reply: Reply): string {
+  assert(reply instanceof ErrorReply);
+  return reply.message;
+}
+
+function workOf(line: string, groups: number): number {
+  const client = withPending(2, groups);
+  const before = client.store.work.total;
+  client.call(line);
+  return client.store.work.total - before;
+}
+
+function needed(line: string): number {
+  const [name = '', ...args] = line.split(' ');
+  return versionNeeded(commandByName(name)?.code ?? 0, args);
+}
+
+const WITH_GROUPS = [
+  'XDELEX s DELREF IDS 2 1 2',
+  'XDELEX s ACKED IDS 2 1 2',
+  'XACKDEL s g0 DELREF IDS 2 1 2',
+  'XACKDEL s g0 ACKED IDS 2 1 2',
+  'XTRIM s MAXLEN 0 DELREF',
+  'XTRIM s MINID 3 ACKED',
+  'XADD s DELREF MAXLEN 1 * f v',
+  'XADD s ACKED MAXLEN 1 * f v',
+];
+
+describe('deletion policies', () => {
+  it('ACKED deletes an entry when the last group acknowledges it', () => {
+    const client = withPending(1, 2);
+    assert.deepEqual(client.call('XACKDEL s g0 ACKED IDS 2 1 1'), [2, -1]);
+    assert.deepEqual(client.call('XDELEX s ACKED IDS 1 1'), [2]);
+    assert.deepEqual(client.call('XACKDEL s g1 ACKED IDS 1 1'), [1]);
+    assert.deepEqual(idsOf(client), []);
+  });
+
+  it('ACKED trims around the entries that are pending or unread', () => {
+    const client = withPending(6, 2);
+    for (const line of ['XADD s 7 f v', 'XACK s g0 1 3 4 5 6', 'XACK s g1 1 2 3 4 6']) client.call(line);
+    assert.equal(client.call('XTRIM s MAXLEN 5 ACKED'), 2);
+    assert.deepEqual(idsOf(client), [2, 4, 5, 6, 7]);
+    assert.equal(client.call('XADD s ACKED MAXLEN 0 8 f v'), '8-0');
+    assert.deepEqual(idsOf(client), [2, 5, 7, 8]);
+  });
+
+  it('DELREF trims many pending entries, and keeps those that were deleted earlier pending', () => {
+    const client = withPending(1_000, 2);
+    client.call('XDEL s 300');
+    assert.equal(client.call('XTRIM s MINID 1000 DELREF'), 998);
+    assert.deepEqual(client.call('XPENDING s g1'), [2, '300-0', '1000-0', [['a', '2']]]);
+  });
+
+  it('are charged for each group, unless they keep the references', () => {
+    for (const line of WITH_GROUPS) assert(workOf(line, 101) >= workOf(line, 1) + 100, line);
+    for (const line of ['XDELEX s IDS 1 1', 'XACKDEL s g0 IDS 1 1', 'XADD s ACKED MAXLEN 9 * f v'])
+      assert(workOf(line, 101) < workOf(line, 1) + 10, line);
+  });
+
+  it('change nothing if they exceed the work budget', () => {
+    const client = withPending(2, 300);
+    const before = client.call('DUMP s');
+    client.setWorkBudget(1_000_000);
+    for (const line of WITH_GROUPS) assert.match(errorOf(client.call(line)), /exceeds the budget/, line);
+    assert.equal(client.call('DUMP s'), before);
+  });
+
+  it('need version 4, and remain errors in the log of version 3', () => {
+    for (const line of [...WITH_GROUPS, 'XADD s keepref * f v']) assert.equal(needed(line), 4, line);
+    for (const line of ['XADD acked * acked delref', 'XTRIM acked MAXLEN 1', 'XTRIM s MAXLEN x'])
+      assert.equal(needed(line), 3, line);
+    const client = withPending(1, 1);
+    client.store.state.agreedVersion = 3;
+    assert.match(errorOf(client.call('XADD s KEEPREF * f v')), /^ERR Invalid stream ID/);
+    assert.equal(errorOf(client.call('XTRIM s MAXLEN 0 DELREF')), 'ERR syntax error');
+  });
+});
