@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: d62ed00a3bfe6648a2eaeed801cf9fd6a187197d07eda14759349d946a32abff
+# sha256 of the chart's files: a3e73da9f6152e5fa82b94a5e3ebe190e5b845599ce8d8b197fb651f2dd5ed45
 ---
 apiVersion: v1
 kind: Namespace
@@ -1925,6 +1925,25 @@ spec:
                     - rule: self.type != 'NodePort' || !has(self.external) || (has(self.nodePorts) && has(self.nodePorts.redis) && has(self.nodePorts.cluster))
                       message: must have redis and cluster if a Service of the type NodePort has an external address
                       fieldPath: .nodePorts
+                sentinel:
+                  description: Opens port 26379 on the Service for clients, for programs that are configured for Redis Sentinel. A change restarts the pods one at a time. It needs an image of release 0.3.0 or later.
+                  type: object
+                  properties:
+                    masterName:
+                      description: The name that clients ask for.
+                      type: string
+                      maxLength: 128
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[-A-Za-z0-9_.:]+$')
+                          message: must consist of letters, digits, dots, colons, hyphens and underscores
+                      default: mymaster
+                    secretName:
+                      description: A Secret in the same namespace with the key "password", which Sentinel clients must send. By default, the port needs no password. It shows no data.
+                      type: string
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
                 monitoring:
                   description: How the Prometheus operator finds the replicas' metrics.
                   type: object

@@ -78,6 +78,8 @@ service:
 writeService: null
 # -- Creates the Service <name>-read. It leads to the ready followers, whose reads are linearizable too, or to the leader if there is none. With type, labels, annotations, nodePorts, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
 readService: null
+# -- Opens port 26379 on the Service for clients, for programs that are configured for Redis Sentinel. A change restarts the pods one at a time. It needs an image of release 0.3.0 or later. With masterName, secretName.
+sentinel: null
 # How the Prometheus operator finds the replicas' metrics.
 monitoring:
   # -- The object that the operator creates for Prometheus. If its kind does not exist, the cluster works without it, and the condition MonitoringReady is False.

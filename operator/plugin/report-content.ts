@@ -74,6 +74,7 @@ export class Report {
       clusterSecretName(name),
       authSecretName(this.#cluster),
       ...(spec.users ?? []).map((user) => userSecretName(name, user)),
+      spec.sentinel?.secretName,
       spec.backup?.destination.s3?.secretName,
       spec.bootstrap?.recovery?.source.s3?.secretName,
     ]);

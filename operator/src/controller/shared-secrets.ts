@@ -110,6 +110,8 @@ export class SharedSecrets {
     };
     const named = auth.secretName === undefined ? undefined : await require(auth.secretName, [PASSWORD_KEY]);
     const passwords = named === undefined ? password : decoded(named[PASSWORD_KEY] ?? '');
+    const sentinelSecret = cluster.spec.sentinel?.secretName;
+    if (sentinelSecret !== undefined) await require(sentinelSecret, [PASSWORD_KEY]);
     let authority: string | undefined;
     if (tls !== undefined) {
       const data = await require(tls.secretName ?? tlsSecretName(name), ['tls.crt', 'tls.key', 'ca.crt']);

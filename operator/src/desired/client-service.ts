@@ -3,6 +3,7 @@ import type { ServiceSettings } from '../resource/spec/service.ts';
 import { podSelector, ROLE_LABEL } from './labels.ts';
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';
 import { CLIENT_PORTS, type PortName, servicePorts } from './ports.ts';
+import { sentinelPorts } from './sentinel.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
 interface ServiceTarget {
@@ -11,15 +12,17 @@ interface ServiceTarget {
   readonly purpose: string;
   /** Of the selected pods; undefined: all. */
   readonly role?: string | undefined;
+  readonly ports?: readonly PortName[];
 }
 
 export function clientService(input: DesiredStateInput): OwnedObject {
-  return serviceFor(input, { name: input.metadata.name, purpose: 'clients' }, input.spec.service);
+  const ports = [...CLIENT_PORTS, ...sentinelPorts(input.spec)];
+  return serviceFor(input, { name: input.metadata.name, purpose: 'clients', ports }, input.spec.service);
 }
 
 export function serviceFor(
   input: DesiredStateInput,
-  { name, purpose, role }: ServiceTarget,
+  { name, purpose, role, ports = CLIENT_PORTS }: ServiceTarget,
   settings: ServiceSettings,
 ): OwnedObject {
   const { labels, annotations, nodePorts = {}, external: _, ...asInKubernetes } = settings;
@@ -37,7 +40,7 @@ export function serviceFor(
         ...podSelector(input.metadata.name),
         ...(role === undefined ? {} : { [ROLE_LABEL]: role }),
       },
-      ports: servicePorts(CLIENT_PORTS).map((port) =>
+      ports: servicePorts(ports).map((port) =>
         port.name in fixed ? { ...port, nodePort: fixed[port.name] } : port,
       ),
     },

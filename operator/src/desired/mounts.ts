@@ -24,11 +24,15 @@ export interface Mount {
 export function mounts(input: DesiredStateInput): Mount[] {
   const { metadata, spec } = input;
   const password = authSecretName(input);
+  const sentinelPassword = spec.sentinel?.secretName;
   return [
     ordersMount(metadata.name),
     clusterSecretMount(metadata.name),
     ...(password === undefined ? [] : [secretMount('auth', password, { 'password-file': PASSWORD_KEY })]),
     ...(spec.tls === undefined ? [] : tlsMounts(metadata.name, spec.tls)),
+    ...(sentinelPassword === undefined
+      ? []
+      : [secretMount('sentinel-auth', sentinelPassword, { 'sentinel-password-file': PASSWORD_KEY })]),
   ];
 }
 

@@ -5,6 +5,7 @@
 import { archivePodSelector, podSelector } from './labels.ts';
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';
 import { CLIENT_PORTS, PEER_PORTS, policyPorts, type PortName } from './ports.ts';
+import { sentinelPorts } from './sentinel.ts';
 import type { OperatorPods, DesiredStateInput } from './desired-state-input.ts';
 
 /** Kubernetes sets this label. */
@@ -38,7 +39,7 @@ export function networkPolicy(input: DesiredStateInput): OwnedObject | undefined
       policyTypes: ['Ingress'],
       ingress: [
         ...allow([{ podSelector: { matchLabels: pods } }], PEER_PORTS),
-        ...allow(clients, CLIENT_PORTS),
+        ...allow(clients, [...CLIENT_PORTS, ...sentinelPorts(spec)]),
         ...allow(adminPeers(input), ['admin']),
         ...allow(spec.backup === undefined ? [] : [archiver], ['admin']),
       ],

@@ -8,6 +8,7 @@ import { inheritedMetadata } from './owned-object.ts';
 import { type ReplicaContainer, UNPRIVILEGED, withAdditions } from './pod-additions.ts';
 import { ALL_PORTS, PORTS } from './ports.ts';
 import { probes } from './probes.ts';
+import { sentinelOptions, sentinelPorts } from './sentinel.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
 const POD_NAME = { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
@@ -76,7 +77,11 @@ function container(input: DesiredStateInput): ReplicaContainer {
     imagePullPolicy: spec.imagePullPolicy,
     args: options(input),
     env: [POD_NAME, ...paxosctlVariables(input), ...(spec.pod.env ?? [])],
-    ports: ALL_PORTS.map((name) => ({ name, containerPort: PORTS[name], protocol: 'TCP' })),
+    ports: [...ALL_PORTS, ...sentinelPorts(spec)].map((name) => ({
+      name,
+      containerPort: PORTS[name],
+      protocol: 'TCP',
+    })),
     resources: spec.resources,
     ...probes(spec.tls === undefined ? 'HTTP' : 'HTTPS'),
     securityContext: RESTRICTED,
@@ -149,6 +154,7 @@ function options(input: DesiredStateInput): string[] {
     ...(external === undefined
       ? []
       : [`--load-balancer=${hostAndPort(external.host, external.clusterPort)}`]),
+    ...sentinelOptions(input),
     ...mounts(input).flatMap((mount) => mount.options),
   ];
 }

@@ -1,13 +1,14 @@
 /** The ports of a pod, by who uses them. */
-import { PORTS } from '../resource/ports.ts';
+import { PORTS as DEFAULT_PORTS, SENTINEL_PORT } from '../resource/ports.ts';
 
-export { PORTS };
+export const PORTS = { ...DEFAULT_PORTS, sentinel: SENTINEL_PORT } as const;
 
 export type PortName = keyof typeof PORTS;
 
 export const CLIENT_PORTS: readonly PortName[] = ['redis', 'http', 'cluster'];
 /** For connections between pods: replication, and `paxosctl` in a pod. */
 export const PEER_PORTS: readonly PortName[] = ['peer', 'admin'];
+/** Without the optional Sentinel port. */
 export const ALL_PORTS: readonly PortName[] = ['redis', 'peer', 'http', 'admin', 'cluster'];
 
 /** For a Service. */

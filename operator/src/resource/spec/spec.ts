@@ -21,6 +21,7 @@ import { POD } from './pod.ts';
 import { POD_TEMPLATE } from './pod-template.ts';
 import { RESOURCES } from './resources.ts';
 import { SCHEDULING } from './scheduling.ts';
+import { SENTINEL } from './sentinel.ts';
 import { READ_SERVICE, SERVICE, WRITE_SERVICE } from './service.ts';
 import { STORAGE } from './storage.ts';
 import { TLS } from './tls.ts';
@@ -85,6 +86,7 @@ export const SPEC = record(
     service: section(SERVICE),
     writeService: optional(WRITE_SERVICE),
     readService: optional(READ_SERVICE),
+    sentinel: optional(SENTINEL),
     monitoring: section(MONITORING),
     networkPolicy: section(NETWORK_POLICY),
     auth: section(AUTH),

@@ -61,6 +61,7 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
       },
     },
   },
+  { what: 'a Sentinel port', spec: { sentinel: { masterName: 'orders_1', secretName: 'sentinel' } } },
   { what: 'one replica', spec: { replicas: 1 } },
   {
     what: 'an image by digest',

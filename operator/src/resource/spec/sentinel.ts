@@ -1,0 +1,29 @@
+/** The port for clients that are configured for Redis Sentinel. */
+import { defaulted, matching, optional, record, text } from '../schema/description.ts';
+import { objectName } from '../schema/names.ts';
+
+/** The limit of `--sentinel-master-name`. */
+const MASTER_NAME_CHARACTERS_MAX = 128;
+
+export const SENTINEL = record(
+  'Opens port 26379 on the Service for clients, for programs that are configured for Redis Sentinel. A change restarts the pods one at a time. It needs an image of release 0.3.0 or later.',
+  {
+    masterName: defaulted(
+      text('The name that clients ask for.', {
+        charactersMax: MASTER_NAME_CHARACTERS_MAX,
+        rules: [
+          matching(
+            /^[-A-Za-z0-9_.:]+$/,
+            'must consist of letters, digits, dots, colons, hyphens and underscores',
+          ),
+        ],
+      }),
+      'mymaster',
+    ),
+    secretName: optional(
+      objectName(
+        'A Secret in the same namespace with the key "password", which Sentinel clients must send. By default, the port needs no password. It shows no data.',
+      ),
+    ),
+  },
+);
