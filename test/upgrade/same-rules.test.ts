@@ -267,6 +267,17 @@ function overwrittenCounters(): void {
   machines.restart();
 }
 
+function newerStringOptions(): void {
+  const machines = prepared();
+  machines.apply(['SET', 'a', 'x'], ['SET', 'b', 'y'], setUser('changing', 'reset on nopass +@all %W~*'));
+  const commands = ['SET a y IFEQ x', 'SET a y GET IFNE z', 'BITOP DIFF c a b', 'BITOP ONE c a'];
+  for (const command of commands.map((text) => text.split(' '))) {
+    const uses = [command, multi(command), script(PCALL, ...command), script(CHECK, ...command)];
+    assertSome(machines.apply(...uses, ...uses.map((use) => asUser('changing', use))), /syntax error/);
+  }
+  machines.restart();
+}
+
 function newerNames(): void {
   const machines = prepared();
   const names = new Set(['DELIFEQ', ...COMMANDS.map(({ name }) => name).filter((name) => !isKnown([name]))]);
@@ -368,6 +379,7 @@ describe(
     test('scripts that run out of steps or memory', scriptsOutOfBudget);
     test('commands over their cost limits', costLimits);
     test('HyperLogLogs whose bytes were overwritten', overwrittenCounters);
+    test('options of SET and BITOP that only later versions know', newerStringOptions);
     test('names that only later versions know', newerNames);
     test('commands that the random logs seldom reach', rareCommands);
     test('DUMP and RESTORE', dumpsAndRestores);

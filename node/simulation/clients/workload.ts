@@ -75,6 +75,8 @@ const CODES = {
   set: codeOf('SET'),
   del: codeOf('DEL'),
   delifeq: codeOf('DELIFEQ'),
+  delex: codeOf('DELEX'),
+  msetex: codeOf('MSETEX'),
   setbit: codeOf('SETBIT'),
   incrby: codeOf('INCRBY'),
   append: codeOf('APPEND'),
@@ -389,6 +391,17 @@ export class Client implements ReplySink {
     return { code: INTERNAL.exec, args: encodeTransaction(watches, watched?.storeRevision ?? 0, commands) };
   }
 
+  /** These writes need version 4. The conditions are about a counter, so that they sometimes hold. */
+  #newerStringWrite(key: string): Call {
+    const number = this.#random.integer(1, 9);
+    const [counter, text] = [`n${key}`, String(number)];
+    const condition = number % 2 === 0 ? 'IFEQ' : 'IFNE';
+    if (number <= 2) return { code: CODES.delifeq, args: [counter, text] };
+    if (number <= 4) return { code: CODES.delex, args: [counter, condition, text] };
+    if (number <= 7) return { code: CODES.set, args: [counter, '1', condition, text, 'GET'] };
+    return { code: CODES.msetex, args: ['2', counter, '2', `a${key}`, text, 'PX', '500'] };
+  }
+
   /**
    * Changes of several kinds, and then a command that may reach a limit. Some of these make the data larger
    * only in a script.
@@ -400,7 +413,7 @@ export class Client implements ReplySink {
         : this.#random.pick([
             { code: CODES.del, args: [key, `l${key}`] },
             { code: CODES.lpop, args: [`l${key}`] },
-            { code: CODES.delifeq, args: [`n${key}`, String(this.#random.integer(1, 9))] },
+            this.#newerStringWrite(key),
             drawCollectionWrite(this.#random, key, this.#value()),
             this.#random.chance(0.1) ? { code: CODES.flushall, args: [] } : this.#drawScript(key),
           ]);

@@ -79,6 +79,8 @@ const NAMES = new Map([
   [206, 'kv.watch'],
   [220, 'kv.growth'],
   [486, 'DELIFEQ'],
+  [488, 'DELEX'],
+  [489, 'MSETEX'],
   [221, 'kv.scriptmemory'],
   [226, 'kv.safequota'],
   [576, 'EVAL'],
@@ -99,7 +101,7 @@ const ONCE_CODE = 212;
 
 /** What may make the data larger, and is refused while nothing may. */
 const GROWING = new Set(
-  'SET APPEND INCRBY HINCRBY HPEXPIRE HSETEX HGETEX RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD'.split(
+  'SET MSETEX APPEND INCRBY HINCRBY HPEXPIRE HSETEX HGETEX RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD'.split(
     ' ',
   ),
 );
@@ -330,6 +332,12 @@ export class NaiveStore {
         return this.#expireIn(key, second, nowMs);
       case 'DELIFEQ':
         return Number(this.#value(key) === second && this.#delete(key));
+      case 'DELEX':
+        return Number((this.#value(key) === args[2]) === (second === 'IFEQ') && this.#delete(key));
+      case 'MSETEX':
+        assert.deepEqual([key, args[5]], ['2', 'PX'], 'other forms of MSETEX are not modelled');
+        for (const at of [1, 3]) this.#set(args[at] as string, args[at + 1] as string, args.slice(5), nowMs);
+        return 1;
       case 'FLUSHALL':
         return this.#flush();
       case 'PUBLISH':
@@ -508,6 +516,13 @@ export class NaiveStore {
   }
 
   #set(key: string, value: string, words: readonly string[], nowMs: number): Reply {
+    if (words[0] === 'IFEQ' || words[0] === 'IFNE') {
+      if (this.agreedVersion < 4) return new ErrorReply(SYNTAX);
+      assert.deepEqual(words.slice(2), ['GET'], 'other options with a condition are not modelled');
+      const previous = this.#value(key);
+      if ((previous === words[1]) === (words[0] === 'IFEQ')) this.#put(key, value, undefined);
+      return previous;
+    }
     const options = setOptions(words);
     if (options === undefined) return new ErrorReply(SYNTAX);
     let deadlineMs = options.keepsDeadline ? this.#find(key)?.deadlineMs : undefined;

@@ -24,6 +24,7 @@ export function refuseLogged(
   code: number,
   args: readonly string[],
   spend: Spend,
+  version: number,
 ): ErrorReply | undefined {
   if (code !== INTERNAL.asUser) {
     if (users.isDefaultOpen) return undefined;
@@ -31,7 +32,7 @@ export function refuseLogged(
     return first === undefined ? undefined : NO_LONGER_OPEN;
   }
   const inner = decodeAsUser(args);
-  const denial = users.denialOf(inner, requestsIn(commandOf, inner), spend);
+  const denial = users.denialOf(inner, requestsIn(commandOf, inner), spend, version);
   return denial === undefined ? undefined : denialError(inner.user, denial);
 }
 

@@ -44,7 +44,8 @@ export class ScriptPermissions implements Permissions {
   }
 
   #denialOf({ name }: Command, args: readonly string[]): Denial | undefined {
-    return usersOf(this.#state).denialOf(this.#login, [{ name: name.toLowerCase(), args }], spendSteps);
+    const request = { name: name.toLowerCase(), args };
+    return usersOf(this.#state).denialOf(this.#login, [request], spendSteps, this.#state.agreedVersion);
   }
 }
 

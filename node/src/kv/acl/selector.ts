@@ -50,12 +50,12 @@ export class Selector {
       record.channels[0] === '*';
   }
 
-  denialOf({ name, args, prefix }: Request, spend?: Spend): RankedDenial | undefined {
+  denialOf({ name, args, prefix }: Request, spend?: Spend, version?: number): RankedDenial | undefined {
     spend?.(SELECTOR_STEPS);
     if (!this.#allowsCommand(name, args))
       return { reason: 'command', object: fullName(name, args), passed: 0 };
     let passed = 1;
-    for (const { key, reads, writes } of keysOfCommand(name, args)) {
+    for (const { key, reads, writes } of keysOfCommand(name, args, version)) {
       if (!this.#allowsKey(key, `${reads ? 'R' : ''}${writes ? 'W' : ''}`, spend))
         return { reason: 'key', object: key, passed };
       passed += 1;

@@ -40,12 +40,14 @@ import { PENDING_ENTRY_COMMANDS } from './stream/pending.ts';
 import { STREAM_READ_COMMANDS } from './stream/reads.ts';
 import { STREAM_COMMANDS } from './stream/streams.ts';
 import { SUBSEQUENCE_COMMANDS } from './string/common-subsequence.ts';
+import { CONDITIONAL_DELETE_COMMANDS } from './string/conditional-deletes.ts';
 import { COUNTER_COMMANDS } from './string/counters.ts';
 import { STRING_COMMANDS } from './string/strings.ts';
 import { SUBSTRING_COMMANDS } from './string/substrings.ts';
 
 export const COMMANDS: readonly Command[] = [
   ...STRING_COMMANDS,
+  ...CONDITIONAL_DELETE_COMMANDS,
   ...SUBSTRING_COMMANDS,
   ...COUNTER_COMMANDS,
   ...SUBSEQUENCE_COMMANDS,

@@ -1,4 +1,5 @@
 /** The keys that a request names. Arguments may be anything that a client sends: nothing here throws. */
+import { VERSION } from '../../paxos/cluster-version.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import { KEY_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX } from '../limits.ts';
@@ -39,10 +40,10 @@ export function keysOfRequest({ keySpecs, subcommands }: Command, args: readonly
  * Malformed arguments may leave keys undetermined. These are omitted, since the command refuses such a
  * request.
  */
-export function keysBySpecs(specs: readonly KeySpec[], args: readonly string[]): KeyUse[] {
+export function keysBySpecs(specs: readonly KeySpec[], args: readonly string[], version = VERSION): KeyUse[] {
   const uses: KeyUse[] = [];
   for (const spec of specs) {
-    const flags = (spec.accessOf?.(args) ?? spec.access).split(' ');
+    const flags = (spec.accessOf?.(args, version) ?? spec.access).split(' ');
     const reads = flags.includes('access');
     const writes = flags.some((flag) => WRITING_FLAGS.has(flag));
     for (const key of keysAt(spec.place, args)) uses.push({ key, flags, reads, writes });
@@ -77,13 +78,11 @@ function isTooLong(key: string): boolean {
 function keysAt(place: KeyPlace, args: readonly string[]): readonly string[] {
   const start = place.first - 1;
   switch (place.kind) {
-    case 'range': {
-      const keys = args.slice(start, (place.last < 0 ? args.length : start) + place.last + 1);
-      return place.step === 1 ? keys : keys.filter((_, index) => index % place.step === 0);
-    }
+    case 'range':
+      return everyNth(args.slice(start, (place.last < 0 ? args.length : start) + place.last + 1), place.step);
     case 'counted': {
-      const end = start + 1 + Number(args[start]);
-      return end > start && end <= args.length ? args.slice(start + 1, end) : [];
+      const end = start + 1 + place.step * Number(args[start]);
+      return end > start && end <= args.length ? everyNth(args.slice(start + 1, end), place.step) : [];
     }
     case 'option': {
       const at = optionValuePositions(place.keyword, args, start).at(-1);
@@ -94,6 +93,10 @@ function keysAt(place: KeyPlace, args: readonly string[]): readonly string[] {
       return args.slice(at, at + (args.length - at) / 2);
     }
   }
+}
+
+function everyNth(words: readonly string[], step: number): readonly string[] {
+  return step === 1 ? words : words.filter((_, index) => index % step === 0);
 }
 
 /** Returns the index that follows each occurrence of an option. */

@@ -6,8 +6,8 @@
 export type KeyPlace =
   /** `last` counts from `first`, or from the end if it is negative. */
   | { readonly kind: 'range'; readonly first: number; readonly last: number; readonly step: number }
-  /** The argument at `first` is the number of keys that follow it. */
-  | { readonly kind: 'counted'; readonly first: number }
+  /** The argument at `first` is the number of keys that follow it, `step` arguments apart. */
+  | { readonly kind: 'counted'; readonly first: number; readonly step: number }
   /** The key is the value of an option. The options begin at `first`. */
   | { readonly kind: 'option'; readonly first: number; readonly keyword: string }
   /** The keys are the first half of what follows STREAMS, which is at `first` or later. */
@@ -28,8 +28,8 @@ export interface KeySpec {
   readonly place: KeyPlace;
   /** The most that the command can do to these keys. */
   readonly access: KeyAccess;
-  /** What one request does, if that depends on its options. */
-  readonly accessOf?: (args: readonly string[]) => KeyAccess;
+  /** What one request does, if that depends on its options. The cluster version decides which exist. */
+  readonly accessOf?: (args: readonly string[], version: number) => KeyAccess;
 }
 
 /** The older description that `COMMAND INFO` also returns. A `last` of −1 is the last argument. */
@@ -54,8 +54,8 @@ export function keysFrom(
 }
 
 /** The number of keys at this position, followed by the keys. */
-export function countedKeys(position: number, access: KeyAccess): KeySpec {
-  return { access, place: { kind: 'counted', first: position } };
+export function countedKeys(position: number, access: KeyAccess, { step = 1 } = {}): KeySpec {
+  return { access, place: { kind: 'counted', first: position, step } };
 }
 
 /** The key that follows an option such as STORE. `command-keys.ts` must know the other options' values. */

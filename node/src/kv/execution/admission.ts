@@ -25,7 +25,7 @@ export class Admission implements AdmissionChecks {
   refuseAccess(code: number, args: readonly string[]): ErrorReply | undefined {
     const state = this.#state;
     return state.definitions.hasUsers
-      ? refuseLogged(usersOf(state), knownCommand, code, args, this.#spend)
+      ? refuseLogged(usersOf(state), knownCommand, code, args, this.#spend, state.agreedVersion)
       : undefined;
   }
 

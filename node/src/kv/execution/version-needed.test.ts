@@ -55,6 +55,10 @@ const REQUESTS: readonly (readonly [version: number, command: QueuedCommand])[] 
   [3, queued(['PXKV.STOPONERROR'])],
   [3, { code: 512, args: ['SET', 'slowlog-max-len', '1'] }],
   [4, queued(['DELIFEQ', 'a', '1'])],
+  [4, queued(['SET', 'a', '1', 'PX', '5', 'ifeq', '0'])],
+  [1, queued(['SET', 'IFEQ', 'IFNE', 'NX'])],
+  [4, queued(['BITOP', 'diff', 'a', 'b', 'c'])],
+  [3, queued(['BITOP', 'OR', 'DIFF', 'ONE'])],
 ];
 
 for (const [name, own, wrap] of WRAPPERS) {

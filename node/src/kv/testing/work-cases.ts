@@ -174,6 +174,8 @@ export const OTHER_REQUESTS: readonly string[] = [
     INCRBYFLOAT string 1; PFADD string v; PFCOUNT string
     INCRBYFLOAT number $A; DELIFEQ string $B; LCS word word IDX; LCS string number
     BITCOUNT string; BITPOS string 0 0 -1 BIT; BITOP XOR new string other; BITOP OR new string $ABSENT
+    SET string v IFNE $B; DELEX string IFNE $B; MSETEX 2 string v $KEY $A KEEPTTL
+    BITOP DIFF1 new string other $ABSENT; BITOP ONE new string other string $ABSENT
     BITOP NOT new string; BITOP AND new string $ABSENT; PFADD counter $A
     PFCOUNT counter $ABSENT; PFMERGE new counter $ABSENT
     KEYS *; KEYS none*; SCAN 0 COUNT 1000 MATCH *x; EXISTS $ABSENT; DEL $ABSENT; RENAME $KEY new

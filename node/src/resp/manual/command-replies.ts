@@ -70,7 +70,7 @@ function searchOf(place: KeyPlace): [begin: Reply, find: Reply] {
     case 'range':
       return [index, range(place.last, place.step, 0)];
     case 'counted':
-      return [index, searchStep('keynum', { keynumidx: 0, firstkey: 1, keystep: 1 })];
+      return [index, searchStep('keynum', { keynumidx: 0, firstkey: 1, keystep: place.step })];
     case 'option':
       return [behind(place.keyword), range(0, 1, 0)];
     case 'streams':

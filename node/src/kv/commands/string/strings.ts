@@ -1,8 +1,9 @@
 /** Commands that read and write whole strings. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { OK, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
 import {
   ArgumentReader,
+  countArgument,
   flag,
   type Options,
   orRefuse,
@@ -12,7 +13,7 @@ import {
 import { hasOption } from '../../declaration/command-keys.ts';
 import { type Command, type Context, wrongArity } from '../../declaration/command.ts';
 import { command, type Run } from '../../declaration/declaration.ts';
-import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
+import { countedKeys, type KeyAccess, keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import { setNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { WRONG_TYPE } from '../../error-replies.ts';
@@ -22,6 +23,7 @@ import { DEADLINE_KINDS, type DeadlineKind, positiveDeadlineMs } from '../suppor
 import { answerString, answerStrings } from '../support/string-replies.ts';
 import { requireLength } from '../support/string-values.ts';
 import { asKeyword } from '../../declaration/keyword.ts';
+import { meetsValueCondition, VALUE_CONDITIONS } from './value-conditions.ts';
 
 export const STRING_COMMANDS: readonly Command[] = [
   command({
@@ -40,19 +42,17 @@ export const STRING_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax:
-      'SET key value [NX|XX] [GET] [EX seconds|PX milliseconds|EXAT unix-seconds|PXAT unix-milliseconds|KEEPTTL]',
+      'SET key value [NX|XX|IFEQ value|IFNE value] [GET] [EX seconds|PX milliseconds|EXAT unix-seconds|PXAT unix-milliseconds|KEEPTTL]',
     summary: 'Set the value of a key',
+    difference:
+      'Conditions on the value are from Redis 8.4. They need version 4, and permission to read the key',
     group: 'string',
     code: 2,
     since: 1,
     flags: ['write', 'denyoom'],
-    keys: [
-      {
-        ...keyAt(1, 'RW access update'),
-        accessOf: (args) => (hasOption(args, 2, /^get$/i) ? 'RW access update' : 'OW update'),
-      },
-    ],
-    notifications: (args) => setNotifications(args[0], hasOption(args, 2, /^[ep]x(at)?$/i)),
+    keys: [{ ...keyAt(1, 'RW access update'), accessOf: accessOfSet }],
+    versionOfArguments: (args) => (hasKeyword(args, 2, VALUE_CONDITIONS) ? SINCE.newerOptions : 0),
+    notifications: (args) => setNotifications(args[0], hasKeyword(args, 2, EXPIRY_KEYWORDS)),
     run(keyspace, args, context) {
       const [key, value] = args;
       requireLength(keyspace, value.length);
@@ -203,21 +203,22 @@ export const STRING_COMMANDS: readonly Command[] = [
     },
   }),
   command({
-    syntax: 'DELIFEQ key value',
-    summary: 'Delete a key if it has the given value',
-    difference: 'From Valkey 9.0',
+    syntax:
+      'MSETEX numkeys (key value) ... [NX|XX] [EX seconds|PX milliseconds|EXAT unix-seconds|PXAT unix-milliseconds|KEEPTTL]',
+    summary: 'Set the values of several keys and their expiry time',
+    difference: 'From Redis 8.4',
     group: 'string',
-    code: 486,
+    code: 489,
     since: 4,
-    flags: ['write', 'fast'],
-    keys: [keyAt(1, 'RM access delete')],
-    run(keyspace, [key, expected]) {
-      const record = keyspace.findOf('string', key);
-      if (record?.valueBytes !== expected.length) return 0;
-      if (keyspace.strings.read(record) !== expected) return 0;
-      keyspace.remove(record);
-      return 1;
+    flags: ['write', 'denyoom'],
+    keys: [countedKeys(1, 'OW update', { step: 2 })],
+    notifications(args) {
+      const end = 1 + 2 * Number(args[0]);
+      const setsTtl = hasKeyword(args, end, EXPIRY_KEYWORDS);
+      const keys = args.slice(1, end).filter((_, index) => index % 2 === 0);
+      return keys.flatMap((key) => setNotifications(key, setsTtl));
     },
+    run: setAllWithOptions,
   }),
 ];
 
@@ -225,16 +226,40 @@ export const STRING_COMMANDS: readonly Command[] = [
 const EXPIRY_OPTIONS = { EX: readText, PX: readText, EXAT: readText, PXAT: readText };
 const EXPIRY_KEYWORDS = ['EX', 'PX', 'EXAT', 'PXAT'] as const;
 
-const SET_OPTIONS = { NX: flag, XX: flag, GET: flag, KEEPTTL: flag, ...EXPIRY_OPTIONS };
-const SET_RULES = {
-  exclusive: [
-    ['NX', 'XX'],
-    ['KEEPTTL', ...EXPIRY_KEYWORDS],
-  ],
-} as const;
+const TTL_RIVALS = ['KEEPTTL', ...EXPIRY_KEYWORDS] as const;
+
+const MSETEX_OPTIONS = { NX: flag, XX: flag, KEEPTTL: flag, ...EXPIRY_OPTIONS };
+const MSETEX_RULES = { exclusive: [['NX', 'XX'], TTL_RIVALS] } as const;
+
+const OLDER_SET_OPTIONS = { ...MSETEX_OPTIONS, GET: flag };
+const SET_OPTIONS = { ...OLDER_SET_OPTIONS, IFEQ: readText, IFNE: readText };
+const SET_RULES = { exclusive: [['NX', 'XX', ...VALUE_CONDITIONS], TTL_RIVALS] } as const;
+
+const KEYWORDS_WITH_VALUE: ReadonlySet<string> = new Set([...EXPIRY_KEYWORDS, ...VALUE_CONDITIONS]);
+
+const INVALID_KEY_COUNT = new ErrorReply('ERR invalid numkeys value');
+const MISSING_PAIRS = new ErrorReply('ERR wrong number of key-value pairs');
+/** Redis reads the number of keys into a signed 32-bit integer. */
+const KEY_COUNT_MAX = 2 ** 31 - 1;
 
 const GETEX_OPTIONS = { PERSIST: flag, ...EXPIRY_OPTIONS };
 const GETEX_RULES = { exclusive: [['PERSIST', ...EXPIRY_KEYWORDS]] } as const;
+
+/** Whether one of the keywords is among the options from `start` on. Their values may look like keywords. */
+function hasKeyword(args: readonly string[], start: number, keywords: readonly string[]): boolean {
+  for (let at = start; at < args.length; at += 1) {
+    const word = asKeyword(args[at]);
+    if (keywords.includes(word)) return true;
+    if (KEYWORDS_WITH_VALUE.has(word)) at += 1;
+  }
+  return false;
+}
+
+/** A condition reveals whether a guess of the value is right, so it counts as a read. */
+function accessOfSet(args: readonly string[], version: number): KeyAccess {
+  const compares = version >= SINCE.newerOptions && hasKeyword(args, 2, VALUE_CONDITIONS);
+  return compares || hasOption(args, 2, /^get$/i) ? 'RW access update' : 'OW update';
+}
 
 /** Returns the deadline that the options ask for, or 0 if they have none. `name` is in lower case. */
 function deadlineOf(
@@ -250,15 +275,47 @@ function deadlineOf(
 
 function setWithOptions(keyspace: Keyspace, args: Arguments<2>, { nowMs }: Context): Reply {
   const [key, value] = args;
-  const options = new ArgumentReader(args, 2).options(SET_OPTIONS, SET_RULES);
+  const reader = new ArgumentReader(args, 2);
+  const options: Options<typeof SET_OPTIONS> =
+    keyspace.agreedVersion >= SINCE.newerOptions
+      ? reader.options(SET_OPTIONS, SET_RULES)
+      : reader.options(OLDER_SET_OPTIONS, MSETEX_RULES);
   const deadline = deadlineOf(options, nowMs, 'set');
   const record = keyspace.find(key);
   const previous = options.GET === true ? keyspace.getString(key) : null;
   const isPrevented = record === undefined ? options.XX : options.NX;
-  if (isPrevented === true) return previous;
+  if (isPrevented === true || !meetsConditionOf(keyspace, key, options)) return previous;
   if (options.KEEPTTL === true) keyspace.put(key, value, record?.expiresAtMs ?? 0);
   else putOrRemove(keyspace, key, value, deadline, nowMs);
   return options.GET === true ? previous : OK;
+}
+
+function meetsConditionOf(keyspace: Keyspace, key: string, options: Options<typeof SET_OPTIONS>): boolean {
+  for (const condition of VALUE_CONDITIONS) {
+    const operand = options[condition];
+    if (operand !== undefined)
+      return meetsValueCondition(keyspace, keyspace.findOf('string', key), condition, operand);
+  }
+  return true;
+}
+
+function setAllWithOptions(keyspace: Keyspace, args: Arguments<1>, { nowMs }: Context): Reply {
+  const count = countArgument(args[0], 1, INVALID_KEY_COUNT);
+  if (count > KEY_COUNT_MAX) return INVALID_KEY_COUNT;
+  const reader = new ArgumentReader(args, 1);
+  const words = reader.take(2 * count, MISSING_PAIRS);
+  const options = reader.options(MSETEX_OPTIONS, MSETEX_RULES);
+  const deadline = deadlineOf(options, nowMs, 'msetex');
+  const pairs = parsePairs(keyspace, words, 'msetex');
+  keyspace.chargeWork(count / 4);
+  const exists = ([key]: Pair): boolean => keyspace.find(key) !== undefined;
+  if (options.NX === true && pairs.some(exists)) return 0;
+  if (options.XX === true && !pairs.every(exists)) return 0;
+  for (const [key, value] of inInsertionOrder(keyspace, pairs)) {
+    if (options.KEEPTTL === true) keyspace.put(key, value, keyspace.find(key)?.expiresAtMs ?? 0);
+    else putOrRemove(keyspace, key, value, deadline, nowMs);
+  }
+  return 1;
 }
 
 function setWithTtl(name: string, kind: DeadlineKind): Run<Arguments<3>> {
@@ -289,10 +346,14 @@ function parsePairs(keyspace: Keyspace, args: readonly string[], name: string): 
   return pairs;
 }
 
-/** Many keys are inserted faster in key order. The sort is stable, so a repeated key's last value wins. */
 function putAll(keyspace: Keyspace, pairs: readonly Pair[]): void {
+  for (const [key, value] of inInsertionOrder(keyspace, pairs)) keyspace.put(key, value, 0);
+}
+
+/** Many keys are inserted faster in key order. The sort is stable, so a repeated key's last value wins. */
+function inInsertionOrder(keyspace: Keyspace, pairs: readonly Pair[]): readonly Pair[] {
   const sorts = pairs.length > KEYS_UNSORTED_MAX && keyspace.agreedVersion >= SINCE.sortedKeys;
-  for (const [key, value] of sorts ? pairs.toSorted(compareKeys) : pairs) keyspace.put(key, value, 0);
+  return sorts ? pairs.toSorted(compareKeys) : pairs;
 }
 
 function compareKeys(left: Pair, right: Pair): number {
