@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
 import { runServer } from '../../node/src/resp/testing/running-server.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
@@ -8,6 +8,8 @@ import { RespConnection } from '../testing/resp-connection.ts';
 import { compareWith, needs, type Request, startReference } from './testing/comparison.ts';
 
 const LATER = '4000000000000';
+/** The digest of `old`. */
+const OLD_DIGEST = '0f3ca07a8cc8bf40';
 
 function requests(text: string): string[] {
   return text.split(/\s*[;\n]\s*/);
@@ -83,6 +85,29 @@ compareWith('Redis 8', 'the operators of BITOP', [
     requests(`a; a b; b a; a b c; b c a; a a; a b a a; no a; a no; no no; a list; list; long longer b
       longer a long`).flatMap((keys) => [`BITOP ${operation} result ${keys}`, 'GET result']),
   ),
+]);
+
+compareWith(
+  'Redis 8',
+  'conditions on a digest',
+  onEachKey(`DIGEST k; SET k new IFDEQ ${OLD_DIGEST}; SET k new IFDNE ${OLD_DIGEST} GET; SET k new IFDEQ short
+    SET k new IFDNE zzzzzzzzzzzzzzzz; SET k new IFEQ old IFDEQ ${OLD_DIGEST}; DELEX k IFDEQ ${OLD_DIGEST.toUpperCase()}
+    DELEX k IFDNE ${OLD_DIGEST}; DELEX k IFDNE short`),
+);
+
+/** XXH3 has a method for each of several ranges of lengths, and we read long values in parts of 64 KiB. */
+const HASHED_LENGTHS = [
+  ...Array.from({ length: 20 }, (_, length) => length),
+  ...[32, 64, 96, 128, 144, 240, 256, 1024, 2048, 65_536, 65_600, 300_000].flatMap((at) => [
+    at - 1,
+    at,
+    at + 1,
+  ]),
+];
+
+compareWith('Redis 8', 'DIGEST', [
+  ...HASHED_LENGTHS.flatMap((length) => [['SET', 'k', bytes(length, length)], 'DIGEST k']),
+  ...requests('SETRANGE k 9000000 end; DIGEST k; SET k 12345; DIGEST k'),
 ]);
 
 const NOTIFYING = {

@@ -21,6 +21,7 @@ const GENERAL: fc.Arbitrary<Words> = fc.oneof(
   words('PEXPIREAT', keyArbitrary, later, one('GT', 'LT', 'NX')),
   words('SET', 'text', '1', one('KEEPTTL', 'NX', 'GET')),
   words('SET', 'text', '2', one('IFEQ', 'IFNE'), '1'),
+  words('SET', 'text', '3', 'IFDNE', '65cd25028f98f158'),
   words('DELEX', 'text', one('IFEQ', 'IFNE'), '1'),
   words('BITOP', one('DIFF', 'DIFF1', 'ANDOR', 'ONE'), 'combined', 'text', 'combined'),
   words('SET', 'text', '1', 'PXAT', later),

@@ -42,12 +42,14 @@ import { STREAM_COMMANDS } from './stream/streams.ts';
 import { SUBSEQUENCE_COMMANDS } from './string/common-subsequence.ts';
 import { CONDITIONAL_DELETE_COMMANDS } from './string/conditional-deletes.ts';
 import { COUNTER_COMMANDS } from './string/counters.ts';
+import { DIGEST_COMMANDS } from './string/digests.ts';
 import { STRING_COMMANDS } from './string/strings.ts';
 import { SUBSTRING_COMMANDS } from './string/substrings.ts';
 
 export const COMMANDS: readonly Command[] = [
   ...STRING_COMMANDS,
   ...CONDITIONAL_DELETE_COMMANDS,
+  ...DIGEST_COMMANDS,
   ...SUBSTRING_COMMANDS,
   ...COUNTER_COMMANDS,
   ...SUBSEQUENCE_COMMANDS,

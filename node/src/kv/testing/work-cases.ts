@@ -175,6 +175,7 @@ export const OTHER_REQUESTS: readonly string[] = [
     INCRBYFLOAT number $A; DELIFEQ string $B; LCS word word IDX; LCS string number
     BITCOUNT string; BITPOS string 0 0 -1 BIT; BITOP XOR new string other; BITOP OR new string $ABSENT
     SET string v IFNE $B; DELEX string IFNE $B; MSETEX 2 string v $KEY $A KEEPTTL
+    DIGEST string; SET string v IFDEQ 0123456789abcdef; DELEX string IFDNE 0123456789abcdef
     BITOP DIFF1 new string other $ABSENT; BITOP ONE new string other string $ABSENT
     BITOP NOT new string; BITOP AND new string $ABSENT; PFADD counter $A
     PFCOUNT counter $ABSENT; PFMERGE new counter $ABSENT

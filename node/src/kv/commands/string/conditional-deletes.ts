@@ -24,7 +24,7 @@ export const CONDITIONAL_DELETE_COMMANDS: readonly Command[] = [
     },
   }),
   command({
-    syntax: 'DELEX key [IFEQ value|IFNE value]',
+    syntax: 'DELEX key [IFEQ value|IFNE value|IFDEQ digest|IFDNE digest]',
     summary: 'Delete a key if its value meets a condition',
     difference: 'From Redis 8.4. A condition needs permission to read the key',
     group: 'string',

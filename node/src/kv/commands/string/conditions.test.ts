@@ -32,6 +32,41 @@ test('DELEX deletes a string that meets the condition, and any key without a con
   assert.deepEqual(replies(caller, 'DELEX a IFEQ 1; DELEX b IFNE 2; DELEX list; DBSIZE'), [1, 1, 1, 0]);
 });
 
+/** The library xxHash 0.8.1 computed these for the bytes 0, 1, … 250, 0, 1, … of each length. */
+const DIGESTS = [
+  [0, '2d06800538d394c2'],
+  [3, '5f4299fc161c9cbb'],
+  [8, '3a1c2d7c85af88f8'],
+  [16, '8355e3a6f61770db'],
+  [100, '004e4f921a64bd1c'],
+  [240, '375a384d957fe865'],
+  [241, '02e8cd95421c6d02'],
+  [1024, 'e5d78bafa45b2aa5'],
+  [1025, 'e95c42288f28186e'],
+  [200000, 'f0543157a23a8634'],
+] as const;
+
+test('DIGEST is the XXH3 hash, which IFDEQ and IFDNE compare', () => {
+  const caller = new Caller();
+  const pattern = Uint8Array.from({ length: 251 }, (_, index) => index);
+  for (const [length, digest] of DIGESTS) {
+    caller.words('SET', 'a', Buffer.alloc(length, pattern).toString('latin1'));
+    assert.deepEqual(replies(caller, `DIGEST a; SET a 1 IFDNE ${digest}; DELEX a IFDEQ ${digest}`), [
+      digest,
+      null,
+      1,
+    ]);
+  }
+});
+
+test('a digest that exceeds the work budget refuses the write', () => {
+  const caller = new Caller();
+  caller.call('SETRANGE a 8000000 x');
+  caller.setWorkBudget(1_000_000);
+  assert.match(errorOf(caller.call('SET a 1 IFDNE 0123456789abcdef')), /budget/);
+  assert.equal(caller.call('STRLEN a'), 8_000_001);
+});
+
 test('MSETEX sets all keys or none', () => {
   const caller = new Caller();
   assert.deepEqual(replies(caller, 'MSETEX 2 a 1 b 2 NX PX 70; PTTL a; PTTL b'), [1, 70, 70]);

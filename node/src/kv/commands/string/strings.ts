@@ -42,7 +42,7 @@ export const STRING_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax:
-      'SET key value [NX|XX|IFEQ value|IFNE value] [GET] [EX seconds|PX milliseconds|EXAT unix-seconds|PXAT unix-milliseconds|KEEPTTL]',
+      'SET key value [NX|XX|IFEQ value|IFNE value|IFDEQ digest|IFDNE digest] [GET] [EX seconds|PX milliseconds|EXAT unix-seconds|PXAT unix-milliseconds|KEEPTTL]',
     summary: 'Set the value of a key',
     difference:
       'Conditions on the value are from Redis 8.4. They need version 4, and permission to read the key',
@@ -232,7 +232,13 @@ const MSETEX_OPTIONS = { NX: flag, XX: flag, KEEPTTL: flag, ...EXPIRY_OPTIONS };
 const MSETEX_RULES = { exclusive: [['NX', 'XX'], TTL_RIVALS] } as const;
 
 const OLDER_SET_OPTIONS = { ...MSETEX_OPTIONS, GET: flag };
-const SET_OPTIONS = { ...OLDER_SET_OPTIONS, IFEQ: readText, IFNE: readText };
+const SET_OPTIONS = {
+  ...OLDER_SET_OPTIONS,
+  IFEQ: readText,
+  IFNE: readText,
+  IFDEQ: readText,
+  IFDNE: readText,
+};
 const SET_RULES = { exclusive: [['NX', 'XX', ...VALUE_CONDITIONS], TTL_RIVALS] } as const;
 
 const KEYWORDS_WITH_VALUE: ReadonlySet<string> = new Set([...EXPIRY_KEYWORDS, ...VALUE_CONDITIONS]);
