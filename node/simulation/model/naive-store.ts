@@ -335,9 +335,7 @@ export class NaiveStore {
       case 'DELEX':
         return Number((this.#value(key) === args[2]) === (second === 'IFEQ') && this.#delete(key));
       case 'MSETEX':
-        assert.deepEqual([key, args[5]], ['2', 'PX'], 'other forms of MSETEX are not modelled');
-        for (const at of [1, 3]) this.#set(args[at] as string, args[at + 1] as string, args.slice(5), nowMs);
-        return 1;
+        return this.#setTwo(args, nowMs);
       case 'FLUSHALL':
         return this.#flush();
       case 'PUBLISH':
@@ -538,6 +536,12 @@ export class NaiveStore {
     if (!refused) this.#put(key, value, deadlineMs);
     if (options.returnsOld) return before;
     return refused ? null : OK;
+  }
+
+  #setTwo(args: readonly string[], nowMs: number): Reply {
+    assert.deepEqual([args[0], args[5]], ['2', 'PX'], 'other forms of MSETEX are not modelled');
+    for (const at of [1, 3]) this.#set(args[at] as string, args[at + 1] as string, args.slice(5), nowMs);
+    return 1;
   }
 
   #increase(key: string, by: string): Reply {

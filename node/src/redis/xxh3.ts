@@ -39,8 +39,11 @@ const INITIAL_LANES: Lanes = Float64Array.from(
   ),
 );
 
+/** The specification switches to lanes above this length. */
 const SHORT_BYTES_MAX = 240;
+/** A stripe has one word for each lane. */
 const STRIPE_BYTES = 64;
+/** The secret covers this many bytes of stripes, after which the lanes are scrambled. */
 const BLOCK_BYTES = 1024;
 /** The input is read in parts of this size, which is a whole number of blocks. */
 const PART_BYTES = 64 * BLOCK_BYTES;
