@@ -1,9 +1,10 @@
 /**
- * The snapshots that clients request with SAVE and BGSAVE, on any port of this replica. Those that the replica
- * takes by itself correspond to rewrites of Redis's append-only file, so they are not saves.
+ * The snapshots that clients request with SAVE and BGSAVE, on any port of this replica. Those that the
+ * replica takes by itself correspond to rewrites of Redis's append-only file, so they are not saves.
  */
-import type { SnapshotTaking } from '../admin/snapshot-route.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
+
+type SnapshotTaking = (done: (error: Error | undefined, slot: number) => void) => void;
 
 export class Saves {
   /** When the last save succeeded, on the wall clock. As in Redis, it begins as the time of the start. */
