@@ -180,3 +180,22 @@ test('every replica confirms that it is a master, and takes a snapshot for SAVE'
     assert.match(metrics, /^paxoskv_snapshots_taken_total(?:\{.*\})? [1-9]/m);
   }
 });
+
+test('CONFIG SET timeout closes idle clients, but no blocked client, subscriber or monitor', async (t) => {
+  const { redisPort } = (await RealCluster.start(t, 1)).address(0);
+  const send = async (line: string, reply: RegExp): Promise<RawClient> => {
+    const client = await RawClient.open(redisPort);
+    t.after(() => client.close());
+    client.send(`${line}\n`);
+    await client.expectMatch(reply);
+    return client;
+  };
+  const blocked = await send('PING\nBLPOP queue 0', /PONG/);
+  const subscriber = await send('SUBSCRIBE news', /:1\r\n/);
+  const monitor = await send('MONITOR', /OK/);
+  await (await send('CONFIG SET timeout 1', /OK/)).expectClosed();
+  await send('CONFIG SET timeout 0\nRPUSH queue job\nPUBLISH news hello', /:1\r\n:1\r\n/);
+  await blocked.expectMatch(/job/);
+  await subscriber.expectMatch(/hello/);
+  await monitor.expectMatch(/hello/);
+});

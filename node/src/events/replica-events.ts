@@ -17,6 +17,7 @@ export type CutReason =
   | 'slow-subscriber'
   | 'missed-messages'
   | 'unauthenticated'
+  | 'idle'
   | 'password-revoked';
 
 /** Limits that an HTTP request is answered 503 for. */

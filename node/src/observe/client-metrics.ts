@@ -12,6 +12,7 @@ const REASONS: readonly CutReason[] = [
   'slow-subscriber',
   'missed-messages',
   'unauthenticated',
+  'idle',
   'password-revoked',
 ];
 const LIMITS: readonly ServerLimit[] = ['calls', 'bodies', 'unread-answers'];

@@ -77,6 +77,8 @@ export const SINCE = {
   pacing: 4,
   /** The setting `work-budget` and the memory budget replace the limits in `kv/older-limits.ts`. */
   budgets: 4,
+  /** `timeout` is a setting, after which each replica closes its idle Redis clients. */
+  idleTimeout: 4,
   /** The limit on keys also counts those without a fixed position, as after `numkeys` or `STREAMS`. */
   movableKeysCount: 4,
   /**

@@ -13,6 +13,7 @@ import type { Tls } from '../tls/tls.ts';
 import { Client } from './client/client.ts';
 import { ClientMemory } from './connection/client-memory.ts';
 import { Connection } from './connection/connection.ts';
+import { closeIdleClients } from './connection/idle-timeout.ts';
 import { Diagnostics } from './diagnostics/diagnostics.ts';
 import { CLIENTS_MAX, CLOSE_TIMEOUT_MS, LINGER_MS, UNSENT_BYTES_MIN } from './limits.ts';
 import { SERVER_SLICE_MS_MIN } from '../flow/limits.ts';
@@ -110,6 +111,7 @@ export class RespServer implements ServerContext {
     this.clientsMax = Math.min(CLIENTS_MAX, limiter.max);
     this.unauthenticated = new UnauthenticatedClients(this.clientsMax);
     this.#server = this.#makeServer(tls);
+    this.#server.once('close', closeIdleClients(this.replica, this.clients));
     limiter.guard(this.#server, {
       callers: 'Redis clients',
       max: CLIENTS_MAX,

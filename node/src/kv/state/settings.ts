@@ -26,6 +26,9 @@ const LOG_ENTRIES_MAX = 10_000;
 /** The leader acts on this setting: see `replica/writes/memory-agreement.ts`. */
 export const ENFORCE_MEMORY_SETTING = 'enforce-memory-budget';
 
+/** The seconds after which idle Redis clients are closed. Older releases accept only its initial value. */
+export const IDLE_TIMEOUT_SETTING = 'timeout';
+
 export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ...settingsSince(SINCE.settings, [
     ['acllog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
@@ -51,6 +54,7 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
     [WORK_BUDGET_SETTING, integer(WORK_BUDGET_DEFAULT, WORK_BUDGET_MIN, WORK_BUDGET_MAX)],
   ]),
   ...settingsSince(SINCE.safeQuota, [[ENFORCE_MEMORY_SETTING, oneOf('auto', 'yes', 'no')]]),
+  ...settingsSince(SINCE.idleTimeout, [[IDLE_TIMEOUT_SETTING, integer(0, 0, 2 ** 31 - 1)]]),
 ]);
 
 /** Names of older versions of Redis. */

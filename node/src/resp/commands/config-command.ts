@@ -79,7 +79,6 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['slaveof', ''],
     // Streams are trimmed in blocks of a fixed number of entries, regardless of their size in bytes.
     ['stream-node-max-bytes', '0'],
-    ['timeout', '0'],
     ...[...SETTINGS.keys(), ...SETTING_ALIASES.keys()].map(
       (name) => [name, settingOf(server.replica.definitions, settingName(name))] as const,
     ),

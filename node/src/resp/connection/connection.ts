@@ -94,6 +94,19 @@ export class Connection implements DispatcherOwner {
     };
   }
 
+  /** The bytes received and sent so far. */
+  get transferredBytes(): number {
+    return this.#socket.bytesRead + this.#socket.bytesWritten;
+  }
+
+  /** Whether the client waits for a reply, or listens as a subscriber or a monitor. */
+  get expectsOutput(): boolean {
+    const { subscriber, endMonitor } = this.client;
+    return (
+      this.#stalled || !this.#output.isEmpty || subscriber?.isSubscribed === true || endMonitor !== undefined
+    );
+  }
+
   unblock(reply: Reply): boolean {
     return this.#dispatcher.unblock(reply);
   }

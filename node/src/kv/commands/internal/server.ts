@@ -4,7 +4,7 @@ import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { RECORD_BYTES } from '../../limits.ts';
 import { OK, type Reply } from '../../../redis/reply.ts';
-import { settingName, SETTINGS } from '../../state/settings.ts';
+import { IDLE_TIMEOUT_SETTING, settingName, SETTINGS } from '../../state/settings.ts';
 import { command } from '../../declaration/declaration.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
@@ -50,7 +50,11 @@ function configure(store: StoreScope, args: readonly string[]): Reply {
 }
 
 function versionOfSettings(args: readonly string[]): number {
-  const names = args.filter((_, index) => index % 2 === 1);
+  // Older releases accept `timeout 0` beside other settings, so it must keep working during an upgrade.
+  const names = args.filter(
+    (name, index) =>
+      index % 2 === 1 && !(settingName(name) === IDLE_TIMEOUT_SETTING && args[index + 1] === '0'),
+  );
   return names.reduce((version, name) => Math.max(version, SETTINGS.get(settingName(name))?.since ?? 0), 0);
 }
 
