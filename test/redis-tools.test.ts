@@ -158,11 +158,9 @@ test('a replica answers the requests of RedisInsight as Redis does', { skip }, a
   );
 });
 
-test('CLIENT PAUSE, MIGRATE and REPLICAOF are refused with what to use instead', async (t) => {
+test('MIGRATE and REPLICAOF are refused with what to use instead', async (t) => {
   const ours = await connectTo(t, (await runServer(t, new StoreReplica())).port);
   for (const [line, advice] of Object.entries({
-    'client pause 100 write': /^-ERR unknown subcommand 'pause': .*ACL SETUSER/,
-    'CLIENT UNPAUSE': /ACL SETUSER/,
     migrate: /^-ERR unknown command 'migrate': .*paxosctl export/,
     'REPLICAOF elsewhere 6379': /paxosctl import --from/,
   }))

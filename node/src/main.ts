@@ -44,6 +44,7 @@ import { MemoryGuard } from './memory/guard.ts';
 import { ProcessMemory } from './memory/process-memory.ts';
 import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './flow/background-throttle.ts';
+import { ClientPause } from './resp/client/client-pause.ts';
 import { ClientMemory } from './resp/connection/client-memory.ts';
 import { CLIENTS_MAX } from './resp/limits.ts';
 import { Diagnostics } from './resp/diagnostics/diagnostics.ts';
@@ -492,6 +493,7 @@ function makeClientServers(
   const redis = {
     ...shared,
     diagnostics,
+    pause: new ClientPause(),
     saves: new Saves(served, (done) => started.replica.snapshots.request(done), Date.now),
     passwords: access.passwords,
     memory: new ClientMemory(memory.clientsBytes),

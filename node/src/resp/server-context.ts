@@ -6,6 +6,7 @@ import type { SecretFile } from '../auth/secret-file.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { ClientHandle } from './client/client.ts';
+import type { ClientPause } from './client/client-pause.ts';
 import type { ClientMemory } from './connection/client-memory.ts';
 import type { Diagnostics } from './diagnostics/diagnostics.ts';
 import type { Saves } from './saves.ts';
@@ -36,6 +37,7 @@ export interface ServerContext {
   readonly statistics: Statistics;
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;
+  readonly pause: ClientPause;
   readonly memory: ClientMemory;
   readonly clients: ReadonlyMap<number, ClientHandle>;
   /** How many connections the port accepts; other ports of the process may leave fewer. */

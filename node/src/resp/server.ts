@@ -11,6 +11,7 @@ import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { Tls } from '../tls/tls.ts';
 import { Client } from './client/client.ts';
+import { ClientPause } from './client/client-pause.ts';
 import { ClientMemory } from './connection/client-memory.ts';
 import { Connection } from './connection/connection.ts';
 import { closeIdleClients } from './connection/idle-timeout.ts';
@@ -54,6 +55,8 @@ export interface RespServerOptions {
   readonly memory?: ClientMemory;
   /** Shared by all Redis ports, like `memory`. */
   readonly diagnostics?: Diagnostics;
+  /** Shared by all Redis ports, like `memory`. */
+  readonly pause?: ClientPause;
   /** Shared by all Redis ports. */
   readonly saves: Saves;
   /** Limits the connections of all client ports together. By default there is no limit. */
@@ -77,6 +80,7 @@ export class RespServer implements ServerContext {
   readonly memory: ClientMemory;
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;
+  readonly pause: ClientPause;
   readonly statistics: Statistics = {
     connectionsReceived: 0,
     connectionsRejected: 0,
@@ -102,6 +106,7 @@ export class RespServer implements ServerContext {
     this.memory = options.memory ?? new ClientMemory();
     this.diagnostics = options.diagnostics ?? new Diagnostics(options.replica, options.clock);
     this.saves = options.saves;
+    this.pause = options.pause ?? new ClientPause();
     this.observer = options.observer;
     this.topology = new Topology(options.replica, options.loadBalancer);
     this.passwords = options.passwords;

@@ -18,7 +18,7 @@ const ID_NOT_POSITIVE = new ErrorReply('ERR client-id should be greater than 0')
 export const CLIENT_COMMAND = containerCommand({
   syntax: 'CLIENT subcommand [arg ...]',
   summary: 'Manage connections',
-  difference: 'Covers the connections of one port of one replica. There is no PAUSE',
+  difference: 'Covers the connections of one port of one replica',
   group: 'connection',
   since: 2,
   flags: ['noscript', 'loading', 'stale'],
@@ -65,6 +65,23 @@ export const CLIENT_COMMAND = containerCommand({
       summary: 'End the wait of a connection of this port for an element',
       since: 3,
       run: unblock,
+    }),
+    subcommand({
+      syntax: 'PAUSE timeout [WRITE|ALL]',
+      summary: 'Delay all commands of Redis clients, or only their writes, for some milliseconds',
+      difference: 'Covers both Redis ports of one replica. Other replicas, HTTP and expiry continue',
+      since: 4,
+      run: pause,
+    }),
+    subcommand({
+      syntax: 'UNPAUSE',
+      summary: 'End the pause of this replica',
+      difference: 'Also ends a pause of all commands',
+      since: 4,
+      run: ({ server }) => {
+        server.pause.end();
+        return OK;
+      },
     }),
     subcommand({
       syntax: 'REPLY (ON|OFF|SKIP)',
@@ -231,6 +248,18 @@ function unblock({ server }: Caller, args: Arguments<2>): ClientReply {
       ? new ErrorReply('UNBLOCKED client unblocked via CLIENT UNBLOCK')
       : NULL_ARRAY;
   return server.clients.get(Number(id))?.unblock(ending) === true ? 1 : 0;
+}
+
+function pause({ server }: Caller, args: Arguments<2>): ClientReply {
+  const [, text, given = 'ALL'] = args;
+  if (args.length > 3) return SYNTAX_ERROR;
+  if (!/^(?:write|all)$/i.test(given)) return new ErrorReply('ERR CLIENT PAUSE mode must be WRITE or ALL');
+  const durationMs = parseInteger(text);
+  if (durationMs === undefined) return new ErrorReply('ERR timeout is not an integer or out of range');
+  if (durationMs < 0) return new ErrorReply('ERR timeout is negative');
+  if (typeof durationMs !== 'number') return new ErrorReply('ERR timeout is out of range');
+  server.pause.begin(given.toUpperCase() === 'ALL' ? 'all' : 'write', durationMs);
+  return OK;
 }
 
 function killOne(caller: Caller, handle: ClientHandle): void {

@@ -9,7 +9,6 @@ import { ErrorReply, Status } from '../../redis/reply.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import type { Client, ClientHandle } from '../client/client.ts';
 import type { ServerContext } from '../server-context.ts';
-import { MISSING_COMMANDS } from '../dispatch/missing-commands.ts';
 import { type CommandFlag, type CommandGroup } from '../../kv/declaration/categories.ts';
 import { type CommandTexts, HELP_TEXTS } from '../../kv/declaration/declaration.ts';
 import { type ArgumentsOf, arityOf, splitSyntax } from '../../kv/declaration/syntax.ts';
@@ -185,8 +184,6 @@ export function containerCommand(
 }
 
 export function unknownSubcommand(name: string, given: string): ErrorReply {
-  const advice = MISSING_COMMANDS.get(`${name}|${given}`.toLowerCase());
-  if (advice !== undefined) return new ErrorReply(`ERR unknown subcommand '${given}': ${advice}`);
   return new ErrorReply(`ERR unknown subcommand '${quotable(given)}'. Try ${name} HELP.`);
 }
 

@@ -92,6 +92,8 @@ function clientsFields(server: ServerContext): Fields {
     tracking_clients: server.replica.broker.tracking.clients,
     pubsub_clients: subscribers,
     watching_clients: watchers,
+    paused_actions: server.pause.mode ?? 'none',
+    paused_timeout_milliseconds: server.pause.remainingMs,
   };
 }
 

@@ -30,6 +30,7 @@ import { withHashes } from '../commands/acl-command.ts';
 import { type Caller, fullName, type Run } from '../commands/connection-command.ts';
 import type { RequestParser } from '../wire/parser.ts';
 import { admissionKind } from './admission-kind.ts';
+import { isPausedBy } from './paused-requests.ts';
 import { mustWaitForEarlier } from './program-order.ts';
 import type { PendingReply, ReplyQueue, Route } from '../connection/reply-queue.ts';
 import type { ServerContext } from '../server-context.ts';
@@ -60,6 +61,8 @@ export class Dispatcher implements ReplySink, Caller {
   /** When the client was last unblocked. Time spent blocked does not count towards a command's duration. */
   #waitEndedMs = 0;
   #hasLeft = false;
+  /** Set while CLIENT PAUSE holds the present request. It withdraws the client from the pause. */
+  #leavePause: (() => void) | undefined;
   /** Set while the replica holds the arguments of a large write. A connection has at most one. */
   #largeWrite: { readonly token: number; released?: () => void } | undefined;
 
@@ -100,7 +103,7 @@ export class Dispatcher implements ReplySink, Caller {
 
   /** Whether any request may be dispatched now. */
   mayDispatch(): boolean {
-    if (!this.#awaitsOutcome) return !this.access.isCatchingUp;
+    if (!this.#awaitsOutcome) return !this.access.isCatchingUp && this.#leavePause === undefined;
     this.#awaitsOutcome = this.#replies.unsettled > 0;
     return !this.#awaitsOutcome;
   }
@@ -127,6 +130,7 @@ export class Dispatcher implements ReplySink, Caller {
       this.client.subscriber?.refusalOf(entry.name);
     if (refusal !== undefined) return this.#refuseCommand(entry, refusal);
     if (mustWaitForEarlier(entry, this.#parser.bytes, this.#replies, this.#transaction)) return false;
+    if (this.server.pause.mode !== undefined && this.#waitsForPause(entry, args)) return false;
     if (entry.isPubSub && this.#mustCatchUp(entry)) return false;
     const kind = admissionKind(entry, this.#replies, this.#transaction, this.client.readOnly);
     const isRead = entry.data?.access === 'read' && !entry.isPubSub && !this.#transaction.open;
@@ -191,9 +195,10 @@ export class Dispatcher implements ReplySink, Caller {
   /** Stops waiting because the client has closed or half-closed the connection. */
   leave(): void {
     this.#hasLeft = true;
-    const leave = this.#wait?.leave;
+    const leave = this.#wait?.leave ?? this.#leavePause;
     if (leave === undefined) return;
     this.#endWait();
+    this.#endPause();
     leave();
     this.#connection.kill();
   }
@@ -221,7 +226,28 @@ export class Dispatcher implements ReplySink, Caller {
   }
 
   get isWaiting(): boolean {
-    return this.#wait !== undefined;
+    return this.#wait !== undefined || this.#leavePause !== undefined;
+  }
+
+  /** A paused client counts as blocked. As in Redis, its request is dropped if it disconnects. */
+  #waitsForPause(entry: CommandEntry, args: readonly string[]): boolean {
+    const { pause, statistics } = this.server;
+    if (pause.mode === undefined || !isPausedBy(pause.mode, entry, args, this.#transaction)) return false;
+    statistics.blockedClients += 1;
+    this.#leavePause = pause.hold(() => {
+      this.#endPause();
+      // The pause does not count towards the duration of the command.
+      this.arrivedMs = performance.now();
+      this.#connection.replied();
+    });
+    if (this.#hasLeft) this.leave();
+    return true;
+  }
+
+  #endPause(): void {
+    if (this.#leavePause === undefined) return;
+    this.#leavePause = undefined;
+    this.server.statistics.blockedClients -= 1;
   }
 
   #endWait(): void {

@@ -220,7 +220,7 @@ test('the libraries of Lua take extreme arguments', () => {
 });
 
 /** After these, a connection closes, stays silent or changes its protocol. */
-const DISRUPTIVE = /^(?:quit|reset|hello|client (?:kill|reply))$/;
+const DISRUPTIVE = /^(?:quit|reset|hello|client (?:kill|pause|reply))$/;
 const END = 'the end of the replies';
 const ENDS = /\r\nthe end of the replies\r\n$/;
 

@@ -1,0 +1,47 @@
+/** The state of CLIENT PAUSE, which all Redis ports of one replica share. */
+
+export type PauseMode = 'write' | 'all';
+
+/** The longest delay that a timer of Node.js accepts. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+export class ClientPause {
+  /** Undefined while clients are not paused. */
+  mode: PauseMode | undefined;
+  /** Monotonic. */
+  #endMs = 0;
+  #timer: NodeJS.Timeout | undefined;
+  readonly #held = new Set<() => void>();
+
+  get remainingMs(): number {
+    return Math.max(0, Math.ceil(this.#endMs - performance.now()));
+  }
+
+  /** As in Redis, overlapping pauses have the later end and the stricter mode. */
+  begin(mode: PauseMode, durationMs: number): void {
+    if (this.mode !== 'all') this.mode = mode;
+    this.#endMs = Math.max(this.#endMs, performance.now() + durationMs);
+    this.#endWhenDue();
+  }
+
+  end(): void {
+    clearTimeout(this.#timer);
+    this.mode = undefined;
+    this.#endMs = 0;
+    for (const resume of this.#held) resume();
+    this.#held.clear();
+  }
+
+  /** Calls `resume` when the pause ends, unless the returned function is called first. */
+  hold(resume: () => void): () => void {
+    this.#held.add(resume);
+    return () => this.#held.delete(resume);
+  }
+
+  #endWhenDue(): void {
+    clearTimeout(this.#timer);
+    const { remainingMs } = this;
+    if (remainingMs === 0) this.end();
+    else this.#timer = setTimeout(() => this.#endWhenDue(), Math.min(remainingMs, TIMER_MS_MAX)).unref();
+  }
+}
