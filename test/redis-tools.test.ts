@@ -49,10 +49,12 @@ test('COMMAND tells the same arities and keys as Redis', { skip }, async (t) => 
   );
 });
 
+async function tips(port: number, names: string): Promise<string[][]> {
+  return (JSON.parse(await cli(port, `--json command info ${names}`)) as Info[]).map((info) => info[7]);
+}
+
 test('COMMAND has the routing tips of Redis, but does not let clients split MSET', { skip }, async (t) => {
   const names = 'get ttl hgetall del mget dbsize flushall keys ping script|load script|exists slowlog|len';
-  const tips = async (port: number, of: string): Promise<string[][]> =>
-    (JSON.parse(await cli(port, `--json command info ${of}`)) as Info[]).map((info) => info[7]);
   const { port } = await runServer(t, new StoreReplica());
   assert.deepEqual(await tips(port, names), await tips(await startRedis(t), names));
   assert.deepEqual(await tips(port, 'mset'), [[]]);
