@@ -52,7 +52,8 @@ const footprint = {
   heldBytes: 0,
   /** The part of the values of Lua that is never given back. It is unlimited if nothing is. */
   keptBytes: UNLIMITED,
-  waivesOverhead: false,
+  /** Overhead counts once no more than this many steps are left. */
+  overheadFromSteps: UNLIMITED,
 };
 let onGrowth: FootprintListener | undefined;
 
@@ -66,8 +67,8 @@ export interface BudgetSettings {
   readonly footprintBytes?: number;
   /** Whether loops give their garbage back to the footprint. */
   readonly reclaimsGarbage?: boolean;
-  /** Whether `spendOverhead` is free. */
-  readonly waivesOverhead?: boolean;
+  /** `spendOverhead` is free until the run has taken this many steps. */
+  readonly stepsWithoutOverhead?: number;
   readonly onFootprint?: FootprintListener | undefined;
 }
 
@@ -108,7 +109,7 @@ export function spendBytes(count: number): void {
 
 /** For memory that counts only towards the footprint. */
 export function spendOverhead(count: number): void {
-  if (!footprint.waivesOverhead) growFootprint(count);
+  if (budget.steps <= footprint.overheadFromSteps) growFootprint(count);
 }
 
 function growFootprint(count: number): void {
@@ -170,7 +171,7 @@ export function resetBudget(settings: BudgetSettings): void {
   footprint.keptBytes = settings.reclaimsGarbage === true ? 0 : UNLIMITED;
   footprint.bytesMax = settings.footprintBytes ?? UNLIMITED;
   footprint.nextCheckBytes = Math.min(footprint.bytesMax, CHECK_INTERVAL_BYTES);
-  footprint.waivesOverhead = settings.waivesOverhead === true;
+  footprint.overheadFromSteps = settings.steps - (settings.stepsWithoutOverhead ?? 0);
   onGrowth = settings.onFootprint;
 }
 

@@ -39,6 +39,11 @@ const fills = (spareBytes: number): string =>
        local count = math.floor(2 ^ 28 - collectgarbage('count') * 1024 - ${spareBytes})
        return #string.rep('x', count)`;
 
+/** A script that keeps 30,000 hashes. Before that, it takes a million steps for every 20 long hashes. */
+const keepsHashesAfter = (millions: number): string =>
+  `local s = ('x'):rep(1e5) for i = 1, ${20 * millions} do redis.sha1hex(s) end
+   local t = {} for i = 1, 30000 do t[i] = redis.sha1hex('') end return #t`;
+
 function assertError(reply: Reply, pattern: RegExp): void {
   assert.ok(reply instanceof ErrorReply);
   assert.match(reply.message, pattern);
@@ -94,6 +99,13 @@ describe('the memory budget of scripts', () => {
     caller.store.executor.execute(INTERNAL.safeQuota, [String(36 * MIB), '0'], caller);
     assert.equal(caller.run(smallTables), 30_000);
     assertError(caller.run('local t = {} while true do t[#t + 1] = {1} end'), /budget of 8388608 bytes/);
+  });
+
+  it('counts that overhead once a script has taken more steps than release 0.2.0 allowed', () => {
+    const caller = new BudgetCaller().agree(2);
+    caller.store.executor.execute(INTERNAL.safeQuota, [String(36 * MIB), '0'], caller);
+    assert.equal(caller.run(keepsHashesAfter(20)), 30_000);
+    assertError(caller.run(keepsHashesAfter(40)), /budget of 2097152 bytes/);
   });
 
   it('counts the arrays of a result in an exempt cluster, because few tables can make any number', () => {

@@ -1,6 +1,7 @@
 /** The memory that the current script may take. `state/script-memory.ts` holds the budget of the cluster. */
 import { UNLIMITED } from '../../lua/budget.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
+import { OLDER_SCRIPT_BUDGET } from '../older-limits.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { isExemptFromBudget } from '../state/safe-quota.ts';
 import { agreedScriptMemory } from '../state/script-memory.ts';
@@ -16,7 +17,10 @@ export function footprintBytesMax({ state, scripts }: StoreScope): number {
 /**
  * Release 0.2.0 did not count the overhead of the host, which can double the size of small tables. A larger
  * budget would admit its scripts too, but would let one that builds strings take twice the memory it could.
+ * A script that has taken more steps than that release allowed did not work there, so its overhead counts.
  */
-export function waivesOverhead({ state }: StoreScope): boolean {
-  return state.agreedVersion >= SINCE.scriptMemory && isExemptFromBudget(state);
+export function stepsWithoutOverhead({ state }: StoreScope): number {
+  return state.agreedVersion >= SINCE.scriptMemory && isExemptFromBudget(state)
+    ? OLDER_SCRIPT_BUDGET.steps
+    : 0;
 }

@@ -21,7 +21,7 @@ import { isGrowthRefusal } from '../error-replies.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { oneLine, replyOfLua } from './conversions.ts';
-import { footprintBytesMax, waivesOverhead } from './memory-budget.ts';
+import { footprintBytesMax, stepsWithoutOverhead } from './memory-budget.ts';
 import { LimitReached, ScriptClient } from './script-client.ts';
 import type { ScriptFlag } from './shebang.ts';
 import { WORK_BUDGET_SETTING, STEPS_PER_WORK } from '../limits.ts';
@@ -112,7 +112,7 @@ export function withinBudget<Result extends Reply | object>(
     steps,
     bytes,
     footprintBytes: footprintBytesMax(store),
-    waivesOverhead: waivesOverhead(store),
+    stepsWithoutOverhead: stepsWithoutOverhead(store),
     onFootprint: isReading ? undefined : host.onFootprint,
     reclaimsGarbage: hasBudgets(store.state),
     seed: Math.floor(random * 2 ** 31),
