@@ -23,8 +23,8 @@ const RESULTS = String.raw`
 {redis.call('zrange', 'z', 0, -1, 'withscores'), redis.call('xread', 'streams', 'x', 0), redis.call('lpop', 'none', 2)}
 {redis.call('echo', 2^53), redis.call('echo', 0.5), redis.call('echo', 1/0), redis.call('PiNg'), redis.call('select', 0)}
 {redis.pcall(), redis.pcall('nothing'), redis.pcall('get'), redis.pcall('get', {}), redis.pcall('get', 'h')}
-{redis.pcall('multi'), redis.pcall('eval', '', 0), redis.pcall('script', 'flush'), redis.pcall('blpop', 'l', 0)}
-{redis.pcall('xread', 'block', 0, 'streams', 'x', 0), redis.call('blmpop', 0, 1, 'none', 'left')}
+{redis.pcall('multi'), redis.pcall('eval', '', 0), redis.pcall('script', 'flush')}
+{redis.call('blmpop', 0, 1, 'none', 'left')}
 {pcall(redis.call, 'get', 'h')}
 {redis.acl_check_cmd('get', 'h'), pcall(redis.acl_check_cmd, 'nothing')}
 redis.call('get', 'h')

@@ -13,9 +13,10 @@ if ARGV[2] == 'fails' then error('failed', 0) end
 if ARGV[2] == 'runs away' then string.rep('x', 2 ^ 29) end
 if ARGV[2] == 'is large' then string.rep('x', 40 * 2 ^ 20) end
 if ARGV[2] == 'takes long' then table.insert({}, -2 ^ 31 + 2, 0) end
+if ARGV[2] == 'waits' then while os.clock() < 0.0001 do server.call('MEMORY', 'USAGE', 'l' .. KEYS[1]) end end
 return {count, length}`;
 export const SCRIPT_SHA = hash('sha1', SCRIPT);
-export const SCRIPT_ENDINGS = ['returns', 'returns', 'fails', 'runs away', 'is large', 'takes long'];
+export const SCRIPT_ENDINGS = ['returns', 'waits', 'fails', 'runs away', 'is large', 'takes long'];
 
 const DEFINITION_BYTES = 96;
 const MIB = 2 ** 20;
@@ -58,6 +59,8 @@ export class NaiveScripts {
     if (excess !== undefined) return new ErrorReply(excess);
     const replies = [call('INCRBY', `n${key}`, '1'), call('RPUSH', `l${key}`, value)];
     call('DEL', key);
+    if (ending === 'waits' && version < 4)
+      return errorAt(8, "ERR user_script:8: Script attempted to access nonexistent global variable 'os'");
     return ending === 'fails' ? errorAt(4, 'ERR failed') : replies;
   }
 

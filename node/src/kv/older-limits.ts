@@ -61,6 +61,16 @@ export const OLDER_TRANSACTION_WORK = { base: 16_000, ofKey: 2, ofScripts: 80_00
 /** The steps of a script, and the bytes that it may allocate, add to the data and hold for rollback. */
 export const OLDER_SCRIPT_BUDGET = { steps: 40_000_000, bytes: 256 * 1024 * 1024 } as const;
 
+/** The blocking commands that scripts may not call, as in Redis 7.0. */
+export const OLDER_NOT_IN_SCRIPTS: ReadonlySet<string> = new Set([
+  'BLPOP',
+  'BRPOP',
+  'BLMOVE',
+  'BRPOPLPUSH',
+  'BZPOPMIN',
+  'BZPOPMAX',
+]);
+
 /** Each runaway script of a batch divides the budget of the following ones by the next of these numbers. */
 export const OLDER_BUDGET_DIVISORS = [1, 8, 64, 512] as const;
 

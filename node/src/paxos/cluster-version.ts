@@ -57,6 +57,10 @@ export const SINCE = {
   wholeUnits: 4,
   /** The memory budget of scripts is in the log, and includes the overhead of the host. */
   scriptMemory: 4,
+  /** Scripts and functions have the variables `server` and `os`, and the field `SERVER_NAME`. */
+  newerScriptGlobals: 4,
+  /** Scripts may call blocking commands, which return at once, and `MEMORY USAGE` and a few others. */
+  moreScriptCommands: 4,
   /** The data size that the smallest member can hold is in the log, and acts as a quota. */
   safeQuota: 4,
   /** `kv.check` makes all replicas compute a digest of their data at its slot. */

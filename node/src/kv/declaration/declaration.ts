@@ -111,7 +111,7 @@ export interface Declaration<
   readonly channels?: (args: Args) => readonly string[];
   /** The option by which the request reads keys that it does not name. It needs access to all keys. */
   readonly optionWithKeyPattern?: (args: Args) => string | undefined;
-  /** The error if a script must not call the command with these arguments. */
+  /** The error if a script of cluster version 3 must not call the command with these arguments. */
   readonly refuseInScript?: (args: Args) => ErrorReply | undefined;
   /** Multiplies the steps that a script is charged, if a unit of this command's work is unusually slow. */
   readonly scriptStepFactor?: number;

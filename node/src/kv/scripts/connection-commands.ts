@@ -6,9 +6,11 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import { type Command, wrongArity } from '../declaration/command.ts';
 import { NOT_AN_INTEGER } from '../error-replies.ts';
 import { parseInteger } from '../../redis/integer.ts';
+import { keySlot } from '../../redis/key-slot.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../redis/reply.ts';
 import { command } from '../declaration/declaration.ts';
-import { type CommandFlag } from '../declaration/categories.ts';
+import { asKeyword } from '../declaration/keyword.ts';
+import { MEMORY_USAGE_CODE, refuseUsageOptions } from './memory-usage.ts';
 
 /** The Redis version that scripts see. They can read it, so it may change only with the cluster version. */
 export const SCRIPTING_VERSION = { text: '7.2.0', number: 0x07_02_00 } as const;
@@ -16,7 +18,7 @@ export const SCRIPTING_VERSION = { text: '7.2.0', number: 0x07_02_00 } as const;
 export const NOT_ALLOWED = new ErrorReply('ERR This Redis command is not allowed from script');
 
 /** Connection commands have no code, because they are never logged. */
-export const NO_CODE = 0;
+const NO_CODE = 0;
 
 const PONG = new Status('PONG');
 const INFO = `# Server\r\nredis_version:${SCRIPTING_VERSION.text}\r\n\r\n# Replication\r\nrole:master\r\n`;
@@ -26,36 +28,67 @@ const REFUSED =
   'PUNSUBSCRIBE PXKV.ONCE PXKV.SESSION QUIT READONLY READWRITE RESET ROLE SLOWLOG SSUBSCRIBE SUBSCRIBE SUNSUBSCRIBE ' +
   'FUNCTION SCRIPT UNSUBSCRIBE UNWATCH WAIT WAITAOF WATCH';
 
-export const CONNECTION_COMMANDS: ReadonlyMap<string, Command> = new Map([
-  entry('PING [message]', ['fast']),
-  entry('ECHO message', ['fast']),
-  entry('SELECT index', ['fast']),
-  entry('INFO [section ...]', []),
-  ...REFUSED.split(' ').map((name) => entry(`${name} [arg ...]`, ['noscript'])),
+/** Executes a command of the store, and charges the script for it. */
+type Execute = (code: number, args: readonly string[]) => Reply;
+
+type Answer = (args: readonly string[], execute: Execute) => Reply;
+
+export interface StandIn {
+  /** Provides the arity, and the name for ACL rules. It is never executed. */
+  readonly command: Command;
+  /** Undefined if scripts may not call the command. */
+  readonly answer: Answer | undefined;
+}
+
+const COMMANDS: ReadonlyMap<string, StandIn> = new Map(
+  [
+    standIn('PING [message]', SINCE.scripts, ping),
+    standIn('ECHO message', SINCE.scripts, ([message]) => message as string),
+    standIn('SELECT index', SINCE.scripts, ([index]) => select(index as string)),
+    standIn('INFO [section ...]', SINCE.scripts, () => INFO),
+    ...REFUSED.split(' ').map((name) => standIn(`${name} [arg ...]`, SINCE.scripts)),
+  ].map((each) => [each.command.name, each]),
+);
+
+/** The exceptions among the subcommands of refused commands. Their arguments begin with the subcommand. */
+const SUBCOMMANDS: ReadonlyMap<string, StandIn> = new Map([
+  ['MEMORY USAGE', standIn('MEMORY USAGE key [SAMPLES count]', SINCE.moreScriptCommands, memoryUsage)],
+  ['MEMORY PURGE', standIn('MEMORY PURGE', SINCE.moreScriptCommands, () => OK)],
+  [
+    'CLUSTER KEYSLOT',
+    standIn('CLUSTER KEYSLOT key', SINCE.moreScriptCommands, ([, key]) => keySlot(key as string)),
+  ],
 ]);
 
-function entry(syntax: string, flags: readonly CommandFlag[]): [string, Command] {
-  const answered: Command = command({
+/** `name` must be in upper case. */
+export function findStandIn(name: string, args: readonly string[], version: number): StandIn | undefined {
+  const subcommand = SUBCOMMANDS.get(`${name} ${asKeyword(args[0])}`);
+  return [subcommand, COMMANDS.get(name)].find((each) => each !== undefined && each.command.since <= version);
+}
+
+function standIn(syntax: string, since: number, answer?: Answer): StandIn {
+  const declared = command({
     syntax,
     summary: 'Stand in for a command of the connection',
     group: 'internal',
     code: NO_CODE,
-    since: SINCE.scripts,
-    flags,
-    run: (_keyspace, args) => connectionReply(answered.name, args),
+    since,
+    flags: answer === undefined ? ['noscript'] : [],
+    run: () => NOT_ALLOWED,
   });
-  return [answered.name, answered];
+  return { command: declared, answer };
 }
 
-export function connectionReply(name: string, args: readonly string[]): Reply {
-  if (name === 'PING') return args.length > 1 ? wrongArity('ping') : (args[0] ?? PONG);
-  if (name === 'ECHO') return args[0] as string;
-  if (name === 'SELECT') return select(args[0] as string);
-  return name === 'INFO' ? INFO : NOT_ALLOWED;
+function ping(args: readonly string[]): Reply {
+  return args.length > 1 ? wrongArity('ping') : (args[0] ?? PONG);
 }
 
 function select(text: string): Reply {
   const index = parseInteger(text);
   if (index === undefined) return NOT_AN_INTEGER;
   return index === 0 ? OK : new ErrorReply('ERR DB index is out of range');
+}
+
+function memoryUsage(args: readonly string[], execute: Execute): Reply {
+  return refuseUsageOptions(args) ?? execute(MEMORY_USAGE_CODE, args.slice(1, 2));
 }

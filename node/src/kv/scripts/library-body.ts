@@ -8,8 +8,18 @@ import { call } from '../../lua/calls.ts';
 import { toText } from '../../lua/numbers.ts';
 import type { Chunk } from '../../lua/compiler/compiler.ts';
 import { createGlobals, protectGlobals } from '../../lua/sandbox.ts';
-import { LuaFunction, LuaTable, type LuaValue, NO_RESULTS, type Results, tableOf } from '../../lua/values.ts';
+import {
+  type Library,
+  LuaFunction,
+  LuaTable,
+  type LuaValue,
+  NO_RESULTS,
+  type Results,
+  tableOf,
+} from '../../lua/values.ts';
 import { BASIC_FIELDS, FUNCTION_FIELDS, raise } from './redis-library.ts';
+import { runningClient } from './run-script.ts';
+import { type ByVersion, withServerVariables } from './script-globals.ts';
 import { flagNamed, INVALID_NAME, NAME_PATTERN, SCRIPT_FLAGS, type ScriptFlag } from './shebang.ts';
 
 export interface FunctionInfo {
@@ -29,37 +39,51 @@ const NAMED_ARGUMENTS = new Set<LuaValue>(['function_name', 'callback', 'descrip
 let registered: Map<string, Registration> | undefined;
 let isLoggingOn = true;
 
-const loadingFields = tableOf({
+const LOADING_FIELDS: Library = {
   ...BASIC_FIELDS,
   log: (args) => (isLoggingOn ? BASIC_FIELDS.log(args) : NO_RESULTS),
   register_function: register,
+};
+
+const AFTER_LOADING = withServerVariables(FUNCTION_FIELDS, ({ api, libraries }) => {
+  const globals = createGlobals({ ...api, ...libraries });
+  return { globals, metatable: inheriting(globals) };
 });
-const loadingGlobals = tableOf({ redis: loadingFields });
-protectGlobals(loadingFields);
-protectGlobals(loadingGlobals);
 
-export const FUNCTION_GLOBALS = createGlobals({ redis: tableOf(FUNCTION_FIELDS) });
+export const FUNCTION_GLOBALS: ByVersion<LuaTable> = (version) => AFTER_LOADING(version).globals;
 
-const WHILE_LOADING = readOnly(tableOf({ __index: loadingGlobals }));
-const AFTER_LOADING = readOnly(tableOf({ __index: FUNCTION_GLOBALS }));
+/**
+ * A body cannot catch the error of reading an absent name. So one that was loaded under an earlier version
+ * does not read the names of a later one, and still registers the same functions.
+ */
+const WHILE_LOADING = withServerVariables(LOADING_FIELDS, ({ api }) => {
+  for (const fields of Object.values(api)) protectGlobals(fields);
+  return inheriting(protectGlobals(tableOf(api)));
+});
 
 /**
  * Returns the functions by lower-case name. A body cannot read data, the time or random numbers, so it
  * registers the same functions each time.
  */
 export function runBody(chunk: Chunk, occasion: 'load' | 'call'): ReadonlyMap<string, Registration> {
+  const version = runningClient().store.state.agreedVersion;
   const environment = readOnly(new LuaTable());
-  environment.metatable = WHILE_LOADING;
+  environment.metatable = WHILE_LOADING(version);
   registered = new Map();
   isLoggingOn = occasion === 'load';
   try {
     call(chunk(environment), []);
-    environment.metatable = AFTER_LOADING;
+    environment.metatable = AFTER_LOADING(version).metatable;
     return registered;
   } finally {
     registered = undefined;
     isLoggingOn = true;
   }
+}
+
+/** Returns the metatable of an environment that has these variables. */
+function inheriting(globals: LuaTable): LuaTable {
+  return readOnly(tableOf({ __index: globals }));
 }
 
 function readOnly(table: LuaTable): LuaTable {

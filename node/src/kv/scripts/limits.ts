@@ -26,6 +26,9 @@ export const SCRIPT_BYTES_MAX = MIB / 4;
  */
 export const TRANSACTION_SCRIPTS_BYTES_MAX = MIB / 2;
 
+/** A slow processor takes this many steps in a millisecond. It is also the rate of `os.clock`. */
+export const STEPS_PER_MS = 100_000;
+
 /** Compiling this many bytes counts as one unit of work. */
 export const COMPILED_BYTES = 2;
 

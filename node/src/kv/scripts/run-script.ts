@@ -23,6 +23,7 @@ import type { StoreScope } from '../scope/store-scope.ts';
 import { oneLine, replyOfLua } from './conversions.ts';
 import { footprintBytesMax, stepsWithoutOverhead } from './memory-budget.ts';
 import { LimitReached, ScriptClient } from './script-client.ts';
+import type { ByVersion } from './script-globals.ts';
 import type { ScriptFlag } from './shebang.ts';
 import { WORK_BUDGET_SETTING, STEPS_PER_WORK } from '../limits.ts';
 import { OLDER_AFTER_RUNAWAY, OLDER_BUDGET_DIVISORS, OLDER_SCRIPT_BUDGET } from '../older-limits.ts';
@@ -34,7 +35,7 @@ export interface Script {
   readonly name: string;
   /** Undefined for a script without a shebang. */
   readonly flags: readonly ScriptFlag[] | undefined;
-  readonly globals: LuaTable;
+  readonly globals: ByVersion<LuaTable>;
   run(keys: LuaTable, args: LuaTable): Results;
 }
 
@@ -116,7 +117,7 @@ export function withinBudget<Result extends Reply | object>(
     onFootprint: isReading ? undefined : host.onFootprint,
     reclaimsGarbage: hasBudgets(store.state),
     seed: Math.floor(random * 2 ** 31),
-    globals: script.globals,
+    globals: script.globals(store.state.agreedVersion),
   };
   let exceeded: BudgetExceeded | LimitReached | undefined;
   let usedSteps = steps;

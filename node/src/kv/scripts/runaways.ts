@@ -13,6 +13,7 @@ import { WORK_BUDGET_MIN } from '../limits.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { LIMIT_PREFIX } from '../state/definitions.ts';
 import { workBudget } from '../work/budgets.ts';
+import { STEPS_PER_MS } from './limits.ts';
 
 /** This name is written in snapshots, so it must never change. */
 const SETTING = `${LIMIT_PREFIX}runaway-scripts`;
@@ -26,8 +27,6 @@ const THROTTLED_SHARE = 1 / 8;
 /** A script that fails after less than this share of the budget does not start any throttling. */
 const HARMLESS_SHARE = 1 / 256;
 
-/** A slow processor takes this many steps in a millisecond. */
-const STEPS_PER_MS = 100_000;
 /** Covers the entries that were proposed together with a short runaway. */
 const THROTTLE_MS_MIN = 1_000;
 /**

@@ -11,10 +11,11 @@ import { nextRandom } from '../commands/support/random-choice.ts';
 import { doubleText } from '../../redis/double.ts';
 import { LONG_STRING_TOO_LONG, STRING_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX, STRING_BYTES_MAX, STEPS_PER_WORK } from '../limits.ts';
+import { OLDER_NOT_IN_SCRIPTS } from '../older-limits.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { commandOverheadBytes } from './command-overhead.ts';
-import { CONNECTION_COMMANDS, connectionReply, NO_CODE, NOT_ALLOWED } from './connection-commands.ts';
+import { findStandIn, NOT_ALLOWED, type StandIn } from './connection-commands.ts';
 import { detached, type ScriptProtocol } from './conversions.ts';
 import { hasBudgets, isOverWorkBudget } from '../work/budgets.ts';
 
@@ -36,13 +37,16 @@ const FRACTION_STEPS = 200;
  */
 const SIMPLE_WORK = 4;
 
-/** Caches commands by their lower-case and upper-case names. A lookup is faster than a case conversion. */
+/** Caches the store's commands by their lower-case and upper-case names, which saves a case conversion. */
 const spellings = new Map<string, Callable>();
 
 /** A command, together with what would otherwise be computed for each call. */
 interface Callable {
   readonly command: Command;
-  readonly isAllowed: boolean;
+  /** The first cluster version in which scripts may call it. */
+  readonly allowedSince: number;
+  /** Undefined for a command of the store. */
+  readonly answer: StandIn['answer'];
 }
 
 interface Request {
@@ -113,10 +117,13 @@ export class ScriptClient {
     if (request instanceof ErrorReply) return request;
     const { callable, args, bytes } = request;
     if (callable === undefined) return UNKNOWN;
+    const { command, answer } = callable;
     return (
       this.#refuse(callable, args) ??
-      refuseSize(callable.command, args, bytes, this.store.state.agreedVersion) ??
-      this.#execute(callable, args)
+      refuseSize(command, args, bytes, this.store.state.agreedVersion) ??
+      (answer === undefined
+        ? this.#execute(command, args)
+        : answer(args, (code, given) => this.#execute(this.store.commands.byCode(code), given)))
     );
   }
 
@@ -146,38 +153,40 @@ export class ScriptClient {
     for (let index = 0; index < args.length; index += 1) args[index] = detached(args[index] as string);
     // A command may parse any argument, or change its case.
     spendSteps(bytes);
-    return { callable: this.#find(name), args, bytes };
+    return { callable: this.#find(name, args), args, bytes };
   }
 
-  #find(name: string): Callable | undefined {
+  #find(name: string, args: readonly string[]): Callable | undefined {
+    const { agreedVersion } = this.store.state;
     const known = spellings.get(name);
     // The cache serves all stores of the process, whatever their versions are.
-    if (known !== undefined && known.command.since <= this.store.state.agreedVersion) return known;
+    if (known !== undefined && known.command.since <= agreedVersion) return known;
     const upper = asKeyword(name);
-    const command = this.store.commands.byName(upper) ?? CONNECTION_COMMANDS.get(upper);
-    if (command === undefined) return undefined;
-    const callable = {
-      command,
-      isAllowed: !command.flags.includes('noscript'),
-    };
+    const command = this.store.commands.byName(upper);
+    if (command === undefined) {
+      const standIn = findStandIn(upper, args, agreedVersion);
+      return standIn && callableOf(standIn.command, standIn.answer);
+    }
+    const callable = callableOf(command, undefined);
     spellings.set(command.name, callable).set(command.name.toLowerCase(), callable);
     return callable;
   }
 
-  #refuse({ command, isAllowed }: Callable, args: readonly string[]): ErrorReply | undefined {
+  #refuse({ command, allowedSince }: Callable, args: readonly string[]): ErrorReply | undefined {
+    const { agreedVersion } = this.store.state;
     if (!fitsArity(command.arity, args.length)) return WRONG_ARITY;
-    if (!isAllowed) return NOT_ALLOWED;
+    if (agreedVersion < allowedSince) return NOT_ALLOWED;
     const denied = this.#context.permissions?.refuseCall(command, args);
     if (denied !== undefined) return denied;
     if (this.#isReadOnly && (command.access === 'write' || command.flags.includes('may_replicate')))
       return READ_ONLY;
-    return command.grows ? this.#growthRefusal : command.refuseInScript?.(args);
+    if (command.grows) return this.#growthRefusal;
+    return agreedVersion < SINCE.moreScriptCommands ? command.refuseInScript?.(args) : undefined;
   }
 
-  #execute({ command }: Callable, args: readonly string[]): Reply {
+  #execute(command: Command, args: readonly string[]): Reply {
     const { store } = this;
     const context = this.#context;
-    if (command.code === NO_CODE) return connectionReply(command.name, args);
     if (this.#growthRefusal !== undefined && command.flags.includes('write')) this.#growthRefusal = undefined;
     context.random = nextRandom(context.random);
     const bytes = store.quota.usedBytes;
@@ -205,6 +214,15 @@ export class ScriptClient {
     this.#paidChangesBytes += bytes;
     return bytes;
   }
+}
+
+function callableOf(command: Command, answer: Callable['answer']): Callable {
+  if (command.flags.includes('noscript')) return { command, allowedSince: Number.POSITIVE_INFINITY, answer };
+  return {
+    command,
+    allowedSince: OLDER_NOT_IN_SCRIPTS.has(command.name) ? SINCE.moreScriptCommands : 0,
+    answer,
+  };
 }
 
 /** A number keeps all its digits, which `tostring` would cut at 14. */

@@ -6,8 +6,8 @@
 import { LuaError } from '../../lua/call-stack.ts';
 import { call } from '../../lua/calls.ts';
 import { toText } from '../../lua/numbers.ts';
+import { runSettings } from '../../lua/run.ts';
 import { createGlobals } from '../../lua/sandbox.ts';
-import { tableOf } from '../../lua/values.ts';
 import type { Definitions } from '../state/definitions.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
@@ -16,6 +16,7 @@ import { COMPILED_BYTES, STORED_SCRIPTS_BYTES_MAX, STORED_SCRIPTS_MAX } from './
 import { footprintBytesMax } from './memory-budget.ts';
 import { SCRIPT_FIELDS } from './redis-library.ts';
 import type { Script } from './run-script.ts';
+import { withServerVariables } from './script-globals.ts';
 import { parseScriptFlags, withoutShebang } from './shebang.ts';
 
 type ScriptKind = 'script' | 'evaluated';
@@ -28,7 +29,9 @@ const NO_ROOM = limitError(
 /** The first line is parsed at each call. */
 const SHEBANG_BYTES_PER_WORK = 32;
 
-const globals = createGlobals({ redis: tableOf(SCRIPT_FIELDS), KEYS: false, ARGV: false });
+const GLOBALS = withServerVariables(SCRIPT_FIELDS, ({ api, libraries }) =>
+  createGlobals({ ...api, ...libraries, KEYS: false, ARGV: false }),
+);
 const chunks = new CompiledChunks('@user_script');
 /** The script that ran last is likely to run next. */
 let last: { readonly text: string; readonly script: Script; readonly compilingBytes: number } | undefined;
@@ -90,11 +93,12 @@ function scriptOf(store: StoreScope, sha: string, text: string): Script | ErrorR
   try {
     const { chunk, compilingBytes } = chunks.get(store, text);
     const run: Script['run'] = (keys, args) => {
+      const { globals } = runSettings();
       globals.set('KEYS', keys);
       globals.set('ARGV', args);
       return call(chunk(globals), []);
     };
-    last = { text, compilingBytes, script: { name: sha, flags, globals, run } };
+    last = { text, compilingBytes, script: { name: sha, flags, globals: GLOBALS, run } };
     return last.script;
   } catch (error) {
     if (error instanceof TooComplex) return limitError(`ERR the script is too large: ${error.message}`);

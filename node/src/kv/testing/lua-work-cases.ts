@@ -19,9 +19,9 @@ export const LUA_INPUTS: readonly string[] = [
 ];
 
 /** The part of a statement before ` | ` runs only once. */
-export function repeatedInLua(statement: string): string {
+export function repeatedInLua(statement: string, times = 200): string {
   const [repeated, once = ''] = statement.split(' | ').toReversed();
-  return `local ${Object.keys(NAMED_INPUTS).join(', ')} = unpack(ARGV, 1, 5) ${once} for _ = 1, 200 do ${repeated} end`;
+  return `local ${Object.keys(NAMED_INPUTS).join(', ')} = unpack(ARGV, 1, 5) ${once} for _ = 1, ${times} do ${repeated} end`;
 }
 
 /** A script that lists all functions, so that a new one is tested without a change here. */

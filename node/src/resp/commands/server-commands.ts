@@ -1,7 +1,7 @@
 /** Commands about the server: replication, disk, memory. */
-import { MEMORY_USAGE } from '../../kv/commands/internal/server.ts';
+import { MEMORY_USAGE_CODE, refuseUsageOptions } from '../../kv/scripts/memory-usage.ts';
 import { parseInteger } from '../../redis/integer.ts';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../kv/error-replies.ts';
+import { NOT_AN_INTEGER } from '../../kv/error-replies.ts';
 import { ErrorReply, MapReply, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { ReplicaStatus } from '../../replica/replica-api.ts';
@@ -9,7 +9,6 @@ import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { connectionCommand, containerCommand, subcommand } from './connection-command.ts';
 import { type Arguments } from '../../kv/declaration/syntax.ts';
-import { ArgumentReader } from '../../kv/declaration/argument-reader.ts';
 
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
 const NO_MASTER = new ErrorReply(
@@ -130,16 +129,10 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   }),
 ];
 
-/**
- * Reads this replica's own data, since it is about this process. `SAMPLES` has no effect: all elements are
- * counted.
- */
+/** Reads this replica's own data, since it is about this process. */
 function memoryUsage({ server }: Caller, args: Arguments<2>): ClientReply {
   const [, key] = args;
-  const reader = new ArgumentReader(args, 2);
-  if (args.length > 4 || (reader.accept('SAMPLES') && reader.integer() < 0)) return SYNTAX_ERROR;
-  reader.end();
-  return server.replica.readStale(MEMORY_USAGE.code, [key]);
+  return refuseUsageOptions(args) ?? server.replica.readStale(MEMORY_USAGE_CODE, [key]);
 }
 
 /** Returns the fields of Redis's `MEMORY STATS` that apply to PaxosKV. */

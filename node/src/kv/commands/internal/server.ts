@@ -8,6 +8,7 @@ import { IDLE_TIMEOUT_SETTING, settingName, SETTINGS } from '../../state/setting
 import { command } from '../../declaration/declaration.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { MEMORY_USAGE_CODE } from '../../scripts/memory-usage.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 
@@ -21,11 +22,11 @@ export const CONFIGURE: Command = storeCommand({
   versionOfArguments: versionOfSettings,
   run: configure,
 });
-export const MEMORY_USAGE = command({
+const MEMORY_USAGE = command({
   syntax: 'kv.memory.usage key',
   summary: 'Return the size of a key',
   group: 'internal',
-  code: 513,
+  code: MEMORY_USAGE_CODE,
   since: 3,
   flags: ['readonly'],
   keys: [keyAt(1, 'RO')],
@@ -58,6 +59,7 @@ function versionOfSettings(args: readonly string[]): number {
   return names.reduce((version, name) => Math.max(version, SETTINGS.get(settingName(name))?.since ?? 0), 0);
 }
 
+/** Scripts can call this, so it must use only the replicated data size, and never the actual pages. */
 function memoryUsage(keyspace: Keyspace, [key]: Arguments<1>): Reply {
   const record = keyspace.find(key);
   if (record === undefined) return null;
