@@ -33,6 +33,7 @@ export function drawCollectionWrite(random: Random, key: string, value: string):
     call('ZADD', `z${key}`, String(random.integer(3, 9)), member),
     call('ZREM', `z${key}`, member),
     call('XADD', `x${key}`, 'MAXLEN', '5', '*', 'f', value + member.repeat(3)),
+    call('XADD', `x${key}`, 'MAXLEN', '5', 'ACKED', '*', 'f', value + member.repeat(3)),
     call('GEOADD', `z${key}`, ...random.pick(PLACES).position, member),
     call('SETBIT', `b${key}`, offset, random.pick(['0', '1'])),
     call('BITFIELD', `b${key}`, 'INCRBY', 'u5', offset, '11'),

@@ -103,7 +103,7 @@ function members(command: string, elements: readonly Element[], isLarge: boolean
   };
 }
 
-/** `XADD key MAXLEN lengthMax * f value` */
+/** `XADD key MAXLEN lengthMax [ACKED] * f value`. Without groups, every entry counts as acknowledged. */
 function addEntry(
   present: NaiveCollection,
   lengthMax: number,
