@@ -32,7 +32,7 @@ test('ioredis and node-redis find the cluster, and go on after the named replica
   const named = await namedBy(cluster, asked);
   // The clients know one Sentinel, normally that of the victim, and have to discover the others.
   const sentinels = [{ host, port: cluster.sentinelPort(asked) }];
-  const io = new Redis({ name, sentinels, failoverDetector: true, maxRetriesPerRequest: null });
+  const io = new Redis({ name, sentinels, maxRetriesPerRequest: null });
   const node = createSentinel({ name, sentinelRootNodes: sentinels });
   const witness = (named + 1) % 3;
   const subscriber = new Redis({ host, port: cluster.sentinelPort(witness) });
@@ -101,6 +101,8 @@ test('the port uses TLS, and has a password of its own', { skip: withoutOpenssl 
     password: 'for-data',
     tls,
   });
+  // It reports lost connections, since the cluster ends before it does.
+  client.on('error', () => {});
   t.after(() => client.disconnect());
   assert.equal(await inTime('the client connects', client.set('key', 'value')), 'OK');
 

@@ -105,8 +105,14 @@ function isUp(master: NamedMaster | undefined): master is NamedMaster {
   return master !== undefined && !master.isDown;
 }
 
-function masterAddress({ master }: SentinelState): Reply {
-  return isUp(master) ? [master.host, String(master.port)] : NO_MASTER;
+/**
+ * Like Redis, it names a master that is down until another replaces it: ioredis closes for good if a switch
+ * arrives while it is still looking for an address. The exception is this replica itself, which may be cut
+ * off from the others while it still accepts connections.
+ */
+function masterAddress({ master, view }: SentinelState): Reply {
+  if (master === undefined || (master.isDown && master.id === view.id)) return NO_MASTER;
+  return [master.host, String(master.port)];
 }
 
 function entry({ name, view, voters }: SentinelState, master: NamedMaster): Reply {
