@@ -62,6 +62,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/heap/key-record.ts',
     'node/src/kv/heap/value-type.ts',
     'node/src/kv/keyspace/',
+    'node/src/kv/work/',
     'node/src/kv/collections/',
     'node:zlib',
   ],

@@ -2,7 +2,8 @@
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { refused } from '../../src/cli/failure.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
-import { damaged } from '../rdb/encodings.ts';
+import { damaged } from '../../src/redis/rdb/encodings.ts';
+import { asFailure } from '../redis/byte-input.ts';
 import type { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import { readCommand } from '../redis/resp-input.ts';
@@ -67,7 +68,7 @@ export class ReplicationLink {
     const mark = /^\$EOF:(.*)/.exec(header)?.[1] ?? '';
     yield* reader.keys();
     if ((await input.read((cursor) => cursor.text(mark.length))) !== mark)
-      throw damaged('its end is not marked');
+      throw asFailure(damaged('its end is not marked'));
   }
 
   /** Whether a command has begun to arrive, after waiting for at most this time. */

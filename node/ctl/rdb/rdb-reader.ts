@@ -1,19 +1,18 @@
 /** Reads Redis's snapshot format, from a file or from a replication link, key by key. */
-import { type ByteInput, Cursor } from '../redis/byte-input.ts';
+import { asFailure, type ByteInput, Cursor } from '../redis/byte-input.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
-import { Checksum } from './checksum.ts';
-import { damaged, readLength, readString, readTimeMs } from './encodings.ts';
-import { KEY_METADATA, skipKeyMetadata, skipModuleData } from './module-data.ts';
+import { Checksum, CRC_64_BYTES, PAYLOAD_FOOTER_BYTES } from '../../src/redis/rdb/checksum.ts';
+import { damaged, readByte, readLength, readString, readTimeMs } from '../../src/redis/rdb/encodings.ts';
+import { KEY_METADATA, skipKeyMetadata, skipModuleData } from '../../src/redis/rdb/module-data.ts';
+import { decodeWhole } from './decoding.ts';
 import { keyParts, skipValue } from './values.ts';
 
 export const RDB_HEADER = /^(?:REDIS\d{4}|VALKEY\d{3})/;
 const HEADER_BYTES = 9;
 /** Versions 1 to 4 end without a checksum. */
 const WITHOUT_CHECKSUM = /^REDIS000[1-4]$/;
-/** A version and a checksum. */
-const PAYLOAD_FOOTER_BYTES = 10;
 
 /** A lower byte is the encoding of a value. */
 const OPCODE = {
@@ -54,7 +53,7 @@ export class RdbReader {
     const checksum = new Checksum();
     input.onParsed = (buffer, start, end) => checksum.add(buffer, start, end);
     const header = await input.read((cursor) => cursor.text(HEADER_BYTES));
-    if (!RDB_HEADER.test(header)) throw damaged('it has no header');
+    if (!RDB_HEADER.test(header)) throw asFailure(damaged('it has no header'));
     let database = 0;
     let expiresAtMs: number | undefined;
     for (let code = await input.read(readByte); code !== OPCODE.end; code = await input.read(readByte)) {
@@ -62,7 +61,8 @@ export class RdbReader {
       else if (code === OPCODE.deadline) expiresAtMs = Math.max(1, await input.read(readTimeMs));
       else if (code === OPCODE.deadlineInSeconds)
         expiresAtMs = Math.max(1, await input.read(readSecondsAsMs));
-      else if (code === KEY_METADATA && header.startsWith('REDIS')) await skipKeyMetadata(input);
+      else if (code === KEY_METADATA && header.startsWith('REDIS'))
+        await decodeWhole(input, skipKeyMetadata());
       else if (code >= OPCODE_MIN) await this.#readOther(code);
       else {
         const key = await input.read(readString);
@@ -73,8 +73,10 @@ export class RdbReader {
     }
     input.onParsed = undefined;
     if (WITHOUT_CHECKSUM.test(header)) return;
-    if (!checksum.matches(await input.read((cursor) => cursor.bytes(8))))
-      throw damaged('its checksum is wrong');
+    const written = await input.read((cursor) => cursor.bytes(CRC_64_BYTES));
+    // With `rdbchecksum no` Redis writes zeros.
+    if (written.some((byte) => byte !== 0) && !checksum.matches(written))
+      throw asFailure(damaged('its checksum is wrong'));
   }
 
   async #readOther(code: number): Promise<void> {
@@ -82,7 +84,7 @@ export class RdbReader {
     if (code === OPCODE.library) this.libraries.push(await input.read(readString));
     else if (code === OPCODE.property)
       this.properties.set(await input.read(readString), await input.read(readString));
-    else if (code === OPCODE.moduleData) await skipModuleData(input);
+    else if (code === OPCODE.moduleData) await decodeWhole(input, skipModuleData());
     else if (code === OPCODE.frequency) await input.read(readByte);
     else if (code === OPCODE.idleTime) await input.read(readLength);
     else if (code === OPCODE.sizes) await input.list(2, readLength);
@@ -127,17 +129,17 @@ export function isCopied(database: number, chosen: number | undefined): boolean 
 export function librariesIn(payload: string): string[] {
   const cursor = new Cursor(Buffer.from(payload, 'latin1'));
   const libraries: string[] = [];
-  while (cursor.at < payload.length - PAYLOAD_FOOTER_BYTES) {
-    if (cursor.byte() !== OPCODE.library) throw damaged('a payload of functions holds something else');
-    libraries.push(readString(cursor));
+  try {
+    while (cursor.at < payload.length - PAYLOAD_FOOTER_BYTES) {
+      if (cursor.byte() !== OPCODE.library) throw damaged('a payload of functions holds something else');
+      libraries.push(readString(cursor));
+    }
+  } catch (error) {
+    throw asFailure(error);
   }
   return libraries;
 }
 
 function readSecondsAsMs(cursor: Cursor): number {
   return 1_000 * Number(cursor.integer(4));
-}
-
-function readByte(cursor: Cursor): number {
-  return cursor.byte();
 }

@@ -1,59 +1,15 @@
 /** Parses a file or a socket chunk by chunk, with parsers that are written as if all bytes were available. */
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
+import { ByteCursor, END_OF_INPUT, MalformedData } from '../../src/redis/rdb/byte-cursor.ts';
 import { LINE_BYTES_MAX } from '../../src/redis/resp-reader.ts';
 
-/** The largest number of items that `groups` yields at a time. */
-const GROUP_ITEMS_MAX = 500;
-
-export class EndOfInput extends CommandFailure {
-  constructor() {
-    super(EXIT.no, 'the input is cut off or damaged');
-  }
+/** Turns `MalformedData` into the failure of a command, and returns any other error as it is. */
+export function asFailure(error: unknown): unknown {
+  return error instanceof MalformedData ? new CommandFailure(EXIT.no, error.message) : error;
 }
 
-/** This is thrown at the end of every chunk, so it is created only once. */
-const END = new EndOfInput();
-
-/** A read position in a buffer. Its methods throw `EndOfInput` if the buffer is too short. */
-export class Cursor {
-  readonly buffer: Buffer;
-  at = 0;
-  /** The buffer length that the last read needed. */
-  wanted = 0;
-
-  constructor(buffer: Buffer) {
-    this.buffer = buffer;
-  }
-
-  /** Returns the offset of the first skipped byte. */
-  skip(count: number): number {
-    const start = this.at;
-    this.wanted = start + count;
-    if (this.wanted > this.buffer.length) throw END;
-    this.at = this.wanted;
-    return start;
-  }
-
-  byte(): number {
-    return this.buffer[this.skip(1)] as number;
-  }
-
-  bytes(count: number): Buffer {
-    return this.buffer.subarray(this.skip(count), this.at);
-  }
-
-  /** Reads a string with one byte per character. */
-  text(count: number): string {
-    return this.buffer.toString('latin1', this.skip(count), this.at);
-  }
-
-  /** Reads a signed little-endian integer, and returns it in decimal. */
-  integer(bytes: number): string {
-    const start = this.skip(bytes);
-    return String(bytes === 8 ? this.buffer.readBigInt64LE(start) : this.buffer.readIntLE(start, bytes));
-  }
-
+export class Cursor extends ByteCursor {
   /** Reads a line, and returns it without its LF or CRLF. */
   line(): string {
     const end = this.buffer.indexOf(10, this.at);
@@ -81,18 +37,18 @@ export class ByteInput {
     return this.#cursor.buffer.length - this.#cursor.at;
   }
 
-  /** `parse` is restarted if bytes are missing, so it must have no side effects. Throws `EndOfInput`. */
+  /** `parse` is restarted if bytes are missing, so it must have no side effects. Throws `CommandFailure`. */
   async read<Result>(parse: (cursor: Cursor) => Result): Promise<Result> {
     const results: Result[] = [];
-    while (!this.#attempt(parse, results)) {
-      if (!(await this.#fill(this.#cursor.wanted - this.#cursor.at))) throw END;
+    while (!this.attempt(parse, results)) {
+      if (!(await this.#fill(this.#cursor.wanted - this.#cursor.at))) throw asFailure(END_OF_INPUT);
     }
     return results[0] as Result;
   }
 
   /**
    * For a parser that keeps its own state: it either returns a result, or consumes all buffered bytes and
-   * returns undefined. Throws `EndOfInput`.
+   * returns undefined. Throws `CommandFailure`.
    */
   async readIncrementally<Result>(parse: (cursor: Cursor) => Result | undefined): Promise<Result> {
     for (;;) {
@@ -100,23 +56,13 @@ export class ByteInput {
       const result = parse(this.#cursor);
       this.#markParsed(start);
       if (result !== undefined) return result;
-      if (!(await this.#fill(1))) throw END;
-    }
-  }
-
-  /** Reads `count` items, and yields them in groups as they arrive. */
-  async *groups<Item>(count: number, parse: (cursor: Cursor) => Item): AsyncGenerator<Item[]> {
-    for (let left = count; left > 0;) {
-      const items = [await this.read(parse)];
-      while (items.length < Math.min(left, GROUP_ITEMS_MAX) && this.#attempt(parse, items));
-      left -= items.length;
-      yield items;
+      if (!(await this.#fill(1))) throw asFailure(END_OF_INPUT);
     }
   }
 
   async list<Item>(count: number, parse: (cursor: Cursor) => Item): Promise<Item[]> {
     const items: Item[] = [];
-    while (items.length < count) if (!this.#attempt(parse, items)) items.push(await this.read(parse));
+    while (items.length < count) if (!this.attempt(parse, items)) items.push(await this.read(parse));
     return items;
   }
 
@@ -132,14 +78,15 @@ export class ByteInput {
     while ((await this.peek(1)) !== '') yield this.#cursor.bytes(this.bufferedBytes);
   }
 
-  #attempt<Item>(parse: (cursor: Cursor) => Item, items: Item[]): boolean {
+  /** Adds the result of `parse` to `items` if the buffered bytes suffice, and returns whether they did. */
+  attempt<Item>(parse: (cursor: Cursor) => Item, items: Item[]): boolean {
     const cursor = this.#cursor;
     const start = cursor.at;
     try {
       items.push(parse(cursor));
     } catch (error) {
       // If this buffer was long enough, a nested value is truncated, and more input would not help.
-      if (error !== END || cursor.wanted <= cursor.buffer.length) throw error;
+      if (error !== END_OF_INPUT || cursor.wanted <= cursor.buffer.length) throw asFailure(error);
       cursor.at = start;
       return false;
     }

@@ -1,7 +1,8 @@
 /**
  * `DUMP` and `RESTORE`. A payload contains the name of the type, the number of rows, and the rows. Each of
- * these is prefixed with its length.
+ * these is prefixed with its length. `RESTORE` also accepts the payloads of Redis (`dump/redis-payload.ts`).
  */
+import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
 import { elementPlaces } from '../../collections/collection-value.ts';
 import { lengthBytes, withLength } from '../../collections/pages/entry-text.ts';
@@ -11,6 +12,7 @@ import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { BAD_FORMAT, checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
+import { hasRedisVersion, initialCost, RedisPayload } from '../../dump/redis-payload.ts';
 import { isCount, type Row } from '../../dump/row-format.ts';
 import { ROW_FORMATS } from '../../dump/value-rows.ts';
 import { invalidExpireTime } from '../../error-replies.ts';
@@ -51,7 +53,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
   command({
     syntax: 'RESTORE key ttl payload [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]',
     summary: 'Create a key from a serialized value',
-    difference: 'Accepts only payloads of PaxosKV',
+    difference: 'Accepts payloads of PaxosKV, and from version 4 on those of Redis and Valkey',
     group: 'generic',
     code: 481,
     since: 3,
@@ -120,12 +122,16 @@ function rowCost(row: string): number {
   return COST.sortedChange + row.length * COST.hashedByte;
 }
 
-interface RestoreRequest {
+interface Target {
   readonly key: string;
+  readonly expiresAtMs: number;
+  readonly nowMs: number;
+}
+
+interface OwnPayload {
   readonly type: ValueType;
   readonly rows: number;
   readonly content: string;
-  readonly expiresAtMs: number;
 }
 
 function restore(keyspace: Keyspace, args: Arguments<3>, { nowMs }: Context): Reply | LongWork {
@@ -135,25 +141,34 @@ function restore(keyspace: Keyspace, args: Arguments<3>, { nowMs }: Context): Re
   const ttl = integerArgument(ttlText);
   if (ttl < 0) return NEGATIVE_TTL;
   if (payload.length > stringBytesMax(keyspace)) return tooLarge(keyspace);
-  const content = openPayload(payload);
-  if (content === undefined) return NOT_A_PAYLOAD;
   const kind = options.ABSTTL === true ? DEADLINE_KINDS.PXAT : DEADLINE_KINDS.PX;
   const expiresAtMs = ttl === 0 ? 0 : deadlineMs(ttl, kind, nowMs);
+  const content = openPayload(payload);
+  if (content === undefined) {
+    if (keyspace.agreedVersion < SINCE.redisPayloads || !hasRedisVersion(payload)) return NOT_A_PAYLOAD;
+    const target = expiresAtMs === undefined ? undefined : { key, expiresAtMs, nowMs };
+    return new LongWork(initialCost(payload), restoreFromRedis(keyspace, payload, target));
+  }
   if (expiresAtMs === undefined) return invalidExpireTime('restore');
   const [name, count] = checkedTexts(content);
   const type = VALUE_TYPES.find((each) => each === name);
   if (type === undefined || count === '0' || !isCount(count, rowsMax(keyspace))) return BAD_FORMAT.reply;
   const rows = Number(count);
   const cost = rows * COST.sortedChange + content.length * COST.hashedByte;
-  return new LongWork(cost, build(keyspace, { key, type, rows, content, expiresAtMs }, nowMs));
+  return new LongWork(cost, restoreOwn(keyspace, { type, rows, content }, { key, expiresAtMs, nowMs }));
+}
+
+/** `target` is undefined if the TTL is out of range, which is reported only after a wrong checksum. */
+function* restoreFromRedis(keyspace: Keyspace, text: string, target: Target | undefined): Steps {
+  const payload = new RedisPayload(keyspace, text);
+  if (!(yield* payload.hasValidChecksum())) return NOT_A_PAYLOAD;
+  if (target === undefined) return invalidExpireTime('restore');
+  const type = yield* payload.validate();
+  return yield* build(keyspace, type, payload.batches(), target);
 }
 
 /** All rows are validated before the first is added, so that an invalid row leaves nothing to undo. */
-function* build(
-  keyspace: Keyspace,
-  { key, type, rows, content, expiresAtMs }: RestoreRequest,
-  nowMs: number,
-): Steps {
+function* restoreOwn(keyspace: Keyspace, { type, rows, content }: OwnPayload, target: Target): Steps {
   const isValid = ROW_FORMATS[type].checker();
   let remaining = rows;
   for (const batch of batchesOf(content)) {
@@ -162,13 +177,22 @@ function* build(
     yield;
   }
   if (remaining > 0) return BAD_FORMAT.reply;
+  return yield* build(keyspace, type, batchesOf(content), target);
+}
+
+function* build(
+  keyspace: Keyspace,
+  type: ValueType,
+  batches: Iterable<Row[]>,
+  { key, expiresAtMs, nowMs }: Target,
+): Steps {
   if (isPast(expiresAtMs, nowMs)) {
     const replaced = keyspace.find(key);
     if (replaced !== undefined) keyspace.remove(replaced);
     return OK;
   }
   const builder = ROW_FORMATS[type].builder(keyspace, key);
-  for (const batch of batchesOf(content)) {
+  for (const batch of batches) {
     for (const row of batch) builder.add(row);
     yield;
   }

@@ -1,4 +1,7 @@
-/** The CRC-64 at the end of an RDB file (Jones's polynomial, reflected), in halves: BigInt is far slower. */
+/**
+ * The CRC-64 at the end of an RDB file or a `DUMP` payload (Jones's polynomial, reflected). It is computed in
+ * halves, because BigInt is far slower.
+ */
 const POLYNOMIAL = 0x95ac9329ac4bc9b5n;
 
 const TABLE = Array.from({ length: 256 }, (_, byte) => {
@@ -8,6 +11,11 @@ const TABLE = Array.from({ length: 256 }, (_, byte) => {
 });
 const LOW = Int32Array.from(TABLE, (sum) => Number(BigInt.asIntN(32, sum)));
 const HIGH = Int32Array.from(TABLE, (sum) => Number(sum >> 32n));
+
+/** The checksum is written with its lowest byte first. */
+export const CRC_64_BYTES = 8;
+/** A payload ends with its RDB version in two bytes, and the checksum. */
+export const PAYLOAD_FOOTER_BYTES = 2 + CRC_64_BYTES;
 
 export class Checksum {
   #low = 0;
@@ -25,9 +33,7 @@ export class Checksum {
     this.#high = high;
   }
 
-  /** With `rdbchecksum no` Redis writes zeros. */
   matches(written: Buffer): boolean {
-    const [low, high] = [written.readInt32LE(0), written.readInt32LE(4)];
-    return (low === 0 && high === 0) || (low === this.#low && high === this.#high);
+    return written.readInt32LE(0) === this.#low && written.readInt32LE(4) === this.#high;
   }
 }

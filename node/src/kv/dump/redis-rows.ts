@@ -1,0 +1,72 @@
+/** A value in Redis's RDB format, as the rows that `row-format.ts` validates and builds. */
+import { idText, parseId } from '../collections/stream/stream-id.ts';
+import type { ValueType } from '../heap/value-type.ts';
+import { Allocation, type Decoder, isRead, read } from '../../redis/rdb/decoder.ts';
+import { damaged, decodeString, readByte } from '../../redis/rdb/encodings.ts';
+import { KEY_METADATA, skipKeyMetadata } from '../../redis/rdb/module-data.ts';
+import { decodeEntries, decodeStream, type RdbGroup, type RdbStream } from '../../redis/rdb/stream.ts';
+import { ENCODINGS, STRING_ENCODING } from '../../redis/rdb/value-encodings.ts';
+import type { Row } from './row-format.ts';
+
+/** Yields the name of the type, and then the rows. */
+export function* decodeRows(): Decoder<ValueType | Row> {
+  let code = yield* read(readByte);
+  if (code === KEY_METADATA) {
+    yield* skipKeyMetadata();
+    code = yield* read(readByte);
+  }
+  if (code === STRING_ENCODING) {
+    yield 'string';
+    yield [yield* decodeString()];
+    return;
+  }
+  const encoding = ENCODINGS[code];
+  if (encoding === undefined) throw damaged(`it has type ${code}`);
+  yield encoding.type;
+  yield* encoding.type === 'stream' ? streamRows(yield* decodeStream(encoding.layout)) : encoding.decode();
+}
+
+function* streamRows(stream: RdbStream): Decoder<Row> {
+  const { lastId, counters, length } = stream;
+  yield ['s', lastId, counters?.highestDeletedId ?? '0-0', counters?.added ?? String(length)];
+  let count = 0;
+  let firstId: string | undefined;
+  for (const entry of decodeEntries(stream)) {
+    if (entry instanceof Allocation || isRead(entry)) yield entry;
+    else {
+      count += 1;
+      firstId ??= entry.id;
+      yield ['e', idText(entry.id), ...entry.fields];
+    }
+  }
+  if (count !== length) throw damaged('a stream has a wrong length');
+  for (const group of stream.groups) {
+    const entriesRead = group.entriesRead ?? estimateEntriesRead(stream, firstId, group);
+    yield ['g', group.name, group.lastId, known(entriesRead)];
+    yield* consumerRows(group);
+  }
+}
+
+/** Before Redis 7.0 a group had no such count. It is known only if the group is at an end of the stream. */
+function estimateEntriesRead(stream: RdbStream, firstId: string | undefined, group: RdbGroup): string {
+  if (firstId === undefined || group.lastId === stream.lastId) return String(stream.length);
+  const readId = parseId(group.lastId) as string;
+  return readId > firstId ? '-1' : String(Number(readId === firstId));
+}
+
+/** Entries that `XNACK` has released go to a consumer without a name, from which any other can claim them. */
+function* consumerRows({ consumers, pending }: RdbGroup): Generator<Row> {
+  if (pending.some(({ owner }) => owner === undefined)) throw damaged('a pending entry has no consumer');
+  const released = pending.filter(({ owner }) => owner === null);
+  const needsNameless = released.length > 0 && consumers[0]?.name !== '';
+  const nameless = needsNameless ? [{ name: '', seenAtMs: '0', activeAtMs: '-1', pending: [] }] : [];
+  for (const { name, seenAtMs, activeAtMs, pending: owned } of [...nameless, ...consumers]) {
+    yield ['c', name, seenAtMs, known(activeAtMs)];
+    for (const { id, deliveredAtMs, deliveries } of name === '' ? [...owned, ...released] : owned)
+      yield ['p', idText(id), deliveredAtMs, deliveries];
+  }
+}
+
+function known(number: string): string {
+  return number === '-1' ? '' : number;
+}

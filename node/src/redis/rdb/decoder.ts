@@ -1,0 +1,32 @@
+/**
+ * A decoder of RDB data is a generator that does no I/O, so that `paxosctl` can feed it from a file or a
+ * socket, and `RESTORE` from a payload. Besides its items it yields reads, which its driver runs and answers,
+ * and announcements of memory, at which its driver may abandon it. Invalid data throws `MalformedData`.
+ */
+import type { ByteCursor } from './byte-cursor.ts';
+
+/** A read is restarted if bytes are missing, so it must have no side effects. */
+export type Read<Result = unknown> = (cursor: ByteCursor) => Result;
+
+/** Memory that the decoder is about to use apart from its items. */
+export class Allocation {
+  /** The number of strings that it needs for one item. */
+  readonly texts: number;
+  /** It may hold these until it ends. */
+  readonly bytes: number;
+
+  constructor(texts: number, bytes: number) {
+    this.texts = texts;
+    this.bytes = bytes;
+  }
+}
+
+export type Decoder<Item, Result = void> = Generator<Read | Allocation | Item, Result, unknown>;
+
+export function* read<Result>(parse: Read<Result>): Decoder<never, Result> {
+  return (yield parse) as Result;
+}
+
+export function isRead(yielded: unknown): yielded is Read {
+  return typeof yielded === 'function';
+}

@@ -1,0 +1,42 @@
+/**
+ * What modules of Redis add to RDB data. It describes its own layout, so it can be skipped without the
+ * module.
+ */
+import type { ByteCursor } from './byte-cursor.ts';
+import { type Decoder, read } from './decoder.ts';
+import { readLength, readStoredString, readUnsigned } from './encodings.ts';
+
+/** Since Redis 8.6, this opcode may precede the type of a value, in a file and in a payload of `DUMP`. */
+export const KEY_METADATA = 243;
+/** The name, version and flags of a class of metadata. */
+const CLASS_BYTES = 4;
+
+/** The id of a module, then its items. */
+export function* skipModuleData(): Decoder<never> {
+  yield* read(readUnsigned);
+  yield* skipItems();
+}
+
+/** What follows `KEY_METADATA`: a count, then classes with their items. */
+export function* skipKeyMetadata(): Decoder<never> {
+  for (let left = yield* read(readLength); left > 0; left -= 1) {
+    yield* read((cursor) => cursor.skip(CLASS_BYTES));
+    yield* skipItems();
+  }
+}
+
+/** Nine characters of six bits each, then a version. */
+export function readModuleName(cursor: ByteCursor): string {
+  const id = Buffer.alloc(8);
+  id.writeBigUInt64BE(BigInt(readUnsigned(cursor)));
+  return id.toString('base64url').slice(0, 9);
+}
+
+/** Items begin with their kind: 1 and 2 integers, 3 float, 4 double, 5 string, 0 the end. */
+function* skipItems(): Decoder<never> {
+  for (let kind = yield* read(readLength); kind !== 0; kind = yield* read(readLength)) {
+    if (kind <= 2) yield* read(readUnsigned);
+    else if (kind === 5) yield* read(readStoredString);
+    else yield* read((cursor) => cursor.skip(kind === 3 ? 4 : 8));
+  }
+}

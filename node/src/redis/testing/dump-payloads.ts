@@ -1,0 +1,34 @@
+const DATED = 'HSET k a 1; HPEXPIREAT k 4000000000000 FIELDS 1 a';
+
+/**
+ * What `DUMP` of these releases returned: encodings that Redis 7.0, which the other tests run, does not
+ * write.
+ */
+export const PAYLOADS: readonly (readonly [origin: string, base64: string, commands: string])[] = [
+  [
+    'Redis 6.2: list',
+    'DgEsLAAAACEAAAAHAAABYQP4Av6cA8AsAQTwkO7+BdAALTEBBuAA8gUqAQAAAP8JAFhB9SVXL0mk',
+    'RPUSH k a 7 -100 300 -70000 20000000 5000000000',
+  ],
+  ['Redis 6.2: hash', 'DRAQAAAADQAAAAIAAAFhA/L/CQDgqCRfPQa9jw==', 'HSET k a 1'],
+  ['Redis 6.2: sorted set', 'DBMTAAAADQAAAAIAAAFhAwMxLjX/CQDtT2zU14VZ2Q==', 'ZADD k 1.5 a'],
+  [
+    'Redis 6.2: stream',
+    'DwEQAAAAAAAAAAEAAAAAAAAAAR0dAAAACgABAQABAQGBYQIAAQIBAAEAAYFiAgQB/wEBAQEBZwAAAAAJAD5ShOxMKxUg',
+    'XADD k 1-1 a b; XGROUP CREATE k g 0-0 ENTRIESREAD -1; XTRIM k MAXLEN 1; XSETID k 1-1 ENTRIESADDED 1',
+  ],
+  ['Redis 8.8: set', 'FA0NAAAAAgCBYQKBYgL/DgARaG+45w8rrA==', 'SADD k a b'],
+  ['Redis 8.8: packed hash', 'GQBAlFKjAwAAFhYAAAADAIFhAgEB9ABAlFKjAwAACf8OAC+zjBR85oSs', DATED],
+  ['Redis 8.8: large hash', 'GABAlFKjAwAAAQEBYcABDgCh4U4HQNp1Aw==', DATED],
+  [
+    'Redis 8.8: stream after XNACK',
+    'GwEQAAAAAAAAAAEAAAAAAAAAAR0dAAAACgABAQABAQGBYQIAAQIBAAEAAYFiAgQB/wEBAQEBAAABAQFnAQEBAQAAAAAAAAABAAAAAAAAAAEAAAAAAAAAAAEBAWOW4nOrogEAAJbic6uiAQAAAAEAAAAAAAAAAQAAAAAAAAABQGRAZAAAAA4AlLcO+ZgsyTo=',
+    'XADD k 1-1 a b; XGROUP CREATE k g 1-1 ENTRIESREAD 1; XGROUP CREATECONSUMER k g c; XCLAIM k g  0 1-1 TIME 0 RETRYCOUNT 1 FORCE JUSTID; XTRIM k MAXLEN 1; XSETID k 1-1 MAXDELETEDID 0-0 ENTRIESADDED 1',
+  ],
+  [
+    'Redis 8.8: hash with metadata of a module',
+    '8wIJNai1AgcFBG5vdGUEAAAAAAAA+D8ACDaotQKAAAERcAUEbm90ZQQAAAAAAAD4PwAQDAwAAAACAIFmAgEB/w4AkAJrXsofbJw=',
+    'HSET k f 1',
+  ],
+  ['Valkey 9.1: hash', 'FgEBYcABAECUUqMDAABQAHJ1TnMWooJO', DATED],
+];
