@@ -63,7 +63,7 @@ test('COMMAND has the routing tips of Redis, but does not let clients split MSET
 test('redis-cli makes its help and hints of COMMAND DOCS', { skip }, async (t) => {
   const { port } = await runServer(t, new StoreReplica());
   for (const [command, hint] of Object.entries({
-    set: 'key value [NX|XX] [GET] [EX seconds|PX milliseconds|EXAT unix-seconds|',
+    set: 'key value [NX|XX|IFEQ value|IFNE value|IFDEQ digest|IFDNE digest] [GET] [EX seconds|',
     hset: 'key field value [field value ...]',
     sort: '[LIMIT offset count] [GET pattern [GET pattern ...]]',
     zunion: '[WEIGHTS weight [weight ...]] [AGGREGATE SUM|MIN|MAX]',
