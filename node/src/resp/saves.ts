@@ -20,6 +20,8 @@ export class Saves {
   readonly #clock: () => number;
   /** The saves in progress, oldest first. */
   readonly #running = new Set<{ readonly startedAtMs: number }>();
+  /** When the first save since the last success was requested, on the wall clock. */
+  #requestedAtMs = 0;
 
   constructor(replica: Pick<ReplicaApi, 'status'>, takeSnapshot: SnapshotTaking, clock: () => number) {
     this.#replica = replica;
@@ -34,10 +36,19 @@ export class Saves {
     return oldest === undefined ? undefined : performance.now() - oldest.startedAtMs;
   }
 
+  /**
+   * The time for LASTSAVE. Every write is on disk, so it is the present. Tools poll it to learn when their
+   * save has succeeded, so it stands still until then.
+   */
+  get savedAtMs(): number {
+    return this.#running.size > 0 || this.hasLastFailed ? this.#requestedAtMs : this.#clock();
+  }
+
   /** Calls `done` when the snapshot is durable or has failed. A refusal comes before this method returns. */
   begin(done: (error: Error | undefined) => void): void {
     const { revision } = this.#replica.status();
     const save = { startedAtMs: performance.now() };
+    this.#requestedAtMs = this.savedAtMs;
     this.#running.add(save);
     this.#takeSnapshot((error) => {
       this.#running.delete(save);

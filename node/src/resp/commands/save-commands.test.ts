@@ -53,13 +53,25 @@ test('BGSAVE replies at once, and starts a second save only with SCHEDULE', asyn
 
 test('a save that fails is reported, and does not advance LASTSAVE', async (t) => {
   const { client, disk, finish, persistence } = await start(t);
+  await client.ask('BGSAVE\n', '+Background saving started\r\n');
   disk.nowMs = 9000;
+  await finish(new Error('no space'));
   client.send('SAVE\nLASTSAVE\n');
   await finish(new Error('no space'));
   await client.expect('-ERR no snapshot was taken: no space\r\n:5\r\n');
   assert.match(await persistence(), /rdb_last_bgsave_status:err/);
   disk.refusal = new Error('shutting down');
   await client.ask('BGSAVE\nSAVE\n', '-ERR no snapshot was taken: shutting down\r\n'.repeat(2));
+});
+
+test('LASTSAVE is the current time, except while a save is in progress', async (t) => {
+  const { client, disk, finish } = await start(t);
+  disk.nowMs = 7000;
+  await client.ask('LASTSAVE\nBGSAVE\n', ':7\r\n+Background saving started\r\n');
+  disk.nowMs = 9000;
+  await client.ask('LASTSAVE\n', ':7\r\n');
+  await finish();
+  await client.ask('LASTSAVE\n', ':9\r\n');
 });
 
 test('SAVE is refused in a transaction', async (t) => {

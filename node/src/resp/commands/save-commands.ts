@@ -36,11 +36,12 @@ export const SAVE_COMMANDS: readonly ConnectionCommand[] = [
   }),
   connectionCommand({
     syntax: 'LASTSAVE',
-    summary: 'Return when SAVE or BGSAVE last succeeded, or else when the replica started',
+    summary: 'Return when the data was last saved',
+    difference: 'The current time, unless a requested save has not succeeded yet',
     group: 'server',
     since: 3,
     flags: ['loading', 'stale', 'fast'],
-    run: ({ server }) => Math.floor(server.saves.lastAtMs / 1000),
+    run: ({ server }) => Math.floor(server.saves.savedAtMs / 1000),
   }),
 ];
 
