@@ -61,6 +61,10 @@ class Client {
     this.#replica.queue.noteAnswered(this.#share);
     this.latencies.push(latency);
     if (this.#onAnswer !== undefined) return this.#onAnswer();
+    this.send();
+  }
+
+  send(): void {
     this.#unread.push(this.#replica.now);
     this.#submit();
   }
@@ -118,6 +122,16 @@ test('beside 100 deep pipelines, the first long script of a new client waits for
   const client = new Client(replica, 20_000, 1, () => undefined);
   replica.work(replica.now + 250_000);
   assert.equal(client.latencies.length, 1);
+});
+
+test('when a pool of idle connections wakes up beside busy ones, each of them is served soon', () => {
+  const replica = new Replica();
+  const pool = crowd(replica, 200, 20, 0);
+  crowd(replica, 2, 2, 1_000);
+  replica.work(1_000_000);
+  for (const client of pool) client.send();
+  replica.work(replica.now + 50_000);
+  assert.equal(pool.filter(({ latencies }) => latencies.length === 0).length, 0);
 });
 
 test('clients get equal shares of the work, however much a request of theirs does', () => {

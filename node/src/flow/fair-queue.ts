@@ -30,6 +30,8 @@ export class FairQueue {
   /** The client whose turn is next comes last. */
   readonly #waiting: Share[] = [];
   #virtualTime = 0;
+  /** The time at the front of the queue. It never decreases, or each light client would overtake the last. */
+  #frontTime = 0;
   /** The client whose turn it is, and the cost that it may still submit. */
   #resumed: Share | undefined;
   #quantumLeft = 0;
@@ -130,8 +132,9 @@ export class FairQueue {
 
   /** New clients can push the time past those that wait. A light client must still get ahead of those. */
   #limitCredit(share: Share): void {
-    const next = share.expectedCost < QUANTUM_COST ? this.#waiting.at(-1) : undefined;
-    const time = Math.min(this.#virtualTime, next?.waitsAt ?? Number.POSITIVE_INFINITY);
+    const nextRank = this.#waiting.at(-1)?.waitsAt ?? Number.POSITIVE_INFINITY;
+    this.#frontTime = Math.max(this.#frontTime, Math.min(this.#virtualTime, nextRank));
+    const time = share.expectedCost < QUANTUM_COST ? this.#frontTime : this.#virtualTime;
     share.servedUntil = Math.max(share.servedUntil, time - CREDIT_COST);
   }
 
