@@ -27,3 +27,19 @@ for (const isInLog of [true, false]) {
     assert.equal(cutAtMs, isInLog ? 10_000 : 0);
   });
 }
+
+test('a fast reader that often holds up the log for a moment is not disconnected', (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const memory = new ReplyMemory(1_000, { bytes: 0 }, () => undefined);
+  const cut = t.mock.fn();
+  const reader = { memoryBytes: 0, socket: null, resume: () => undefined, cut };
+  memory.add(reader);
+  for (let nowMs = 0; nowMs < 60_000; nowMs += 10) {
+    const change = (nowMs % 100 === 0 ? 900 : 100) - reader.memoryBytes;
+    reader.memoryBytes += change;
+    memory.changed(change);
+    memory.mustWait(reader, true);
+    t.mock.timers.tick(10);
+  }
+  assert.equal(cut.mock.callCount(), 0);
+});

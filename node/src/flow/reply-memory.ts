@@ -50,6 +50,7 @@ export class ReplyMemory {
   readonly #readers = new StoppedReaders<ReplyHolder>();
   /** How much longer the log has recently waited for readers than it has run. */
   #heldLogMs = 0;
+  #isLogWaiting = false;
   #timer: NodeJS.Timeout | undefined;
   #lastShared: { readonly text: string; holders: number } | undefined;
 
@@ -141,8 +142,10 @@ export class ReplyMemory {
 
   /** Whether an admitted command whose reply holds values must not be executed yet. The caller asks again. */
   mustWait(holder: ReplyHolder, isInLog: boolean): boolean {
-    if (!this.#isExhausted(isInLog) && !this.#holdsTooMuch(holder)) return false;
-    if (!this.pool.members.has(holder)) return false;
+    const lacksRoom = this.#isExhausted(isInLog) || this.#holdsTooMuch(holder);
+    const mustWait = lacksRoom && this.pool.members.has(holder);
+    if (isInLog) this.#isLogWaiting = mustWait;
+    if (!mustWait) return false;
     if (isInLog || !this.#delayed.has(holder)) this.#delayed.set(holder, { isInLog });
     this.#watchReaders();
     return true;
@@ -261,7 +264,7 @@ export class ReplyMemory {
 
   /** One slow reader must not set the pace of all writers without end. */
   #limitHeldLog(): void {
-    const isHeld = [...this.#delayed.values()].some(({ isInLog }) => isInLog);
+    const isHeld = this.#isLogWaiting && [...this.#delayed.values()].some(({ isInLog }) => isInLog);
     this.#heldLogMs = Math.max(0, this.#heldLogMs + (isHeld ? READER_SAMPLE_MS : -READER_SAMPLE_MS));
     const { largest } = this.pool;
     if (this.#heldLogMs < HELD_LOG_MS_MAX || largest === undefined) return;
