@@ -7,8 +7,6 @@ import type { ReplicaApi } from '../replica/replica-api.ts';
 type SnapshotTaking = (done: (error: Error | undefined, slot: number) => void) => void;
 
 export class Saves {
-  /** When the last save succeeded, on the wall clock. As in Redis, it begins as the time of the start. */
-  lastAtMs: number;
   /** The revision at which the last successful save was requested. */
   lastRevision = 0;
   /** Undefined until a save has ended. */
@@ -27,7 +25,6 @@ export class Saves {
     this.#replica = replica;
     this.#takeSnapshot = takeSnapshot;
     this.#clock = clock;
-    this.lastAtMs = clock();
   }
 
   /** The age of the oldest save in progress, or undefined if there is none. */
@@ -55,7 +52,6 @@ export class Saves {
       this.lastDurationMs = performance.now() - save.startedAtMs;
       this.hasLastFailed = error !== undefined;
       if (error === undefined) {
-        this.lastAtMs = this.#clock();
         this.lastRevision = revision;
         this.succeeded += 1;
       }

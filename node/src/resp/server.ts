@@ -154,6 +154,8 @@ export class RespServer implements ServerContext {
    * `CLOSE_TIMEOUT_MS` at the latest. Then calls `done`. The replica must already be refusing new requests.
    */
   close(done: () => void, startTimer = startRealTimer): void {
+    // Paused clients get the replica's refusal, and so know that their requests were not executed.
+    this.pause.end();
     const sweep = setInterval(() => {
       for (const connection of this.clients.values()) connection.endIfIdle();
     }, LINGER_MS);

@@ -149,7 +149,7 @@ function persistenceFields({ saves }: ServerContext, status: ReplicaStatus): Fie
     async_loading: 0,
     rdb_changes_since_last_save: status.revision - saves.lastRevision,
     rdb_bgsave_in_progress: saves.runningMs === undefined ? 0 : 1,
-    rdb_last_save_time: Math.floor(saves.lastAtMs / 1000),
+    rdb_last_save_time: Math.floor(saves.savedAtMs / 1000),
     rdb_last_bgsave_time_sec: secondsOf(saves.lastDurationMs),
     rdb_current_bgsave_time_sec: secondsOf(saves.runningMs),
     rdb_saves: saves.succeeded,

@@ -181,6 +181,7 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
   }
 
   get waitsForServer(): boolean {
+    if (this.#server.pause.mode !== undefined) return true;
     return this.#awaitsMemory || this.#isThrottled || this.#replies.requestBytes > LARGE_REQUEST_BYTES;
   }
 
