@@ -60,7 +60,7 @@ export function* zipmapItems(bytes: Buffer): Generator<string, undefined> {
     yield cursor.text(length);
     cursor.skip(unused);
   }
-  requireEnd(cursor, claimed === count || claimed === ZIPMAP_UNCOUNTED);
+  requireEnd(cursor, claimed === count || claimed >= ZIPMAP_UNCOUNTED);
 }
 
 export function* intsetItems(bytes: Buffer): Generator<string, undefined> {
