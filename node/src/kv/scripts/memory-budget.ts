@@ -17,7 +17,7 @@ export function footprintBytesMax({ state, scripts }: StoreScope): number {
 /**
  * Release 0.2.0 did not count the overhead of the host, which can double the size of small tables. A larger
  * budget would admit its scripts too, but would let one that builds strings take twice the memory it could.
- * A script that has taken more steps than that release allowed did not work there, so its overhead counts.
+ * The overhead counts beyond the steps of that release, where it could otherwise grow a hundred times more.
  */
 export function stepsWithoutOverhead({ state }: StoreScope): number {
   return state.agreedVersion >= SINCE.scriptMemory && isExemptFromBudget(state)

@@ -180,7 +180,7 @@ export class ScriptClient {
     if (denied !== undefined) return denied;
     if (this.#isReadOnly && (command.access === 'write' || command.flags.includes('may_replicate')))
       return READ_ONLY;
-    if (command.grows) return this.#growthRefusal;
+    if (command.grows && command.growsWith?.(args) !== false) return this.#growthRefusal;
     return agreedVersion < SINCE.moreScriptCommands ? command.refuseInScript?.(args) : undefined;
   }
 

@@ -70,6 +70,8 @@ for (const others of [0, 1_000]) {
       assertError(client.call('HGETEX h FIELDS 1 a EX 5'), /^OOM/);
       assert.deepEqual(client.call('HGETEX h FIELDS 1 a'), ['1']);
       assert.deepEqual(client.call('HGETEX h PERSIST FIELDS 1 b'), ['2']);
+      const script = "return redis.call('HGETEX', 'h', 'FIELDS', 1, 'a')";
+      assert.deepEqual(client.words('EVAL', script, '0'), ['1']);
       assert.deepEqual(client.call('HGETDEL h FIELDS 1 a'), ['1']);
     });
   });
