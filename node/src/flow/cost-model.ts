@@ -45,6 +45,11 @@ export class CostModel {
     return Math.max(WINDOW_COST / NEW_SCRIPTS_MAX, size * (this.#commands.get(code)?.value ?? WINDOW_COST));
   }
 
+  /** The expected work of a request, plus the cost of its bytes. */
+  expectedCost(code: number, args: readonly string[]): number {
+    return this.expectedWork(code, args) + costOfBytes(args);
+  }
+
   /** Records the work that a request has done. */
   learn(code: number, args: readonly string[], work: number): void {
     const inner = unwrapped(code, args);

@@ -47,7 +47,7 @@ export class FlowControl implements Admission {
   }
 
   expectedCost(code: number, args: readonly string[]): number {
-    return this.#options.costs.expectedWork(code, args) + costOfBytes(args);
+    return this.#options.costs.expectedCost(code, args);
   }
 
   /** Charges the client that `queue` has just admitted for a request. */

@@ -6,7 +6,7 @@ import type { Context } from '../../kv/declaration/command.ts';
 import type { Store } from '../../kv/store.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { ReadReady } from '../../paxos/message.ts';
-import { CostModel, costOfBytes, type WorkListener } from '../../flow/cost-model.ts';
+import { CostModel, type WorkListener } from '../../flow/cost-model.ts';
 import { READ_WORK_MAX } from '../limits.ts';
 import { ReadGuard } from './read-guard.ts';
 import { Failure, handOver, type Outcome, type ReplySink } from '../replica-api.ts';
@@ -83,7 +83,7 @@ export class PendingReads {
   /** `sinceMs` is the time at which the client began to wait. */
   add(code: number, args: readonly string[], sink: ReplySink, token: number, sinceMs: number): void {
     // Whole numbers keep the sum exact.
-    const cost = Math.round(this.#costs.expectedWork(code, args) + costOfBytes(args));
+    const cost = Math.round(this.#costs.expectedCost(code, args));
     this.#queued.push({ code, args, cost, sink, token, arrivedAtMs: sinceMs });
     this.#count += 1;
     this.#cost += cost;
