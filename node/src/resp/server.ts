@@ -1,8 +1,6 @@
 /** The server for Redis clients: one port, its connections, and the order in which they work. */
 import { randomInt } from 'node:crypto';
-import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
-import { createServer as createSecureServer } from 'node:tls';
 import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import { ConnectionLimiter } from '../net/connection-limits.ts';
@@ -21,16 +19,12 @@ import { SERVER_SLICE_MS_MIN } from '../flow/limits.ts';
 import { sliceEndMs } from '../flow/time-slice.ts';
 import type { Saves } from './saves.ts';
 import type { Mode, ServerContext, Statistics } from './server-context.ts';
+import { createSocketServer } from './socket-server.ts';
 import { type LoadBalancer, Topology } from './topology.ts';
 import { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
 
-/** Redis's default of `tcp-keepalive`: finds connections whose client has vanished. */
-export const KEEP_ALIVE_DELAY_MS = 300_000;
 /** Connections that the kernel completes while the process is busy; Redis's default of `tcp-backlog`. */
 const BACKLOG = 511;
-
-/** The error for a client that does not use TLS on a port that does. */
-export const TLS_REQUIRED = '-ERR this port speaks TLS: connect with TLS, as redis-cli does with --tls\r\n';
 
 /**
  * Redis's error for a client beyond the limit. A TLS port closes such a connection without it, as Redis does,
@@ -115,7 +109,7 @@ export class RespServer implements ServerContext {
     const { limiter = new ConnectionLimiter(), tls } = options;
     this.clientsMax = Math.min(CLIENTS_MAX, limiter.max);
     this.unauthenticated = new UnauthenticatedClients(this.clientsMax);
-    this.#server = this.#makeServer(tls);
+    this.#server = createSocketServer(tls, UNSENT_BYTES_MIN, (socket) => this.#accept(socket));
     this.#server.once('close', closeIdleClients(this.replica, this.clients));
     limiter.guard(this.#server, {
       callers: 'Redis clients',
@@ -168,23 +162,6 @@ export class RespServer implements ServerContext {
       done();
     });
     for (const connection of this.clients.values()) connection.beginLinger();
-  }
-
-  #makeServer(tls: Tls | undefined): Server {
-    const sockets = {
-      // A client may half-close the connection after its last request and still wait for the replies.
-      allowHalfOpen: true,
-      noDelay: true,
-      // A socket reports that it has drained only after it has buffered this much.
-      highWaterMark: UNSENT_BYTES_MIN,
-      keepAlive: true,
-      keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS,
-    };
-    if (tls === undefined) return createServer(sockets, (socket) => this.#accept(socket));
-    const server = createSecureServer({ ...sockets, ...tls.serverOptions('clients') });
-    tls.guard(server, 'clients', TLS_REQUIRED);
-    server.on('secureConnection', (socket) => this.#accept(socket));
-    return server;
   }
 
   /**

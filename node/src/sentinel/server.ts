@@ -1,12 +1,12 @@
 /** The Sentinel port: it tells clients that are configured for Redis Sentinel which address to connect to. */
-import { createServer, type Server, type Socket } from 'node:net';
-import { createServer as createSecureServer } from 'node:tls';
+import type { Server, Socket } from 'node:net';
 import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ConnectionLimiter } from '../net/connection-limits.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
-import { addressText, KEEP_ALIVE_DELAY_MS, TLS_REQUIRED, TOO_MANY_CLIENTS } from '../resp/server.ts';
+import { addressText, TOO_MANY_CLIENTS } from '../resp/server.ts';
+import { createSocketServer } from '../resp/socket-server.ts';
 import type { Tls } from '../tls/tls.ts';
 import { SentinelConnection } from './connection.ts';
 import { CONNECTIONS_MAX, CONNECTIONS_SHARE, REVIEW_INTERVAL_MS, SOCKET_BUFFER_BYTES } from './limits.ts';
@@ -42,7 +42,7 @@ export class SentinelServer {
     this.#options = options;
     const { limiter, masterAddress, passwords, tls, observer } = options;
     this.#state = this.#nextState(masterAddress && fixedMaster(masterAddress));
-    this.#server = this.#makeServer(tls);
+    this.#server = createSocketServer(tls, SOCKET_BUFFER_BYTES, (socket) => this.#accept(socket));
     limiter.guard(this.#server, {
       callers: 'Sentinel clients',
       max: Math.min(CONNECTIONS_MAX, Math.ceil(limiter.max * CONNECTIONS_SHARE)),
@@ -74,21 +74,6 @@ export class SentinelServer {
     this.#server.close();
     for (const connection of this.#connections) connection.destroy();
     done();
-  }
-
-  #makeServer(tls: Tls | undefined): Server {
-    const sockets = {
-      allowHalfOpen: true,
-      noDelay: true,
-      highWaterMark: SOCKET_BUFFER_BYTES,
-      keepAlive: true,
-      keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS,
-    };
-    if (tls === undefined) return createServer(sockets, (socket) => this.#accept(socket));
-    const server = createSecureServer({ ...sockets, ...tls.serverOptions('clients') });
-    tls.guard(server, 'clients', TLS_REQUIRED);
-    server.on('secureConnection', (socket) => this.#accept(socket));
-    return server;
   }
 
   #accept(socket: Socket): void {
