@@ -167,3 +167,6 @@ export const KEYS_SLICE = 4096;
 
 /** The work of copying the longest possible string. */
 export const COPY_WORK_MAX = STRING_BYTES_MAX / COPIED_BYTES;
+
+/** The largest value of the setting `databases`. */
+export const DATABASES_MAX = 1024;

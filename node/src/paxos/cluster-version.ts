@@ -85,6 +85,8 @@ export const SINCE = {
   budgets: 4,
   /** `timeout` is a setting, after which each replica closes its idle Redis clients. */
   idleTimeout: 4,
+  /** `maxmemory` and its policy are settings, of the whole store and of each database. */
+  evictionSettings: 4,
   /** The limit on keys also counts those without a fixed position, as after `numkeys` or `STREAMS`. */
   movableKeysCount: 4,
   /**

@@ -131,7 +131,7 @@ export interface DataStatus {
   readonly bytes: number;
   /** The quota for `bytes` that is in effect, or 0 if there is none. */
   readonly quotaBytes: number;
-  /** The quota of `--data-quota`, or 0 if there is none. */
+  /** The quota of `maxmemory` or `--data-quota`, or 0 if there is none. */
   readonly configuredQuotaBytes: number;
   /** The data size that the smallest member can hold, or 0 until the cluster has agreed on it. */
   readonly safeQuotaBytes: number;

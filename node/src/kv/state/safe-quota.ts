@@ -6,6 +6,7 @@
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { LIMIT_PREFIX } from './definitions.ts';
+import { evictionSettingsOf } from './eviction-settings.ts';
 
 /** This name is written in snapshots, so it must never change. */
 const SETTING = `${LIMIT_PREFIX}safe-quota`;
@@ -44,9 +45,14 @@ export function isExemptFromBudget(state: ClusterState): boolean {
   return state.agreedVersion < SINCE.safeQuota || loggedSafeQuota(state)?.isEnforced === false;
 }
 
+/** Returns the setting `maxmemory`, or else the leader's `--data-quota`. 0 means no quota. */
+export function configuredQuotaBytes(state: ClusterState): number {
+  return evictionSettingsOf(state.definitions).quotaBytes ?? state.growth.quotaBytes;
+}
+
 /** Returns the lower of the configured quota and an enforced safe quota, or 0 if there is neither. */
 export function effectiveQuotaBytes(state: ClusterState): number {
-  const configuredBytes = state.growth.quotaBytes;
+  const configuredBytes = configuredQuotaBytes(state);
   const safe = loggedSafeQuota(state);
   if (safe?.isEnforced !== true) return configuredBytes;
   return configuredBytes === 0 ? safe.bytes : Math.min(configuredBytes, safe.bytes);

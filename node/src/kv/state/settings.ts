@@ -6,6 +6,17 @@ import assert from 'node:assert/strict';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ReadonlyDefinitions } from './definitions.ts';
 import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
+import {
+  type DatabaseSetting,
+  EVICTION_POLICIES,
+  parseDatabaseSettingName,
+  POLICY_DEFAULT,
+  POLICY_SETTING,
+  QUOTA_SETTING,
+  SAMPLES_DEFAULT,
+  SAMPLES_MAX,
+  SAMPLES_SETTING,
+} from './eviction-settings.ts';
 import { parseInteger } from '../../redis/integer.ts';
 import { WORK_BUDGET_DEFAULT, WORK_BUDGET_MAX, WORK_BUDGET_MIN, WORK_BUDGET_SETTING } from '../limits.ts';
 
@@ -28,6 +39,20 @@ export const ENFORCE_MEMORY_SETTING = 'enforce-memory-budget';
 
 /** The seconds after which idle Redis clients are closed. Older releases accept only its initial value. */
 export const IDLE_TIMEOUT_SETTING = 'timeout';
+
+/** The value that removes a quota or a policy, so that the flag or the global policy applies again. */
+export const UNSET = 'default';
+
+const MEMORY_UNITS: ReadonlyMap<string, number> = new Map([
+  ['', 1],
+  ['b', 1],
+  ['k', 1e3],
+  ['kb', 2 ** 10],
+  ['m', 1e6],
+  ['mb', 2 ** 20],
+  ['g', 1e9],
+  ['gb', 2 ** 30],
+]);
 
 export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ...settingsSince(SINCE.settings, [
@@ -55,7 +80,23 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ]),
   ...settingsSince(SINCE.safeQuota, [[ENFORCE_MEMORY_SETTING, oneOf('auto', 'yes', 'no')]]),
   ...settingsSince(SINCE.idleTimeout, [[IDLE_TIMEOUT_SETTING, integer(0, 0, 2 ** 31 - 1)]]),
+  ...settingsSince(SINCE.evictionSettings, [
+    [QUOTA_SETTING, removable(UNSET, parseMemory)],
+    [POLICY_SETTING, removable(POLICY_DEFAULT, parsePolicy)],
+    [SAMPLES_SETTING, integer(SAMPLES_DEFAULT, 1, SAMPLES_MAX)],
+  ]),
 ]);
+
+const DATABASE_SETTINGS: Readonly<Record<DatabaseSetting, Setting>> = {
+  [QUOTA_SETTING]: { ...removable('0', parseMemory), since: SINCE.evictionSettings },
+  [POLICY_SETTING]: { ...removable(UNSET, parsePolicy), since: SINCE.evictionSettings },
+};
+
+/** Finds a setting of `SETTINGS` or of a single database. */
+export function findSetting(name: string): Setting | undefined {
+  const own = parseDatabaseSettingName(name);
+  return own === undefined ? SETTINGS.get(name) : DATABASE_SETTINGS[own.setting];
+}
 
 /** Names of older versions of Redis. */
 export const SETTING_ALIASES: ReadonlyMap<string, string> = new Map([
@@ -72,7 +113,7 @@ export function settingName(given: string): string {
 }
 
 export function settingOf(definitions: ReadonlyDefinitions, name: string): string {
-  const setting = SETTINGS.get(name);
+  const setting = findSetting(name);
   assert(setting !== undefined, 'only settings of the table are asked for');
   return definitions.get('setting', name) ?? setting.initial;
 }
@@ -81,6 +122,25 @@ type Values = Omit<Setting, 'since'>;
 
 function settingsSince(since: number, rows: readonly (readonly [string, Values])[]): Map<string, Setting> {
   return new Map(rows.map(([name, values]) => [name, { ...values, since }]));
+}
+
+function removable(initial: string, parse: Values['parse']): Values {
+  return { initial, parse: (text) => (text.toLowerCase() === UNSET ? UNSET : parse(text)) };
+}
+
+function parseMemory(text: string): ReturnType<Values['parse']> {
+  const [, digits, unit = ''] = /^(\d{1,20})([a-z]{0,2})$/.exec(text.toLowerCase()) ?? [];
+  const unitBytes = MEMORY_UNITS.get(unit);
+  if (digits === undefined || unitBytes === undefined) return { rule: 'argument must be a memory value' };
+  const bytes = Number(digits) * unitBytes;
+  return Number.isSafeInteger(bytes)
+    ? String(bytes)
+    : { rule: `argument must be between 0 and ${Number.MAX_SAFE_INTEGER} inclusive` };
+}
+
+function parsePolicy(text: string): ReturnType<Values['parse']> {
+  const policy = EVICTION_POLICIES.find((name) => name === text.toLowerCase());
+  return policy ?? { rule: `argument(s) must be one of the following: ${EVICTION_POLICIES.join(', ')}` };
 }
 
 function oneOf(initial: string, ...others: string[]): Values {

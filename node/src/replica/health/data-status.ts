@@ -1,5 +1,5 @@
 /** Reports the size of the data and the limits on its growth. */
-import { effectiveQuotaBytes, loggedSafeQuota } from '../../kv/state/safe-quota.ts';
+import { configuredQuotaBytes, effectiveQuotaBytes, loggedSafeQuota } from '../../kv/state/safe-quota.ts';
 import type { Store } from '../../kv/store.ts';
 import type { DataStatus } from '../replica-api.ts';
 
@@ -7,7 +7,7 @@ export function dataStatus({ state, quota }: Store): DataStatus {
   return {
     bytes: quota.usedBytes,
     quotaBytes: effectiveQuotaBytes(state),
-    configuredQuotaBytes: state.growth.quotaBytes,
+    configuredQuotaBytes: configuredQuotaBytes(state),
     safeQuotaBytes: loggedSafeQuota(state)?.bytes ?? 0,
     diskFull: state.growth.diskFull,
   };

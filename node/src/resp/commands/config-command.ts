@@ -4,8 +4,16 @@
  * value.
  */
 import { CONFIGURE } from '../../kv/commands/internal/server.ts';
-import { SETTING_ALIASES, settingName, settingOf, SETTINGS } from '../../kv/state/settings.ts';
-import { isAgreedOn } from '../../kv/execution/version-needed.ts';
+import { parseDatabaseSettingName, QUOTA_SETTING } from '../../kv/state/eviction-settings.ts';
+import { OLDER_RELEASE, SINCE } from '../../paxos/cluster-version.ts';
+import {
+  findSetting,
+  SETTING_ALIASES,
+  settingName,
+  settingOf,
+  SETTINGS,
+  UNSET,
+} from '../../kv/state/settings.ts';
 import { Glob } from '../../redis/glob.ts';
 import { SPARSE_BYTES_MAX } from '../../kv/commands/hyperloglog/registers.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
@@ -59,6 +67,10 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
 });
 
 function parameters(server: ServerContext): ReadonlyMap<string, string> {
+  const { definitions } = server.replica;
+  const databaseSettings = [...definitions.all('setting').keys()].filter(
+    (name) => parseDatabaseSettingName(name) !== undefined,
+  );
   return new Map([
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
@@ -67,9 +79,7 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['databases', '1'],
     ['hll-sparse-max-bytes', String(SPARSE_BYTES_MAX)],
     ['maxclients', String(server.clientsMax)],
-    ['maxmemory', String(server.topology.status().data.quotaBytes)],
     ['maxmemory-clients', String(server.memory.limitBytes)],
-    ['maxmemory-policy', 'noeviction'],
     ['port', String(server.port)],
     ['proto-max-bulk-len', String(requestLimitsOf(server.replica).argumentBytes.max)],
     // Not even the length of a password is shown.
@@ -79,9 +89,10 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['slaveof', ''],
     // Streams are trimmed in blocks of a fixed number of entries, regardless of their size in bytes.
     ['stream-node-max-bytes', '0'],
-    ...[...SETTINGS.keys(), ...SETTING_ALIASES.keys()].map(
-      (name) => [name, settingOf(server.replica.definitions, settingName(name))] as const,
+    ...[...SETTINGS.keys(), ...SETTING_ALIASES.keys(), ...databaseSettings].map(
+      (name) => [name, settingOf(definitions, settingName(name))] as const,
     ),
+    [QUOTA_SETTING, String(server.topology.status().data.quotaBytes)],
   ]);
 }
 
@@ -101,10 +112,12 @@ function delegate({ server }: Caller, args: readonly string[]): Command | undefi
   if (refuseChanges(server, args) !== undefined) return undefined;
   const { replica } = server;
   // Until the upgrade completes, every setting has its initial value, so setting that value needs no write.
-  const mayDiffer = isAgreedOn(CONFIGURE.code, args, replica.status().version ?? 0);
+  const version = replica.status().version ?? 0;
   const isNeeded = changesOf(args).some(([given, value]) => {
-    const setting = SETTINGS.get(settingName(given));
-    return setting !== undefined && (mayDiffer || value !== setting.initial);
+    const name = settingName(given);
+    const setting = findSetting(name);
+    if (setting === undefined) return false;
+    return setting.since <= version || (name !== QUOTA_SETTING && setting.parse(value) !== setting.initial);
   });
   return isNeeded ? CONFIGURE : undefined;
 }
@@ -120,7 +133,7 @@ function refuseChanges(server: ServerContext, args: readonly string[]): ErrorRep
   const seen = new Set<string>();
   for (const [given] of changesOf(args)) {
     const name = settingName(given);
-    if (!present.has(name)) {
+    if (!present.has(name) && findSetting(name) === undefined) {
       return new ErrorReply(
         `ERR Unknown option or number of arguments for CONFIG SET - '${quotable(given)}'`,
       );
@@ -130,22 +143,20 @@ function refuseChanges(server: ServerContext, args: readonly string[]): ErrorRep
   }
   for (const [given, value] of changesOf(args)) {
     const name = settingName(given);
-    const parsed = SETTINGS.get(name)?.parse(value);
+    const parsed = findSetting(name)?.parse(value);
     if (typeof parsed === 'object') return failed(given, parsed.rule);
-    if (
-      parsed === undefined &&
-      present.get(name) !== value.toLowerCase() &&
-      !isConfiguredQuota(server, name, value)
-    ) {
+    if (parsed === undefined && present.get(name) !== value.toLowerCase()) {
       return failed(given, "can't set immutable config");
     }
+    if (name === QUOTA_SETTING && !maySetQuota(server, parsed)) return failed(given, OLDER_RELEASE);
   }
   return undefined;
 }
 
-/** `maxmemory` shows the safe quota when that is lower, but repeating the configured one changes nothing. */
-function isConfiguredQuota(server: ServerContext, name: string, value: string): boolean {
-  return name === 'maxmemory' && value === String(server.topology.status().data.configuredQuotaBytes);
+/** Until the upgrade completes, the quota comes from the flag, and only a value that keeps it is accepted. */
+function maySetQuota(server: ServerContext, value: string | undefined): boolean {
+  const { version, data } = server.topology.status();
+  return (version ?? 0) >= SINCE.evictionSettings || value === UNSET || value === String(data.quotaBytes);
 }
 
 function failed(name: string, rule: string): ErrorReply {

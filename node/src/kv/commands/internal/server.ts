@@ -4,7 +4,8 @@ import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { RECORD_BYTES } from '../../limits.ts';
 import { OK, type Reply } from '../../../redis/reply.ts';
-import { IDLE_TIMEOUT_SETTING, settingName, SETTINGS } from '../../state/settings.ts';
+import { POLICY_DEFAULT, POLICY_SETTING, QUOTA_SETTING } from '../../state/eviction-settings.ts';
+import { findSetting, IDLE_TIMEOUT_SETTING, settingName, UNSET } from '../../state/settings.ts';
 import { command } from '../../declaration/declaration.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
@@ -41,22 +42,34 @@ function configure(store: StoreScope, args: readonly string[]): Reply {
   while (reader.remaining >= 2) {
     const [given, text] = reader.take(2);
     const name = settingName(given);
-    const setting = SETTINGS.get(name);
+    const setting = findSetting(name);
     // An older replica may have logged the name as a parameter that it cannot change.
     if (setting === undefined || setting.since > store.state.agreedVersion) continue;
     const value = setting.parse(text);
-    if (typeof value === 'string') store.state.definitions.set('setting', name, value);
+    if (value === UNSET) store.state.definitions.delete('setting', name);
+    else if (typeof value === 'string') store.state.definitions.set('setting', name, value);
   }
   return OK;
 }
 
 function versionOfSettings(args: readonly string[]): number {
-  // Older releases accept `timeout 0` beside other settings, so it must keep working during an upgrade.
-  const names = args.filter(
-    (name, index) =>
-      index % 2 === 1 && !(settingName(name) === IDLE_TIMEOUT_SETTING && args[index + 1] === '0'),
-  );
-  return names.reduce((version, name) => Math.max(version, SETTINGS.get(settingName(name))?.since ?? 0), 0);
+  let version = 0;
+  for (const reader = new ArgumentReader(args, 1); reader.remaining >= 2;) {
+    const [given, text] = reader.take(2);
+    const name = settingName(given);
+    if (!mayBeOlderParameter(name, text)) version = Math.max(version, findSetting(name)?.since ?? 0);
+  }
+  return version;
+}
+
+/**
+ * Older releases accept the present value of these parameters beside other settings, and that must keep
+ * working during an upgrade. Only the server knows the present `maxmemory`, so it refuses any other.
+ */
+function mayBeOlderParameter(name: string, text: string): boolean {
+  if (name === IDLE_TIMEOUT_SETTING) return text === '0';
+  if (name === POLICY_SETTING) return text.toLowerCase() === POLICY_DEFAULT;
+  return name === QUOTA_SETTING;
 }
 
 /** Scripts can call this, so it must use only the replicated data size, and never the actual pages. */
