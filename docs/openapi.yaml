@@ -833,6 +833,7 @@ components:
             - put
             - delete
             - expire
+            - evict
             - clear
         key:
           type: string

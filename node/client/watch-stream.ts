@@ -19,7 +19,7 @@ export interface WatchStreamOptions {
 export type OpenStream = (path: string, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array>>;
 
 export interface EventJson extends Omit<EntryJson, 'type' | 'revision'> {
-  readonly type: 'put' | 'delete' | 'expire' | 'clear';
+  readonly type: 'put' | 'delete' | 'expire' | 'evict' | 'clear';
   readonly valueType?: ValueType;
   readonly version?: number;
   readonly expiresAt?: number;

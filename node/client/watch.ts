@@ -14,7 +14,7 @@ export type WatchOptions = WatchTarget & {
 
 /** `clear` means that all keys were deleted. `created` is true for a `put` of a key that did not exist. */
 export type KeyEvent =
-  | (Entry & { readonly kind: 'put' | 'delete' | 'expire'; readonly created: boolean })
+  | (Entry & { readonly kind: 'put' | 'delete' | 'expire' | 'evict'; readonly created: boolean })
   | { readonly kind: 'clear' };
 
 /** All changes that one revision made to the watched keys. */

@@ -8,7 +8,7 @@ import { VALUE_TYPES, type ValueType } from '../kv/heap/value-type.ts';
 import { ChangeEvent, type ChangeKind } from './change-event.ts';
 import type { LongChange } from './long-values.ts';
 
-const KINDS: readonly ChangeKind[] = ['put', 'delete', 'expire', 'clear'];
+const KINDS: readonly ChangeKind[] = ['put', 'delete', 'expire', 'evict', 'clear'];
 
 /** The indexes of an event's numeric fields. */
 const REVISION = 0;
