@@ -45,6 +45,7 @@ import { ProcessMemory } from './memory/process-memory.ts';
 import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './flow/background-throttle.ts';
 import { ClientPause } from './resp/client/client-pause.ts';
+import { ClusterClients } from './resp/client/cluster-clients.ts';
 import { ClientMemory } from './resp/connection/client-memory.ts';
 import { CLIENTS_MAX } from './resp/limits.ts';
 import { Diagnostics } from './resp/diagnostics/diagnostics.ts';
@@ -494,6 +495,7 @@ function makeClientServers(
     ...shared,
     diagnostics,
     pause: new ClientPause(),
+    clusterClients: new ClusterClients(Date.now, started.replica.peerQueries),
     saves: new Saves(served, (done) => started.replica.snapshots.request(done), Date.now),
     passwords: access.passwords,
     memory: new ClientMemory(memory.clientsBytes),

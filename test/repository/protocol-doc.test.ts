@@ -139,6 +139,8 @@ const MESSAGES: readonly PeerMessage[] = [
   { kind: 'subscriptionsAck', number: 1 },
   { kind: 'invalidate', client: 1, keys: [] },
   { kind: 'behind', applied: 1 },
+  { kind: 'query', id: 1, words: [] },
+  { kind: 'answer', id: 1, words: [] },
 ];
 
 const RECORDS: readonly Exclude<LogRecord, { kind: 'entry' }>[] = [

@@ -220,4 +220,6 @@ export const someMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
   }),
   record({ kind: kind('subscriptionsAck'), number: uint48 }),
   record({ kind: kind('invalidate'), client: uint48, keys: fc.array(channelText) }),
+  record({ kind: kind('query'), id: uint48, words: fc.array(channelText) }),
+  record({ kind: kind('answer'), id: uint48, words: fc.array(channelText) }),
 );

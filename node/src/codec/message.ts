@@ -26,6 +26,7 @@
  *     20 logTime          ms 6
  *     21 to 27            see `pubsub-message.ts`
  *     28 behind           applied 6
+ *     29 query, 30 answer see `query-message.ts`
  */
 import { Corruption } from '../errors.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, sameBallot, type Slot } from '../paxos/ballot.ts';
@@ -52,6 +53,7 @@ import {
   readPubSubMessage,
   writePubSubMessage,
 } from './pubsub-message.ts';
+import { type QueryMessage, readQueryMessage, wordsBytes, writeQueryMessage } from './query-message.ts';
 import { validateMessage } from './validate-message.ts';
 import { entryRecord } from './wal-record.ts';
 import { readSnapshotMessage, type SnapshotMessage, writeSnapshotMessage } from './snapshot-message.ts';
@@ -94,7 +96,8 @@ export type PeerMessage =
   | Full
   | Behind
   | LogTimeMessage
-  | PubSubMessage;
+  | PubSubMessage
+  | QueryMessage;
 
 const KINDS: readonly Kind[] = [
   'preVote',
@@ -119,6 +122,8 @@ const KINDS: readonly Kind[] = [
   'logTime',
   ...PUBSUB_KINDS,
   'behind',
+  'query',
+  'answer',
 ];
 
 /** Phase 1 and what comes before it. */
@@ -205,6 +210,9 @@ function writeMessage(message: PeerMessage, writer: FrameWriter): void {
       return writer.uint48(message.applied);
     case 'logTime':
       return writer.uint48(message.timeMs);
+    case 'query':
+    case 'answer':
+      return writeQueryMessage(message, writer);
     default:
       return writePubSubMessage(message, writer);
   }
@@ -293,6 +301,9 @@ function readMessage(kind: Kind | undefined, reader: FrameReader): PeerMessage {
       return { kind, applied: reader.uint48() };
     case 'logTime':
       return { kind, timeMs: reader.uint48() };
+    case 'query':
+    case 'answer':
+      return readQueryMessage(kind, reader);
     case undefined:
       throw new Corruption('a frame has an unknown message kind');
     default:
@@ -380,6 +391,7 @@ function sizeOf(message: PeerMessage): number {
   const fixedBytes = 1 + 2 * BALLOT_BYTES + 24;
   if (message.kind === 'forward') return fixedBytes + message.bundle.length;
   if (message.kind === 'snapshotChunk') return fixedBytes + message.bytes.length;
+  if ('words' in message) return fixedBytes + wordsBytes(message);
   if (!('entries' in message)) return fixedBytes + (isPubSubMessage(message) ? listBytes(message) : 0);
   let bytes = fixedBytes;
   for (const entry of message.entries) bytes += entryRecord(entry).length;

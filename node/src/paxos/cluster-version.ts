@@ -83,6 +83,8 @@ export const SINCE = {
   pacing: 4,
   /** The setting `work-budget` and the memory budget replace the limits in `kv/older-limits.ts`. */
   budgets: 4,
+  /** Replicas send each other queries, with which `CLIENT LIST` covers the cluster. */
+  peerQueries: 4,
   /** `timeout` is a setting, after which each replica closes its idle Redis clients. */
   idleTimeout: 4,
   /** `maxmemory` and its policy are settings, of the whole store and of each database. */

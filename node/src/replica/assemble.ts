@@ -23,6 +23,7 @@ import { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
 import { QuarantineMonitor } from './members/quarantine-monitor.ts';
 import { CatchUpServer } from './peers/catch-up-server.ts';
 import { Outbox } from './peers/outbox.ts';
+import { PeerQueries } from './peers/peer-queries.ts';
 import { ClusterIdentity, PeerRegistry } from './peers/peer-registry.ts';
 import { PeerRouter } from './peers/peer-router.ts';
 import { MessageRelay } from './pubsub/message-relay.ts';
@@ -50,6 +51,7 @@ export interface AssembledReplica {
   /** For inspection only: the loop alone steps the core. */
   readonly core: Omit<Paxos, 'step' | 'applied'>;
   readonly peerRegistry: PeerRegistry;
+  readonly peerQueries: PeerQueries;
   readonly versionUpgrade: ClusterVersionUpgrade;
   readonly drain: Drain;
   readonly flowMonitor: FlowMonitor;
@@ -88,6 +90,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     admin,
     core,
     peerRegistry,
+    peerQueries: parts.peerQueries,
     versionUpgrade,
     drain,
     flowMonitor,
@@ -102,6 +105,7 @@ interface Base {
   readonly core: Paxos;
   readonly outbox: Outbox;
   readonly connected: Set<ReplicaId>;
+  readonly peerQueries: PeerQueries;
   readonly identity: ClusterIdentity;
   readonly timeKeeper: TimeKeeper;
   readonly disk: DiskMonitor;
@@ -118,10 +122,12 @@ function buildBase(options: ReplicaOptions): Base {
   const isCopy = options.copied !== undefined;
   const core = new Paxos({ self, timing, lease, random, windowBytes, isCopy }, options.restored);
   const outbox = new Outbox(options.links, observe);
+  const connected = new Set<ReplicaId>();
   return {
     core,
     outbox,
-    connected: new Set(),
+    connected,
+    peerQueries: new PeerQueries(core, outbox, connected),
     identity: new ClusterIdentity(log, options.cluster),
     timeKeeper: new TimeKeeper(core, applier, outbox, { self, clock, observe }),
     disk: new DiskMonitor(core, outbox, { self, log, pendingWrites, unwrittenBytesMax }),

@@ -152,3 +152,6 @@ export const ADMIN_REQUESTS_MAX = 16;
 
 /** How often a replica with a full disk checks whether space has been freed. */
 export const SPACE_RETRY_MS = 1_000;
+
+/** How long a query waits for the answer of a peer. Tools commonly time out after a few seconds. */
+export const QUERY_MS_MAX = 1_000;

@@ -17,6 +17,7 @@ import type { ClusterAdmin } from './members/cluster-admin.ts';
 import type { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
 import type { QuarantineMonitor } from './members/quarantine-monitor.ts';
 import type { Outbox } from './peers/outbox.ts';
+import type { PeerQueries } from './peers/peer-queries.ts';
 import type { PeerRegistry } from './peers/peer-registry.ts';
 import type { MessageRelay } from './pubsub/message-relay.ts';
 import type { ReplicaOptions } from './replica-options.ts';
@@ -32,6 +33,7 @@ export interface LoopParts {
   readonly log: WriteAheadLog;
   readonly links: Pick<Links, 'flush'>;
   readonly outbox: Outbox;
+  readonly peerQueries: PeerQueries;
   readonly timeKeeper: TimeKeeper;
   // From clients to the log.
   readonly clients: ClientService;

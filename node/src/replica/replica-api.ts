@@ -105,6 +105,18 @@ export interface ReplicaApi {
   status(): ReplicaStatus;
 }
 
+/** Queries between the servers of different replicas. They need neither a leader nor a quorum. */
+export interface PeerQueryApi {
+  /** The peers that are connected. Empty while a member runs a release that does not know queries. */
+  readonly peers: readonly ReplicaId[];
+  /**
+   * Calls `done` once, possibly before returning, and with undefined if the peer has not answered in time.
+   */
+  ask(peer: ReplicaId, words: readonly string[], done: (answer: readonly string[] | undefined) => void): void;
+  /** The server sets this function, which answers the queries of peers. */
+  answer: (words: readonly string[]) => readonly string[];
+}
+
 export interface Staleness {
   /** Reads see the state after this slot, possibly with some commands of the next slot. */
   readonly slot: Slot;

@@ -74,6 +74,7 @@ export class Replica implements Turn {
     this.#needsFullTurn = true;
     this.#turn();
     parts.clients.updateStaleness();
+    parts.peerQueries.tick();
   }
 
   /** Queues an event for the core. */
@@ -299,6 +300,7 @@ export class Replica implements Turn {
     parts.relay.close();
     parts.admin.close(lifecycle.refusalReason);
     parts.clients.close();
+    parts.peerQueries.close();
     parts.snapshots.close();
     parts.contentChecks.abandon(lifecycle.refusalReason);
   }

@@ -106,6 +106,21 @@ export const STREAMED_BYTES_MAX = 256 * KIB;
 /** Connections of one port; Redis's own default. */
 export const CLIENTS_MAX = 10_000;
 
+/**
+ * A replica sends its part of CLIENT LIST in pages of about this size, because heartbeats share the
+ * connection. Formatting a page takes a few milliseconds.
+ */
+export const CLIENT_PAGE_BYTES = 256 * KIB;
+
+/** After this time, CLIENT LIST asks a slow replica for no further page. */
+export const CLIENT_PAGES_MS_MAX = 3_000;
+
+/** A query to another replica names at most this many clients. For more, its whole list is fetched. */
+export const QUERIED_IDS_MAX = 100;
+
+/** No address or user name of a client is longer, so a longer filter is not sent to other replicas. */
+export const QUERIED_FILTER_BYTES_MAX = 64 * KIB;
+
 /** Arguments of a request before the client has given a password; Redis's own limit. */
 export const UNAUTHENTICATED_ARGUMENTS_MAX = 10;
 

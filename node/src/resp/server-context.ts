@@ -7,6 +7,7 @@ import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { ClientHandle } from './client/client.ts';
 import type { ClientPause } from './client/client-pause.ts';
+import type { ClusterClients } from './client/cluster-clients.ts';
 import type { ClientMemory } from './connection/client-memory.ts';
 import type { Diagnostics } from './diagnostics/diagnostics.ts';
 import type { Saves } from './saves.ts';
@@ -39,7 +40,9 @@ export interface ServerContext {
   readonly saves: Saves;
   readonly pause: ClientPause;
   readonly memory: ClientMemory;
+  /** The clients of this port. */
   readonly clients: ReadonlyMap<number, ClientHandle>;
+  readonly clusterClients: ClusterClients;
   /** How many connections the port accepts; other ports of the process may leave fewer. */
   readonly clientsMax: number;
   /** Undefined when clients need no password. */

@@ -1,5 +1,4 @@
 /** The server for Redis clients: one port, its connections, and the order in which they work. */
-import { randomInt } from 'node:crypto';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
@@ -9,7 +8,9 @@ import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { Tls } from '../tls/tls.ts';
 import { Client } from './client/client.ts';
+import { ClientIds } from './client/client-ids.ts';
 import { ClientPause } from './client/client-pause.ts';
+import { ClusterClients } from './client/cluster-clients.ts';
 import { ClientMemory } from './connection/client-memory.ts';
 import { Connection } from './connection/connection.ts';
 import { closeIdleClients } from './connection/idle-timeout.ts';
@@ -32,11 +33,8 @@ const BACKLOG = 511;
  */
 export const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 
-/**
- * The last client id assigned on any port. Each process starts at a random id, because behind a load balancer
- * `REDIRECT` and `CLIENT KILL` may name a client of another replica.
- */
-let lastClientId = randomInt(2 ** 20, 2 ** 30);
+/** Shared by all ports of the process. */
+const CLIENT_IDS = new ClientIds();
 
 export interface RespServerOptions {
   readonly replica: ReplicaApi;
@@ -51,6 +49,8 @@ export interface RespServerOptions {
   readonly diagnostics?: Diagnostics;
   /** Shared by all Redis ports, like `memory`. */
   readonly pause?: ClientPause;
+  /** Shared by all Redis ports. By default this port has its own, which reaches no other replica. */
+  readonly clusterClients?: ClusterClients;
   /** Shared by all Redis ports. */
   readonly saves: Saves;
   /** Limits the connections of all client ports together. By default there is no limit. */
@@ -75,6 +75,7 @@ export class RespServer implements ServerContext {
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;
   readonly pause: ClientPause;
+  readonly clusterClients: ClusterClients;
   readonly statistics: Statistics = {
     connectionsReceived: 0,
     connectionsRejected: 0,
@@ -101,6 +102,7 @@ export class RespServer implements ServerContext {
     this.diagnostics = options.diagnostics ?? new Diagnostics(options.replica, options.clock);
     this.saves = options.saves;
     this.pause = options.pause ?? new ClientPause();
+    this.clusterClients = options.clusterClients ?? new ClusterClients(options.clock);
     this.observer = options.observer;
     this.topology = new Topology(options.replica, options.loadBalancer);
     this.passwords = options.passwords;
@@ -192,17 +194,18 @@ export class RespServer implements ServerContext {
     this.statistics.connectionsReceived += 1;
     const door = this.mode === 'plain' ? 'redis' : 'cluster';
     this.observer?.({ kind: 'clientOpened', door });
-    lastClientId += 1;
     const client = new Client(
-      lastClientId,
+      CLIENT_IDS.next(this.topology.recentStatus(performance.now()), this.clock()),
       addressText(socket.remoteAddress, socket.remotePort),
       addressText(socket.localAddress, socket.localPort),
       this.clock(),
     );
     const connection = new Connection(socket, client, this, this.#schedule);
     this.clients.set(client.id, connection);
+    this.clusterClients.local.add(connection);
     socket.on('close', () => {
       this.clients.delete(client.id);
+      this.clusterClients.local.remove(connection);
       this.observer?.({ kind: 'clientClosed', door });
       this.unauthenticated.forget(connection);
     });

@@ -71,7 +71,7 @@ export class Topology {
    * monotonic time.
    */
   redirectionOf(key: string, nowMs: number): ErrorReply | undefined {
-    const status = this.#recent(nowMs);
+    const status = this.recentStatus(nowMs);
     // Behind a load balancer, a client cannot choose a replica. This one forwards the request.
     if (status.role === 'leader' || this.#loadBalancer !== undefined) return undefined;
     const leader = leaderOf(status);
@@ -80,7 +80,7 @@ export class Topology {
   }
 
   /** A status that is at most `STATUS_AGE_MS_MAX` old. */
-  #recent(nowMs: number): ReplicaStatus {
+  recentStatus(nowMs: number): ReplicaStatus {
     if (this.#status === undefined || nowMs - this.#statusAtMs > STATUS_AGE_MS_MAX) {
       this.#status = this.#replica.status();
       this.#statusAtMs = nowMs;

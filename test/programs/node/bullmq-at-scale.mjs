@@ -81,6 +81,17 @@ const CASES = {
     await assertJobs({ completed: KEPT_JOBS });
   },
 
+  /** The connections of the workers are spread over all replicas. */
+  async getWorkers(count) {
+    const workers = numbers(count).map(() =>
+      new Worker('jobs', async () => {}, { connection }).on('error', assert.ifError),
+    );
+    await Promise.all(workers.map((worker) => worker.waitUntilReady()));
+    const listed = await queue.getWorkers();
+    assert.equal(new Set(listed.map(({ id }) => id)).size, count);
+    await Promise.all(workers.map((worker) => worker.close()));
+  },
+
   async flow(count) {
     const producer = new FlowProducer({ connection }).on('error', assert.ifError);
     const children = numbers(count).map((number) => ({ name: 'child', queueName: 'jobs', data: { number } }));

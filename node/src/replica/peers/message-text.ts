@@ -2,6 +2,7 @@
 import { bundleHeader } from '../../codec/command-batch.ts';
 import type { PeerMessage } from '../../codec/message.ts';
 import { isPubSubMessage, listBytes } from '../../codec/pubsub-message.ts';
+import { wordsBytes } from '../../codec/query-message.ts';
 import { type Ballot, replicaText } from '../../paxos/ballot.ts';
 import type { Entry } from '../../paxos/entry.ts';
 import { isUnanimous } from '../../paxos/quarantine.ts';
@@ -43,6 +44,9 @@ export function messageText(message: PeerMessage, nameOf: (id: number) => string
       return 'my disk is full';
     case 'behind':
       return `behind, applied ${message.applied}`;
+    case 'query':
+    case 'answer':
+      return `${message.kind} ${message.id}, ${wordsBytes(message)} bytes`;
     case 'logTime':
       return `the time of the log is ${message.timeMs}`;
     case 'readIndexRequest':

@@ -24,6 +24,7 @@ import type { Proposer } from '../writes/proposer.ts';
 import type { MemoryFigures, MemoryAgreement } from '../writes/memory-agreement.ts';
 import type { CatchUpServer } from './catch-up-server.ts';
 import { messageText } from './message-text.ts';
+import type { PeerQueries } from './peer-queries.ts';
 import type { PeerRegistry } from './peer-registry.ts';
 
 /** The fields of a peer's hello that the replica uses. */
@@ -48,6 +49,7 @@ export interface PeerRouterOptions {
   readonly catchUpServer: CatchUpServer;
   readonly snapshots: SnapshotKeeper;
   readonly relay: MessageRelay;
+  readonly peerQueries: PeerQueries;
   readonly disk: DiskMonitor;
   readonly timeKeeper: TimeKeeper;
   readonly flowMonitor: FlowMonitor;
@@ -86,9 +88,10 @@ export class PeerRouter {
   }
 
   linkDown(peer: ReplicaId): void {
-    const { connected, relay } = this.#options;
+    const { connected, relay, peerQueries } = this.#options;
     connected.delete(peer);
     relay.linkDown(peer);
+    peerQueries.linkDown(peer);
     this.#loop.receive({ kind: 'linkDown', peer });
     this.#loop.wake();
   }
@@ -126,6 +129,8 @@ export class PeerRouter {
     } else if (isPubSubMessage(message)) {
       parts.relay.receive(peer, message);
       this.#loop.wake();
+    } else if ('words' in message) {
+      parts.peerQueries.receive(peer, message);
     } else if (message.kind === 'full') {
       parts.disk.notePeerFull(peer);
     } else if (message.kind === 'behind') {

@@ -19,7 +19,7 @@ export interface TransactionCounts {
 const NO_TRANSACTION: TransactionCounts = { queuedCommands: -1, watchedKeys: 0 };
 
 export class Client {
-  /** Ids increase, and are unique within the process. */
+  /** Unique in the cluster: see `ClientIds`. */
   readonly id: number;
   readonly remoteAddress: string;
   readonly localAddress: string;

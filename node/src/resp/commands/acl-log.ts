@@ -5,7 +5,7 @@ import { NOT_AN_INTEGER } from '../../kv/error-replies.ts';
 import { parseInteger } from '../../redis/integer.ts';
 import { OK, type Reply } from '../../redis/reply.ts';
 import { settingOf } from '../../kv/state/settings.ts';
-import { clientLine } from './client-command.ts';
+import { clientLine } from '../client/client-line.ts';
 import type { Caller } from './connection-command.ts';
 
 export function logDenial(

@@ -2,23 +2,31 @@
 import { usersOf } from '../../kv/acl/users.ts';
 import { parseInteger } from '../../redis/integer.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, quotable } from '../../kv/error-replies.ts';
-import { ErrorReply, NULL_ARRAY, OK } from '../../redis/reply.ts';
-import { type ClientReply, NO_REPLY, Verbatim } from '../wire/client-reply.ts';
-import type { Client, ClientHandle } from '../client/client.ts';
+import { ErrorReply, OK } from '../../redis/reply.ts';
+import {
+  type ClientReply,
+  type CommandResult,
+  LaterReply,
+  NO_REPLY,
+  Verbatim,
+} from '../wire/client-reply.ts';
+import type { ClientHandle } from '../client/client.ts';
+import { type ClientFilter, matches } from '../client/client-filter.ts';
+import { clientLine } from '../client/client-line.ts';
 import type { Caller } from './connection-command.ts';
 import { containerCommand, subcommand } from './connection-command.ts';
 import { refuseName } from './client-name.ts';
 import { TRACKING_SUBCOMMANDS } from './tracking-subcommands.ts';
 import { type Arguments } from '../../kv/declaration/syntax.ts';
-import { ArgumentReader, keywordArgument, orRefuse, refuse } from '../../kv/declaration/argument-reader.ts';
+import { ArgumentReader, keywordArgument, readText, refuse } from '../../kv/declaration/argument-reader.ts';
 
 const INVALID_ID = new ErrorReply('ERR Invalid client ID');
 const ID_NOT_POSITIVE = new ErrorReply('ERR client-id should be greater than 0');
+const NO_SUCH_CLIENT = new ErrorReply('ERR No such client');
 
 export const CLIENT_COMMAND = containerCommand({
   syntax: 'CLIENT subcommand [arg ...]',
   summary: 'Manage connections',
-  difference: 'Covers the connections of one port of one replica',
   group: 'connection',
   since: 2,
   flags: ['noscript', 'loading', 'stale'],
@@ -46,23 +54,25 @@ export const CLIENT_COMMAND = containerCommand({
     subcommand({
       syntax: 'INFO',
       summary: 'Return information about the current connection',
-      run: (caller) => list(caller, ['LIST', 'ID', String(caller.client.id)]),
+      run: ({ connection, server }) => new Verbatim(`${clientLine(connection, server.clock())}\n`),
     }),
     subcommand({
       syntax: 'LIST [TYPE (NORMAL|MASTER|REPLICA|PUBSUB)] [ID id ...]',
-      summary: 'Return information about client connections of this port',
+      summary: 'Return information about client connections',
+      difference: 'Covers all replicas that answer within a second',
       run: list,
     }),
     subcommand({
       syntax:
         'KILL ip:port|[ID id] [ADDR ip:port] [LADDR ip:port] [TYPE type] [USER username] [SKIPME (YES|NO)]',
-      summary: 'Close connections of this port',
+      summary: 'Close connections',
+      difference: 'With an id or an address, on any replica. Otherwise only on this port of this replica',
       arity: -3,
       run: kill,
     }),
     subcommand({
       syntax: 'UNBLOCK id [TIMEOUT|ERROR]',
-      summary: 'End the wait of a connection of this port for an element',
+      summary: 'End the wait of a connection for an element, on any replica',
       since: 3,
       run: unblock,
     }),
@@ -121,19 +131,17 @@ function setInfo({ client }: Caller, [, option, value]: Arguments<3>): ClientRep
   return OK;
 }
 
-function list({ server }: Caller, args: readonly string[]): ClientReply {
-  const nowMs = server.clock();
+function list({ server }: Caller, args: readonly string[]): CommandResult {
   const reader = new ArgumentReader(args, 1);
-  let handles = [...server.clients.values()];
-  if (reader.remaining === 2 && reader.accept('TYPE')) {
-    const type = reader.next().toLowerCase();
-    orRefuse(refuseType(type));
-    handles = handles.filter(({ client }) => typeOf(client) === type);
-  } else if (reader.remaining > 1 && reader.accept('ID')) {
-    handles = reader.rest().flatMap((text) => server.clients.get(clientId(text, INVALID_ID)) ?? []);
-  }
+  const type = reader.remaining === 2 && reader.accept('TYPE') ? clientType(reader.next()) : undefined;
+  const hasIds = reader.remaining > 1 && reader.accept('ID');
+  const ids = hasIds ? reader.rest().map((text) => clientId(text, INVALID_ID)) : undefined;
   reader.end();
-  return new Verbatim(handles.map((handle) => `${clientLine(handle, nowMs)}\n`).join(''));
+  return new LaterReply((resolve) => {
+    const done = (text: string): void => resolve(new Verbatim(text));
+    if (ids === undefined) server.clusterClients.list(type, done);
+    else server.clusterClients.listIds(ids, done);
+  });
 }
 
 function clientId(text: string, invalid: ErrorReply): number {
@@ -141,113 +149,72 @@ function clientId(text: string, invalid: ErrorReply): number {
   return typeof id === 'number' && id >= 1 ? id : refuse(invalid);
 }
 
-/**
- * Formats one line of CLIENT LIST. It has all the fields of Redis, because clients require them. Buffers that
- * PaxosKV does not have are reported with size 0.
- */
-export function clientLine(handle: ClientHandle, nowMs: number): string {
-  const { client } = handle;
-  const usage = handle.usage();
-  const age = Math.max(0, Math.floor((nowMs - client.connectedAtMs) / 1000));
-  const idle = Math.max(0, Math.floor((nowMs - client.lastRequestAtMs) / 1000));
-  const { transaction, subscriber, tracking } = client;
-  const [sub, psub, ssub] = (['channel', 'pattern', 'shard'] as const).map(
-    (kind) => subscriber?.names(kind).size ?? 0,
-  );
-  const flags =
-    (client.endMonitor === undefined ? '' : 'O') +
-    (typeOf(client) === 'pubsub' ? 'P' : '') +
-    (transaction.queuedCommands >= 0 ? 'x' : '') +
-    (usage.isWaiting ? 'b' : '') +
-    (tracking === undefined ? '' : 't') +
-    (tracking?.isRedirectBroken === true ? 'R' : '') +
-    (tracking?.options.mode === 'bcast' ? 'B' : '') +
-    (client.readOnly ? 'r' : '');
-  return (
-    `id=${client.id} addr=${client.remoteAddress} laddr=${client.localAddress} fd=-1 name=${client.name} ` +
-    `age=${age} idle=${idle} flags=${flags === '' ? 'N' : flags} db=0 sub=${sub} psub=${psub} ssub=${ssub} ` +
-    `multi=${transaction.queuedCommands} qbuf=${usage.request} qbuf-free=0 argv-mem=${usage.input} ` +
-    `multi-mem=${usage.transaction} rbs=0 rbp=0 obl=0 oll=${usage.replies} omem=${usage.output} ` +
-    `tot-mem=${usage.input + usage.transaction + usage.output} events=r ` +
-    `cmd=${client.lastCommand === '' ? 'NULL' : client.lastCommand} user=${client.login.user} redir=${tracking?.options.redirect ?? -1} ` +
-    `resp=${client.protocol} lib-name=${client.libraryName} lib-ver=${client.libraryVersion} watch=${transaction.watchedKeys}`
-  );
+function clientType(text: string): string {
+  const type = text.toLowerCase();
+  if (['normal', 'master', 'replica', 'slave', 'pubsub'].includes(type)) return type;
+  return refuse(new ErrorReply(`ERR Unknown client type '${quotable(text)}'`));
 }
 
 /**
  * The old form names one address and replies OK; the new one takes filters and replies with the number of
- * closed connections.
+ * closed connections. Only an id or an address reaches beyond this port, because the other filters are used
+ * to drain one replica.
  */
-function kill(caller: Caller, args: readonly string[]): ClientReply {
-  if (args.length === 2) {
-    for (const handle of caller.server.clients.values()) {
-      if (handle.client.remoteAddress !== args[1]) continue;
-      killOne(caller, handle);
-      return OK;
-    }
-    return new ErrorReply('ERR No such client');
+function kill(caller: Caller, args: readonly string[]): CommandResult {
+  const isOldForm = args.length === 2;
+  if (!isOldForm && args.length % 2 === 0) return SYNTAX_ERROR;
+  const words = isOldForm ? ['ADDR', args[1] as string, 'SKIPME', 'no'] : args.slice(1);
+  const { filter, skipsCaller } = parseKill(caller, words);
+  const replyFor = (count: number): ClientReply => (isOldForm ? (count > 0 ? OK : NO_SUCH_CLIENT) : count);
+  const { clients, clusterClients } = caller.server;
+  const { id, address } = filter;
+  let candidates = [...clients.values()];
+  if (id !== undefined || address !== undefined) {
+    candidates = clusterClients.local.matching(id === undefined ? { address } : { id });
+    if (candidates.length === 0)
+      return new LaterReply((resolve) =>
+        clusterClients.killRemote(filter, (count) => resolve(replyFor(count))),
+      );
   }
-  if (args.length % 2 === 0) return SYNTAX_ERROR;
-  const filters: ((client: Client) => boolean)[] = [];
-  let skipMe = true;
-  for (const reader = new ArgumentReader(args, 1); reader.remaining > 0;) {
-    const name = reader.next().toUpperCase();
-    const value = reader.next();
-    const filter = orRefuse(killFilter(caller, name, value));
-    if (filter === 'skipMe') skipMe = value.toLowerCase() === 'yes';
-    else filters.push(filter);
-  }
-  const chosen = [...caller.server.clients.values()].filter(
-    ({ client }) => !(skipMe && client === caller.client) && filters.every((filter) => filter(client)),
+  const chosen = candidates.filter(
+    ({ client }) => !(skipsCaller && client === caller.client) && matches(filter, client),
   );
   for (const handle of chosen) killOne(caller, handle);
-  return chosen.length;
+  return replyFor(chosen.length);
 }
 
-function killFilter(
+/** If a filter is repeated, the last value counts, as in Redis. */
+function parseKill(
   { server }: Caller,
-  name: string,
-  value: string,
-): ((client: Client) => boolean) | 'skipMe' | ErrorReply {
-  switch (name) {
-    case 'ID': {
-      const id = clientId(value, ID_NOT_POSITIVE);
-      return (client) => client.id === id;
-    }
-    case 'ADDR':
-      return (client) => client.remoteAddress === value;
-    case 'LADDR':
-      return (client) => client.localAddress === value;
-    case 'USER':
-      return usersOf(server.replica).get(value) !== undefined
-        ? (client) => client.login.user === value
-        : new ErrorReply(`ERR No such user '${quotable(value)}'`);
-    case 'TYPE':
-      return refuseType(value) ?? ((client) => typeOf(client) === value.toLowerCase());
-    case 'SKIPME':
-      return ['yes', 'no'].includes(value.toLowerCase()) ? 'skipMe' : SYNTAX_ERROR;
-    default:
-      return SYNTAX_ERROR;
-  }
+  words: readonly string[],
+): { filter: ClientFilter; skipsCaller: boolean } {
+  const { ID, ADDR, LADDR, TYPE, USER, SKIPME } = new ArgumentReader(words).options({
+    ID: (reader) => clientId(reader.next(), ID_NOT_POSITIVE),
+    ADDR: readText,
+    LADDR: readText,
+    TYPE: (reader) => clientType(reader.next()),
+    USER: (reader) => {
+      const user = reader.next();
+      const exists = usersOf(server.replica).get(user) !== undefined;
+      return exists ? user : refuse(new ErrorReply(`ERR No such user '${quotable(user)}'`));
+    },
+    SKIPME: (reader) => reader.keyword(['YES', 'NO']),
+  });
+  return {
+    filter: { id: ID, address: ADDR, localAddress: LADDR, type: TYPE, user: USER },
+    skipsCaller: SKIPME !== 'NO',
+  };
 }
 
-function refuseType(type: string): ErrorReply | undefined {
-  if (['normal', 'master', 'replica', 'slave', 'pubsub'].includes(type.toLowerCase())) return undefined;
-  return new ErrorReply(`ERR Unknown client type '${quotable(type)}'`);
-}
-
-function unblock({ server }: Caller, args: Arguments<2>): ClientReply {
+function unblock({ server }: Caller, args: Arguments<2>): CommandResult {
   const [, text, how = 'TIMEOUT'] = args;
   if (args.length > 3) return SYNTAX_ERROR;
   if (!/^(?:timeout|error)$/i.test(how))
     return new ErrorReply('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
   const id = parseInteger(text);
   if (id === undefined) return NOT_AN_INTEGER;
-  const ending =
-    how.toUpperCase() === 'ERROR'
-      ? new ErrorReply('UNBLOCKED client unblocked via CLIENT UNBLOCK')
-      : NULL_ARRAY;
-  return server.clients.get(Number(id))?.unblock(ending) === true ? 1 : 0;
+  const ending = how.toUpperCase() === 'ERROR' ? 'error' : 'timeout';
+  return new LaterReply((resolve) => server.clusterClients.unblock(Number(id), ending, resolve));
 }
 
 function pause({ server }: Caller, args: Arguments<2>): ClientReply {
@@ -283,8 +250,4 @@ function reply({ client }: Caller, [, mode]: Arguments<2>): ClientReply {
 
 function onOrOff(_caller: Caller, [, mode]: Arguments<2>): ClientReply {
   return ['ON', 'OFF'].includes(mode.toUpperCase()) ? OK : SYNTAX_ERROR;
-}
-
-function typeOf({ subscriber }: Client): string {
-  return subscriber?.isSubscribed === true ? 'pubsub' : 'normal';
 }

@@ -6,7 +6,7 @@ import type { ClientLogin } from '../../auth/passwords.ts';
 import { type Command, wrongArity, fitsArity } from '../../kv/declaration/command.ts';
 import { quotable } from '../../kv/error-replies.ts';
 import { ErrorReply, Status } from '../../redis/reply.ts';
-import type { ClientReply } from '../wire/client-reply.ts';
+import type { CommandResult } from '../wire/client-reply.ts';
 import type { Client, ClientHandle } from '../client/client.ts';
 import type { ServerContext } from '../server-context.ts';
 import { type CommandFlag, type CommandGroup } from '../../kv/declaration/categories.ts';
@@ -21,11 +21,6 @@ export interface Caller {
   readonly server: ServerContext;
   /** Closes the connection when all replies up to this command's own are sent. */
   endAfterReplies(): void;
-  /**
-   * Reserves the reply to the present command, whose `run` then returns `NO_REPLY`. Later requests wait until
-   * the returned function is called. Such a command must refuse to be queued in a transaction.
-   */
-  replyLater(name: string): (reply: ClientReply) => void;
   /** RESET: ends the transaction, and forgets the client's modes and its password. */
   reset(): void;
   /** The client has authenticated. */
@@ -36,7 +31,7 @@ export interface Caller {
 export type Run<Args extends readonly string[] = readonly string[]> = (
   caller: Caller,
   args: Args,
-) => ClientReply;
+) => CommandResult;
 
 /** Returns the command of the state machine that executes this request, or undefined if `run` answers it. */
 type Delegate<Args extends readonly string[] = readonly string[]> = (

@@ -1,7 +1,7 @@
 /** SAVE, BGSAVE and LASTSAVE. A save is a snapshot of this replica, in its data directory. */
 import { ArgumentReader } from '../../kv/declaration/argument-reader.ts';
 import { ErrorReply, OK, Status } from '../../redis/reply.ts';
-import { type ClientReply, NO_REPLY } from '../wire/client-reply.ts';
+import { type ClientReply, LaterReply } from '../wire/client-reply.ts';
 import { type Caller, type ConnectionCommand, connectionCommand } from './connection-command.ts';
 
 const STARTED = new Status('Background saving started');
@@ -45,10 +45,10 @@ export const SAVE_COMMANDS: readonly ConnectionCommand[] = [
   }),
 ];
 
-function save(caller: Caller): ClientReply {
-  const reply = caller.replyLater('save');
-  caller.server.saves.begin((error) => reply(error === undefined ? OK : failed(error)));
-  return NO_REPLY;
+function save({ server }: Caller): LaterReply {
+  return new LaterReply((reply) =>
+    server.saves.begin((error) => reply(error === undefined ? OK : failed(error))),
+  );
 }
 
 /** A failure after the reply appears in the replica's log, and in `rdb_last_bgsave_status` of INFO. */

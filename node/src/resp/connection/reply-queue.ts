@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
-import type { ClientReply, Protocol } from '../wire/client-reply.ts';
+import type { ClientReply, CommandResult, Protocol } from '../wire/client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
 import type { ReplyStream } from '../wire/reply-stream.ts';
 import type { LongReplies } from '../../flow/long-replies.ts';
@@ -89,7 +89,7 @@ export class PendingReply {
   /** Releases a long push, which all its subscribers share. */
   unshare: (() => void) | undefined = undefined;
   /** Makes the reply from the replica's outcome; only transactions and sessions need it. */
-  finish: ((outcome: ClientReply) => ClientReply) | undefined = undefined;
+  finish: ((outcome: ClientReply) => CommandResult) | undefined = undefined;
 }
 
 export class ReplyQueue {

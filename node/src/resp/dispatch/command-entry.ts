@@ -1,7 +1,7 @@
 /** One row of the command table, and the ways in which a command is answered. Types only. */
 import type { Command } from '../../kv/declaration/command.ts';
 import type { ErrorReply, Status } from '../../redis/reply.ts';
-import type { ClientReply } from '../wire/client-reply.ts';
+import type { ClientReply, CommandResult } from '../wire/client-reply.ts';
 import type { Caller, CommandFacts, ConnectionCommand, Run } from '../commands/connection-command.ts';
 import type { Transaction } from './transaction.ts';
 
@@ -57,7 +57,7 @@ export interface Submission {
   /** Whether the connection answers part of the request. If so, later requests wait for the outcome. */
   readonly local: boolean;
   /** Makes the client's reply from the outcome. */
-  readonly finish: (outcome: ClientReply) => ClientReply;
+  readonly finish: (outcome: ClientReply) => CommandResult;
 }
 
 export interface SubmitContext {

@@ -15,7 +15,13 @@ import type { Failure, Outcome, ReplySink } from '../../replica/replica-api.ts';
 import type { Backpressure } from '../connection/backpressure.ts';
 import type { Client, ClientHandle, DispatcherOwner } from '../client/client.ts';
 import { ClientAccess } from '../client/client-access.ts';
-import { type ClientReply, Confirmations, NO_REPLY } from '../wire/client-reply.ts';
+import {
+  type ClientReply,
+  type CommandResult,
+  Confirmations,
+  LaterReply,
+  NO_REPLY,
+} from '../wire/client-reply.ts';
 import { subscriberOf } from '../client/client-subscriber.ts';
 import type { CommandEntry, Submit } from './command-entry.ts';
 import {
@@ -296,15 +302,6 @@ export class Dispatcher implements ReplySink, Caller {
     this.#connection.endAfterReplies();
   }
 
-  replyLater(name: string): (value: ClientReply) => void {
-    const reply = this.#open(name, 'server');
-    this.#awaitsOutcome = true;
-    return (value) => {
-      this.#settleExecuted(reply, value);
-      this.#connection.replied();
-    };
-  }
-
   reset(): void {
     this.#transaction.reset();
     this.client.reset();
@@ -512,7 +509,7 @@ export class Dispatcher implements ReplySink, Caller {
   }
 
   /** Replies to the present request. */
-  #reply(name: string, value: ClientReply): void {
+  #reply(name: string, value: CommandResult): void {
     this.#settleExecuted(this.#open(name, 'server'), value);
   }
 
@@ -521,7 +518,16 @@ export class Dispatcher implements ReplySink, Caller {
     this.#replies.settle(this.#open(name, 'server'), value);
   }
 
-  #settleExecuted(reply: PendingReply, value: ClientReply): void {
+  #settleWhenKnown(reply: PendingReply, later: LaterReply): void {
+    this.#awaitsOutcome = true;
+    later.whenKnown((value) => {
+      this.#settleExecuted(reply, value);
+      this.#connection.replied();
+    });
+  }
+
+  #settleExecuted(reply: PendingReply, value: CommandResult): void {
+    if (value instanceof LaterReply) return this.#settleWhenKnown(reply, value);
     const durationMs = performance.now() - Math.max(reply.arrivedMs, this.#waitEndedMs);
     this.server.diagnostics.executed(this.client, reply, value, durationMs);
     this.#replies.settle(reply, value);

@@ -126,7 +126,7 @@ function once(
   code: number,
   args: readonly string[],
   local: boolean,
-  finish: (outcome: ClientReply) => ClientReply,
+  finish: Submission['finish'],
 ): Submission {
   return {
     code: INTERNAL.once,

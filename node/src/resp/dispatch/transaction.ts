@@ -10,8 +10,8 @@ import { ErrorReply, NULL_ARRAY, NullArray, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { Failure } from '../../replica/replica-api.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
-import { Confirmations, NoReply, Pushes, Verbatim } from '../wire/client-reply.ts';
-import type { ClientReply } from '../wire/client-reply.ts';
+import { Confirmations, LaterReply, NoReply, Pushes, Verbatim } from '../wire/client-reply.ts';
+import type { ClientReply, CommandResult } from '../wire/client-reply.ts';
 import { type Caller, fullName } from '../commands/connection-command.ts';
 import { CommandQueue, type QueuedCommand } from './command-queue.ts';
 import {
@@ -32,7 +32,7 @@ export interface Execution {
   /** Whether the connection runs some commands itself. If so, later requests wait for the outcome. */
   readonly local: boolean;
   /** Makes the client's reply from the outcome. */
-  readonly finish: (outcome: ClientReply) => ClientReply;
+  readonly finish: (outcome: ClientReply) => CommandResult;
 }
 
 export class Transaction {
@@ -211,16 +211,19 @@ function aborted(error: ErrorReply): ErrorReply {
 }
 
 /** Runs the connection's own commands, and puts their replies between those of the replica. */
-function combine(queue: CommandQueue, outcome: ClientReply, caller: Caller): ClientReply {
+function combine(queue: CommandQueue, outcome: ClientReply, caller: Caller): CommandResult {
   if (outcome === null) return NULL_ARRAY;
   if (outcome instanceof ErrorReply) return aborted(outcome);
   if (!Array.isArray(outcome)) return outcome;
   const executed = outcome as readonly Reply[];
   const replies: Reply[] = [];
+  const later = new Map<number, LaterReply>();
   let next = 0;
   for (const { entry, args } of queue) {
     if (entry.data === undefined) {
-      replies.push(replyOf(entry.run === undefined ? OK : entry.run(caller, args)));
+      const result = entry.run === undefined ? OK : entry.run(caller, args);
+      if (result instanceof LaterReply) later.set(replies.length, result);
+      replies.push(result instanceof LaterReply ? OK : replyOf(result));
     } else {
       // The log does not know the subscribers, so the receivers of a message are counted here.
       const { code } = entry.data;
@@ -238,7 +241,21 @@ function combine(queue: CommandQueue, outcome: ClientReply, caller: Caller): Cli
   const { tracking } = caller.client;
   // The effect of a queued `CLIENT CACHING` ends with the transaction.
   if (tracking !== undefined && next < queue.length) tracking.isException = false;
-  return replies;
+  return later.size === 0 ? replies : completed(replies, later);
+}
+
+/** Replaces the placeholders in `replies` as the replies at these positions become known. */
+function completed(replies: Reply[], later: ReadonlyMap<number, LaterReply>): LaterReply {
+  return new LaterReply((resolve) => {
+    let missing = later.size;
+    for (const [position, each] of later) {
+      each.whenKnown((reply) => {
+        replies[position] = replyOf(reply);
+        missing -= 1;
+        if (missing === 0) resolve(replies);
+      });
+    }
+  });
 }
 
 /** Converts a reply into an element of EXEC's array, in which every command must have one. */

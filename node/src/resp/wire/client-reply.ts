@@ -44,9 +44,32 @@ export class Pushes {
   }
 }
 
+/** The reply to a command that the connection answers itself, but not at once. Later requests wait for it. */
+export class LaterReply {
+  #known: ClientReply | undefined;
+  #listener: ((reply: ClientReply) => void) | undefined;
+
+  /** Calls `begin` now. It may call `resolve` before it returns. */
+  constructor(begin: (resolve: (reply: ClientReply) => void) => void) {
+    begin((reply) => {
+      this.#known = reply;
+      this.#listener?.(reply);
+    });
+  }
+
+  /** Takes the only listener, and calls it now if the reply is known. */
+  whenKnown(listener: (reply: ClientReply) => void): void {
+    if (this.#known === undefined) this.#listener = listener;
+    else listener(this.#known);
+  }
+}
+
 export const NO_REPLY = new NoReply();
 
 export type ClientReply = Outcome | NoReply | Verbatim | Confirmations | Pushes;
+
+/** What running a command returns. */
+export type CommandResult = ClientReply | LaterReply;
 
 /** The protocol version of a connection: RESP2 until `HELLO 3`. */
 export type Protocol = 2 | 3;

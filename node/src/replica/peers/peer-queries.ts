@@ -1,0 +1,81 @@
+/**
+ * Lets a server put a query to its counterpart on another replica, outside of the log. A query is sent once,
+ * so it is executed at most once. Every query ends: with the answer, or without one if the link goes down,
+ * the peer takes too long, or this replica stops.
+ */
+import type { QueryMessage } from '../../codec/query-message.ts';
+import type { ReplicaId } from '../../paxos/ballot.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
+import type { Paxos } from '../../paxos/paxos.ts';
+import { QUERY_MS_MAX } from '../limits.ts';
+import type { PeerQueryApi } from '../replica-api.ts';
+import type { Outbox } from './outbox.ts';
+
+type Core = Pick<Paxos, 'patientMs'> & { readonly configurations: { readonly version: number } };
+
+interface OpenQuery {
+  readonly peer: ReplicaId;
+  readonly sentMs: number;
+  readonly done: (answer: readonly string[] | undefined) => void;
+}
+
+export class PeerQueries implements PeerQueryApi {
+  answer: PeerQueryApi['answer'] = () => [];
+  readonly #core: Core;
+  readonly #outbox: Pick<Outbox, 'send'>;
+  readonly #connected: ReadonlySet<ReplicaId>;
+  readonly #open = new Map<number, OpenQuery>();
+  #lastId = 0;
+  #isClosed = false;
+
+  constructor(core: Core, outbox: Pick<Outbox, 'send'>, connected: ReadonlySet<ReplicaId>) {
+    this.#core = core;
+    this.#outbox = outbox;
+    this.#connected = connected;
+  }
+
+  get peers(): readonly ReplicaId[] {
+    return this.#mayAsk ? [...this.#connected] : [];
+  }
+
+  get #mayAsk(): boolean {
+    return !this.#isClosed && this.#core.configurations.version >= SINCE.peerQueries;
+  }
+
+  ask(peer: ReplicaId, words: readonly string[], done: OpenQuery['done']): void {
+    this.#lastId += 1;
+    const id = this.#lastId;
+    if (this.#mayAsk && this.#outbox.send(peer, { kind: 'query', id, words }))
+      this.#open.set(id, { peer, sentMs: this.#core.patientMs, done });
+    else done(undefined);
+  }
+
+  receive(peer: ReplicaId, { kind, id, words }: QueryMessage): void {
+    if (kind === 'query') this.#outbox.send(peer, { kind: 'answer', id, words: this.answer(words) });
+    else if (this.#open.get(id)?.peer === peer) this.#end(id, words);
+  }
+
+  /** The time is the core's, in which a pause of this process does not count against a peer. */
+  tick(): void {
+    this.#abandon(({ sentMs }) => this.#core.patientMs - sentMs >= QUERY_MS_MAX);
+  }
+
+  linkDown(peer: ReplicaId): void {
+    this.#abandon((query) => query.peer === peer);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#abandon(() => true);
+  }
+
+  #abandon(matches: (query: OpenQuery) => boolean): void {
+    for (const [id, query] of this.#open) if (matches(query)) this.#end(id, undefined);
+  }
+
+  #end(id: number, answer: readonly string[] | undefined): void {
+    const query = this.#open.get(id);
+    this.#open.delete(id);
+    query?.done(answer);
+  }
+}

@@ -1,0 +1,43 @@
+/** The conditions by which CLIENT KILL and CLIENT LIST select clients. */
+import type { Client } from './client.ts';
+import { typeOf } from './client-line.ts';
+
+/** A client must meet all conditions that are defined. */
+export interface ClientFilter {
+  readonly id?: number | undefined;
+  readonly address?: string | undefined;
+  readonly localAddress?: string | undefined;
+  /** In lower case. */
+  readonly type?: string | undefined;
+  readonly user?: string | undefined;
+}
+
+export function matches({ id, address, localAddress, type, user }: ClientFilter, client: Client): boolean {
+  return (
+    (id === undefined || id === client.id) &&
+    (address === undefined || address === client.remoteAddress) &&
+    (localAddress === undefined || localAddress === client.localAddress) &&
+    (type === undefined || type === typeOf(client)) &&
+    (user === undefined || user === client.login.user)
+  );
+}
+
+/** Returns the filter as pairs of a name and a value, for a query to another replica. */
+export function filterWords(filter: ClientFilter): string[] {
+  return Object.entries(filter).flatMap(([name, value]) =>
+    value === undefined ? [] : [name, String(value)],
+  );
+}
+
+export function filterOfWords(words: readonly string[]): ClientFilter {
+  const valueOf = (name: keyof ClientFilter): string | undefined =>
+    words.find((_, index) => index % 2 === 1 && words[index - 1] === name);
+  const id = valueOf('id');
+  return {
+    id: id === undefined ? undefined : Number(id),
+    address: valueOf('address'),
+    localAddress: valueOf('localAddress'),
+    type: valueOf('type'),
+    user: valueOf('user'),
+  };
+}

@@ -1,0 +1,69 @@
+/** The clients of both Redis ports of this replica, in the order of their ids. */
+import { ErrorReply, NULL_ARRAY } from '../../redis/reply.ts';
+import type { ClientHandle } from './client.ts';
+import { type ClientFilter, matches } from './client-filter.ts';
+import { clientLine } from './client-line.ts';
+
+const UNBLOCKED = new ErrorReply('UNBLOCKED client unblocked via CLIENT UNBLOCK');
+
+/** How an unblocked command ends. */
+export type Unblocking = 'timeout' | 'error';
+
+export interface ClientPage {
+  readonly text: string;
+  /** The id after which the next page begins, or undefined if this is the last one. */
+  readonly lastId: number | undefined;
+}
+
+export class LocalClients {
+  readonly #handles = new Map<number, ClientHandle>();
+  readonly #clock: () => number;
+
+  constructor(clock: () => number) {
+    this.#clock = clock;
+  }
+
+  add(handle: ClientHandle): void {
+    this.#handles.set(handle.client.id, handle);
+  }
+
+  remove(handle: ClientHandle): void {
+    this.#handles.delete(handle.client.id);
+  }
+
+  has(id: number): boolean {
+    return this.#handles.has(id);
+  }
+
+  matching(filter: ClientFilter): ClientHandle[] {
+    const { id } = filter;
+    const candidates = id === undefined ? [...this.#handles.values()] : [this.#handles.get(id) ?? []].flat();
+    return candidates.filter(({ client }) => matches(filter, client));
+  }
+
+  /** Returns the client's line of CLIENT LIST, or an empty string if it is not connected here. */
+  line(id: number): string {
+    const handle = this.#handles.get(id);
+    return handle === undefined ? '' : `${clientLine(handle, this.#clock())}\n`;
+  }
+
+  /** Returns the lines of the matching clients with an id above `afterId`, until they reach `bytes`. */
+  page(filter: ClientFilter, afterId = 0, bytes = Number.POSITIVE_INFINITY): ClientPage {
+    const nowMs = this.#clock();
+    const lines: string[] = [];
+    let length = 0;
+    for (const [id, handle] of this.#handles) {
+      if (id <= afterId || !matches(filter, handle.client)) continue;
+      const line = `${clientLine(handle, nowMs)}\n`;
+      lines.push(line);
+      length += line.length;
+      if (length >= bytes) return { text: lines.join(''), lastId: id };
+    }
+    return { text: lines.join(''), lastId: undefined };
+  }
+
+  /** Returns the number of clients that were unblocked: 0 or 1. */
+  unblock(id: number, how: Unblocking): number {
+    return this.#handles.get(id)?.unblock(how === 'error' ? UNBLOCKED : NULL_ARRAY) === true ? 1 : 0;
+  }
+}
