@@ -91,6 +91,7 @@ function listen({ store }: Caller): unknown[] {
     put: note,
     removed: note,
     cleared: note,
+    swapped: note,
     skipped: note,
     revisionBytesMax: Infinity,
   });

@@ -107,7 +107,7 @@ export const RECOVER: Command = {
           revision: made.revisions.next,
         },
         `${consequences.join('\n')}\n\n${into}: replica ${replicaText(made.replica)} of the new cluster ${made.cluster}, ` +
-          `${state.applier.store.keyspace.size - found.omissions.omittedKeys.size} keys at slot ${plan.through}. Its revisions continue at ${made.revisions.next}, so that no revision known to clients is reused.\n` +
+          `${state.applier.store.databases.size - found.omissions.omittedKeys.size} keys at slot ${plan.through}. Its revisions continue at ${made.revisions.next}, so that no revision known to clients is reused.\n` +
           'Start it, check the data, take a backup, then add replicas with empty directories.',
       );
       return EXIT.ok;

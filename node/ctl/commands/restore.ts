@@ -84,7 +84,7 @@ export const RESTORE: Command = {
     const members = addresses.map((each): Member => ({ id: newReplicaId(), voter: true, addresses: each }));
     const configuration = bootstrapConfiguration(state, members);
     const { round } = state.applier.epoch;
-    const { size } = state.applier.store.keyspace;
+    const { size } = state.applier.store.databases;
     const { revision } = state.applier.store.state;
     const omittedKeys = omissions?.omittedKeys;
     const keys = size - (omittedKeys?.size ?? 0);

@@ -6,9 +6,13 @@
 import { openHash } from '../../src/kv/collections/hash.ts';
 import { hashDeadlines } from '../../src/kv/collections/named/hash-deadlines.ts';
 import { isPast } from '../../src/kv/heap/key-record.ts';
+import type { RecordSource } from '../../src/kv/database/database-view.ts';
+import type { Keyspace } from '../../src/kv/keyspace/keyspace.ts';
+import { qualifiedKey, splitQualifiedKey } from '../../src/kv/keyspace/qualified-key.ts';
 import type { Store } from '../../src/kv/store.ts';
 import type { ViewContent } from '../../src/kv/database/store-view.ts';
 
+/** The keys are qualified: see `qualifiedKey`. */
 export interface ClearedKeys {
   readonly omitted: ReadonlySet<string>;
   /** The omitted keys that had not expired: hashes whose expired fields cannot be deleted. */
@@ -19,42 +23,60 @@ export function clearExpired(store: Store): ClearedKeys {
   const omitted = new Set<string>();
   const hashes: string[] = [];
   const view = store.openView();
-  for (let image = view.next(); image !== undefined; image = view.next()) {
-    const fields = hashDeadlines(image.type, image.value);
-    if (isPast(image.expiresAtMs, store.state.timeMs)) omitted.add(image.key);
-    else if (fields !== undefined && isPast(fields.firstMs, store.state.timeMs)) hashes.push(image.key);
-  }
+  const { timeMs } = store.state;
+  const scan = (database: number, source: RecordSource): void => {
+    for (let image = source.next(); image !== undefined; image = source.next()) {
+      const name = qualifiedKey(database, image.key);
+      const fields = hashDeadlines(image.type, image.value);
+      if (isPast(image.expiresAtMs, timeMs)) omitted.add(name);
+      else if (fields !== undefined && isPast(fields.firstMs, timeMs)) hashes.push(name);
+    }
+  };
+  scan(0, view);
+  for (const database of view.otherDatabases) scan(database.header.index, database);
   view.close();
   const unreadable: string[] = [];
-  for (const key of hashes) {
+  for (const name of hashes) {
+    const { database, key } = splitQualifiedKey(name);
+    const keyspace = store.databases.keyspaceOf(database);
     try {
       // A hash whose fields have all expired counts as absent.
-      if (store.keyspace.find(key) === undefined) omitted.add(key);
-      else if (!removeExpiredFields(store, key)) unreadable.push(key);
+      if (keyspace.find(key) === undefined) omitted.add(name);
+      else if (!removeExpiredFields(keyspace, key, timeMs)) unreadable.push(name);
     } catch {
-      unreadable.push(key);
+      unreadable.push(name);
     }
   }
   for (const key of unreadable) omitted.add(key);
   return { omitted, unreadable };
 }
 
-function removeExpiredFields(store: Store, key: string): boolean {
-  const hash = openHash(store.keyspace, key, store.state.timeMs);
+function removeExpiredFields(keyspace: Keyspace, key: string, timeMs: number): boolean {
+  const hash = openHash(keyspace, key, timeMs);
   const count = hash.removeExpired(Number.MAX_SAFE_INTEGER);
   hash.save();
   return count > 0;
 }
 
-/** `keys` must all be in the content. */
+/** `keys` are qualified, and must all be in the content. */
 export function withoutKeys(content: ViewContent, keys: ReadonlySet<string>): ViewContent {
-  return {
-    ...content,
-    header: { ...content.header, keys: content.header.keys - keys.size },
+  const counts = Map.groupBy(keys, (name) => splitQualifiedKey(name).database);
+  const filtered = (database: number, source: RecordSource): RecordSource => ({
     next() {
-      let image = content.next();
-      while (image !== undefined && keys.has(image.key)) image = content.next();
+      let image = source.next();
+      while (image !== undefined && keys.has(qualifiedKey(database, image.key))) image = source.next();
       return image;
     },
+    entriesOf: (root) => source.entriesOf(root),
+  });
+  return {
+    ...content,
+    ...filtered(0, content),
+    header: { ...content.header, keys: content.header.keys - keys.size },
+    otherDatabases: content.otherDatabases.map((database) => {
+      const { header } = database;
+      const kept = header.keys - (counts.get(header.index)?.length ?? 0);
+      return { ...filtered(header.index, database), header: { ...header, keys: kept } };
+    }),
   };
 }

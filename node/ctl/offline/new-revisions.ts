@@ -10,6 +10,7 @@
  */
 import { InvalidInput } from '../../src/errors.ts';
 import type { RecordImage } from '../../src/kv/heap/key-record.ts';
+import type { RecordSource } from '../../src/kv/database/database-view.ts';
 import type { ViewContent } from '../../src/kv/database/store-view.ts';
 
 /**
@@ -58,23 +59,27 @@ export interface Revisions {
  */
 export function withRevisions(view: ViewContent, { certain, next }: Revisions): ViewContent {
   const moved = (revision: number): number => (revision > certain ? next : revision);
+  const revised = (source: RecordSource): RecordSource => ({
+    next(): RecordImage | undefined {
+      const image = source.next();
+      if (image === undefined || image.modifyRevision <= certain) return image;
+      return { ...image, createRevision: moved(image.createRevision), modifyRevision: next };
+    },
+    entriesOf: (root) => source.entriesOf(root),
+  });
   return {
-    header: { ...view.header, revision: next },
+    ...revised(view),
+    // A swap counts as a change of all keys of its databases.
+    header: { ...view.header, revision: next, deletedAllAt: moved(view.header.deletedAllAt) },
+    otherDatabases: view.otherDatabases.map((database) => ({
+      ...revised(database),
+      header: { ...database.header, replacedAt: moved(database.header.replacedAt) },
+    })),
     deletions: view.deletions,
     sessions: view.sessions,
     definitions: view.definitions,
     // Blocked clients and unfinished requests belonged to the old cluster, so they are dropped.
     waits: [],
     uploads: [],
-    next(): RecordImage | undefined {
-      const image = view.next();
-      if (image === undefined || image.modifyRevision <= certain) return image;
-      return {
-        ...image,
-        createRevision: moved(image.createRevision),
-        modifyRevision: next,
-      };
-    },
-    entriesOf: (root) => view.entriesOf(root),
   };
 }

@@ -3,6 +3,7 @@
  * changed, so the replay starts again from the snapshot and does not begin that command at all. A transaction
  * or script is one command of the log, and is dropped as a whole.
  */
+import { splitQualifiedKey } from '../../src/kv/keyspace/qualified-key.ts';
 import {
   comparePositions,
   EXPIRY_POSITION,
@@ -137,7 +138,7 @@ export class Omissions implements ApplyGate {
     return {
       dropped: this.dropped,
       droppedLater: Object.fromEntries(this.#later),
-      droppedKeys: this.#cleared?.unreadable ?? [],
+      droppedKeys: this.#cleared?.unreadable.map((name) => splitQualifiedKey(name).key) ?? [],
     };
   }
 
@@ -149,8 +150,12 @@ export class Omissions implements ApplyGate {
     if (this.#cleared !== undefined) {
       const { omitted, unreadable } = this.#cleared;
       lines.push(`Removed ${omitted.size - unreadable.length} keys whose TTL had already passed.`);
-      for (const key of unreadable)
-        lines.push(`Dropped: the hash ${JSON.stringify(key)}, whose expired fields cannot be deleted.`);
+      for (const { database, key } of unreadable.map(splitQualifiedKey)) {
+        const place = database === 0 ? '' : ` of database ${database}`;
+        lines.push(
+          `Dropped: the hash ${JSON.stringify(key)}${place}, whose expired fields cannot be deleted.`,
+        );
+      }
     }
     if (lines.length === 0) return lines;
     if (!this.hasStopped) {

@@ -107,8 +107,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'state machine that draws random numbers',
     file: 'src/kv/database/active-expiry.ts',
-    replace: 'if (dueMs === undefined || dueMs > stampMs) break;',
-    by: 'if (dueMs === undefined || dueMs > stampMs || Math.random() < 0.1) break;',
+    replace: 'if ((records.firstDueMs as number) > stampMs) break;',
+    by: 'if ((records.firstDueMs as number) > stampMs || Math.random() < 0.1) break;',
     why: 'the same entry must have the same effect everywhere',
   },
   {
@@ -177,8 +177,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'deletion since WATCH not seen',
     file: 'src/kv/commands/internal/exec.ts',
-    replace:
-      'if (record === undefined && store.storage.mayHaveExistedSince(key, storeRevision)) return false;',
+    replace: 'if (record === undefined && storage.mayHaveExistedSince(key, storeRevision)) return false;',
     by: '',
     why: 'a key that was made and deleted since it was watched as absent has changed',
   },

@@ -10,6 +10,7 @@ import { withoutDenials } from '../kv/acl/script-permissions.ts';
 import { usersOf } from '../kv/acl/users.ts';
 import type { Login } from '../kv/wrappers/as-user-command.ts';
 import { knownCommand } from '../kv/execution/registry.ts';
+import { codeInDatabase } from '../kv/wrappers/in-database.ts';
 import { INTERNAL, runsScript } from '../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../kv/wrappers/multi-exec.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
@@ -57,7 +58,7 @@ export class ReplicaAsUser implements RequestTarget {
   #withLogin(code: number, args: readonly string[]): QueuedCommand {
     if (!usersOf(this.#replica).needsChecks(this.#login)) return { code, args };
     const { access } = knownCommand(code);
-    if (access === 'read' && !runsScript(code)) return { code, args };
+    if (access === 'read' && !runsScript(codeInDatabase(code, args))) return { code, args };
     return {
       code: access === 'read' ? INTERNAL.readAsUser : INTERNAL.asUser,
       args: encodeAsUser(this.#login, code, args),

@@ -3,9 +3,8 @@
  * run for seconds. So the model remembers, for each command and each script, how much work recent requests
  * did in proportion to their size. Predictions affect only when a request is admitted, never its result.
  */
-import { INTERNAL, runsScript } from '../kv/wrappers/internal-codes.ts';
-import type { QueuedCommand } from '../kv/wrappers/multi-exec.ts';
-import { wrappedCommands } from '../kv/wrappers/wrapped-commands.ts';
+import { runsScript } from '../kv/wrappers/internal-codes.ts';
+import { clientCommand } from '../kv/wrappers/wrapped-commands.ts';
 import { COST_BYTES, KNOWN_SCRIPTS_MAX, WINDOW_COST } from './limits.ts';
 
 /** A longer script is identified by its length and its end, so that the model does not keep its text. */
@@ -35,9 +34,8 @@ export class CostModel {
   readonly #scripts = new Map<string, Ratio>();
 
   /** The work that a request is expected to do, without the cost of its bytes. */
-  expectedWork(code: number, args: readonly string[]): number {
-    const inner = unwrapped(code, args);
-    if (inner !== undefined) return this.expectedWork(inner.code, inner.args);
+  expectedWork(sentCode: number, sentArgs: readonly string[]): number {
+    const { code, args } = clientCommand(sentCode, sentArgs);
     const size = sizeOf(args);
     if (!runsScript(code)) return size * (this.#commands.get(code)?.value ?? 1);
     const known = this.#scripts.get(scriptName(args));
@@ -51,9 +49,8 @@ export class CostModel {
   }
 
   /** Records the work that a request has done. */
-  learn(code: number, args: readonly string[], work: number): void {
-    const inner = unwrapped(code, args);
-    if (inner !== undefined) return this.learn(inner.code, inner.args, work);
+  learn(sentCode: number, sentArgs: readonly string[], work: number): void {
+    const { code, args } = clientCommand(sentCode, sentArgs);
     const sample = work / sizeOf(args);
     if (runsScript(code)) {
       const name = scriptName(args);
@@ -85,14 +82,6 @@ export function costOfBytes(args: readonly string[]): number {
   let bytes = 0;
   for (const arg of args) bytes += arg.length;
   return bytes / COST_BYTES;
-}
-
-/** Returns the one command inside a wrapper that adds no work of its own. */
-function unwrapped(code: number, args: readonly string[]): QueuedCommand | undefined {
-  const isThin = code === INTERNAL.asUser || code === INTERNAL.readAsUser || code === INTERNAL.once;
-  if (!isThin) return undefined;
-  const [inner] = wrappedCommands(code, args);
-  return inner;
 }
 
 /** The first argument is the text of a script, its SHA-1 hash, or the name of a function. */

@@ -48,3 +48,5 @@ export function invalidExpireTime(name: string): ErrorReply {
 export function quotable(text: string): string {
   return text.slice(0, 128).replaceAll(/[\r\n]/g, ' ');
 }
+
+export const NO_SUCH_DATABASE = new ErrorReply('ERR DB index is out of range');

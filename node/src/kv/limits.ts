@@ -168,5 +168,7 @@ export const KEYS_SLICE = 4096;
 /** The work of copying the longest possible string. */
 export const COPY_WORK_MAX = STRING_BYTES_MAX / COPIED_BYTES;
 
-/** The largest value of the setting `databases`. */
+/** The number of databases is a setting. Each database in use adds some nanoseconds to every write. */
+export const DATABASES_SETTING = 'databases';
+export const DATABASES_DEFAULT = 16;
 export const DATABASES_MAX = 1024;

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { elementMemory, elementPlaces, placesValue } from './collections/collection-value.ts';
 import type { Sequence } from './collections/pages/sequence.ts';
+import type { DatabaseHeader } from './database/database-view.ts';
+import type { DatabaseStorage } from './database/storage.ts';
 import type { StoreHeader } from './database/store-view.ts';
 import type { LocatedRecord, RecordImage } from './heap/key-record.ts';
 import type { WaitPlan } from './keyspace/wait-plan.ts';
@@ -24,29 +26,44 @@ export class StoreRestorer {
   /** The number of elements that records have announced and that have not arrived yet. */
   #elementsMissing = 0;
   #nextPiece: PiecePlace | undefined;
+  /** The database that receives the records and elements. */
+  #storage: DatabaseStorage;
+  /** The number of its keys, until its first record arrives and their index is allocated. */
+  #unreservedKeys = 0;
 
   constructor(store: Store) {
     this.store = store;
+    this.#storage = store.storage;
   }
 
   /** Without an `agreedVersion`, the store keeps the newest version. */
   begin(header: StoreHeader, agreedVersion?: number): void {
-    const { state, storage } = this.store;
-    assert(
-      state.revision === 0 && storage.records.size === 0,
-      'restore-into-new: only a new store is restored',
-    );
-    storage.records.reserve(header.keys);
-    storage.deletions.restoreAllAt(header.deletedAllAt);
+    const { state, databases } = this.store;
+    assert(state.revision === 0 && databases.size === 0, 'restore-into-new: only a new store is restored');
+    this.beginDatabase({ index: 0, keys: header.keys, replacedAt: header.deletedAllAt });
     state.restoreCounters(header.revision, header.createSequence);
     state.digest.restore(header.digest);
     state.growth = header.growth;
     if (agreedVersion !== undefined) state.agreedVersion = agreedVersion;
   }
 
+  /** The following records and elements belong to this database. */
+  beginDatabase({ index, keys, replacedAt }: DatabaseHeader): void {
+    assert(!this.isWithinElement, 'snapshot-is-whole: a long element has all its pieces');
+    this.#storage = this.store.databases.open(index).storage;
+    this.#storage.replacedAt = replacedAt;
+    this.#unreservedKeys = keys;
+  }
+
+  #reserved(): DatabaseStorage {
+    if (this.#unreservedKeys > 0) this.#storage.records.reserve(this.#unreservedKeys);
+    this.#unreservedKeys = 0;
+    return this.#storage;
+  }
+
   /** Any order works, but key order is the fastest. The elements of a large collection follow later. */
   restoreRecord(image: RecordImage): void {
-    const { storage } = this.store;
+    const storage = this.#reserved();
     const places = image.type === 'string' ? undefined : elementPlaces(image.value);
     if (places === undefined) return storage.records.add(image);
     for (const { length } of places.roots) this.#elementsMissing += length;
@@ -57,7 +74,7 @@ export class StoreRestorer {
 
   /** Like `restoreRecord`, for many strings whose values are in `source`. */
   restoreStrings(records: readonly LocatedRecord[], source: Buffer): void {
-    this.store.storage.records.addStrings(records, source);
+    this.#reserved().records.addStrings(records, source);
   }
 
   /** Appends elements to one of the sequences of a collection. Each entry is prefixed with its length. */
@@ -88,7 +105,7 @@ export class StoreRestorer {
 
   /** Opens one of the sequences of a collection for `append`, and saves it. */
   protected extend(key: string, sequence: number, append: (restored: Sequence) => void): void {
-    const { storage } = this.store;
+    const storage = this.#storage;
     const id = storage.records.idOf(key);
     const record = id < 0 ? undefined : storage.records.heap.read(id, key);
     const places = record === undefined ? undefined : elementPlaces(record.value);
@@ -106,7 +123,7 @@ export class StoreRestorer {
 
   /** Restores one bucket of a `DeletionsImage`. */
   restoreDeletion(hash: number, newest: number, others: number): void {
-    this.store.storage.deletions.restore(hash, newest, others);
+    this.store.deletions.restore(hash, newest, others);
   }
 
   restoreSessions(images: readonly SessionImage[]): void {
@@ -129,7 +146,7 @@ export class StoreRestorer {
   /** `keys` is the number of records that the header has announced. */
   finish(keys: number): void {
     assert(!this.isWithinElement, 'snapshot-is-whole: a long element has all its pieces');
-    const { size } = this.store.storage.records;
+    const { size } = this.store.databases;
     assert.equal(size, keys, 'snapshot-is-whole: a snapshot holds as many records as it says');
     assert.equal(
       this.#elementsMissing,

@@ -142,6 +142,7 @@ test('of keys that end together none is seen any more, however many are left to 
     removed: (key, _previous, at, expired) =>
       heard.push(`${expired ? 'expired' : 'deleted'} ${key} at ${at}`),
     cleared: () => heard.push('cleared'),
+    swapped: () => heard.push('swaped'),
     skipped: () => heard.push('skipped'),
     revisionBytesMax: Infinity,
   });

@@ -7,12 +7,12 @@ import assert from 'node:assert/strict';
 import { ActiveExpiry } from './database/active-expiry.ts';
 import { AtomicUnits } from './database/rollback/atomic-units.ts';
 import { ChangeFeed } from './database/changes/change-feed.ts';
-import { Database } from './database/database.ts';
+import { Databases } from './database/databases.ts';
+import { DeletionHistory } from './database/deletion-history.ts';
 import { Effects } from './database/changes/effects.ts';
 import { MemoryReclaimer } from './database/memory/memory-reclaimer.ts';
 import { Quota } from './database/quota.ts';
-import { RecordWriter } from './database/record-writer.ts';
-import { DatabaseStorage } from './database/storage.ts';
+import type { DatabaseStorage } from './database/storage.ts';
 import { type StoreHeader, StoreView } from './database/store-view.ts';
 import { Admission } from './execution/admission.ts';
 import { AgreedCommands } from './execution/agreed-commands.ts';
@@ -26,11 +26,11 @@ import { SESSION_LIMITS, type SessionLimits } from './state/session-limits.ts';
 import { WorkMeter } from './work/work-meter.ts';
 
 export class Store implements StoreScope {
-  // These parts belong to the store as a whole.
   readonly state: ClusterState;
   readonly work = new WorkMeter();
   readonly effects: Effects = new Effects(() => this.units.memoryBudgetBytes / 2);
   readonly changes = new ChangeFeed();
+  readonly deletions = new DeletionHistory();
   readonly scripts = new ScriptEnvironment();
   readonly quota: Quota;
   readonly units: AtomicUnits;
@@ -38,14 +38,12 @@ export class Store implements StoreScope {
   readonly admission: Admission;
   readonly executor: Executor;
   readonly reclaimer: MemoryReclaimer;
-
-  // These parts belong to one database.
-  readonly storage: DatabaseStorage;
-  readonly keyspace: Keyspace;
+  readonly databases: Databases;
   readonly expiry: ActiveExpiry;
 
   readonly #hashSeed: number;
   #isReleased = false;
+  #openViews = 0;
 
   /**
    * The limits affect how commands apply, so every replica of a cluster must have the same ones. The seed is
@@ -54,16 +52,24 @@ export class Store implements StoreScope {
   constructor(sessionLimits: SessionLimits = SESSION_LIMITS, hashSeed = 0) {
     this.#hashSeed = hashSeed;
     this.state = new ClusterState(sessionLimits);
-    this.storage = new DatabaseStorage(this.state, hashSeed);
-    this.quota = new Quota(this.state, this.storage);
-    this.units = new AtomicUnits(this, this.storage, this.quota);
-    const writer = new RecordWriter(this, this.storage, this.units);
-    this.keyspace = new Database(this, this.storage, writer, this.quota, this.units);
-    this.expiry = new ActiveExpiry(this, this.storage, writer, this.keyspace);
-    this.reclaimer = new MemoryReclaimer(this.storage, this.quota, this.changes);
+    this.quota = new Quota(this);
+    this.units = new AtomicUnits(this, this.quota);
+    this.databases = new Databases(this, hashSeed);
+    this.expiry = new ActiveExpiry(this, this.databases);
+    this.reclaimer = new MemoryReclaimer(this.databases, this.changes);
     this.commands = new AgreedCommands(this.state);
     this.admission = new Admission(this.state, this.work, this.units);
     this.executor = new Executor(this);
+  }
+
+  /** The keyspace of the selected database, which is database 0 between commands. */
+  get keyspace(): Keyspace {
+    return this.databases.selected.keyspace;
+  }
+
+  /** The storage of the selected database. */
+  get storage(): DatabaseStorage {
+    return this.databases.selected.storage;
   }
 
   /** Creates an empty store with the same limits, into which a snapshot can be restored. */
@@ -77,9 +83,11 @@ export class Store implements StoreScope {
    */
   release(): void {
     this.#isReleased = true;
-    this.storage.records.retire();
-    this.storage.replaceRecords();
-    this.storage.closedViews.length = 0;
+    for (const { storage } of this.databases.all) {
+      storage.records.retire();
+      storage.replaceRecords();
+      storage.closedViews.length = 0;
+    }
   }
 
   get isReleased(): boolean {
@@ -88,16 +96,15 @@ export class Store implements StoreScope {
 
   /** Captures the whole state, to be read over many turns. The caller must close the view. */
   openView(): StoreView {
-    const { state } = this;
-    const { records, deletions, openViews, closedViews } = this.storage;
-    assert(openViews.length < VIEWS_OPEN_MAX, 'views-are-closed: each view is closed by its opener');
+    const { state, databases, deletions } = this;
+    assert(this.#openViews < VIEWS_OPEN_MAX, 'views-are-closed: each view is closed by its opener');
     const header: StoreHeader = {
       revision: state.revision,
       createSequence: state.createSequence,
       digest: state.digest.state,
-      deletedAllAt: deletions.allAt,
+      deletedAllAt: databases.open(0).storage.replacedAt,
       growth: state.growth,
-      keys: records.size,
+      keys: databases.size,
     };
     const images = {
       deletions: deletions.image(),
@@ -106,13 +113,11 @@ export class Store implements StoreScope {
       definitions: state.definitions.image(),
       uploads: state.uploads.image(),
     };
-    const view = new StoreView(header, images, records, (closed) => {
-      openViews.splice(openViews.indexOf(closed), 1);
-      closedViews.push(closed);
+    this.#openViews += 1;
+    return new StoreView(header, images, databases, () => {
+      this.#openViews -= 1;
       images.uploads.close();
     });
-    openViews.push(view);
-    return view;
   }
 }
 

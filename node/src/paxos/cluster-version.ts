@@ -85,6 +85,8 @@ export const SINCE = {
   budgets: 4,
   /** Replicas send each other queries, with which `CLIENT LIST` covers the cluster. */
   peerQueries: 4,
+  /** There are numbered databases besides database 0, and commands that name them. */
+  databases: 4,
   /** `timeout` is a setting, after which each replica closes its idle Redis clients. */
   idleTimeout: 4,
   /** `maxmemory` and its policy are settings, of the whole store and of each database. */

@@ -6,8 +6,11 @@ import type { Notification } from '../kv/declaration/notifications.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Effect, KeyChange } from '../kv/database/changes/effects.ts';
 import { knownCommand } from '../kv/execution/registry.ts';
+import { qualifiedKey } from '../kv/keyspace/qualified-key.ts';
 import { ErrorReply } from '../redis/reply.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
+
+type KeyPlace = Pick<KeyChange, 'database' | 'key'>;
 
 const CLASS_OF_TYPE: Readonly<Record<ValueType, string>> = {
   string: '$',
@@ -18,8 +21,10 @@ const CLASS_OF_TYPE: Readonly<Record<ValueType, string>> = {
   stream: 't',
 };
 const GENERIC: ReadonlySet<string> = new Set(
-  'del expire persist rename_from rename_to copy_to restore'.split(' '),
+  'del expire persist rename_from rename_to move_from move_to copy_to restore'.split(' '),
 );
+/** Events that remove a key without `del`. */
+const MOVES_KEY: ReadonlySet<string> = new Set(['rename_from', 'move_from']);
 
 /**
  * Events that take elements away: `del` follows when none is left. Any other command that deletes a key has
@@ -33,22 +38,23 @@ const TAKES_ELEMENTS = /^([lrs]pop|[ls]rem|ltrim|zrem.*|zpop.*|hdel|hexpired)$/;
  */
 export function messagesOf(effects: readonly Effect[], classes: string): ChannelMessage[] {
   const messages: ChannelMessage[] = [];
+  /** By qualified key. */
   const changes = new Map<string, KeyChange>();
-  const notify = (eventClass: string, name: string, key: string): void => {
+  const notify = (eventClass: string, name: string, { database, key }: KeyPlace): void => {
     if (!classes.includes(eventClass)) return;
     if (classes.includes('K'))
-      messages.push({ isSharded: false, channel: `__keyspace@0__:${key}`, payload: name });
+      messages.push({ isSharded: false, channel: `__keyspace@${database}__:${key}`, payload: name });
     if (classes.includes('E'))
-      messages.push({ isSharded: false, channel: `__keyevent@0__:${name}`, payload: key });
+      messages.push({ isSharded: false, channel: `__keyevent@${database}__:${name}`, payload: key });
   };
-  const explain = (events: readonly Notification[]): void => {
-    for (const [name, key] of events) {
-      const change = changes.get(key);
+  const explain = (events: readonly Notification[], selected: number): void => {
+    for (const [name, key, database = selected] of events) {
+      const change = changes.get(qualifiedKey(database, key));
       if (change === undefined) continue;
-      const isDeleted = change.kind === 'removed' && name !== 'rename_from';
+      const isDeleted = change.kind === 'removed' && !MOVES_KEY.has(name);
       if (!isDeleted || TAKES_ELEMENTS.test(name))
-        notify(GENERIC.has(name) ? 'g' : CLASS_OF_TYPE[change.type], name, key);
-      if (isDeleted && changes.delete(key)) notify('g', 'del', key);
+        notify(GENERIC.has(name) ? 'g' : CLASS_OF_TYPE[change.type], name, change);
+      if (isDeleted && changes.delete(qualifiedKey(database, key))) notify('g', 'del', change);
     }
     changes.clear();
   };
@@ -57,27 +63,30 @@ export function messagesOf(effects: readonly Effect[], classes: string): Channel
     else if (classes === '' || effect.kind === 'cleared') continue;
     else if (effect.kind === 'overflow') changes.clear();
     else if (effect.kind === 'command') {
-      const { args, reply } = effect;
+      const { args, reply, database } = effect;
       const command = knownCommand(effect.code);
-      if (changes.size > 0) explain(command.notifications(args, reply, [...changes.keys()]));
+      const changed = Array.from(changes.values(), ({ key }) => key);
+      if (changed.length > 0) explain(command.notifications(args, reply, changed), database);
       else if (command.notifiesWithoutChange && !(reply instanceof ErrorReply)) {
         // Only commands about hashes declare this.
         for (const [name, key] of command.notifications(args, reply, args.slice(0, 1)))
-          notify('h', name, key);
+          notify('h', name, { database, key });
       }
-    } else if (effect.kind === 'streamEvent') notify('t', effect.name, effect.key);
-    else if (effect.kind === 'hashEvent')
-      notify(GENERIC.has(effect.name) ? 'g' : 'h', effect.name, effect.key);
-    else if (effect.kind === 'expired') notify('x', 'expired', effect.key);
+    } else if (effect.kind === 'streamEvent') notify('t', effect.name, effect);
+    else if (effect.kind === 'hashEvent') notify(GENERIC.has(effect.name) ? 'g' : 'h', effect.name, effect);
+    else if (effect.kind === 'expired') notify('x', 'expired', effect);
     else if (effect.kind === 'fieldsExpired') {
-      notify('h', 'hexpired', effect.key);
-      notify('g', 'del', effect.key);
+      notify('h', 'hexpired', effect);
+      notify('g', 'del', effect);
     } else {
-      if (effect.kind === 'created') notify('n', 'new', effect.key);
-      changes.set(effect.key, effect);
+      if (effect.kind === 'created') notify('n', 'new', effect);
+      changes.set(qualifiedKey(effect.database, effect.key), effect);
     }
   }
   // Without a command only fields of hashes change, at their deadlines.
-  explain(Array.from(changes.keys(), (key) => ['hexpired', key]));
+  explain(
+    Array.from(changes.values(), ({ key, database }) => ['hexpired', key, database]),
+    0,
+  );
   return messages;
 }

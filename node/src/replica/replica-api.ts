@@ -151,6 +151,17 @@ export interface DataStatus {
   readonly diskFull: boolean;
 }
 
+export interface DatabaseStatus {
+  readonly index: number;
+  readonly keys: number;
+  /** The number of keys that have a TTL. */
+  readonly expiringKeys: number;
+  /** Estimates the mean expiry time of those keys. Returns 0 if there are none. */
+  readonly meanDeadlineMs: () => number;
+  /** Its part of `DataStatus.bytes`. */
+  readonly bytes: number;
+}
+
 export interface ReplicaStatus {
   readonly id: ReplicaId;
   /** The cluster id in hexadecimal, or undefined while this replica belongs to no cluster. */
@@ -174,12 +185,13 @@ export interface ReplicaStatus {
    */
   readonly changeUnderWay: boolean | undefined;
   readonly revision: number;
+  /** The number of keys in all databases. */
   readonly keys: number;
   readonly keysByType: Readonly<Record<string, number>>;
   /** The number of keys that have a TTL. */
   readonly expiringKeys: number;
-  /** Estimates the mean expiry time of those keys. Returns 0 if there are none. */
-  readonly meanDeadlineMs: () => number;
+  /** The databases that have keys, in ascending order. */
+  readonly databases: readonly DatabaseStatus[];
   /** The number of keys that have expired since this process created or loaded its store. */
   readonly expiredKeys: number;
   readonly data: DataStatus;

@@ -142,6 +142,7 @@ function bytesWith(changes: Partial<ViewContent>): Buffer {
   const parts = { header, deletions, sessions, waits, definitions, uploads };
   const writer = writerOf({
     ...parts,
+    otherDatabases: [],
     next: () => view.next(),
     entriesOf: (root) => view.entriesOf(root),
     ...changes,

@@ -16,6 +16,7 @@ import type { UploadImage } from '../kv/state/uploads.ts';
 import type { StoreView, ViewContent } from '../kv/database/store-view.ts';
 import { ChunkBuffer, type SnapshotChunk } from './format/chunk.ts';
 import { ContentDigest, contentOf } from './format/content-digest.ts';
+import { KIND_DATABASE } from './format/database-marker.ts';
 import { ElementsWriter, KIND_ELEMENTS } from './format/elements-section.ts';
 import { KIND_HEADER, type SnapshotHeader } from './format/header.ts';
 import {
@@ -81,6 +82,8 @@ export class TrialLoad {
       this.#part = undefined;
     }
     if (chunk.kind === KIND_END) return;
+    // Records load in the same way in every database, so a part always uses database 0.
+    if (chunk.kind === KIND_DATABASE) return this.#digest.add(chunk);
     this.#part ??= new Part(chunk.kind, header);
     readSection(chunk, header, this.#part);
     this.#part.loadedBytes += chunk.fields.length;
@@ -164,6 +167,7 @@ class Part extends StoreRestorer {
       waits,
       definitions,
       uploads: this.#uploads,
+      otherDatabases: [],
       next: () => {
         const image = view.next();
         const value =

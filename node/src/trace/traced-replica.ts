@@ -4,6 +4,7 @@
  * driver therefore knows nothing about traces, and a request that is not sampled costs one random number.
  */
 import { decodeAsUser } from '../kv/wrappers/as-user-command.ts';
+import { codeInDatabase } from '../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { commandByCode } from '../kv/execution/registry.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
@@ -212,18 +213,13 @@ class TracedReplica implements ReplicaApi {
   }
 
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    const traced = this.#tracing.begin(
-      'write',
-      code === INTERNAL.asUser ? decodeAsUser(args).code : code,
-      sink,
-      token,
-    );
+    const traced = this.#tracing.begin('write', tracedCode(code, args), sink, token);
     if (traced === undefined) this.#replica.write(code, args, sink, token);
     else this.#replica.write(code, args, this.#tracing, traced);
   }
 
   read(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    const traced = this.#tracing.begin('read', code, sink, token);
+    const traced = this.#tracing.begin('read', tracedCode(code, args), sink, token);
     if (traced === undefined) this.#replica.read(code, args, sink, token);
     else this.#replica.read(code, args, this.#tracing, traced);
   }
@@ -264,4 +260,10 @@ class TracedReplica implements ReplicaApi {
 function outcomeOf(outcome: Outcome): RequestTrace['outcome'] {
   if (outcome instanceof Failure) return outcome.kind;
   return outcome instanceof ErrorReply ? 'error' : 'ok';
+}
+
+/** A span is named after the command of the client, whatever its user and its database are. */
+function tracedCode(code: number, args: readonly string[]): number {
+  const inner = code === INTERNAL.asUser ? decodeAsUser(args) : { code, args };
+  return codeInDatabase(inner.code, inner.args);
 }

@@ -117,7 +117,9 @@ export class WatchHub implements ChangeListener, StoreListener {
     version: number,
     expiresAtMs: number,
     type: ValueType,
+    database: number,
   ): void {
+    if (database !== 0) return this.#pass(revision);
     if (typeof value === 'string' && typeof previous !== 'object')
       return this.#note('put', key, value, previous, revision, createRevision, version, expiresAtMs, type);
     this.#note('put', key, '', undefined, revision, createRevision, version, expiresAtMs, type, {
@@ -126,14 +128,32 @@ export class WatchHub implements ChangeListener, StoreListener {
     });
   }
 
-  removed(key: string, previous: ReportedValue, revision: number, expired: boolean, type: ValueType): void {
+  removed(
+    key: string,
+    previous: ReportedValue,
+    revision: number,
+    expired: boolean,
+    type: ValueType,
+    database: number,
+  ): void {
+    if (database !== 0) return this.#pass(revision);
     const kind = expired ? 'expire' : 'delete';
     if (typeof previous === 'object')
       this.#note(kind, key, '', undefined, revision, 0, 0, 0, type, { value: '', previous });
     else this.#note(kind, key, '', type === 'string' ? previous : undefined, revision, 0, 0, 0, type);
   }
 
-  cleared(revision: number): void {
+  swapped(revision: number, database: number): void {
+    this.skipped(revision, [undefined], database);
+  }
+
+  /** Watches see only database 0. */
+  #pass(revision: number): void {
+    this.#revision = revision;
+  }
+
+  cleared(revision: number, database: number): void {
+    if (database !== 0) return this.#pass(revision);
     this.#note('clear', '', '', undefined, revision, 0, 0, 0, 'string');
   }
 
@@ -149,7 +169,8 @@ export class WatchHub implements ChangeListener, StoreListener {
     this.#readQueuedThrough(this.#revision);
   }
 
-  skipped(revision: number, keys: readonly (string | undefined)[]): void {
+  skipped(revision: number, keys: readonly (string | undefined)[], database: number): void {
+    if (database !== 0) return this.#pass(revision);
     this.#history.reset(revision);
     // The history keeps nothing of this revision now, so each change only ends the watches that it matches.
     for (const key of keys)

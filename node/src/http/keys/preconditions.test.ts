@@ -25,7 +25,7 @@ test('the store evaluates a condition as failedPrecondition() does, in every sta
       const { kind, expected } = conditionOf(preconditions);
       const record = revision === 0 ? undefined : { modifyRevision: revision };
       assert.equal(
-        conditionHolds(record, kind, expected),
+        conditionHolds(record?.modifyRevision ?? 0, kind, expected),
         failedPrecondition(preconditions, revision) === undefined,
       );
     }),

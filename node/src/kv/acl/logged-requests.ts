@@ -56,6 +56,8 @@ function ownRequests(commandOf: CommandOf, code: number, args: readonly string[]
   switch (code) {
     case INTERNAL.once:
       return [{ name: 'pxkv.once', args: [] }];
+    case INTERNAL.select:
+      return [{ name: 'select', args }];
     case INTERNAL.txn:
       return decodeTxn(args).comparisons.map(({ key }) => ({ name: 'get', args: [key] }));
     case INTERNAL.get:

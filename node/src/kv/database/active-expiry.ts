@@ -4,35 +4,42 @@
  */
 import assert from 'node:assert/strict';
 import { openHash } from '../collections/hash.ts';
-import { keyHash } from '../heap/key-hash.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
-import type { RecordWriter } from './record-writer.ts';
+import type { Databases, NumberedDatabase } from './databases.ts';
 import type { SharedParts } from './shared-parts.ts';
-import type { DatabaseStorage } from './storage.ts';
 
 /** Deleting a field of a large hash, with its deadline, takes as long as deleting this many keys. */
 const KEYS_PER_FIELD = 3;
 
 export class ActiveExpiry {
   readonly #shared: SharedParts;
-  readonly #storage: DatabaseStorage;
-  readonly #writer: RecordWriter;
-  readonly #keyspace: Keyspace;
+  readonly #databases: Databases;
 
-  constructor(shared: SharedParts, storage: DatabaseStorage, writer: RecordWriter, keyspace: Keyspace) {
+  constructor(shared: SharedParts, databases: Databases) {
     this.#shared = shared;
-    this.#storage = storage;
-    this.#writer = writer;
-    this.#keyspace = keyspace;
+    this.#databases = databases;
   }
 
   /** Returns undefined if no key or field has a deadline. */
   earliestDeadlineMs(): number | undefined {
-    return this.#storage.records.firstDueMs;
+    return this.#firstDue()?.storage.records.firstDueMs;
+  }
+
+  /** Returns the database with the earliest deadline, and among equals the one with the lowest number. */
+  #firstDue(): NumberedDatabase | undefined {
+    let first: NumberedDatabase | undefined;
+    let firstMs = Number.POSITIVE_INFINITY;
+    for (const database of this.#databases.all) {
+      const dueMs = database.storage.records.firstDueMs;
+      if (dueMs === undefined || dueMs >= firstMs) continue;
+      first = database;
+      firstMs = dueMs;
+    }
+    return first;
   }
 
   /**
-   * Deletes the keys and hash fields whose deadline is at or before the stamp, ordered by deadline and key,
+   * Deletes the keys and hash fields whose deadline is at or before the stamp, ordered by deadline, database and key,
    * up to the equivalent of `keysMax` keys. Each key takes a revision, and so do the fields of one hash
    * together. Returns the number of keys and fields that were deleted.
    */
@@ -49,31 +56,38 @@ export class ActiveExpiry {
     let count = 0;
     let left = keysMax;
     while (left > 0) {
-      const { records } = this.#storage;
-      const dueMs = records.firstDueMs;
-      if (dueMs === undefined || dueMs > stampMs) break;
+      const database = this.#firstDue();
+      if (database === undefined) break;
+      const { storage, writer, keyspace } = database;
+      const { records } = storage;
+      if ((records.firstDueMs as number) > stampMs) break;
       const record = records.read(records.firstDue as number);
       state.beginChange();
       work.charge(1);
-      if (this.#keyspace.isExpired(record, stampMs)) {
-        this.#writer.remove(record, 'expired');
+      if (keyspace.isExpired(record, stampMs)) {
+        writer.remove(record, 'expired');
         count += 1;
         left -= 1;
       } else {
-        const fields = this.#removeExpiredFields(record.key, stampMs, Math.ceil(left / KEYS_PER_FIELD));
+        const fields = this.#removeExpiredFields(
+          keyspace,
+          record.key,
+          stampMs,
+          Math.ceil(left / KEYS_PER_FIELD),
+        );
         count += fields;
         left -= fields * KEYS_PER_FIELD;
       }
-      state.digest.mix(keyHash(record.key));
+      state.digest.mix(storage.hashOf(record.key));
       state.digest.mix(state.revision);
       yield;
     }
-    state.waits.offer(this.#keyspace);
+    state.waits.offer(this.#databases);
     return count;
   }
 
-  #removeExpiredFields(key: string, atMs: number, fieldsMax: number): number {
-    const hash = openHash(this.#keyspace, key, atMs);
+  #removeExpiredFields(keyspace: Keyspace, key: string, atMs: number, fieldsMax: number): number {
+    const hash = openHash(keyspace, key, atMs);
     const count = hash.removeExpired(fieldsMax);
     assert(count > 0, 'due-is-done: what is due can be deleted');
     this.#shared.work.charge(count);

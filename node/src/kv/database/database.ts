@@ -4,6 +4,8 @@ import type { ValueType } from '../heap/value-type.ts';
 import type {
   AtomicUnitLimits,
   CollectionStorage,
+  DatabaseDirectory,
+  EffectSink,
   KeysReader,
   Keyspace,
   PinnedStrings,
@@ -31,10 +33,12 @@ const FLUSH_WORK = 20;
 export class Database implements Keyspace {
   readonly strings: StoredStrings;
   readonly collections: CollectionStorage;
-  readonly effects: Effects;
+  readonly databases: DatabaseDirectory;
+  readonly effects: EffectSink;
   readonly atomicUnit: AtomicUnitLimits;
   readonly #state: ClusterState;
   readonly #work: WorkMeter;
+  readonly #effects: Effects;
   readonly #storage: DatabaseStorage;
   readonly #writer: RecordWriter;
 
@@ -44,10 +48,13 @@ export class Database implements Keyspace {
     writer: RecordWriter,
     quota: Quota,
     limits: AtomicUnitLimits,
+    databases: DatabaseDirectory,
   ) {
     this.strings = new StoredStrings(shared, storage, writer, quota, limits);
     this.collections = new StoredCollections(shared, storage, writer);
-    this.effects = shared.effects;
+    this.databases = databases;
+    this.effects = shared.effects.sinkFor(storage);
+    this.#effects = shared.effects;
     this.atomicUnit = limits;
     this.#state = shared.state;
     this.#work = shared.work;
@@ -57,6 +64,10 @@ export class Database implements Keyspace {
 
   get agreedVersion(): number {
     return this.#state.agreedVersion;
+  }
+
+  get database(): number {
+    return this.#storage.index;
   }
 
   chargeWork(units: number): void {
@@ -103,6 +114,12 @@ export class Database implements Keyspace {
       return value;
     }
     return this.find(key) ?? null;
+  }
+
+  revisionOf(record: KeyRecord | undefined): number {
+    if (record === undefined) return 0;
+    // One transaction can give a key the same revision in two databases, which a swap must not confuse.
+    return Math.max(record.modifyRevision, this.#storage.replacedAt);
   }
 
   pinStrings(keys: readonly string[]): PinnedStrings {
@@ -205,7 +222,7 @@ export class Database implements Keyspace {
   }
 
   clear(): void {
-    if (this.effects.recordsKeys) this.effects.add({ kind: 'cleared' });
+    if (this.#effects.recordsKeys) this.#effects.add({ kind: 'cleared' });
     if (this.size === 0) return;
     this.#work.charge(FLUSH_WORK);
     this.#writer.clear();

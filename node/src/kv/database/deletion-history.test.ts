@@ -29,13 +29,3 @@ test('DeletionHistory never misses a deletion, and is exact for a key alone in i
     }),
   );
 });
-
-test('DeletionHistory addAll() counts as a deletion of every key', () => {
-  const deletions = new DeletionHistory();
-  deletions.addAll(5);
-  assert.equal(deletions.mayFollow(1, 4), true);
-  assert.equal(deletions.mayFollow(1, 5), false);
-  const restored = new DeletionHistory();
-  restored.restoreAllAt(deletions.allAt);
-  assert.equal(restored.mayFollow(1, 4), true);
-});

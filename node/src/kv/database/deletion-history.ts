@@ -10,6 +10,8 @@
  * and went while the watch lasted (one in 10^8 for ten of them). `EXEC` then answers nil without need, as it
  * may: clients try again.
  *
+ * One table serves all databases, because the hashes are those of qualified keys.
+ *
  * It is part of the state, and of every snapshot: replicas must agree on which transactions fail.
  */
 
@@ -26,15 +28,9 @@ export interface DeletionsImage {
 }
 
 export class DeletionHistory {
-  #allAt = 0;
   readonly #hashes = new Int32Array(BUCKETS);
   readonly #newest = new Float64Array(BUCKETS);
   readonly #others = new Float64Array(BUCKETS);
-
-  /** The revision at which all keys were last deleted together; 0 for never. */
-  get allAt(): number {
-    return this.#allAt;
-  }
 
   /** In any order of revisions. */
   add(hash: number, revision: number): void {
@@ -49,14 +45,8 @@ export class DeletionHistory {
     this.#newest[bucket] = revision;
   }
 
-  /** What the table holds from before stays: it says no more than this does. */
-  addAll(revision: number): void {
-    this.#allAt = revision;
-  }
-
   /** Whether a deleted key with this hash may have a revision above that one: never wrong when it says no. */
   mayFollow(hash: number, revision: number): boolean {
-    if (this.#allAt > revision) return true;
     const bucket = hash & (BUCKETS - 1);
     if ((this.#others[bucket] as number) > revision) return true;
     return this.#hashes[bucket] === hash && (this.#newest[bucket] as number) > revision;
@@ -76,9 +66,5 @@ export class DeletionHistory {
     this.#hashes[bucket] = hash;
     this.#newest[bucket] = newest;
     this.#others[bucket] = others;
-  }
-
-  restoreAllAt(revision: number): void {
-    this.#allAt = revision;
   }
 }

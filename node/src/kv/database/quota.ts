@@ -2,26 +2,27 @@
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../error-replies.ts';
-import { OLDER_RECORD_BYTES, RECORD_BYTES } from '../limits.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { effectiveQuotaBytes } from '../state/safe-quota.ts';
-import type { DatabaseStorage } from './storage.ts';
+import type { Databases } from './databases.ts';
+
+interface QuotaOwner {
+  readonly state: ClusterState;
+  readonly databases: Databases;
+}
 
 export class Quota {
   readonly #state: ClusterState;
-  readonly #storage: DatabaseStorage;
+  readonly #owner: QuotaOwner;
 
-  constructor(state: ClusterState, storage: DatabaseStorage) {
-    this.#state = state;
-    this.#storage = storage;
+  constructor(owner: QuotaOwner) {
+    this.#state = owner.state;
+    this.#owner = owner;
   }
 
   /** An estimate of the memory that the data takes. It is the same on every replica. */
   get usedBytes(): number {
-    const { agreedVersion, definitions } = this.#state;
-    const { records } = this.#storage;
-    const recordBytes = agreedVersion < SINCE.smallRecords ? OLDER_RECORD_BYTES : RECORD_BYTES;
-    return records.contentBytes + records.size * recordBytes + definitions.bytes;
+    return this.#owner.databases.usedBytes + this.#state.definitions.bytes;
   }
 
   /** How much the data may grow before it reaches the quota, or undefined if there is no quota. */

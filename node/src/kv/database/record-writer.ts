@@ -4,7 +4,6 @@
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
 import { hashDeadlines } from '../collections/named/hash-deadlines.ts';
-import { keyHash } from '../heap/key-hash.ts';
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
 import { type StoredType, type ValueType, valueTypeOf } from '../heap/value-type.ts';
 import type { StringPatch } from '../keyspace/keyspace.ts';
@@ -18,10 +17,11 @@ import type { Effects } from './changes/effects.ts';
 import { isAbsent } from './record-expiry.ts';
 import type { SharedParts } from './shared-parts.ts';
 import type { DatabaseStorage } from './storage.ts';
-import type { StoreView } from './store-view.ts';
+import type { DatabaseView } from './database-view.ts';
+import type { DeletionHistory } from './deletion-history.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { type PiecesPlace, piecesPlace, storedValueOf } from './strings/string-pieces.ts';
-import type { RecordChange } from './rollback/undo-journal.ts';
+import type { RecordChange } from './rollback/database-undo.ts';
 
 /** `detached` means that the elements of the collection are gone already, or belong to another key now. */
 type Removal = 'deleted' | 'expired' | 'detached';
@@ -31,14 +31,20 @@ export class RecordWriter {
   readonly #work: WorkMeter;
   readonly #effects: Effects;
   readonly #changes: ChangeFeed;
+  readonly #deletions: DeletionHistory;
   readonly #storage: DatabaseStorage;
   readonly #units: AtomicUnits;
 
-  constructor({ state, work, effects, changes }: SharedParts, storage: DatabaseStorage, units: AtomicUnits) {
+  constructor(
+    { state, work, effects, changes, deletions }: SharedParts,
+    storage: DatabaseStorage,
+    units: AtomicUnits,
+  ) {
     this.#state = state;
     this.#work = work;
     this.#effects = effects;
     this.#changes = changes;
+    this.#deletions = deletions;
     this.#storage = storage;
     this.#units = units;
   }
@@ -49,8 +55,8 @@ export class RecordWriter {
   put(key: string, stored: StoredType, value: string, expiresAtMs: number, text?: string): void {
     const type = valueTypeOf(stored);
     const state = this.#state;
-    const { records } = this.#storage;
-    if (type !== 'string') state.waits.noteChange(key);
+    const { records, index: database } = this.#storage;
+    if (type !== 'string') state.waits.noteChange(database, key);
     const present = records.get(key);
     if (present !== undefined && isAbsent(records, present, state.expiryCutoffMs)) {
       this.remove(present, 'expired');
@@ -74,9 +80,9 @@ export class RecordWriter {
       expiresAtMs,
       createSequence: state.nextCreateSequence(),
     });
-    if (this.#effects.recordsKeys) this.#effects.add({ kind: 'created', key, type });
+    if (this.#effects.recordsKeys) this.#effects.add({ kind: 'created', database, key, type });
     const reported = text ?? this.#reported(stored, value);
-    this.#changes.sink?.put(key, reported, undefined, revision, revision, 1, expiresAtMs, type);
+    this.#changes.sink?.put(key, reported, undefined, revision, revision, 1, expiresAtMs, type, database);
   }
 
   /** Replaces the value of a record. The caller is responsible for the elements of the old value. */
@@ -91,7 +97,7 @@ export class RecordWriter {
     this.#touch(record, 'value');
     records.setValue(record.id, value);
     if (record.type !== type || record instanceof LongStringRecord) records.setType(record.id, type);
-    if (record.type !== valueTypeOf(type)) this.#state.waits.noteChange(record.key);
+    if (record.type !== valueTypeOf(type)) this.#state.waits.noteChange(this.#storage.index, record.key);
     if (record.expiresAtMs !== expiresAtMs || record.type === 'hash' || type === 'hash') {
       records.setDeadline(record.id, expiresAtMs, hashDeadlines(type, value)?.firstMs ?? 0);
     }
@@ -136,6 +142,7 @@ export class RecordWriter {
   remove(record: KeyRecord, removal: Removal): void {
     const state = this.#state;
     const storage = this.#storage;
+    const { index: database } = storage;
     const { key, type } = record;
     const expired = removal === 'expired';
     const previous = this.#previousOf(record) ?? '';
@@ -144,33 +151,32 @@ export class RecordWriter {
     // A client that watches an absent key needs to know whether the key has existed since. That is the case
     // if it was created later, but not if it had expired already and was merely deleted later.
     const isOlder = state.agreedVersion < SINCE.watchSeesCreation;
-    storage.afterCommit(() =>
-      storage.deletions.add(keyHash(key), isOlder ? revision : record.createRevision),
-    );
+    const hash = storage.hashOf(key);
+    storage.afterCommit(() => this.#deletions.add(hash, isOlder ? revision : record.createRevision));
     this.#keepForUndo(record, 'removal');
     if (expired) storage.expiredKeys += 1;
     if (this.#effects.recordsKeys) {
       const expiry = isPast(record.expiresAtMs, state.timeMs) ? 'expired' : 'fieldsExpired';
-      this.#effects.add({ kind: expired ? expiry : 'removed', key, type });
+      this.#effects.add({ kind: expired ? expiry : 'removed', database, key, type });
     }
-    if (type === 'stream') state.waits.noteChange(key);
-    this.#changes.sink?.removed(key, previous, revision, expired, type);
+    if (type === 'stream') state.waits.noteChange(database, key);
+    this.#changes.sink?.removed(key, previous, revision, expired, type, database);
     storage.records.remove(record.id, key);
   }
 
   /** Deletes every key in one step. */
   clear(): void {
     const storage = this.#storage;
-    this.#state.waits.noteClear();
+    this.#state.waits.noteReplacement(storage.index);
     const revision = this.#state.takeRevision();
     const { records } = storage;
     storage.afterCommit(() => {
-      storage.deletions.addAll(revision);
+      storage.replacedAt = revision;
       this.#changes.beforeFlush();
       records.retire();
     });
     storage.replaceRecords();
-    this.#changes.sink?.cleared(revision);
+    this.#changes.sink?.cleared(revision, storage.index);
   }
 
   /** Must be called before a record changes. */
@@ -179,7 +185,7 @@ export class RecordWriter {
     const { records, openViews } = this.#storage;
     this.#keepForUndo(record, change);
     for (let index = 0; index < openViews.length; index += 1)
-      (openViews[index] as StoreView).keep(records, id);
+      (openViews[index] as DatabaseView).keep(records, id);
     records.pageHistory.keepIfPinned(id);
     records.heap.touch(id, this.#state.takeRevision());
   }
@@ -218,8 +224,19 @@ export class RecordWriter {
     expiresAtMs: number,
   ): void {
     const { key, createRevision, version } = record;
-    if (this.#effects.recordsKeys) this.#effects.add({ kind: 'changed', key, type });
+    const { index: database } = this.#storage;
+    if (this.#effects.recordsKeys) this.#effects.add({ kind: 'changed', database, key, type });
     const { revision } = this.#state;
-    this.#changes.sink?.put(key, value, previous, revision, createRevision, version + 1, expiresAtMs, type);
+    this.#changes.sink?.put(
+      key,
+      value,
+      previous,
+      revision,
+      createRevision,
+      version + 1,
+      expiresAtMs,
+      type,
+      database,
+    );
   }
 }

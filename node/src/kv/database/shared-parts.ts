@@ -2,6 +2,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
 import type { ChangeFeed } from './changes/change-feed.ts';
 import type { Effects } from './changes/effects.ts';
+import type { DeletionHistory } from './deletion-history.ts';
 
 /** The parts of a store that a database uses but does not own. */
 export interface SharedParts {
@@ -9,4 +10,5 @@ export interface SharedParts {
   readonly work: WorkMeter;
   readonly effects: Effects;
   readonly changes: ChangeFeed;
+  readonly deletions: DeletionHistory;
 }

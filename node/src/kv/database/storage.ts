@@ -1,6 +1,6 @@
 /**
- * The data of one database: its records, the pages of its large collections and its deletion history,
- * together with the open views and the undo journal that need a copy before any of them changes.
+ * The data of one database: its records and the pages of its large collections, together with
+ * the open views and the undo journal that need a copy before any of them changes.
  *
  *     key ──► KeyIndex ──────┐
  *     IdOrder by key ────────┼──► id ──► RecordHeap: the bytes of one record per key, changed in place
@@ -14,28 +14,37 @@ import { keyHash } from '../heap/key-hash.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ElementMeter } from '../work/element-meter.ts';
-import { DeletionHistory } from './deletion-history.ts';
+import type { DeletionHistory } from './deletion-history.ts';
+import type { DatabaseView } from './database-view.ts';
+import { qualifiedKey } from '../keyspace/qualified-key.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import { Records } from './records.ts';
-import type { StoreView } from './store-view.ts';
+import type { SharedParts } from './shared-parts.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { storedValueOf } from './strings/string-pieces.ts';
 import type { UndoJournal } from './rollback/undo-journal.ts';
-import { RECORD_BYTES } from '../limits.ts';
+import { OLDER_RECORD_BYTES, RECORD_BYTES } from '../limits.ts';
 
 export class DatabaseStorage {
+  /** The number of the database. `SWAPDB` exchanges the numbers of two. */
+  index: number;
+  /** The revision of the last flush or swap, or 0 if there was none. */
+  replacedAt = 0;
   /** The number of keys that were deleted because they had expired. It is not part of the state. */
   expiredKeys = 0;
-  readonly deletions = new DeletionHistory();
-  readonly openViews: StoreView[] = [];
+  readonly openViews: DatabaseView[] = [];
   /** Views that still hold copies, which `MemoryReclaimer` frees in steps. */
-  readonly closedViews: StoreView[] = [];
+  readonly closedViews: DatabaseView[] = [];
   readonly #state: ClusterState;
+  readonly #deletions: DeletionHistory;
   readonly #hashSeed: number;
   #records: Records;
   #pages: Pages;
   #journal: UndoJournal | undefined;
 
-  constructor(state: ClusterState, hashSeed: number) {
+  constructor({ state, deletions }: SharedParts, index: number, hashSeed: number) {
+    this.index = index;
+    this.#deletions = deletions;
     this.#state = state;
     this.#hashSeed = hashSeed;
     this.#records = new Records(hashSeed);
@@ -47,7 +56,18 @@ export class DatabaseStorage {
     return this.#records;
   }
 
-  /** Defined while a transaction or a script runs. */
+  /** A flush or a rollback replaces this object, too. */
+  get pages(): Pages {
+    return this.#pages;
+  }
+
+  /** An estimate of the memory that the keys take. It is the same on every replica. */
+  get usedBytes(): number {
+    const recordBytes = this.#state.agreedVersion < SINCE.smallRecords ? OLDER_RECORD_BYTES : RECORD_BYTES;
+    return this.#records.contentBytes + this.#records.size * recordBytes;
+  }
+
+  /** Defined while a transaction or a script uses this database. */
   get journal(): UndoJournal | undefined {
     return this.#journal;
   }
@@ -106,7 +126,7 @@ export class DatabaseStorage {
     if (stringVersions.hasRetired)
       for (const { page, height } of stringVersions.takeForgotten(forgottenThrough))
         records.abandon(page, height);
-    return records.removeAbandoned(pagesMax, this.openViews.at(-1)?.header.revision);
+    return records.removeAbandoned(pagesMax, this.openViews.at(-1)?.revision);
   }
 
   /** Whether a key that is absent now may have existed since a revision. There are no false negatives. */
@@ -114,7 +134,12 @@ export class DatabaseStorage {
     // An expired key enters the deletion history only when its record is deleted.
     const expired = this.#records.get(key);
     if (expired !== undefined && expired.createRevision > revision) return true;
-    return this.deletions.mayFollow(keyHash(key), revision);
+    return this.replacedAt > revision || this.#deletions.mayFollow(this.hashOf(key), revision);
+  }
+
+  /** Hashes a key together with the number of the database. It is the same on every replica. */
+  hashOf(key: string): number {
+    return keyHash(qualifiedKey(this.index, key));
   }
 
   readonly #abandon = (page: number, height: number): void => {

@@ -42,6 +42,10 @@ export class StoredCollections implements CollectionStorage {
     return this.#storage.sequence(root, this.meter);
   }
 
+  copyOf(sequence: Sequence): Generator<number, SequenceRoot> {
+    return sequence.copy(this.#storage.pages);
+  }
+
   update(found: KeyRecord, value: string, grownBytes: number): void {
     const { records } = this.#storage;
     const { heap } = records;
@@ -49,7 +53,7 @@ export class StoredCollections implements CollectionStorage {
     this.#work.charge(1 + value.length / COPIED_BYTES);
     this.#countCopiedPages(record, value, grownBytes);
     records.addElementBytes(grownBytes);
-    this.#waits.noteChange(record.key);
+    this.#waits.noteChange(this.#storage.index, record.key);
     this.#writer.overwrite(record, record.type, value, record.expiresAtMs);
   }
 

@@ -86,6 +86,8 @@ export interface Command extends Subcommand {
 }
 
 export interface WatchPlan {
+  /** The database of the keys, if it is not 0. The wrapper `kv.in` sets it. */
+  readonly database?: number;
   readonly keys: readonly string[];
   /** A timeout of 0 waits indefinitely. */
   readonly timeoutMs: number;

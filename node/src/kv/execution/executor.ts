@@ -9,11 +9,14 @@ import { OLDER_COSTS } from '../older-limits.ts';
 import { hasBudgets, HEAP_BYTES, refuseMemory } from '../work/budgets.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
+import { databaseCountOf } from '../state/settings.ts';
 import { LongWork, refuseCost, runAtOnce } from '../work/long-work.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';
+import { NO_SUCH_DATABASE } from '../error-replies.ts';
+import { codeInDatabase, decodeInDatabase, namesDatabase } from '../wrappers/in-database.ts';
 import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
 import { decodeUploaded } from '../wrappers/uploaded-request.ts';
-import { isWrapper } from '../wrappers/wrapped-commands.ts';
+import { clientCommand, isWrapper } from '../wrappers/wrapped-commands.ts';
 import { PausedRead, PausedWrite } from './paused-command.ts';
 import { knownCommand } from './registry.ts';
 import { textBytes } from '../work/reply-size.ts';
@@ -97,11 +100,12 @@ export class Executor implements NestedExecutor {
 
   noteServed(code: number, args: readonly string[], reply: Reply): void {
     if (!this.#store.effects.recordsKeys) return;
-    const served = code === INTERNAL.asUser ? decodeAsUser(args) : { code, args };
-    this.#noteExecuted(knownCommand(served.code), served.args, reply);
+    const served = clientCommand(code, args);
+    this.#noteExecuted(knownCommand(served.code), served.args, reply, served.database);
   }
 
   #perform(command: Command, args: readonly string[], context: Context, mayPause: boolean): Begun {
+    if (namesDatabase(command.code)) return this.#performInDatabase(args, context, mayPause);
     const store = this.#store;
     // `command` and `storeCommand` guarantee that the function accepts the scope that they name.
     const scope = (command.scope === 'keyspace' ? store.keyspace : store) as never;
@@ -127,12 +131,25 @@ export class Executor implements NestedExecutor {
     }
   }
 
+  #performInDatabase(outerArgs: readonly string[], context: Context, mayPause: boolean): Begun {
+    const { databases, state } = this.#store;
+    const { database, code, args } = decodeInDatabase(outerArgs);
+    // A read may come before version 4, and then finds the database empty.
+    if (database >= databaseCountOf(state.definitions)) return NO_SUCH_DATABASE;
+    const command = knownCommand(code);
+    return (
+      refuseArguments(command, args, state.agreedVersion) ??
+      databases.within(database, () => this.#perform(command, args, context, mayPause))
+    );
+  }
+
   /**
    * Only scripts need their user after admission. Other commands are unwrapped, so that long ones can pause.
    */
   #performAsUser(outer: Command, outerArgs: readonly string[], context: Context): Begun {
     const { code, args } = decodeAsUser(outerArgs);
-    if (runsScript(code) || code === INTERNAL.exec || code === INTERNAL.once)
+    const innerCode = codeInDatabase(code, args);
+    if (runsScript(innerCode) || innerCode === INTERNAL.exec || innerCode === INTERNAL.once)
       return this.#perform(outer, outerArgs, context, false);
     const command = knownCommand(code);
     return (
@@ -180,25 +197,27 @@ export class Executor implements NestedExecutor {
       });
     }
     return new PausedWrite(work, pageHistory, state.revision, (reply) => {
-      this.#noteExecuted(command, args, reply);
+      this.#noteExecuted(command, args, reply, storage.index);
       return this.#endWrite(reply);
     });
   }
 
-  #noteExecuted(command: Command, args: readonly string[], reply: Reply): void {
+  /** `index` is the database of the command, unless that is still selected. */
+  #noteExecuted(command: Command, args: readonly string[], reply: Reply, index?: number): void {
     const { effects, units } = this.#store;
     if (!effects.recordsKeys) return;
     // Notifications need only the replies of writes. Those of a script's reads may point into large values.
     const kept = command.access === 'read' ? null : reply;
     // The arguments and replies of other commands are in memory anyway.
     const bytes = units.isInScript ? textBytes(args) + args.length * HEAP_BYTES.text + textBytes(kept) : 0;
-    effects.add({ kind: 'command', code: command.code, args, reply: kept }, bytes);
+    const database = index ?? this.#store.storage.index;
+    effects.add({ kind: 'command', database, code: command.code, args, reply: kept }, bytes);
   }
 
   #endWrite(reply: Reply): Reply {
-    const { keyspace, state, effects } = this.#store;
+    const { databases, state, effects } = this.#store;
     effects.keep();
-    state.waits.offer(keyspace);
+    state.waits.offer(databases);
     state.digest.mixReply(reply);
     state.digest.mix(state.revision);
     return reply;

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { VERSION } from '../../paxos/cluster-version.ts';
 import { type Command, fitsArity } from '../declaration/command.ts';
 import { asUserCommands } from '../commands/internal/as-user.ts';
+import { inDatabaseCommands, SELECT } from '../commands/internal/databases.ts';
 import { ELEMENT_PAGE_COMMANDS } from '../commands/internal/element-pages.ts';
 import { EXEC } from '../commands/internal/exec.ts';
 import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
@@ -37,6 +38,8 @@ const BY_CODE = indexByCode([
   ...TXN_COMMANDS,
   ...USER_COMMANDS,
   ...asUserCommands(knownCommand),
+  ...inDatabaseCommands(knownCommand),
+  SELECT,
   ...WAIT_COMMANDS,
   ...UPLOAD_COMMANDS,
 ]);

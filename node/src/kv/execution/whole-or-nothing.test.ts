@@ -249,13 +249,14 @@ test('deleting more than the JavaScript heap could hold is reversible, and watch
     put: note,
     removed: note,
     cleared: note,
+    swapped: note,
     skipped: note,
     revisionBytesMax: MIB,
   });
   assert.match(messageOf(send(caller, transaction([['DEL', ...keys], RUNAWAY]))), ROLLED_BACK);
   assert.deepEqual([caller.call('GETRANGE k39 0 3'), heard], ['k39.', []]);
   assert.deepEqual(send(caller, transaction([['DEL', ...keys]])), [2_500]);
-  assert.deepEqual(heard, [[2_501, keys]]);
+  assert.deepEqual(heard, [[2_501, keys, 0]]);
 });
 
 test('a rollback restores users, settings, scripts and functions, and their listeners hear nothing', () => {

@@ -14,6 +14,9 @@ import type { ChannelMessage } from './channel-message.ts';
 export interface Keyspace {
   /** The cluster version at the current slot. A command must apply exactly as in the release that had it. */
   readonly agreedVersion: number;
+  /** The number of this database. */
+  readonly database: number;
+  readonly databases: DatabaseDirectory;
   readonly strings: StringStorage;
   readonly collections: CollectionStorage;
   readonly effects: EffectSink;
@@ -35,6 +38,8 @@ export interface Keyspace {
   tryGetString(key: string): string | null | undefined;
   /** Like `getString`, but returns the record of a string in pieces or a collection without reading it. */
   peekString(key: string): string | null | KeyRecord;
+  /** The revision of a key's last change, which may be a swap of its database. It is 0 for an absent key. */
+  revisionOf(record: KeyRecord | undefined): number;
   /** Keeps the strings of these keys as they are now, for the steps of the current command. */
   pinStrings(keys: readonly string[]): PinnedStrings;
 
@@ -62,12 +67,25 @@ export interface Keyspace {
   setValue(record: KeyRecord, value: string): void;
   append(record: KeyRecord, tail: string): void;
   setDeadline(record: KeyRecord, expiresAtMs: number): void;
-  /** Overwrites `target` with the value and the deadline of a record. The value must not have sequences. */
+  /**
+   * Overwrites `target` with the value and the deadline of a record, which may be in another database. The
+   * value must not have sequences.
+   */
   copy(record: KeyRecord, target: string): void;
   /** Moves a value and its deadline to `target`, which is overwritten. */
   rename(record: KeyRecord, target: string): void;
   remove(record: KeyRecord): void;
   /** Deletes every key. This is not a change if there is none. */
+  clear(): void;
+}
+
+/** All databases of the store, for the few commands that name one. An index must be below `count`. */
+export interface DatabaseDirectory {
+  readonly count: number;
+  keyspaceOf(index: number): Keyspace;
+  /** Exchanges the contents of two databases. This is not a change if both are empty. */
+  swap(first: number, second: number): void;
+  /** Deletes every key of every database. */
   clear(): void;
 }
 
@@ -130,6 +148,8 @@ export interface CollectionStorage {
   read(record: KeyRecord): string;
   /** Opens the elements of a large collection. Without a root, it creates an empty sequence. */
   sequence(root?: SequenceRoot): Sequence;
+  /** Copies a sequence of any database into this one. See `Sequence.copy`. */
+  copyOf(sequence: Sequence): Generator<number, SequenceRoot>;
   /** Changes the value of a collection and keeps its deadline. */
   update(record: KeyRecord, value: string, grownBytes: number): void;
   /** Creates a collection, or overwrites a key of any type and its deadline. */

@@ -10,6 +10,8 @@ export type PlanWait = (args: readonly string[]) => WaitPlan | ErrorReply | unde
 /** The plan of a command that removes the elements that it returns. */
 export interface PopPlan {
   readonly type: 'list' | 'zset';
+  /** The database of the keys, if it is not 0. The wrapper `kv.in` sets it. */
+  readonly database?: number;
   /** The command pops from the first key that has elements. */
   readonly keys: readonly string[];
   /** The end of the collection from which it pops, in the terms of the type. */
@@ -29,7 +31,7 @@ export interface PopPlan {
 /**
  * The plan of a stream consumer. Each group gets every entry, so a consumer competes only within its group.
  */
-export interface GroupWaitPlan extends Pick<PopPlan, 'keys' | 'count' | 'timeoutMs'> {
+export interface GroupWaitPlan extends Pick<PopPlan, 'database' | 'keys' | 'count' | 'timeoutMs'> {
   readonly type: 'stream';
   /** The name of the group. */
   readonly end: string;

@@ -6,7 +6,7 @@
 import type { ErrorReply, Reply } from '../../redis/reply.ts';
 import type { AtomicUnits } from '../database/rollback/atomic-units.ts';
 import type { Quota } from '../database/quota.ts';
-import type { DatabaseStorage } from '../database/storage.ts';
+import type { Databases } from '../database/databases.ts';
 import type { Command, Context } from '../declaration/command.ts';
 import { compileCommand, type Declaration } from '../declaration/declaration.ts';
 import type { ArgumentsOf } from '../declaration/syntax.ts';
@@ -17,8 +17,9 @@ import type { WorkMeter } from '../work/work-meter.ts';
 import type { ScriptEnvironment } from './script-environment.ts';
 
 export interface StoreScope {
+  /** The keyspace of the selected database. */
   readonly keyspace: Keyspace;
-  readonly storage: Pick<DatabaseStorage, 'mayHaveExistedSince'>;
+  readonly databases: Databases;
   readonly state: ClusterState;
   readonly work: WorkMeter;
   readonly quota: Quota;

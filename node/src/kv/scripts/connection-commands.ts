@@ -4,12 +4,13 @@
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
 import { type Command, wrongArity } from '../declaration/command.ts';
-import { NOT_AN_INTEGER } from '../error-replies.ts';
+import { NO_SUCH_DATABASE, NOT_AN_INTEGER } from '../error-replies.ts';
 import { parseInteger } from '../../redis/integer.ts';
 import { keySlot } from '../../redis/key-slot.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../redis/reply.ts';
 import { command } from '../declaration/declaration.ts';
 import { asKeyword } from '../declaration/keyword.ts';
+import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { MEMORY_USAGE_CODE, refuseUsageOptions } from './memory-usage.ts';
 
 /** The Redis version that scripts see. They can read it, so it may change only with the cluster version. */
@@ -44,7 +45,7 @@ const COMMANDS: ReadonlyMap<string, StandIn> = new Map(
   [
     standIn('PING [message]', SINCE.scripts, ping),
     standIn('ECHO message', SINCE.scripts, ([message]) => message as string),
-    standIn('SELECT index', SINCE.scripts, ([index]) => select(index as string)),
+    standIn('SELECT index', SINCE.scripts, ([index]) => selectFirst(index as string)),
     standIn('INFO [section ...]', SINCE.scripts, () => INFO),
     ...REFUSED.split(' ').map((name) => standIn(`${name} [arg ...]`, SINCE.scripts)),
   ].map((each) => [each.command.name, each]),
@@ -60,10 +61,15 @@ const SUBCOMMANDS: ReadonlyMap<string, StandIn> = new Map([
   ],
 ]);
 
+/** Replaces the `SELECT` of older versions, which knows only database 0. */
+const SELECT = standIn('SELECT index', SINCE.databases, (args, execute) => execute(INTERNAL.select, args));
+
 /** `name` must be in upper case. */
 export function findStandIn(name: string, args: readonly string[], version: number): StandIn | undefined {
   const subcommand = SUBCOMMANDS.get(`${name} ${asKeyword(args[0])}`);
-  return [subcommand, COMMANDS.get(name)].find((each) => each !== undefined && each.command.since <= version);
+  return [subcommand, name === SELECT.command.name ? SELECT : undefined, COMMANDS.get(name)].find(
+    (each) => each !== undefined && each.command.since <= version,
+  );
 }
 
 function standIn(syntax: string, since: number, answer?: Answer): StandIn {
@@ -83,10 +89,10 @@ function ping(args: readonly string[]): Reply {
   return args.length > 1 ? wrongArity('ping') : (args[0] ?? PONG);
 }
 
-function select(text: string): Reply {
+function selectFirst(text: string): Reply {
   const index = parseInteger(text);
   if (index === undefined) return NOT_AN_INTEGER;
-  return index === 0 ? OK : new ErrorReply('ERR DB index is out of range');
+  return index === 0 ? OK : NO_SUCH_DATABASE;
 }
 
 function memoryUsage(args: readonly string[], execute: Execute): Reply {

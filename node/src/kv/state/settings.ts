@@ -18,7 +18,15 @@ import {
   SAMPLES_SETTING,
 } from './eviction-settings.ts';
 import { parseInteger } from '../../redis/integer.ts';
-import { WORK_BUDGET_DEFAULT, WORK_BUDGET_MAX, WORK_BUDGET_MIN, WORK_BUDGET_SETTING } from '../limits.ts';
+import {
+  DATABASES_DEFAULT,
+  DATABASES_MAX,
+  DATABASES_SETTING,
+  WORK_BUDGET_DEFAULT,
+  WORK_BUDGET_MAX,
+  WORK_BUDGET_MIN,
+  WORK_BUDGET_SETTING,
+} from '../limits.ts';
 
 export interface Setting {
   /**
@@ -79,6 +87,7 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
     [WORK_BUDGET_SETTING, integer(WORK_BUDGET_DEFAULT, WORK_BUDGET_MIN, WORK_BUDGET_MAX)],
   ]),
   ...settingsSince(SINCE.safeQuota, [[ENFORCE_MEMORY_SETTING, oneOf('auto', 'yes', 'no')]]),
+  ...settingsSince(SINCE.databases, [[DATABASES_SETTING, integer(DATABASES_DEFAULT, 1, DATABASES_MAX)]]),
   ...settingsSince(SINCE.idleTimeout, [[IDLE_TIMEOUT_SETTING, integer(0, 0, 2 ** 31 - 1)]]),
   ...settingsSince(SINCE.evictionSettings, [
     [QUOTA_SETTING, removable(UNSET, parseMemory)],
@@ -116,6 +125,11 @@ export function settingOf(definitions: ReadonlyDefinitions, name: string): strin
   const setting = findSetting(name);
   assert(setting !== undefined, 'only settings of the table are asked for');
   return definitions.get('setting', name) ?? setting.initial;
+}
+
+/** The configured number of databases. Those other than 0 can be used only from cluster version 4 on. */
+export function databaseCountOf(definitions: ReadonlyDefinitions): number {
+  return Number(settingOf(definitions, DATABASES_SETTING));
 }
 
 type Values = Omit<Setting, 'since'>;

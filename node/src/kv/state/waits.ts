@@ -12,7 +12,8 @@
  */
 import { Status } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
-import type { Keyspace } from '../keyspace/keyspace.ts';
+import type { DatabaseDirectory } from '../keyspace/keyspace.ts';
+import { qualifiedKey } from '../keyspace/qualified-key.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 
 export interface Wait {
@@ -47,6 +48,8 @@ export const WAITING = new Status('WAITING');
 
 /** The clients that are blocked on one key, oldest first. */
 interface KeyQueue {
+  readonly database: number;
+  readonly key: string;
   readonly waits: Wait[];
   /** How many of them have been offered elements of this key. */
   offered: number;
@@ -57,13 +60,15 @@ interface KeyQueue {
 export class Waits {
   listener: WaitListener | undefined;
   /**
-   * The keys on which this replica's own reads are blocked. This and `onChange` are not part of the state.
+   * The qualified keys on which this replica's own reads are blocked. This and `onChange` are not part of the
+   * state.
    */
   watched: ReadonlyMap<string, unknown> | undefined;
   onChange: ((key: string) => void) | undefined;
   readonly #byId = new Map<string, Wait>();
+  /** By qualified key. */
   readonly #byKey = new Map<string, KeyQueue>();
-  /** The keys that may have more elements than have been offered. It is empty between commands. */
+  /** The qualified keys that may have more elements than were offered. It is empty between commands. */
   readonly #ready = new Set<string>();
 
   get size(): number {
@@ -80,9 +85,11 @@ export class Waits {
 
   add(wait: Wait): void {
     this.#byId.set(`${wait.process} ${wait.number}`, wait);
+    const { database = 0 } = wait.plan;
     for (const key of new Set(wait.plan.keys)) {
-      const queue = this.#byKey.get(key) ?? { waits: [], offered: 0, consumers: 0 };
-      this.#byKey.set(key, queue);
+      const name = nameOf(wait, key);
+      const queue = this.#byKey.get(name) ?? { database, key, waits: [], offered: 0, consumers: 0 };
+      this.#byKey.set(name, queue);
       // A new client goes to the end, but one that registers again keeps its position.
       let at = queue.waits.length;
       while (at > 0 && (queue.waits[at - 1] as Wait).ticket > wait.ticket) at -= 1;
@@ -98,38 +105,51 @@ export class Waits {
     this.withdraw(wait);
     this.#byId.delete(`${wait.process} ${wait.number}`);
     for (const key of new Set(wait.plan.keys)) {
-      const queue = this.#byKey.get(key) as KeyQueue;
+      const queue = this.#byKey.get(nameOf(wait, key)) as KeyQueue;
       queue.waits.splice(queue.waits.indexOf(wait), 1);
       if (wait.plan.type === 'stream') queue.consumers -= 1;
-      if (queue.waits.length === 0) this.#byKey.delete(key);
+      if (queue.waits.length === 0) this.#byKey.delete(nameOf(wait, key));
     }
     this.listener?.ended(wait, reply);
   }
 
   /** Withdraws the offer. The client may get another one immediately. */
   withdraw(wait: Wait): void {
-    if (wait.offeredAt !== undefined) (this.#byKey.get(wait.offeredAt) as KeyQueue).offered -= 1;
+    if (wait.offeredAt !== undefined)
+      (this.#byKey.get(nameOf(wait, wait.offeredAt)) as KeyQueue).offered -= 1;
     wait.offeredAt = undefined;
-    for (const key of wait.plan.keys) this.#ready.add(key);
+    for (const key of wait.plan.keys) this.#ready.add(nameOf(wait, key));
   }
 
   /** Notes that a key may have gained elements, or that a stream was deleted. */
-  noteChange(key: string): void {
-    if (this.#byKey.size > 0 && this.#byKey.has(key)) this.#ready.add(key);
-    if (this.watched !== undefined && this.watched.size > 0 && this.watched.has(key)) this.onChange?.(key);
+  noteChange(database: number, key: string): void {
+    if (this.#byKey.size === 0 && (this.watched?.size ?? 0) === 0) return;
+    const name = qualifiedKey(database, key);
+    if (this.#byKey.has(name)) this.#ready.add(name);
+    if (this.watched?.has(name) === true) this.onChange?.(name);
   }
 
-  /** Notes that all keys were deleted. */
-  noteClear(): void {
+  /** Notes that all keys of a database were deleted or exchanged. */
+  noteReplacement(database: number): void {
     // The keys are added in the order of the waits, which a snapshot preserves.
-    for (const { plan } of this.#byId.values()) for (const key of plan.keys) this.#ready.add(key);
+    for (const wait of this.#byId.values()) {
+      if ((wait.plan.database ?? 0) !== database) continue;
+      for (const key of wait.plan.keys) this.#ready.add(nameOf(wait, key));
+    }
+  }
+
+  /** Notes that two databases were swapped, so that any key of either may have gained elements. */
+  noteSwap(first: number, second: number): void {
+    this.noteReplacement(first);
+    this.noteReplacement(second);
+    for (const name of this.watched?.keys() ?? []) this.onChange?.(name);
   }
 
   /**
    * Counts the elements of a key that were offered to clients with lower tickets, optionally at one end only.
    */
-  offeredBefore(ticket: number, key: string, end?: string): number {
-    const queue = this.#byKey.get(key);
+  offeredBefore(ticket: number, database: number, key: string, end?: string): number {
+    const queue = this.#byKey.get(qualifiedKey(database, key));
     let elements = 0;
     let seen = 0;
     for (const wait of queue?.waits ?? []) {
@@ -142,15 +162,17 @@ export class Waits {
   }
 
   /** Offers available elements to the clients that have waited longest. It runs after each logged command. */
-  offer(keyspace: Keyspace): void {
+  offer(databases: DatabaseDirectory): void {
     if (this.#ready.size === 0) return;
-    for (const key of this.#ready) this.#offerAt(keyspace, key);
+    for (const name of this.#ready) this.#offerAt(databases, name);
     this.#ready.clear();
   }
 
-  #offerAt(keyspace: Keyspace, key: string): void {
-    const queue = this.#byKey.get(key);
+  #offerAt(databases: DatabaseDirectory, name: string): void {
+    const queue = this.#byKey.get(name);
     if (queue === undefined) return;
+    const { database, key } = queue;
+    const keyspace = databases.keyspaceOf(database);
     const type = keyspace.find(key)?.type;
     // The elements that are not offered yet, by consumer group. Lists and sorted sets use `undefined`.
     const unoffered = new Map<string | undefined, number>();
@@ -160,7 +182,7 @@ export class Waits {
       if (wait.offeredAt !== undefined || (group === undefined && plan.type !== type)) continue;
       const left =
         unoffered.get(group) ??
-        plan.length(keyspace, key) - this.offeredBefore(Number.POSITIVE_INFINITY, key, group);
+        plan.length(keyspace, key) - this.offeredBefore(Number.POSITIVE_INFINITY, database, key, group);
       unoffered.set(group, left - plan.count);
       if (left > 0) {
         wait.offeredAt = key;
@@ -193,4 +215,8 @@ export class Waits {
       this.add({ process, number, ticket: Number(ticket), code: Number(code), args, plan, offeredAt });
     }
   }
+}
+
+function nameOf({ plan }: Wait, key: string): string {
+  return qualifiedKey(plan.database ?? 0, key);
 }

@@ -1,6 +1,5 @@
 /** A precondition on the revision of a key, which internal commands check before they change the key. */
 import { parseInteger } from '../../redis/integer.ts';
-import type { RecordImage } from '../heap/key-record.ts';
 
 /** `*` matches any existing key. A list matches a key that has one of the listed revisions. */
 export type Tags = '*' | readonly number[];
@@ -14,23 +13,19 @@ export interface Condition {
   readonly expected: string;
 }
 
-/** Evaluates a condition. Returns undefined if its kind is unknown. */
-export function conditionHolds(
-  present: Pick<RecordImage, 'modifyRevision'> | undefined,
-  kind: string,
-  expected: string,
-): boolean | undefined {
+/** `revision` is that of the key, or 0 if it is absent. Returns undefined if the kind is unknown. */
+export function conditionHolds(revision: number, kind: string, expected: string): boolean | undefined {
   switch (kind) {
     case '':
       return true;
     case 'absent':
-      return present === undefined;
+      return revision === 0;
     case 'exists':
-      return present !== undefined;
+      return revision !== 0;
     case 'match':
-      return present !== undefined && present.modifyRevision === parseInteger(expected);
+      return revision !== 0 && revision === parseInteger(expected);
     case 'tags':
-      return tagsHold(expected, present?.modifyRevision ?? 0);
+      return tagsHold(expected, revision);
     default:
       return undefined;
   }

@@ -30,6 +30,10 @@ export const INTERNAL = {
   takeForWait: 313,
   endWait: 314,
   endWaitsOf: 315,
+  /** Numbered databases: see `in-database.ts`. */
+  inDatabase: 240,
+  readInDatabase: 241,
+  select: 242,
   /** Users: see `acl/logged-requests.ts` and `commands/internal/users.ts`. */
   asUser: 640,
   readAsUser: 641,

@@ -3,7 +3,9 @@
  *
  *     store revision at WATCH, n, n × (key, its revision), then for each command: code, m, m × argument
  *
- * Since version 4, many commands can be *packed* into one entry, which takes a fraction of their memory:
+ * Since version 4, the revision of a watched key outside of database 0 is followed by `@` and its database.
+ *
+ * Also since version 4, many commands can be *packed* into one entry, which takes a fraction of their memory:
  *
  *     0, 3, the number of arguments that it replaces, the number of commands, text
  *     text: for each command: code, m, m × (length, bytes), where each number has 7 bits per byte
@@ -17,6 +19,8 @@ import { INTERNAL } from './internal-codes.ts';
 export interface Watch {
   readonly key: string;
   readonly revision: number;
+  /** The default is 0. It need not be the database in which the transaction begins. */
+  readonly database?: number;
 }
 
 export interface QueuedCommand {
@@ -37,6 +41,7 @@ export interface Transaction {
   readonly commands: Commands;
 }
 
+const DATABASE_MARK = '@';
 /** No command has this code. */
 const PACKED = 0;
 const SEVEN_BITS = 0x7f;
@@ -136,7 +141,8 @@ export function encodeTransaction(
   commands: readonly QueuedCommand[],
 ): string[] {
   const args = [String(storeRevision), String(watches.length)];
-  for (const { key, revision } of watches) args.push(key, String(revision));
+  for (const { key, revision, database = 0 } of watches)
+    args.push(key, database === 0 ? String(revision) : `${revision}${DATABASE_MARK}${database}`);
   for (const { code, args: own } of commands) {
     assert(code !== INTERNAL.exec, 'transactions-do-not-nest: a transaction holds no transaction');
     args.push(String(code), String(own.length));
@@ -149,7 +155,12 @@ export function decodeTransaction(args: readonly string[]): Transaction {
   const watches: Watch[] = [];
   const watchesEnd = 2 + 2 * Number(args[1]);
   for (let index = 2; index < watchesEnd; index += 2) {
-    watches.push({ key: args[index] as string, revision: Number(args[index + 1]) });
+    const key = args[index] as string;
+    const [revision, database] = (args[index + 1] as string).split(DATABASE_MARK).map(Number) as [
+      number,
+      number?,
+    ];
+    watches.push(database === undefined ? { key, revision } : { key, revision, database });
   }
   return { watches, storeRevision: Number(args[0]), commands: commandsOf(decodeCommands(args, watchesEnd)) };
 }

@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { DECODED_ARGUMENT_BYTES, WHOLE_REQUEST_BYTES_MAX } from '../limits.ts';
 import { INTERNAL } from './internal-codes.ts';
 import { packedArgumentCount } from './multi-exec.ts';
-import { wrappedCommands } from './wrapped-commands.ts';
+import { clientCommand } from './wrapped-commands.ts';
 
 /** The size of the length in front of each argument. */
 const LENGTH_BYTES = 4;
@@ -41,9 +41,8 @@ export function requestMemoryBytes(code: number, args: readonly string[]): numbe
 }
 
 function packedArgumentsIn(code: number, args: readonly string[]): number {
-  if (code === INTERNAL.exec) return packedArgumentCount(args);
-  const [inner] = code === INTERNAL.asUser || code === INTERNAL.once ? wrappedCommands(code, args) : [];
-  return inner === undefined ? 0 : packedArgumentsIn(inner.code, inner.args);
+  const sent = clientCommand(code, args);
+  return sent.code === INTERNAL.exec ? packedArgumentCount(sent.args) : 0;
 }
 
 /** Yields the encoding in pieces of `pieceBytes`. Only the last one may be shorter. */

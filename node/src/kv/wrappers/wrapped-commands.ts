@@ -1,6 +1,7 @@
 /** Some commands of the log wrap others. Whatever needs to look inside of them goes through this table. */
 import { decodeAsUser } from './as-user-command.ts';
 import { decodeTxn } from './conditional-txn.ts';
+import { type CommandInDatabase, decodeInDatabase, withoutDatabase } from './in-database.ts';
 import { INTERNAL } from './internal-codes.ts';
 import { type Commands, decodeTransaction, type QueuedCommand } from './multi-exec.ts';
 import { commandOfOnce } from './session-command.ts';
@@ -13,6 +14,8 @@ const WRAPPERS: ReadonlyMap<number, Unwrap> = new Map<number, Unwrap>([
   [INTERNAL.once, (args) => [commandOfOnce(args)]],
   [INTERNAL.asUser, (args) => [decodeAsUser(args)]],
   [INTERNAL.readAsUser, (args) => [decodeAsUser(args)]],
+  [INTERNAL.inDatabase, (args) => [decodeInDatabase(args)]],
+  [INTERNAL.readInDatabase, (args) => [decodeInDatabase(args)]],
   [INTERNAL.beginWait, (args) => [commandOfWait(args)]],
 ]);
 
@@ -25,6 +28,14 @@ export function isWrapper(code: number): boolean {
 /** The commands directly inside this one, which may be wrappers themselves. Empty for an ordinary command. */
 export function wrappedCommands(code: number, args: readonly string[]): Commands {
   return WRAPPERS.get(code)?.(args) ?? NONE;
+}
+
+/** Returns the command that a client has sent, without the wrappers for its user, session and database. */
+export function clientCommand(code: number, args: readonly string[]): CommandInDatabase {
+  if (code !== INTERNAL.asUser && code !== INTERNAL.readAsUser && code !== INTERNAL.once)
+    return withoutDatabase(code, args);
+  const inner = code === INTERNAL.once ? commandOfOnce(args) : decodeAsUser(args);
+  return clientCommand(inner.code, inner.args);
 }
 
 /**

@@ -163,7 +163,8 @@ export class Applier {
     this.abandonReplies();
     this.#applying = this.#batch = undefined;
     const previous = this.#store;
-    previous.storage.records.pageHistory.retire(previous.storage.records.contentBytes);
+    for (const { storage } of previous.databases.all)
+      storage.records.pageHistory.retire(storage.records.contentBytes);
     this.#store = store;
     this.#applied = state.applied;
     this.#epoch = state.epoch;

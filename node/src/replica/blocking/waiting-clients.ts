@@ -13,6 +13,7 @@
 import type { Applier } from '../apply/applier.ts';
 import { knownCommand } from '../../kv/execution/registry.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { clientCommand } from '../../kv/wrappers/wrapped-commands.ts';
 import { ErrorReply, NULL_ARRAY } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
@@ -163,7 +164,8 @@ export class WaitingClients implements WaitListener {
     if (wait.process !== this.#process) return;
     const client = this.#clientOf(wait);
     if (client === undefined) return this.#end(wait.number);
-    const keys = keysOfCommand(knownCommand(client.code).name, client.args).map(({ key }) => key);
+    const { code, args } = clientCommand(client.code, client.args);
+    const keys = keysOfCommand(knownCommand(code).name, args).map(({ key }) => key);
     const end = this.handovers.begin(keys);
     this.#schedule(0, () => this.#take(client, end));
   }

@@ -5,6 +5,7 @@
 import { commandByCode } from '../../kv/execution/registry.ts';
 import type { Context, WatchPlan } from '../../kv/declaration/command.ts';
 import { WRONG_TYPE } from '../../kv/error-replies.ts';
+import { qualifiedKey } from '../../kv/keyspace/qualified-key.ts';
 import { NULL_ARRAY } from '../../redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import { WAITING_READS_PER_TURN } from '../limits.ts';
@@ -15,6 +16,7 @@ import { PausedRead } from '../../kv/execution/paused-command.ts';
 interface WaitingRead {
   readonly code: number;
   readonly args: readonly string[];
+  /** The qualified keys. */
   readonly keys: readonly string[];
   readonly sink: ReplySink;
   readonly token: number;
@@ -90,17 +92,18 @@ export class WaitingReads {
   /** Blocks a read that found nothing. The store has not changed since that read ran. */
   #begin(code: number, plan: WatchPlan, sink: ReplySink, token: number): void {
     const deadlineMs = plan.timeoutMs === 0 ? Number.POSITIVE_INFINITY : this.#nowMs() + plan.timeoutMs;
+    const { database = 0 } = plan;
     const read = {
       code,
-      args: plan.argsFrom(this.#store().keyspace),
-      keys: plan.keys,
+      args: plan.argsFrom(this.#store().databases.keyspaceOf(database)),
+      keys: plan.keys.map((key) => qualifiedKey(database, key)),
       sink,
       token,
       deadlineMs,
     };
     this.#reads.add(read);
     this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, deadlineMs);
-    for (const key of plan.keys) {
+    for (const key of read.keys) {
       const reads = this.#byKey.get(key) ?? new Set();
       this.#byKey.set(key, reads.add(read));
     }

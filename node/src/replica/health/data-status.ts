@@ -1,7 +1,7 @@
 /** Reports the size of the data and the limits on its growth. */
 import { configuredQuotaBytes, effectiveQuotaBytes, loggedSafeQuota } from '../../kv/state/safe-quota.ts';
 import type { Store } from '../../kv/store.ts';
-import type { DataStatus } from '../replica-api.ts';
+import type { DatabaseStatus, DataStatus, ReplicaStatus } from '../replica-api.ts';
 
 export function dataStatus({ state, quota }: Store): DataStatus {
   return {
@@ -11,4 +11,29 @@ export function dataStatus({ state, quota }: Store): DataStatus {
     safeQuotaBytes: loggedSafeQuota(state)?.bytes ?? 0,
     diskFull: state.growth.diskFull,
   };
+}
+
+export function keyCounts(
+  store: Store,
+): Pick<ReplicaStatus, 'keys' | 'keysByType' | 'expiringKeys' | 'expiredKeys' | 'databases'> {
+  const keysByType: Record<string, number> = {};
+  const databases: DatabaseStatus[] = [];
+  let expiringKeys = 0;
+  let expiredKeys = 0;
+  for (const { storage } of store.databases.all) {
+    const { index, records, usedBytes } = storage;
+    for (const [type, keys] of Object.entries(records.sizeByType))
+      keysByType[type] = (keysByType[type] ?? 0) + keys;
+    expiringKeys += records.expiring;
+    expiredKeys += storage.expiredKeys;
+    if (records.size === 0) continue;
+    databases.push({
+      index,
+      keys: records.size,
+      expiringKeys: records.expiring,
+      meanDeadlineMs: () => records.meanDeadlineMs,
+      bytes: usedBytes,
+    });
+  }
+  return { keys: store.databases.size, keysByType, expiringKeys, expiredKeys, databases };
 }

@@ -9,7 +9,7 @@ import type { PeerStatus, ReplicaStatus } from '../replica-api.ts';
 import type { Clock } from '../time/clock.ts';
 import type { Drain } from './drain.ts';
 import type { ReadonlyLifecycle } from './lifecycle.ts';
-import { dataStatus } from './data-status.ts';
+import { dataStatus, keyCounts } from './data-status.ts';
 import type { Readiness } from './readiness.ts';
 
 export interface StatusSources {
@@ -67,11 +67,7 @@ function statusOf(
     removed: core.configurations.latest?.removed ?? [],
     changeUnderWay: core.leadership?.changeUnderWay,
     revision: store.state.revision,
-    keys: store.keyspace.size,
-    keysByType: store.storage.records.sizeByType,
-    expiredKeys: store.storage.expiredKeys,
-    expiringKeys: store.storage.records.expiring,
-    meanDeadlineMs: () => store.storage.records.meanDeadlineMs,
+    ...keyCounts(store),
     data: dataStatus(store),
     scriptMemory: {
       budgetBytes: store.units.memoryBudgetBytes,

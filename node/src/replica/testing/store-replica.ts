@@ -3,7 +3,7 @@
  */
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { FairQueue } from '../../flow/fair-queue.ts';
-import { dataStatus } from '../health/data-status.ts';
+import { dataStatus, keyCounts } from '../health/data-status.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Broker } from '../../pubsub/broker.ts';
@@ -114,11 +114,7 @@ export class StoreReplica implements ReplicaApi {
       removed: [],
       changeUnderWay: false,
       revision: this.store.state.revision,
-      keys: this.store.keyspace.size,
-      keysByType: this.store.storage.records.sizeByType,
-      expiredKeys: this.store.storage.expiredKeys,
-      expiringKeys: this.store.storage.records.expiring,
-      meanDeadlineMs: () => this.store.storage.records.meanDeadlineMs,
+      ...keyCounts(this.store),
       data: dataStatus(this.store),
       scriptMemory: { budgetBytes: this.store.units.memoryBudgetBytes, affordableBytes: 2 ** 30 },
       sessions: { open: this.store.state.sessions.size, evicted: this.store.state.sessions.evicted },

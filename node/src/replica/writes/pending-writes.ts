@@ -8,6 +8,7 @@ import assert from 'node:assert/strict';
 import { BundleWriter } from '../../codec/command-batch.ts';
 import { workExpected } from '../../kv/declaration/command.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
+import { codeInDatabase } from '../../kv/wrappers/in-database.ts';
 import { type Ballot, sameBallot } from '../../paxos/ballot.ts';
 import { Failure, handOver, type Outcome, type ReplySink, waitingSinceMs } from '../replica-api.ts';
 import { BATCH_BYTES_MAX, BATCH_WORK_MAX } from '../limits.ts';
@@ -191,7 +192,7 @@ export class PendingWrites {
     this.#sinks.push(sink);
     this.#tokens.push(token);
     this.#count += 1;
-    const command = commandByCode(code);
+    const command = commandByCode(codeInDatabase(code, args));
     assert(command !== undefined, 'command-is-known: servers take their commands from the table');
     this.#work += workExpected(command, args.length);
     this.#expectedWork += this.costs.expectedWork(code, args);

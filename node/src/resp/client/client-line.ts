@@ -25,7 +25,7 @@ export function clientLine(handle: ClientHandle, nowMs: number): string {
     (client.readOnly ? 'r' : '');
   return (
     `id=${client.id} addr=${client.remoteAddress} laddr=${client.localAddress} fd=-1 name=${client.name} ` +
-    `age=${age} idle=${idle} flags=${flags === '' ? 'N' : flags} db=0 sub=${sub} psub=${psub} ssub=${ssub} ` +
+    `age=${age} idle=${idle} flags=${flags === '' ? 'N' : flags} db=${client.database} sub=${sub} psub=${psub} ssub=${ssub} ` +
     `multi=${transaction.queuedCommands} qbuf=${usage.request} qbuf-free=0 argv-mem=${usage.input} ` +
     `multi-mem=${usage.transaction} rbs=0 rbp=0 obl=0 oll=${usage.replies} omem=${usage.output} ` +
     `tot-mem=${usage.input + usage.transaction + usage.output} events=r ` +

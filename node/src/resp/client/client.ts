@@ -29,6 +29,8 @@ export class Client {
   libraryName = '';
   libraryVersion = '';
   protocol: Protocol = 2;
+  /** The database that `SELECT` has chosen. */
+  database = 0;
   replyMode: ReplyMode = 'on';
   /** After `READONLY`, this replica answers reads from its local data, which may be stale. */
   readOnly = false;
@@ -58,6 +60,7 @@ export class Client {
   reset(): void {
     this.name = '';
     this.protocol = 2;
+    this.database = 0;
     this.replyMode = 'on';
     this.readOnly = false;
     this.endPushes();

@@ -74,7 +74,7 @@ test('an invalidation stands behind the reply that it concerns, and waits for no
   client.send('get a\r\nget b\r\nget c\r\nping\r\n');
   await replica.called(3);
   replica.settle(1, 2);
-  replica.broker.tracking.takeEffects([{ kind: 'changed', key: 'b', type: 'string' }]);
+  replica.broker.tracking.takeEffects([{ kind: 'changed', database: 0, key: 'b', type: 'string' }]);
   replica.settle(0, 1);
   await client.expect(`:1\r\n:2\r\n${invalidation('b')}`);
   replica.settle(2, 3);

@@ -76,7 +76,6 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['appendonly', 'yes'],
     ['cluster-enabled', server.mode === 'cluster' ? 'yes' : 'no'],
     ['daemonize', 'no'],
-    ['databases', '1'],
     ['hll-sparse-max-bytes', String(SPARSE_BYTES_MAX)],
     ['maxclients', String(server.clientsMax)],
     ['maxmemory-clients', String(server.memory.limitBytes)],

@@ -10,8 +10,6 @@ import { logDenial } from './acl-log.ts';
 import { HELLO_FIRST, helloReply, NO_PASSWORD_SET, readHello, WRONG_PASSWORD } from './handshake.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { connectionCommand } from './connection-command.ts';
-import { type Arguments } from '../../kv/declaration/syntax.ts';
-import { integerArgument } from '../../kv/declaration/argument-reader.ts';
 
 const MICROSECONDS_PER_MS = 1000;
 
@@ -49,15 +47,6 @@ export const HANDSHAKE_COMMANDS: readonly ConnectionCommand[] = [
     flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
     isGuarded: true,
     run: auth,
-  }),
-  connectionCommand({
-    syntax: 'SELECT index',
-    summary: 'Choose a database',
-    difference: 'Database 0 only',
-    group: 'connection',
-    since: 2,
-    flags: ['loading', 'stale', 'fast'],
-    run: select,
   }),
   connectionCommand({
     syntax: 'TIME',
@@ -134,12 +123,6 @@ function logIn(caller: Caller, user: string, password: string): boolean {
   logDenial(caller, user, NOT_AUTHENTICATED, 'toplevel');
   observer?.({ kind: 'refusedAccess', door: 'redis', from: caller.client.remoteAddress });
   return false;
-}
-
-function select(caller: Caller, [index]: Arguments<1>): ClientReply {
-  if (integerArgument(index) === 0) return OK;
-  if (caller.server.mode === 'cluster') return new ErrorReply('ERR SELECT is not allowed in cluster mode');
-  return new ErrorReply('ERR DB index is out of range');
 }
 
 function time(caller: Caller): ClientReply {

@@ -271,13 +271,13 @@ function processorFields(): Fields {
 }
 
 /** Omits an empty database, as Redis does. `avg_ttl` is in milliseconds, and is an estimate as in Redis. */
-function keyspaceFields(
-  server: ServerContext,
-  { keys, expiringKeys, meanDeadlineMs }: ReplicaStatus,
-): Fields {
-  if (keys === 0) return {};
-  const ttlMs = Math.max(0, Math.round(meanDeadlineMs() - server.clock()));
-  return { db0: `keys=${keys},expires=${expiringKeys},avg_ttl=${ttlMs}` };
+function keyspaceFields(server: ServerContext, { databases }: ReplicaStatus): Fields {
+  return Object.fromEntries(
+    databases.map(({ index, keys, expiringKeys, meanDeadlineMs }) => {
+      const ttlMs = Math.max(0, Math.round(meanDeadlineMs() - server.clock()));
+      return [`db${index}`, `keys=${keys},expires=${expiringKeys},avg_ttl=${ttlMs}`];
+    }),
+  );
 }
 
 function paxoskvFields(_service: ServerContext, status: ReplicaStatus): Fields {

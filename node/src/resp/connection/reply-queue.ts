@@ -67,6 +67,7 @@ export class PendingReply {
   name = '';
   /** These three fields make the request a `Call`. The arguments are dropped when the request is settled. */
   command = '';
+  database = 0;
   spelling = '';
   args = NO_ARGUMENTS;
   route: Route = 'server';

@@ -6,6 +6,7 @@ export interface Call {
   /** The name as the client has written it. */
   readonly spelling: string;
   readonly args: readonly string[];
+  readonly database: number;
 }
 
 export function shownWords({ command, spelling, args }: Call): string[] {

@@ -52,7 +52,8 @@ export class Monitors {
   /** Administrative commands are omitted, as in Redis. */
   show(client: Client, call: Call): void {
     if (this.#shown.has(call.args)) return;
-    if (!categoriesOf(call.command).includes('admin')) this.#send(client.remoteAddress, shownWords(call));
+    if (!categoriesOf(call.command).includes('admin'))
+      this.#send(`${call.database} ${client.remoteAddress}`, shownWords(call));
   }
 
   showWaiting(client: Client, call: Call): void {
@@ -68,10 +69,11 @@ export class Monitors {
       if (effect.kind !== 'command' || runsScript(effect.code)) continue;
       const { name } = knownCommand(effect.code);
       if (name.includes('.')) continue;
-      this.#send('lua', [name.toLowerCase(), ...effect.args]);
+      this.#send(`${effect.database} lua`, [name.toLowerCase(), ...effect.args]);
     }
   }
 
+  /** `source` is the number of the database, followed by the address of the client or `lua`. */
   #send(source: string, words: readonly string[]): void {
     const line = monitorLine(this.#clock(), source, words);
     for (const connection of this.#connections) connection.push(line);
@@ -80,7 +82,7 @@ export class Monitors {
 
 /** The encoding is the same in RESP2 and RESP3. */
 function monitorLine(nowMs: number, source: string, words: readonly string[]): string {
-  let line = `+${(nowMs / 1000).toFixed(6)} [0 ${source}]`;
+  let line = `+${(nowMs / 1000).toFixed(6)} [${source}]`;
   let room = SHOWN_BYTES_MAX;
   for (const [index, word] of words.entries()) {
     if (room <= 0) return `${line} "... (${words.length - index} more arguments)"\r\n`;

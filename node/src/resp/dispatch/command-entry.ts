@@ -5,7 +5,7 @@ import type { ClientReply, CommandResult } from '../wire/client-reply.ts';
 import type { Caller, CommandFacts, ConnectionCommand, Run } from '../commands/connection-command.ts';
 import type { Transaction } from './transaction.ts';
 
-export type TransactionCommand = 'multi' | 'exec' | 'discard' | 'watch' | 'unwatch';
+export type TransactionCommand = 'multi' | 'exec' | 'discard' | 'watch' | 'unwatch' | 'select';
 
 /** Exactly one of `data`, `run`, `transaction` and `submit` is set: it says how the command is answered. */
 export interface CommandEntry {
@@ -25,7 +25,7 @@ export interface CommandEntry {
   readonly delegate: ConnectionCommand['delegate'];
   /** The error for a wrong subcommand, so that MULTI can refuse it before it is queued. */
   readonly refuse: ConnectionCommand['refuse'] | undefined;
-  /** Set for a command that starts, ends or guards a transaction. */
+  /** Set for a command that starts, ends or guards a transaction, and for `SELECT`. */
   readonly transaction: TransactionCommand | undefined;
   /** Set for a session command, which the connection converts into a log command. */
   readonly submit: Submit | undefined;

@@ -4,6 +4,7 @@
  */
 import type { Command } from '../../kv/declaration/command.ts';
 import { DECODED_ARGUMENT_BYTES, VERSION_3_COMMAND_KEYS_MAX } from '../../kv/limits.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { CommandPacker, type QueuedCommand as LogEntry, unpack } from '../../kv/wrappers/multi-exec.ts';
 import type { Run } from '../commands/connection-command.ts';
 import { QUEUED_COMMAND_BYTES } from '../limits.ts';
@@ -31,6 +32,8 @@ export class CommandQueue implements Iterable<Queued> {
   bytes = 0;
   /** Whether the connection runs some of the commands itself. */
   hasLocal = false;
+  /** Whether the replica executes a `SELECT`. */
+  hasSelect = false;
   readonly #commands: QueuedCommand[] = [];
   readonly #entries: LogEntry[] = [];
   #packer: CommandPacker | undefined;
@@ -49,6 +52,7 @@ export class CommandQueue implements Iterable<Queued> {
     this.#commands.push(command);
     this.bytes += bytes;
     this.hasLocal ||= command.data === undefined;
+    this.hasSelect ||= command.data?.code === INTERNAL.select;
     if (command.data !== undefined && this.#isLong && this.#pack(command.data.code, args)) return;
     this.#endPack();
     this.#entries.push({ code: command.data?.code ?? LOCAL, args });

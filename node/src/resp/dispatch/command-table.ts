@@ -15,6 +15,7 @@ import { PUBSUB_COMMANDS } from '../commands/pubsub-commands.ts';
 import { SAVE_COMMANDS } from '../commands/save-commands.ts';
 import { SCRIPT_CONTAINERS } from '../commands/script-commands.ts';
 import { SERVER_COMMANDS } from '../commands/server-commands.ts';
+import { SELECT_COMMAND } from './select-command.ts';
 import { SESSION_COMMANDS } from './session-commands.ts';
 import { COMMANDS } from '../../kv/commands/client-commands.ts';
 import { TRANSACTION_COMMANDS } from './transaction-commands.ts';
@@ -49,6 +50,7 @@ const TABLE_COMMANDS: readonly TableCommand[] = [
   ...SAVE_COMMANDS,
   ...LATENCY_COMMANDS,
   ...TRANSACTION_COMMANDS,
+  SELECT_COMMAND,
   ...SESSION_COMMANDS,
 ];
 

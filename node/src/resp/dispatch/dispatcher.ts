@@ -8,7 +8,9 @@ import { COST_BYTES } from '../../flow/limits.ts';
 import type { Command } from '../../kv/declaration/command.ts';
 import { messageOf } from '../../kv/commands/pubsub/publish.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
+import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import { encodedBytes, mayBeUploaded } from '../../kv/wrappers/uploaded-request.ts';
 import { ErrorReply, OK, Status } from '../../redis/reply.ts';
 import type { Failure, Outcome, ReplySink } from '../../replica/replica-api.ts';
@@ -40,6 +42,7 @@ import { isPausedBy } from './paused-requests.ts';
 import { mustWaitForEarlier } from './program-order.ts';
 import type { PendingReply, ReplyQueue, Route } from '../connection/reply-queue.ts';
 import type { ServerContext } from '../server-context.ts';
+import { queuedSelect, selectAtOnce } from './select-command.ts';
 import { Transaction } from './transaction.ts';
 import { ReplyStream } from '../wire/reply-stream.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
@@ -155,6 +158,7 @@ export class Dispatcher implements ReplySink, Caller {
     if (entry.submit !== undefined) return this.#submit(entry.name, entry.submit, args);
     const { data } = entry;
     if (entry.delegate !== undefined && this.#delegate(entry, args)) return true;
+    if (entry.transaction === 'select') return this.#select(entry, args);
     if (this.#transaction.open && !entry.unqueued) return this.#queue(entry, args);
     if (entry.isPubSub && data !== undefined) this.#publish(entry.name, data, args);
     else if (data !== undefined) this.#execute(entry.name, data, args);
@@ -313,26 +317,28 @@ export class Dispatcher implements ReplySink, Caller {
   }
 
   /** Passes a data command to the replica. */
-  #execute(name: string, { access, code, walk, waiting, watching }: Command, args: readonly string[]): void {
+  #execute(name: string, command: Command, args: readonly string[]): void {
+    const { access, walk, waiting, watching } = command;
     const { replica } = this.access;
+    const sent = inDatabase(this.client.database, access, command.code, args);
     // As in Redis, no further request is executed while the client is blocked.
     this.#awaitsOutcome = waiting !== undefined || watching?.(args) !== undefined;
     const asRead = access === 'read' && this.#replies.writes === 0;
     // A stale read is answered immediately, which rules out long reads: they take many turns.
     if (asRead && this.client.readOnly && walk === undefined && !this.#awaitsOutcome) {
       const reply = this.#open(name, 'server');
-      const outcome = replica.readStale(code, args, this, reply.token);
+      const outcome = replica.readStale(sent.code, sent.args, this, reply.token);
       this.#settleExecuted(reply, outcome);
       this.#replies.keepAheadOfPushes(reply);
       this.client.tracking?.answeredAtOnce(name, args, outcome);
       this.#backpressure.repliedLocally();
     } else if (asRead && this.server.replica.handovers.involves(args[0] ?? '')) {
-      this.#readAfterHandover(name, code, args);
+      this.#readAfterHandover(name, args[0] ?? '', sent);
     } else if (asRead) {
-      replica.read(code, args, this, this.#open(name, 'read').token);
+      replica.read(sent.code, sent.args, this, this.#open(name, 'read').token);
     } else {
       const route = access === 'read' ? 'readInLog' : 'write';
-      this.#write(code, args, this.#open(name, route).token);
+      this.#write(sent.code, sent.args, this.#open(name, route).token);
     }
   }
 
@@ -345,11 +351,11 @@ export class Dispatcher implements ReplySink, Caller {
     this.access.replica.write(code, args, this, token);
   }
 
-  #readAfterHandover(name: string, code: number, args: readonly string[]): void {
+  #readAfterHandover(name: string, key: string, { code, args }: QueuedCommand): void {
     const { replica } = this.access;
     const { token } = this.#open(name, 'read');
     this.#awaitsOutcome = true;
-    this.server.replica.handovers.after(args[0] ?? '', () => replica.read(code, args, this, token));
+    this.server.replica.handovers.after(key, () => replica.read(code, args, this, token));
   }
 
   #publish(name: string, { code }: Command, args: readonly string[]): void {
@@ -452,10 +458,36 @@ export class Dispatcher implements ReplySink, Caller {
     const { bytes } = this.#parser;
     const refusal = this.#transaction.refuseWatch(keys.length, bytes);
     if (refusal !== undefined) return this.#reply('watch', refusal);
-    const reply = this.#open('watch', this.#replies.writes > 0 ? 'write' : 'read');
-    reply.finish = this.#transaction.watch(keys, bytes);
-    if (reply.route === 'read') this.access.replica.read(INTERNAL.watch, keys, this, reply.token);
-    else this.#write(INTERNAL.watch, keys, reply.token);
+    const { database } = this.client;
+    this.#ask(
+      'watch',
+      inDatabase(database, 'read', INTERNAL.watch, keys),
+      this.#transaction.watch(database, keys, bytes),
+    );
+  }
+
+  #select(entry: CommandEntry, args: readonly string[]): true {
+    const text = args[0] as string;
+    if (this.#transaction.open) return this.#queue(queuedSelect(this, this.#transaction, entry, text), args);
+    const reply = selectAtOnce(this, text);
+    if (reply !== undefined) {
+      this.#run(entry.name, () => reply, args);
+      return true;
+    }
+    this.#awaitsOutcome = true;
+    this.#ask(entry.name, { code: INTERNAL.select, args }, (outcome) => {
+      if (outcome === OK) this.client.database = Number(text);
+      return outcome;
+    });
+    return true;
+  }
+
+  /** Sends a read whose outcome the connection needs. It follows earlier writes through the log. */
+  #ask(name: string, { code, args }: QueuedCommand, finish: (outcome: ClientReply) => ClientReply): void {
+    const reply = this.#open(name, this.#replies.writes > 0 ? 'write' : 'read');
+    reply.finish = finish;
+    if (reply.route === 'read') this.access.replica.read(code, args, this, reply.token);
+    else this.#write(code, args, reply.token);
   }
 
   #exec(): void {
@@ -469,7 +501,8 @@ export class Dispatcher implements ReplySink, Caller {
     this.#awaitsOutcome = execution.local;
     const reply = this.#open('exec', 'write');
     reply.finish = execution.finish;
-    this.#write(INTERNAL.exec, execution.args, reply.token);
+    const { code, args } = inDatabase(this.client.database, 'write', INTERNAL.exec, execution.args);
+    this.#write(code, args, reply.token);
   }
 
   /** Returns the redirection to the leader on the cluster port, or undefined to serve the request here. */
@@ -539,6 +572,7 @@ export class Dispatcher implements ReplySink, Caller {
     const { bytes, args } = this.#parser;
     const reply = this.#replies.open(name, route, client.protocol, this.arrivedMs, bytes, args);
     reply.command = client.lastCommand;
+    reply.database = client.database;
     reply.spelling = this.#parser.name;
     reply.silent = client.replyMode !== 'on';
     if (client.replyMode === 'skipNext') client.replyMode = 'on';

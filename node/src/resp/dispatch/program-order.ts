@@ -33,6 +33,7 @@ export function mustWaitForEarlier(
   // A delegated command may write, or read what an earlier one has written.
   if (entry.delegate !== undefined || entry.waitsFor === 'all') return reads + writes > 0;
   if (entry.waitsFor === 'writes') return writes > 0;
+  if (entry.transaction === 'select') return false;
   const isSubmitted = entry.submit !== undefined;
   // EXEC needs the revisions that WATCH returns.
   if (transaction.awaitsWatch && (isSubmitted || entry.transaction !== undefined || entry.name === 'reset')) {

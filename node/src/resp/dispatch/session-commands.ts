@@ -15,7 +15,8 @@ import {
 import { quotable } from '../../kv/error-replies.ts';
 import { ErrorReply, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
-import { encodeTransaction } from '../../kv/wrappers/multi-exec.ts';
+import { inDatabase } from '../../kv/wrappers/in-database.ts';
+import { encodeTransaction, type QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import type { Submission, Submit, SubmitContext, TableCommand } from './command-entry.ts';
 import { refuseData } from './command-refusal.ts';
@@ -105,7 +106,12 @@ function submitOnce(args: readonly string[], context: SubmitContext): ReturnType
   if (!fitsArity(entry.arity, own.length)) return wrongArity(entry.name);
   const refusal = refuseData(entry.data, own, context.caller.server.replica);
   if (refusal !== undefined) return refusal;
-  return once(key, entry.data.code, own, false, unchanged);
+  return once(
+    key,
+    inDatabase(context.caller.client.database, entry.data.access, entry.data.code, own),
+    false,
+    unchanged,
+  );
 }
 
 function submitExec(
@@ -118,13 +124,18 @@ function submitExec(
   const execution = transaction.take(caller);
   if (execution instanceof ErrorReply) return execution;
   const args = execution.args ?? encodeTransaction([], 0, []);
-  return once(key, INTERNAL.exec, args, execution.local, execution.finish);
+  return once(
+    key,
+    inDatabase(caller.client.database, 'write', INTERNAL.exec, args),
+    execution.local,
+    execution.finish,
+  );
 }
 
+/** The fingerprint includes the database, so the same command in another one is another request. */
 function once(
   key: OnceKey,
-  code: number,
-  args: readonly string[],
+  { code, args }: QueuedCommand,
   local: boolean,
   finish: Submission['finish'],
 ): Submission {

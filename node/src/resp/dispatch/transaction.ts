@@ -5,6 +5,8 @@
 import type { Request } from '../../kv/acl/selector.ts';
 import { isPublish, messageOf } from '../../kv/commands/pubsub/publish.ts';
 import { VERSION_3_COMMAND_KEYS_MAX } from '../../kv/limits.ts';
+import { qualifiedKey } from '../../kv/keyspace/qualified-key.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { encodeTransaction, type Watch } from '../../kv/wrappers/multi-exec.ts';
 import { ErrorReply, NULL_ARRAY, NullArray, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
@@ -29,7 +31,7 @@ const WATCH_BYTES = 64;
 export interface Execution {
   /** Arguments of the internal command; undefined when the replica has nothing to do. */
   readonly args: string[] | undefined;
-  /** Whether the connection runs some commands itself. If so, later requests wait for the outcome. */
+  /** Whether the connection runs some commands itself, or changes its database. If so, later requests wait for the outcome. */
   readonly local: boolean;
   /** Makes the client's reply from the outcome. */
   readonly finish: (outcome: ClientReply) => CommandResult;
@@ -42,8 +44,8 @@ export class Transaction {
   #spoiled = false;
   #queue = new CommandQueue();
   #queueKeys = 0;
-  /** Maps each key to its revision when it was first watched, or to 0 if it did not exist. */
-  #watches = new Map<string, number>();
+  /** The watches by qualified key, each as it was when the key was first watched. */
+  #watches = new Map<string, Watch>();
   #watchBytes = 0;
   #unansweredWatches = 0;
   /** The store's revision when a missing key was first watched. EXEC checks for deletions after it. */
@@ -68,6 +70,11 @@ export class Transaction {
   *requestsAfter(first: readonly Request[]): Generator<Request> {
     yield* first;
     for (const { entry, args } of this.#queue) if (!entry.open) yield { name: entry.name, args };
+  }
+
+  /** Whether a queued `SELECT` may change the database. */
+  get selectsDatabase(): boolean {
+    return this.#queue.hasSelect;
   }
 
   get watchedKeys(): number {
@@ -134,12 +141,12 @@ export class Transaction {
    * Starts watching keys. The returned function takes the outcome of the internal watch command: the store's
    * revision, followed by one revision per key.
    */
-  watch(keys: readonly string[], bytes: number): (outcome: ClientReply) => ClientReply {
+  watch(database: number, keys: readonly string[], bytes: number): (outcome: ClientReply) => ClientReply {
     this.#unansweredWatches += 1;
     return (outcome) => {
       this.#unansweredWatches -= 1;
       if (Array.isArray(outcome)) {
-        this.#noteRevisions(keys, outcome as readonly number[]);
+        this.#noteRevisions(database, keys, outcome as readonly number[]);
         this.#watchBytes += bytes;
         return OK;
       }
@@ -148,12 +155,13 @@ export class Transaction {
     };
   }
 
-  #noteRevisions(keys: readonly string[], revisions: readonly number[]): void {
+  #noteRevisions(database: number, keys: readonly string[], revisions: readonly number[]): void {
     keys.forEach((key, index) => {
       // Keep the first revision: the client relies on everything it has read since the first WATCH.
-      if (this.#watches.has(key)) return;
+      const name = qualifiedKey(database, key);
+      if (this.#watches.has(name)) return;
       const revision = revisions[index + 1] as number;
-      this.#watches.set(key, revision);
+      this.#watches.set(name, { key, revision, database });
       if (revision === 0) this.#storeRevision = Math.min(this.#storeRevision, revisions[0] as number);
     });
   }
@@ -190,17 +198,17 @@ export class Transaction {
     if (!this.open) return new ErrorReply('ERR EXEC without MULTI');
     const queue = this.#queue;
     const refused = this.#spoiled || this.#watchFailed;
-    const watches: Watch[] = [];
-    for (const [key, revision] of this.#watches) watches.push({ key, revision });
+    const watches = [...this.#watches.values()];
     const storeRevision = this.#storeRevision;
     this.reset();
     if (refused) return EXEC_ABORT;
     const commands = queue.logEntries();
+    const { database } = caller.client;
     const nothing = commands.length === 0 && watches.length === 0;
     return {
       args: nothing ? undefined : encodeTransaction(watches, storeRevision, commands),
-      local: queue.hasLocal,
-      finish: (outcome) => combine(queue, outcome, caller),
+      local: queue.hasLocal || queue.hasSelect,
+      finish: (outcome) => combine(queue, outcome, caller, database),
     };
   }
 }
@@ -211,7 +219,12 @@ function aborted(error: ErrorReply): ErrorReply {
 }
 
 /** Runs the connection's own commands, and puts their replies between those of the replica. */
-function combine(queue: CommandQueue, outcome: ClientReply, caller: Caller): CommandResult {
+function combine(
+  queue: CommandQueue,
+  outcome: ClientReply,
+  caller: Caller,
+  firstDatabase: number,
+): CommandResult {
   if (outcome === null) return NULL_ARRAY;
   if (outcome instanceof ErrorReply) return aborted(outcome);
   if (!Array.isArray(outcome)) return outcome;
@@ -219,6 +232,7 @@ function combine(queue: CommandQueue, outcome: ClientReply, caller: Caller): Com
   const replies: Reply[] = [];
   const later = new Map<number, LaterReply>();
   let next = 0;
+  let database = firstDatabase;
   for (const { entry, args } of queue) {
     if (entry.data === undefined) {
       const result = entry.run === undefined ? OK : entry.run(caller, args);
@@ -233,9 +247,11 @@ function combine(queue: CommandQueue, outcome: ClientReply, caller: Caller): Com
           ? caller.server.replica.broker.subscriptions.receivers(messageOf(code, args))
           : (executed[next] as Reply),
       );
+      if (code === INTERNAL.select && !(executed[next] instanceof ErrorReply))
+        caller.client.database = database = Number(args[0]);
       next += 1;
     }
-    const call = { command: fullName(entry, args), spelling: entry.name, args };
+    const call = { command: fullName(entry, args), spelling: entry.name, args, database };
     caller.server.diagnostics.executedWithin(caller.client, call, replies.at(-1) as Reply);
   }
   const { tracking } = caller.client;

@@ -12,7 +12,10 @@
 import { createHash, type Hash } from 'node:crypto';
 import type { StoreHeader } from '../../kv/database/store-view.ts';
 import { CHUNK_HEADER_BYTES, ChunkBuffer, type SnapshotChunk } from './chunk.ts';
+import { KIND_DATABASE } from './database-marker.ts';
 import { decodeHeader, encodeHeader, KIND_HEADER } from './header.ts';
+import { KIND_ELEMENTS } from './elements-section.ts';
+import { KIND_RECORDS } from './records-section.ts';
 import { COUNT_BYTES } from './section.ts';
 import { KIND_END } from './snapshot.ts';
 
@@ -28,6 +31,9 @@ export class ContentDigest {
   /** The chunks of each section must be added in their order. */
   add({ kind, fields }: ContentChunk): void {
     if (kind === KIND_END) return;
+    // The records and elements of all databases share two hashes, in which the markers separate them.
+    if (kind === KIND_DATABASE)
+      for (const shared of [KIND_RECORDS, KIND_ELEMENTS]) this.add({ kind: shared, fields });
     const hash = this.#sections.get(kind) ?? createHash('sha256');
     this.#sections.set(kind, hash);
     hash.update(kind === KIND_HEADER ? countersOf(decodeHeader(fields).store) : fields.subarray(COUNT_BYTES));

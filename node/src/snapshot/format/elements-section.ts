@@ -18,7 +18,7 @@ import { endIn, withLength } from '../../kv/collections/pages/entry-text.ts';
 import type { SequenceRoot } from '../../kv/collections/pages/sequence.ts';
 import { SINCE, VERSION } from '../../paxos/cluster-version.ts';
 import type { StoreRestorer } from '../../kv/store-restorer.ts';
-import type { ViewContent } from '../../kv/database/store-view.ts';
+import type { RecordSource } from '../../kv/database/database-view.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
@@ -43,13 +43,13 @@ interface Item {
 }
 
 export class ElementsWriter implements SectionWriter {
-  readonly #view: ViewContent;
+  readonly #view: RecordSource;
   readonly #collections: readonly LargeCollection[];
   readonly #wholeBytesMax: number;
   #items: Generator<Item> | undefined;
 
   /** `collections` must be complete before the first chunk is requested. */
-  constructor(view: ViewContent, collections: readonly LargeCollection[], agreedVersion = VERSION) {
+  constructor(view: RecordSource, collections: readonly LargeCollection[], agreedVersion = VERSION) {
     this.#wholeBytesMax = agreedVersion < SINCE.elementPieces ? Number.POSITIVE_INFINITY : PIECE_BYTES;
     this.#view = view;
     this.#collections = collections;

@@ -20,7 +20,7 @@ import {
 import { STORED_TYPES } from '../../kv/heap/value-type.ts';
 import type { SequenceRoot } from '../../kv/collections/pages/sequence.ts';
 import type { StoreRestorer } from '../../kv/store-restorer.ts';
-import type { ViewContent } from '../../kv/database/store-view.ts';
+import type { RecordSource } from '../../kv/database/database-view.ts';
 import { readUint32, readUint48, writeUint32, writeUint48 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
@@ -39,11 +39,11 @@ export interface LargeCollection {
 }
 
 export class RecordsWriter implements SectionWriter {
-  readonly #view: ViewContent;
+  readonly #view: RecordSource;
   readonly #large: LargeCollection[];
 
   /** Adds each large collection that it encounters to `large`. */
-  constructor(view: ViewContent, large: LargeCollection[]) {
+  constructor(view: RecordSource, large: LargeCollection[]) {
     this.#view = view;
     this.#large = large;
   }

@@ -4,9 +4,12 @@
  *
  *     header · records … · deletions … · sessions … · elements … · waits … · definitions … · uploads … · end
  *
- * Each part takes one or more chunks (`chunk.ts`).
+ * Each part takes one or more chunks (`chunk.ts`). Those records and elements belong to database 0. If other
+ * databases are in use, they come first, in ascending order, and a marker for database 0 follows them:
  *
- * The kinds of the sections ascend. The end counts what came before it: chunks 6 · bytes 6 · items of all
+ *     header · marker · records … · elements … · marker · … · marker of database 0 · records … · deletions …
+ *
+ * After the header and after each marker, the kinds of the sections ascend. The end counts what came before it: chunks 6 · bytes 6 · items of all
  * sections 6. Its checksum is the checksum of the whole snapshot.
  *
  * Snapshots are written and read one chunk at a time, each in a fraction of a millisecond, so that the caller
@@ -15,6 +18,7 @@
 import { Corruption, NewerData } from '../../errors.ts';
 import { StoreRestorer } from '../../kv/store-restorer.ts';
 import type { Store } from '../../kv/store.ts';
+import type { DatabaseHeader } from '../../kv/database/database-view.ts';
 import type { ViewContent } from '../../kv/database/store-view.ts';
 import { readUint48, writeUint48 } from '../../codec/bytes.ts';
 import {
@@ -25,6 +29,7 @@ import {
   sealChunk,
   type SnapshotChunk,
 } from './chunk.ts';
+import { decodeMarker, KIND_DATABASE, MarkerWriter } from './database-marker.ts';
 import { DeletionsWriter, KIND_DELETIONS, readDeletions } from './deletions-section.ts';
 import { decodeHeader, encodeHeader, KIND_HEADER, type SnapshotHeader } from './header.ts';
 import { ElementsWriter, KIND_ELEMENTS, readElements } from './elements-section.ts';
@@ -49,6 +54,7 @@ const END_BYTES = 18;
 export function sectionsOf(view: ViewContent, agreedVersion: number | undefined): SectionWriter[] {
   const large: LargeCollection[] = [];
   return [
+    ...otherDatabasesOf(view, agreedVersion),
     new RecordsWriter(view, large),
     new DeletionsWriter(view.deletions),
     new SessionsWriter(view.sessions),
@@ -59,7 +65,23 @@ export function sectionsOf(view: ViewContent, agreedVersion: number | undefined)
   ];
 }
 
-const SECTION_READERS: ReadonlyMap<number, SectionReader> = new Map([
+function otherDatabasesOf(view: ViewContent, agreedVersion: number | undefined): SectionWriter[] {
+  const { header, otherDatabases } = view;
+  if (otherDatabases.length === 0) return [];
+  const sections = otherDatabases.flatMap((database) => {
+    const large: LargeCollection[] = [];
+    return [
+      new MarkerWriter(database.header),
+      new RecordsWriter(database, large),
+      new ElementsWriter(database, large, agreedVersion),
+    ];
+  });
+  const keys = otherDatabases.reduce((rest, database) => rest - database.header.keys, header.keys);
+  return [...sections, new MarkerWriter({ index: 0, keys, replacedAt: header.deletedAllAt })];
+}
+
+const SECTION_READERS: ReadonlyMap<number, SectionReader> = new Map<number, SectionReader>([
+  [KIND_DATABASE, (fields, _header, restorer) => restorer.beginDatabase(decodeMarker(fields))],
   [KIND_RECORDS, readRecords],
   [KIND_DELETIONS, readDeletions],
   [KIND_SESSIONS, readSessions],
@@ -138,6 +160,8 @@ export interface SnapshotSummary {
   readonly chunks: number;
   /** Records, deletions and whatever else the sections hold. */
   readonly items: number;
+  /** The databases that have a marker, in their order. It is empty if only database 0 has been used. */
+  readonly databases: readonly DatabaseHeader[];
 }
 
 /**
@@ -151,6 +175,7 @@ export class SnapshotVerifier {
   #count = 0;
   #items = 0;
   #records = 0;
+  readonly #databases: DatabaseHeader[] = [];
 
   /** The header, once it has been received. */
   get header(): SnapshotHeader | undefined {
@@ -198,7 +223,7 @@ export class SnapshotVerifier {
     if (!this.ended) throw damageAt(offset + pending, 'it stops before its end');
     this.#refuseMore();
     const header = this.#header as SnapshotHeader;
-    return { header, bytes: offset, chunks: this.#count, items: this.#items };
+    return { header, bytes: offset, chunks: this.#count, items: this.#items, databases: this.#databases };
   }
 
   #refuseMore(): void {
@@ -211,17 +236,42 @@ export class SnapshotVerifier {
       if (kind !== KIND_HEADER) throw new Corruption(`a chunk of kind ${kind} instead of a header`);
       this.#header = decodeHeader(fields);
     } else if (kind === KIND_END) this.#checkEnd(fields, offset, this.#header);
-    else if (kind === KIND_HEADER || kind < this.#kind) {
-      throw new Corruption(`a chunk of kind ${kind} after one of kind ${this.#kind}`);
-    } else if (!SECTION_READERS.has(kind))
-      throw new NewerData(`a snapshot has a section of the unknown kind ${kind}`);
-    else {
-      const count = countOf(fields);
-      this.#items += count;
-      if (kind === KIND_RECORDS) this.#records += count;
-    }
-    this.#kind = kind;
+    else if (kind === KIND_DATABASE) this.#checkMarker(decodeMarker(fields));
+    else this.#checkSection(kind, fields);
+    this.#kind = kind === KIND_DATABASE ? KIND_HEADER : kind;
     this.#count += 1;
+  }
+
+  #checkSection(kind: number, fields: Buffer): void {
+    if (kind === KIND_HEADER || kind < this.#kind)
+      throw new Corruption(`a chunk of kind ${kind} after one of kind ${this.#kind}`);
+    if (!SECTION_READERS.has(kind))
+      throw new NewerData(`a snapshot has a section of the unknown kind ${kind}`);
+    const database = this.#databases.at(-1)?.index ?? 0;
+    if (database !== 0 && kind !== KIND_RECORDS && kind !== KIND_ELEMENTS)
+      throw new Corruption(`a chunk of kind ${kind} in database ${database}`);
+    const count = countOf(fields);
+    this.#items += count;
+    if (kind === KIND_RECORDS) this.#records += count;
+  }
+
+  #checkMarker(marker: DatabaseHeader): void {
+    const previous = this.#databases.at(-1)?.index;
+    const isInOrder =
+      previous === undefined
+        ? this.#count === 1 && marker.index > 0
+        : previous > 0 && (marker.index > previous || marker.index === 0);
+    if (!isInOrder) throw new Corruption(`the marker of database ${marker.index} is out of order`);
+    this.#checkMarkedRecords();
+    this.#databases.push(marker);
+    this.#items += 1;
+  }
+
+  /** Checks that the databases so far have as many records as their markers say. */
+  #checkMarkedRecords(): void {
+    const marked = this.#databases.reduce((sum, { keys }) => sum + keys, 0);
+    if (this.#records !== marked)
+      throw new Corruption(`its databases hold ${this.#records} records instead of ${marked}`);
   }
 
   #checkEnd(fields: Buffer, offset: number, header: SnapshotHeader): void {
@@ -233,6 +283,7 @@ export class SnapshotVerifier {
         `it ends with ${found.join(', ')} chunks, bytes and items instead of ${told.join(', ')}`,
       );
     }
+    if (this.#databases.length > 0) this.#checkMarkedRecords();
     if (this.#records !== header.store.keys) {
       throw new Corruption(`it holds ${this.#records} records instead of ${header.store.keys}`);
     }

@@ -31,9 +31,9 @@ class CountedPages extends Pages {
     return super.createLong(parts, bytes);
   }
 
-  override duplicate(id: number): number {
+  override duplicate(source: Pages, id: number): number {
     this.count += 1;
-    return super.duplicate(id);
+    return super.duplicate(source, id);
   }
 
   override removeIfUnseen(id: number): boolean {

@@ -80,10 +80,15 @@ export class Pages {
     return this.#created(this.#heap.addLongPage(parts, bytes, this.#revision()));
   }
 
-  /** Creates a page with the content of another, which must be in the present. */
-  duplicate(id: number): number {
-    const copy = this.#heap.copy(id);
-    this.#heap.touch(copy, this.#revision());
+  /** Creates a page with the content of the leaf of a long entry, which may be in another database. */
+  duplicate(source: Pages, id: number): number {
+    const heap = this.#heap;
+    source.locate(id);
+    const copy = heap.addLongPage([], source.end - source.start, this.#revision());
+    const target = heap.locate(copy);
+    const at = heap.start;
+    // The allocation may have moved the source, so it is located again.
+    source.locate(id).copy(target, at, source.start, source.end);
     return this.#created(copy);
   }
 

@@ -157,25 +157,30 @@ export class Sequence {
     }
   }
 
-  /** Copies the sequence, and yields the size of each leaf that it has copied. */
-  *copy(page = this.#root, height = this.#height, length = this.#length): Generator<number, SequenceRoot> {
+  /** Copies the sequence, possibly into other pages, and yields the size of each leaf that it has copied. */
+  copy(pages = this.#pages): Generator<number, SequenceRoot> {
+    // The target only describes the pages that have been copied, so its root is never read.
+    return this.#copyTo(new Sequence(pages, this.#abandon, this.root), this.root);
+  }
+
+  *#copyTo(target: Sequence, { page, height, length }: SequenceRoot): Generator<number, SequenceRoot> {
     let text = '';
     if (height === 0) {
       yield this.#bytesOf(page);
       if (isLongLeaf(this.#pages, page, this.#sizes.leafBytes))
-        return { page: this.#pages.duplicate(page), height, length };
+        return { page: target.#pages.duplicate(this.#pages, page), height, length };
       text = this.#pages.bytesOf(page);
     } else {
       for (const { page: child, count } of this.#childrenOf(page)) {
-        const copied = yield* this.copy(child, height - 1, count);
-        text += this.#childText({
+        const copied = yield* this.#copyTo(target, { page: child, height: height - 1, length: count });
+        text += target.#childText({
           page: copied.page,
-          firstLeaf: this.#firstLeaf(copied.page, height - 1),
+          firstLeaf: target.#firstLeaf(copied.page, height - 1),
           count,
         });
       }
     }
-    return { page: this.#pages.create(text), height, length };
+    return { page: target.#pages.create(text), height, length };
   }
 
   insert(position: number, entry: NewEntry): void {

@@ -1,21 +1,16 @@
-/** Commands that test, delete, rename and copy keys of any type. */
+/** Commands that test, delete and rename keys of any type. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { ErrorReply, OK, type Reply, Status } from '../../../redis/reply.ts';
-import { type ElementPlaces, elementPlaces, placesValue } from '../../collections/collection-value.ts';
-import type { SequenceRoot } from '../../collections/pages/sequence.ts';
-import { ArgumentReader, flag } from '../../declaration/argument-reader.ts';
+import { OK, type Reply, Status } from '../../../redis/reply.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import type { Notification } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { NO_SUCH_KEY } from '../../error-replies.ts';
-import { COST, LongWork, type Steps } from '../../work/long-work.ts';
-import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { KEYS_UNSORTED_MAX, STEP_COST } from '../../limits.ts';
-import { databaseArgument, requireDatabase } from '../support/databases.ts';
+import { KEYS_UNSORTED_MAX } from '../../limits.ts';
 import { nextRandom } from '../support/random-choice.ts';
+import { COPY_COMMANDS } from './copies.ts';
 
 export const KEY_COMMANDS: readonly Command[] = [
   command({
@@ -106,33 +101,7 @@ export const KEY_COMMANDS: readonly Command[] = [
       return 1;
     },
   }),
-  command({
-    syntax: 'COPY source destination [DB db] [REPLACE]',
-    summary: 'Copy a key',
-    difference: 'Database 0 only',
-    group: 'generic',
-    code: 36,
-    since: 1,
-    flags: ['write', 'denyoom'],
-    keys: [keyAt(1, 'RO access'), keyAt(2, 'OW update')],
-    event: 'copy_to',
-    scriptStepFactor: 2,
-    run: copy,
-  }),
-  command({
-    syntax: 'MOVE key db',
-    summary: 'Move a key to another database',
-    difference: 'Refused: there is only one',
-    group: 'generic',
-    code: 482,
-    since: 3,
-    flags: ['write', 'fast'],
-    keys: [keyAt(1, 'RW access update')],
-    run(_keyspace, [, database]) {
-      requireDatabase(databaseArgument(database));
-      return SAME_KEY;
-    },
-  }),
+  ...COPY_COMMANDS,
   command({
     syntax: 'RANDOMKEY',
     summary: 'Return a random key',
@@ -144,16 +113,10 @@ export const KEY_COMMANDS: readonly Command[] = [
   }),
 ];
 
-const COPY_OPTIONS = {
-  DB: (reader: ArgumentReader) => requireDatabase(databaseArgument(reader.next())),
-  REPLACE: flag,
-};
-
 /** `RANDOMKEY` tries this many positions to find a key that has not expired. */
 const RANDOM_KEY_ATTEMPTS = 100;
 
 const TYPE_NONE = new Status('none');
-const SAME_KEY = new ErrorReply('ERR source and destination objects are the same');
 
 /** Many keys are deleted faster in key order. */
 function deleteKeys(keyspace: Keyspace, keys: readonly string[]): Reply {
@@ -174,49 +137,6 @@ function countExisting(keyspace: Keyspace, keys: readonly string[]): Reply {
   let count = 0;
   for (const key of keys) if (keyspace.find(key) !== undefined) count += 1;
   return count;
-}
-
-function copy(keyspace: Keyspace, args: Arguments<2>): Reply | LongWork {
-  const [source, destination] = args;
-  const { REPLACE: replaces = false } = new ArgumentReader(args, 2).options(COPY_OPTIONS);
-  if (source === destination) return SAME_KEY;
-  const record = keyspace.find(source);
-  if (record === undefined) return 0;
-  if (!replaces && keyspace.find(destination) !== undefined) return 0;
-  const places = record.type === 'string' ? undefined : elementPlaces(record.value);
-  if (places !== undefined)
-    return new LongWork(places.bytes * COST.byte, copyPages(keyspace, record, places, destination), {
-      storedBytes: places.bytes,
-    });
-  keyspace.copy(record, destination);
-  return 1;
-}
-
-function* copyPages(
-  keyspace: Keyspace,
-  record: KeyRecord,
-  places: ElementPlaces,
-  destination: string,
-): Steps {
-  const roots: SequenceRoot[] = [];
-  for (const root of places.roots) {
-    const copying = keyspace.collections.sequence(root).copy();
-    let copied = copying.next();
-    for (let cost = 0; copied.done !== true; copied = copying.next()) {
-      cost += COST.change + copied.value * COST.byte;
-      if (cost < STEP_COST) continue;
-      cost = 0;
-      yield;
-    }
-    roots.push(copied.value);
-  }
-  keyspace.collections.replace(
-    destination,
-    record.type,
-    placesValue({ ...places, roots }),
-    record.expiresAtMs,
-  );
-  return 1;
 }
 
 function randomKey(keyspace: Keyspace, _args: readonly string[], context: Context): Reply {

@@ -143,7 +143,7 @@ function readPage(keyspace: Keyspace, [key, cursor, limit]: Arguments<3>): Eleme
   const page = new Page(Number(limit), keyspace);
   const extent = FILL[record.type](page, keyspace, key, cursor);
   keyspace.chargeWork(page.rows.length + page.bytes / COPIED_BYTES);
-  return [record.type, record.modifyRevision, integerOf(record.expiresAtMs), page.rows, ...extent];
+  return [record.type, keyspace.revisionOf(record), integerOf(record.expiresAtMs), page.rows, ...extent];
 }
 
 function fillByPosition(

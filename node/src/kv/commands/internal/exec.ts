@@ -1,5 +1,5 @@
 /** `kv.exec` carries a whole transaction, from `MULTI` to `EXEC`, as one command of the log. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
+import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { isGrowthRefusal } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -26,6 +26,10 @@ export const EXEC: Command = storeCommand({
   code: INTERNAL.exec,
   since: 1,
   flags: ['write'],
+  versionOfArguments: (args) =>
+    decodeTransaction(args).watches.some(({ database }) => database !== undefined)
+      ? SINCE.databases
+      : VERSION_OLDEST,
   run: execute,
 });
 
@@ -92,10 +96,11 @@ function execute(store: StoreScope, args: readonly string[], context: Context): 
 }
 
 function watchesHold(store: StoreScope, { watches, storeRevision }: Transaction): boolean {
-  for (const { key, revision } of watches) {
-    const record = store.keyspace.find(key);
-    if ((record?.modifyRevision ?? 0) !== revision) return false;
-    if (record === undefined && store.storage.mayHaveExistedSince(key, storeRevision)) return false;
+  for (const { key, revision, database = 0 } of watches) {
+    const { keyspace, storage } = store.databases.open(database);
+    const record = keyspace.find(key);
+    if (keyspace.revisionOf(record) !== revision) return false;
+    if (record === undefined && storage.mayHaveExistedSince(key, storeRevision)) return false;
   }
   return true;
 }

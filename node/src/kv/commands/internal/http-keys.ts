@@ -94,9 +94,10 @@ function put(store: StoreScope, args: Arguments<5>, context: Context): Reply {
     deadline = parsed;
   }
   const present = store.keyspace.find(key);
-  const held = conditionHolds(present, condition, expected);
+  const revision = store.keyspace.revisionOf(present);
+  const held = conditionHolds(revision, condition, expected);
   if (held === undefined) return SYNTAX_ERROR;
-  if (!held) return [0, present?.modifyRevision ?? 0, 0];
+  if (!held) return [0, revision, 0];
   const created = present === undefined ? 1 : 0;
   store.keyspace.put(key, value, deadline);
   return [1, store.state.revision, created];
@@ -108,9 +109,10 @@ function put(store: StoreScope, args: Arguments<5>, context: Context): Reply {
  */
 function remove(store: StoreScope, [key, condition, expected]: Arguments<3>): Reply {
   const present = store.keyspace.find(key);
-  const held = conditionHolds(present, condition, expected);
+  const revision = store.keyspace.revisionOf(present);
+  const held = conditionHolds(revision, condition, expected);
   if (held === undefined) return SYNTAX_ERROR;
-  if (!held) return [0, present?.modifyRevision ?? 0, 0];
+  if (!held) return [0, revision, 0];
   if (present === undefined) return [1, 0, 0];
   store.keyspace.remove(present);
   return [1, store.state.revision, 1];
@@ -123,8 +125,8 @@ function remove(store: StoreScope, [key, condition, expected]: Arguments<3>): Re
 function get(keyspace: Keyspace, [key]: Arguments<1>): Reply | LongWork {
   const record = keyspace.find(key);
   if (record === undefined) return null;
-  const { type, createRevision, modifyRevision, version, expiresAtMs } = record;
-  const about = [createRevision, modifyRevision, version, integerOf(expiresAtMs)];
+  const { type, createRevision, version, expiresAtMs } = record;
+  const about = [createRevision, keyspace.revisionOf(record), version, integerOf(expiresAtMs)];
   return type === 'string' ? answerStringWith(keyspace, record, about) : [null, ...about, type];
 }
 
@@ -152,7 +154,7 @@ function list(store: StoreScope, [prefix, after, limitText, content]: Arguments<
     if (counted >= limit || bytes > LIST_BYTES_MAX) return [entries, store.state.revision, 1];
     const isString = record.type === 'string';
     const value = content === 'keys' || !isString ? null : store.keyspace.strings.read(record);
-    const entry: Reply[] = [key, value, record.modifyRevision];
+    const entry: Reply[] = [key, value, store.keyspace.revisionOf(record)];
     if (content === 'records' || !isString) entry.push(integerOf(record.expiresAtMs));
     if (!isString) entry.push(record.type);
     entries.push(entry);
@@ -166,6 +168,6 @@ function list(store: StoreScope, [prefix, after, limitText, content]: Arguments<
 }
 
 /** Returns the store's revision, followed by the revision of each key or 0. `EXEC` compares against these. */
-function watch(store: StoreScope, args: readonly string[]): Reply {
-  return [store.state.revision, ...args.map((key) => store.keyspace.find(key)?.modifyRevision ?? 0)];
+function watch({ state, keyspace }: StoreScope, args: readonly string[]): Reply {
+  return [state.revision, ...args.map((key) => keyspace.revisionOf(keyspace.find(key)))];
 }

@@ -2,8 +2,8 @@
 import { elementMemory } from '../../collections/collection-value.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
-import { RECORD_BYTES } from '../../limits.ts';
-import { OK, type Reply } from '../../../redis/reply.ts';
+import { DATABASES_SETTING, RECORD_BYTES } from '../../limits.ts';
+import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
 import { POLICY_DEFAULT, POLICY_SETTING, QUOTA_SETTING } from '../../state/eviction-settings.ts';
 import { findSetting, IDLE_TIMEOUT_SETTING, settingName, UNSET } from '../../state/settings.ts';
 import { command } from '../../declaration/declaration.ts';
@@ -38,6 +38,8 @@ export const SERVER_COMMANDS: readonly Command[] = [CONFIGURE, MEMORY_USAGE];
 
 /** The server has validated the arguments. Parameters that are not cluster-wide settings are ignored. */
 function configure(store: StoreScope, args: readonly string[]): Reply {
+  const refusal = refuseFewerDatabases(store, args);
+  if (refusal !== undefined) return refusal;
   const reader = new ArgumentReader(args, 1);
   while (reader.remaining >= 2) {
     const [given, text] = reader.take(2);
@@ -50,6 +52,16 @@ function configure(store: StoreScope, args: readonly string[]): Reply {
     else if (typeof value === 'string') store.state.definitions.set('setting', name, value);
   }
   return OK;
+}
+
+/** No client could reach the keys of a database above the new number, or delete them. */
+function refuseFewerDatabases({ databases }: StoreScope, args: readonly string[]): ErrorReply | undefined {
+  const at = args.findIndex((name, index) => index % 2 === 1 && settingName(name) === DATABASES_SETTING);
+  const highest = databases.all.findLast(({ keyspace }) => keyspace.size > 0)?.keyspace.database ?? 0;
+  if (at < 0 || highest === 0 || Number(args[at + 1]) > highest) return undefined;
+  return new ErrorReply(
+    `ERR CONFIG SET failed (possibly related to argument '${DATABASES_SETTING}') - database ${highest} has keys: flush it first, or keep at least ${highest + 1} databases`,
+  );
 }
 
 function versionOfSettings(args: readonly string[]): number {

@@ -1,6 +1,7 @@
 /** The commands that open a session, end it, and execute a command in it exactly once. */
 import type { Command, Context } from '../../declaration/command.ts';
 import { isGrowthRefusal } from '../../error-replies.ts';
+import { codeInDatabase } from '../../wrappers/in-database.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { commandOfOnce } from '../../wrappers/session-command.ts';
 import { ErrorReply, OK } from '../../../redis/reply.ts';
@@ -82,7 +83,7 @@ function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
   if (refusal !== undefined) return refusal;
   const reply = store.executor.executeWithin(inner.code, inner.args, context);
   // A transaction with a script detects a lack of space only while it runs, and is then rolled back.
-  if (inner.code === INTERNAL.exec && isGrowthRefusal(reply)) return reply;
+  if (codeInDatabase(inner.code, inner.args) === INTERNAL.exec && isGrowthRefusal(reply)) return reply;
   // The reply is copied, because the result of a script may be a slice that keeps a far longer string in
   // memory.
   const kept = structuredClone(replyText(reply, sessions.limits.replyBytesMax));

@@ -40,9 +40,10 @@ function executeTxn(store: StoreScope, args: readonly string[], context: Context
   chargeTransaction(store, compared, success.length + failure.length);
   const refusal = refuseTransaction(store, comparisons.length, [...success, ...failure]);
   if (refusal !== undefined) return refusal;
+  const { keyspace } = store;
   const holds = comparisons.every(
     ({ key, condition }) =>
-      conditionHolds(store.keyspace.find(key), condition.kind, condition.expected) === true,
+      conditionHolds(keyspace.revisionOf(keyspace.find(key)), condition.kind, condition.expected) === true,
   );
   const branch = holds ? success : failure;
   if (readBytesMax(store, branch) > TXN_REPLY_BYTES_MAX) {

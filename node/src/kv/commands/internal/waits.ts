@@ -1,5 +1,6 @@
 /** The commands with which replicas register, serve and unregister their blocked clients. */
 import { argumentWork, type Command, type Context } from '../../declaration/command.ts';
+import { NO_SUCH_DATABASE } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { popFirstAvailable } from '../support/blocking-pop.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
@@ -60,9 +61,12 @@ const NEWEST = Number.POSITIVE_INFINITY;
 
 /** Returns the reply if one is available, without taking elements that were offered to earlier clients. */
 function attempt(store: StoreScope, plan: WaitPlan, ticket: number, { nowMs }: Context): Reply | undefined {
-  const reserved = (key: string, end?: string): number => store.state.waits.offeredBefore(ticket, key, end);
-  if (plan.type === 'stream') return plan.read(store.keyspace, nowMs, (key) => reserved(key, plan.end));
-  return popFirstAvailable(store.keyspace, plan, ticket === NEWEST ? 'refuse' : 'skip', reserved);
+  const { database = 0 } = plan;
+  const keyspace = store.databases.keyspaceOf(database);
+  const reserved = (key: string, end?: string): number =>
+    store.state.waits.offeredBefore(ticket, database, key, end);
+  if (plan.type === 'stream') return plan.read(keyspace, nowMs, (key) => reserved(key, plan.end));
+  return popFirstAvailable(keyspace, plan, ticket === NEWEST ? 'refuse' : 'skip', reserved);
 }
 
 /**
@@ -77,6 +81,7 @@ function begin(store: StoreScope, waitArgs: Arguments<4>, context: Context): Rep
   chargeWrapper(store, argumentWork(args));
   const plan = store.admission.refuseAccess(code, args) ?? store.commands.planWait(code, args);
   if (plan instanceof ErrorReply) return plan;
+  if ((plan.database ?? 0) >= store.databases.count) return NO_SUCH_DATABASE;
   const isNew = previousTicket === '0';
   const reply = attempt(store, plan, isNew ? NEWEST : Number(previousTicket), context);
   if (reply !== undefined) {
@@ -112,8 +117,9 @@ function replyTo(store: StoreScope, { plan, ticket }: Wait, context: Context): R
   } catch (error) {
     // The destination of a move has another type, or a consumer group has been deleted.
     if (!(error instanceof RefusedCommand)) throw error;
+    const keyspace = store.databases.keyspaceOf(plan.database ?? 0);
     const isStreamGone =
-      plan.type === 'stream' && plan.keys.some((key) => store.keyspace.find(key)?.type !== 'stream');
+      plan.type === 'stream' && plan.keys.some((key) => keyspace.find(key)?.type !== 'stream');
     // Clients written for Redis 7.2 check the error code, and those written for 7.0 look for these words.
     return isStreamGone
       ? new ErrorReply(`${error.reply.message}: the stream key no longer exists`)

@@ -1,9 +1,8 @@
-/** Commands about the database as a whole, and about the cluster's clock. */
+/** Commands about whole databases, and about the cluster's clock. */
 import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { databaseArgument, requireDatabase } from '../support/databases.ts';
 
 /** A flush creates empty indexes, and the undo journal of a script keeps the previous ones. */
@@ -12,7 +11,7 @@ const FLUSH_OVERHEAD_BYTES = 128 * 1024;
 export const DATABASE_COMMANDS: readonly Command[] = [
   command({
     syntax: 'DBSIZE',
-    summary: 'Count the keys',
+    summary: 'Count the keys of the database',
     difference: 'Counts expired keys until they are deleted',
     group: 'server',
     code: 41,
@@ -23,18 +22,18 @@ export const DATABASE_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'FLUSHALL [ASYNC|SYNC]',
-    summary: 'Delete all keys',
+    summary: 'Delete all keys of all databases',
     group: 'server',
     code: 42,
     since: 1,
     flags: ['write'],
     categories: ['keyspace', 'dangerous'],
     scriptOverheadBytes: FLUSH_OVERHEAD_BYTES,
-    run: flush,
+    run: (keyspace, args) => flush(keyspace.databases, args),
   }),
   command({
     syntax: 'FLUSHDB [ASYNC|SYNC]',
-    summary: 'Delete all keys',
+    summary: 'Delete all keys of the database',
     group: 'server',
     code: 43,
     since: 1,
@@ -46,17 +45,15 @@ export const DATABASE_COMMANDS: readonly Command[] = [
   command({
     syntax: 'SWAPDB index1 index2',
     summary: 'Swap two databases',
-    difference: 'Database 0 only',
     group: 'server',
     code: 484,
     since: 3,
     flags: ['write', 'fast'],
     categories: ['keyspace', 'dangerous'],
-    run(_keyspace, [firstText, secondText]) {
+    run({ databases }, [firstText, secondText]) {
       const first = databaseArgument(firstText, INVALID_FIRST_INDEX);
       const second = databaseArgument(secondText, INVALID_SECOND_INDEX);
-      requireDatabase(first);
-      requireDatabase(second);
+      databases.swap(requireDatabase(databases, first), requireDatabase(databases, second));
       return OK;
     },
   }),
@@ -76,10 +73,10 @@ const INVALID_FIRST_INDEX = new ErrorReply('ERR invalid first DB index');
 const INVALID_SECOND_INDEX = new ErrorReply('ERR invalid second DB index');
 
 /** The mode is checked, but has no effect. */
-function flush(keyspace: Keyspace, args: readonly string[]): Reply {
+function flush(target: { clear(): void }, args: readonly string[]): Reply {
   const reader = new ArgumentReader(args);
   if (reader.remaining > 0) reader.keyword(['ASYNC', 'SYNC']);
   reader.end();
-  keyspace.clear();
+  target.clear();
   return OK;
 }

@@ -1,8 +1,9 @@
-/** PaxosKV has only database 0. Commands that name a database still check its index as Redis does. */
+/** Checks the index of a database as Redis does. */
 import { ErrorReply } from '../../../redis/reply.ts';
 import { integerArgument, refuse } from '../../declaration/argument-reader.ts';
+import { NO_SUCH_DATABASE } from '../../error-replies.ts';
+import type { DatabaseDirectory } from '../../keyspace/keyspace.ts';
 
-const NO_SUCH_DATABASE = new ErrorReply('ERR DB index is out of range');
 const NOT_32_BITS = new ErrorReply(
   'ERR value is out of range, value must between -2147483648 and 2147483647',
 );
@@ -13,6 +14,7 @@ export function databaseArgument(text: string, invalid?: ErrorReply): number {
   return index < -(2 ** 31) || index >= 2 ** 31 ? refuse(invalid ?? NOT_32_BITS) : Number(index);
 }
 
-export function requireDatabase(index: number): void {
-  if (index !== 0) refuse(NO_SUCH_DATABASE);
+/** Returns the index if there is such a database. */
+export function requireDatabase({ count }: DatabaseDirectory, index: number): number {
+  return index >= 0 && index < count ? index : refuse(NO_SUCH_DATABASE);
 }

@@ -41,11 +41,21 @@ export interface ChangeSink {
     version: number,
     expiresAtMs: number,
     type: ValueType,
+    database: number,
   ): void;
   /** A key was deleted, or has expired; `previous` is the value that it had. */
-  removed(key: string, previous: ReportedValue, revision: number, expired: boolean, type: ValueType): void;
-  /** All keys were deleted. There is one call for all of them, because a flush must not stall the replica. */
-  cleared(revision: number): void;
+  removed(
+    key: string,
+    previous: ReportedValue,
+    revision: number,
+    expired: boolean,
+    type: ValueType,
+    database: number,
+  ): void;
+  /** A database was flushed. There is one call for all keys, because a flush must not stall the replica. */
+  cleared(revision: number, database: number): void;
+  /** A database has the keys of another one now. There is one call for each of the two. */
+  swapped(revision: number, database: number): void;
 }
 
 export interface ChangeListener extends ChangeSink {
@@ -55,6 +65,9 @@ export interface ChangeListener extends ChangeSink {
   readonly forgottenThrough: number;
   /** Called before a flush takes effect. It is the last chance to read the long values reported so far. */
   beforeFlush(): void;
-  /** Replaces the changes of a revision that exceeds that size. An undefined key stands for a flush. */
-  skipped(revision: number, keys: readonly (string | undefined)[]): void;
+  /**
+   * Replaces the changes of a revision that exceeds that size, with one call for each database. An undefined
+   * key stands for all keys.
+   */
+  skipped(revision: number, keys: readonly (string | undefined)[], database: number): void;
 }

@@ -6,10 +6,10 @@ import { type ChangeListener, type ChangeSink, reportedBytes } from './change-li
 
 type Put = Parameters<ChangeListener['put']>;
 type Removal = Parameters<ChangeListener['removed']>;
-type Change = Put | Removal | readonly [key: undefined];
+type Change = Put | Removal | readonly [key: undefined, kind: 'cleared' | 'swapped', database: number];
 
 /** The length distinguishes a `Put` from a `Removal`. */
-const PUT_LENGTH: Put['length'] = 8;
+const PUT_LENGTH: Put['length'] = 9;
 
 /** The memory of a buffered change without its key and values. */
 const CHANGE_BYTES = 160;
@@ -17,8 +17,8 @@ const CHANGE_BYTES = 160;
 export class DeferredChanges implements ChangeSink {
   readonly #listener: ChangeListener;
   #changes: Change[] = [];
-  /** Once the changes exceed the listener's limit, their values are dropped and only these keys remain. */
-  #keys: Set<string | undefined> | undefined;
+  /** Once the changes exceed the listener's limit, their values are dropped and only their keys remain, by database. */
+  #keys: Map<number, Set<string | undefined>> | undefined;
   #bytes = 0;
   #revision = 0;
 
@@ -41,15 +41,19 @@ export class DeferredChanges implements ChangeSink {
     this.#add(change, revision, key.length + reportedBytes('', previous));
   }
 
-  cleared(revision: number): void {
-    this.#add([undefined], revision, 0);
+  cleared(revision: number, database: number): void {
+    this.#add([undefined, 'cleared', database], revision, 0);
+  }
+
+  swapped(revision: number, database: number): void {
+    this.#add([undefined, 'swapped', database], revision, 0);
   }
 
   deliver(): void {
     const listener = this.#listener;
-    if (this.#keys !== undefined) listener.skipped(this.#revision, [...this.#keys]);
+    for (const [database, keys] of this.#keys ?? []) listener.skipped(this.#revision, [...keys], database);
     for (const change of this.#changes) {
-      if (change.length === 1) listener.cleared(this.#revision);
+      if (change[0] === undefined) listener[change[1]](this.#revision, change[2]);
       else if (change.length === PUT_LENGTH) listener.put(...change);
       else listener.removed(...change);
     }
@@ -58,11 +62,13 @@ export class DeferredChanges implements ChangeSink {
   #add(change: Change, revision: number, bytes: number): void {
     this.#revision = revision;
     this.#bytes += CHANGE_BYTES + bytes;
-    if (this.#bytes <= this.#listener.revisionBytesMax) {
-      this.#changes.push(change);
-      return;
+    this.#changes.push(change);
+    if (this.#bytes <= this.#listener.revisionBytesMax) return;
+    this.#keys ??= new Map();
+    const keys = this.#keys;
+    for (const dropped of this.#changes.splice(0)) {
+      const database = dropped.at(-1) as number;
+      keys.set(database, (keys.get(database) ?? new Set()).add(dropped[0]));
     }
-    this.#keys ??= new Set(this.#changes.splice(0).map(([key]) => key));
-    this.#keys.add(change[0]);
   }
 }

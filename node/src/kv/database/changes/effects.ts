@@ -11,6 +11,7 @@ import type { EffectSink } from '../../keyspace/keyspace.ts';
 export interface KeyChange {
   /** `fieldsExpired` means that a hash was deleted because its last fields have expired. */
   readonly kind: 'created' | 'changed' | 'removed' | 'expired' | 'fieldsExpired';
+  readonly database: number;
   readonly key: string;
   readonly type: ValueType;
 }
@@ -18,6 +19,7 @@ export interface KeyChange {
 /** It follows the changes that the command has made. */
 export interface ExecutedCommand {
   readonly kind: 'command';
+  readonly database: number;
   readonly code: number;
   readonly args: readonly string[];
   /** It is null for a read. */
@@ -27,11 +29,12 @@ export interface ExecutedCommand {
 export type Effect =
   | KeyChange
   | ExecutedCommand
+  // A database was flushed, or two were swapped.
   | { readonly kind: 'cleared' }
   // The command has more effects than fit into memory. Only its messages follow.
   | { readonly kind: 'overflow' }
-  | { readonly kind: 'streamEvent'; readonly name: string; readonly key: string }
-  | { readonly kind: 'hashEvent'; readonly name: string; readonly key: string }
+  | { readonly kind: 'streamEvent'; readonly name: string; readonly database: number; readonly key: string }
+  | { readonly kind: 'hashEvent'; readonly name: string; readonly database: number; readonly key: string }
   | { readonly kind: 'message'; readonly message: ChannelMessage };
 
 /** The memory of an effect, without the texts that only it keeps. */
@@ -39,7 +42,7 @@ const EFFECT_BYTES = 96;
 /** The effects of one command may always take this much, so that most need not look up their limit. */
 const EFFECTS_BYTES_MIN = 16 * 1024 * 1024;
 
-export class Effects implements EffectSink {
+export class Effects {
   /** It is undefined while the log is replayed at startup, and no effect is kept then. */
   listener: ((effects: readonly Effect[]) => void) | undefined;
   /**
@@ -72,16 +75,18 @@ export class Effects implements EffectSink {
     this.#gathered.push(this.#hasOverflowed ? { kind: 'overflow' } : effect);
   }
 
-  addMessage(message: ChannelMessage): void {
-    if (this.listener !== undefined) this.#gathered.push({ kind: 'message', message });
-  }
-
-  addStreamEvent(name: string, key: string): void {
-    if (this.recordsKeys) this.add({ kind: 'streamEvent', name, key });
-  }
-
-  addHashEvent(name: string, key: string): void {
-    if (this.recordsKeys) this.add({ kind: 'hashEvent', name, key });
+  /** Returns the sink for the commands of one database, whose number may change. */
+  sinkFor(database: { readonly index: number }): EffectSink {
+    const addEvent = (kind: 'streamEvent' | 'hashEvent', name: string, key: string): void => {
+      if (this.recordsKeys) this.add({ kind, name, database: database.index, key });
+    };
+    return {
+      addMessage: (message) => {
+        if (this.listener !== undefined) this.#gathered.push({ kind: 'message', message });
+      },
+      addStreamEvent: (name, key) => addEvent('streamEvent', name, key),
+      addHashEvent: (name, key) => addEvent('hashEvent', name, key),
+    };
   }
 
   /** Returns a position for `dropFrom`. */

@@ -5,7 +5,7 @@
 import { RECLAIMED_PER_TURN } from '../../limits.ts';
 import { MemoryReturn } from './memory-return.ts';
 import type { ChangeFeed } from '../changes/change-feed.ts';
-import type { Quota } from '../quota.ts';
+import type { Databases } from '../databases.ts';
 import type { DatabaseStorage } from '../storage.ts';
 
 /**
@@ -15,14 +15,12 @@ import type { DatabaseStorage } from '../storage.ts';
 const MEMORY_TO_SIZE_MAX = 1.07;
 
 export class MemoryReclaimer {
-  readonly #storage: DatabaseStorage;
-  readonly #quota: Quota;
+  readonly #databases: Databases;
   readonly #changes: ChangeFeed;
   readonly #memoryReturn = new MemoryReturn();
 
-  constructor(storage: DatabaseStorage, quota: Quota, changes: ChangeFeed) {
-    this.#storage = storage;
-    this.#quota = quota;
+  constructor(databases: Databases, changes: ChangeFeed) {
+    this.#databases = databases;
     this.#changes = changes;
   }
 
@@ -30,10 +28,11 @@ export class MemoryReclaimer {
    * The memory of all records, including the copies for open views and the flushed records that they keep.
    */
   get takenBytes(): number {
-    const { records, openViews } = this.#storage;
     let bytes = 0;
-    for (const each of new Set([records, ...openViews.map((view) => view.records)]))
-      bytes += each.heap.capacityBytes + each.indexBytes;
+    for (const { storage } of this.#databases.all) {
+      for (const each of new Set([storage.records, ...storage.openViews.map((view) => view.records)]))
+        bytes += each.heap.capacityBytes + each.indexBytes;
+    }
     return bytes;
   }
 
@@ -42,20 +41,31 @@ export class MemoryReclaimer {
    * that are kept for them exceed `keptBytesMax`.
    */
   reclaim(keptBytesMax?: number): boolean {
-    const { records, openViews, closedViews } = this.#storage;
+    const { all } = this.#databases;
+    let hasMore = false;
+    let hasViews = false;
+    let capacityBytes = 0;
+    for (const { storage } of all) {
+      hasMore = this.#reclaimIn(storage, keptBytesMax) || hasMore;
+      hasViews ||= storage.openViews.length > 0;
+      capacityBytes += storage.records.heap.capacityBytes;
+    }
+    this.#memoryReturn.note(capacityBytes, !hasViews && !hasMore);
+    return hasMore;
+  }
+
+  #reclaimIn(storage: DatabaseStorage, keptBytesMax: number | undefined): boolean {
+    const { records, openViews, closedViews } = storage;
     const view = closedViews[0];
     if (view !== undefined && !view.reclaim(RECLAIMED_PER_TURN)) closedViews.shift();
     records.byKey.reclaim(RECLAIMED_PER_TURN);
-    const hasPages = this.#storage.freeUnusedPages(RECLAIMED_PER_TURN, this.#changes.forgottenThrough);
+    const hasPages = storage.freeUnusedPages(RECLAIMED_PER_TURN, this.#changes.forgottenThrough);
     const hasCopies = records.pageHistory.reclaim(RECLAIMED_PER_TURN, keptBytesMax);
     const hasGarbage = hasCopies || hasPages || closedViews.length > 0 || records.byKey.hasGarbage;
     const holdsOnlyData = openViews.length === 0 && !hasGarbage;
-    const { heap } = records;
-    heap.budgetBytes = holdsOnlyData
-      ? this.#quota.usedBytes * MEMORY_TO_SIZE_MAX - records.indexBytes
+    records.heap.budgetBytes = holdsOnlyData
+      ? storage.usedBytes * MEMORY_TO_SIZE_MAX - records.indexBytes
       : Number.POSITIVE_INFINITY;
-    const isUntidy = records.tidy();
-    this.#memoryReturn.note(heap.capacityBytes, holdsOnlyData && !isUntidy);
-    return hasGarbage || isUntidy;
+    return records.tidy() || hasGarbage;
   }
 }

@@ -6,7 +6,7 @@ import type { AtomicUnitLimits } from '../../keyspace/keyspace.ts';
 import { agreedScriptMemory } from '../../state/script-memory.ts';
 import type { Quota } from '../quota.ts';
 import type { SharedParts } from '../shared-parts.ts';
-import type { DatabaseStorage } from '../storage.ts';
+import type { Databases } from '../databases.ts';
 import { UndoJournal } from './undo-journal.ts';
 import { WORK_BUDGET_SETTING } from '../../limits.ts';
 import { settingOf } from '../../state/settings.ts';
@@ -17,9 +17,12 @@ interface OpenTransaction {
   heldBytes: number;
 }
 
+interface UnitOwner extends SharedParts {
+  readonly databases: Databases;
+}
+
 export class AtomicUnits implements AtomicUnitLimits {
-  readonly #shared: SharedParts;
-  readonly #storage: DatabaseStorage;
+  readonly #shared: UnitOwner;
   readonly #quota: Quota;
   #transaction: OpenTransaction | undefined;
   #isInScript = false;
@@ -29,9 +32,8 @@ export class AtomicUnits implements AtomicUnitLimits {
   #scriptHeldBytes: number | undefined;
   #scriptStepsLeft: number | undefined;
 
-  constructor(shared: SharedParts, storage: DatabaseStorage, quota: Quota) {
+  constructor(shared: UnitOwner, quota: Quota) {
     this.#shared = shared;
-    this.#storage = storage;
     this.#quota = quota;
   }
 
@@ -44,7 +46,9 @@ export class AtomicUnits implements AtomicUnitLimits {
   }
 
   get rollsBackAtLimit(): boolean {
-    return this.#storage.journal !== undefined && this.#shared.state.agreedVersion >= SINCE.wholeUnits;
+    return (
+      this.#shared.databases.journal !== undefined && this.#shared.state.agreedVersion >= SINCE.wholeUnits
+    );
   }
 
   get memoryBudgetBytes(): number {
@@ -75,7 +79,7 @@ export class AtomicUnits implements AtomicUnitLimits {
    * data and the old values as far as they exceed the quota. It is the same on every replica.
    */
   get changesBytes(): number {
-    const { journal } = this.#storage;
+    const { journal } = this.#shared.databases;
     if (journal === undefined) return 0;
     return (
       journal.overheadBytes + Math.max(0, this.#quota.usedBytes + journal.keptBytes - this.#freeDataBytes)
@@ -84,7 +88,7 @@ export class AtomicUnits implements AtomicUnitLimits {
 
   /** What scripts of version 3 are charged for the copies that a rollback needs. */
   get undoBytes(): number {
-    return this.#storage.journal?.bytes ?? 0;
+    return this.#shared.databases.journal?.bytes ?? 0;
   }
 
   /** Like `Quota.refusal`, but a transaction that had space at its start may grow the data until its end. */
@@ -118,7 +122,7 @@ export class AtomicUnits implements AtomicUnitLimits {
     try {
       return this.#shared.work.countSeparately(() => {
         if (this.#transaction === undefined) return this.#withJournal(script, isUndefined);
-        const result = script();
+        const result = this.#keepingSelection(script);
         if (result === undefined) this.#transaction.hasFailedScript = true;
         return result;
       });
@@ -128,32 +132,32 @@ export class AtomicUnits implements AtomicUnitLimits {
     }
   }
 
+  /** A `SELECT` in a transaction or a script lasts until its end. */
+  #keepingSelection<Result>(part: () => Result): Result {
+    const { databases } = this.#shared;
+    return databases.within(databases.selected.storage.index, part);
+  }
+
   #withJournal<Result>(part: () => Result, mustUndo: (result: Result) => boolean): Result {
-    const storage = this.#storage;
-    assert(storage.journal === undefined, 'undo-is-whole: one journal holds all changes of a command');
-    const { state, effects, changes } = this.#shared;
-    const { records, expiredKeys } = storage;
-    const { contentBytes } = records;
+    const { state, effects, changes, databases } = this.#shared;
+    assert(databases.journal === undefined, 'undo-is-whole: one journal holds all changes of a command');
     const { revision, createSequence } = state;
     const effectsMark = effects.mark();
-    const journal = new UndoJournal(records, revision);
-    storage.useJournal(journal);
+    const journal = new UndoJournal(revision);
+    databases.beginJournal(journal);
     this.#freeDataBytes = this.#quota.usedBytes + (this.#quota.roomBytes ?? 0);
     const deferred = changes.defer();
     let result: Result;
     try {
-      result = part();
+      result = this.#keepingSelection(part);
     } finally {
       // A replica continues after an exception in a read-only script.
       changes.resume();
-      storage.useJournal(undefined);
+      databases.endJournal();
     }
     if (mustUndo(result)) {
       journal.undo();
       effects.dropFrom(effectsMark);
-      records.addElementBytes(contentBytes - records.contentBytes);
-      storage.replaceRecords(records);
-      storage.expiredKeys = expiredKeys;
       state.rollBackCounters(revision, createSequence);
     } else {
       journal.commit();

@@ -6,29 +6,16 @@
  * Only values that are overwritten are copied, outside of the JavaScript heap. The journal lives within one
  * command of the log, so no view is opened or read in the meantime.
  */
-import { noteProgress } from '../../../liveness/progress-counter.ts';
 import type { PageJournal } from '../../collections/pages/pages.ts';
-import { type KeyRecord, withValue } from '../../heap/key-record.ts';
+import type { KeyRecord } from '../../heap/key-record.ts';
 import type { RecordHeap } from '../../heap/record-heap.ts';
-import type { StoredType } from '../../heap/value-type.ts';
 import type { StringPatch } from '../../keyspace/keyspace.ts';
 import type { Records } from '../records.ts';
 import type { LongStringRecord } from '../strings/long-string-record.ts';
 import { PIECE_BYTES } from '../strings/string-pieces.ts';
-import { textOf, ValueCopies, type ValueCopy } from './value-copies.ts';
-
-export type RecordChange = 'value' | 'deadline' | 'removal';
-
-interface KeptRecord {
-  readonly head: KeyRecord<StoredType>;
-  /** A copy if the value was overwritten. Otherwise the current record or the retained one still holds it. */
-  readonly value: ValueCopy | 'deadline' | 'removal';
-}
-
-interface KeptPage {
-  readonly revision: number;
-  readonly value: ValueCopy;
-}
+import type { DatabaseStorage } from '../storage.ts';
+import { DatabaseUndo, type RecordChange } from './database-undo.ts';
+import { ValueCopies } from './value-copies.ts';
 
 /** The memory that a created key takes in the journal and among the deferred changes, without its name. */
 const CREATED_BYTES = 80;
@@ -44,16 +31,10 @@ export class UndoJournal implements PageJournal {
   keptBytes = 0;
   /** An estimate of the journal's own memory in the JavaScript heap. It is the same on every replica. */
   overheadBytes = 0;
-  /** The records at the start. A flush replaces them with new ones, which a rollback drops as a whole. */
-  readonly #records: Records;
   /** The store's revision at the start. A record with a higher one is already in the journal. */
   readonly #revision: number;
-  /** The keys that were created and the previous states of records, in the order of the changes. */
-  readonly #keys: (string | KeptRecord)[] = [];
-  /** The records whose deadline alone has changed so far, so that their values have not been copied. */
-  #withoutValue: Set<number> | undefined;
-  /** The previous content of each changed page, or undefined if the page is new. */
-  #pages: Map<number, KeptPage | undefined> | undefined;
+  /** One entry for each database that has been used, which is typically one. */
+  readonly #databases: DatabaseUndo[] = [];
   /** The pieces that count as copied, by the creation sequence number of their key. */
   #pieces: Map<number, Set<number>> | undefined;
   /**
@@ -64,39 +45,30 @@ export class UndoJournal implements PageJournal {
   readonly #onCommit: (() => void)[] = [];
   #onUndo: (() => void)[] | undefined;
 
-  constructor(records: Records, revision: number) {
-    this.#records = records;
+  constructor(revision: number) {
     this.#revision = revision;
   }
 
+  /** Must be called before a database changes. Further calls for it have no effect. */
+  cover(storage: DatabaseStorage): void {
+    if (storage.journal === this) return;
+    storage.useJournal(this);
+    this.#databases.push(new DatabaseUndo(storage, this.#copies));
+  }
+
+  /** Stops recording. The caller must then commit or undo the changes. */
+  detach(): void {
+    for (const { storage } of this.#databases) storage.useJournal(undefined);
+  }
+
   commit(): void {
-    for (const entry of this.#keys)
-      if (typeof entry !== 'string' && entry.value === 'removal') this.#records.release(entry.head.id);
+    for (const database of this.#databases) database.commit();
     for (const action of this.#onCommit) action();
   }
 
   undo(): void {
-    const records = this.#records;
-    const { heap } = records;
     for (const action of this.#onUndo?.toReversed() ?? []) action();
-    for (const entry of this.#keys.toReversed()) {
-      noteProgress();
-      const key = typeof entry === 'string' ? entry : entry.head.key;
-      const id = records.idOf(key);
-      const image = typeof entry === 'string' ? undefined : withValue(entry.head, this.#takeValue(entry, id));
-      if (id >= 0) records.remove(id, key);
-      // The record returns under another id. Open views keep the old one, as after any deletion.
-      if (image !== undefined) records.add(image);
-    }
-    for (const [page, kept] of this.#pages ?? []) {
-      noteProgress();
-      if (kept === undefined) {
-        heap.remove(page);
-        continue;
-      }
-      heap.setValue(page, textOf(kept.value));
-      heap.touch(page, kept.revision);
-    }
+    for (const database of this.#databases) database.undo();
   }
 
   afterCommit(action: () => void): void {
@@ -126,7 +98,7 @@ export class UndoJournal implements PageJournal {
 
   keyCreated(records: Records, key: string): void {
     this.overheadBytes += CREATED_BYTES + key.length;
-    if (records === this.#records) this.#keys.push(key);
+    this.#undoOf(records.heap)?.keyCreated(key);
   }
 
   /** Counts data that has left the data size, but stays in memory until the commit. */
@@ -157,44 +129,27 @@ export class UndoJournal implements PageJournal {
     const isFirstChange = heap.modifyRevisionOf(id) <= this.#revision;
     if (isFirstChange) this.overheadBytes += CHANGED_BYTES + record.key.length;
     if (change === 'removal') this.overheadBytes += REMOVED_BYTES;
-    if (records === this.#records) {
-      const lacksValue = change !== 'deadline' && this.#withoutValue?.delete(id) === true;
-      if (isFirstChange || lacksValue) this.#keep(heap.read(id, record.key), change);
-    }
+    this.keptBytes += this.#undoOf(heap)?.keepRecord(record, change, isFirstChange) ?? 0;
     const copiedBytes = isFirstChange ? heap.valueBytesOf(id) : 0;
     this.bytes += copiedBytes;
     return copiedBytes;
   }
 
   pageCreated(heap: RecordHeap, page: number): void {
-    if (heap === this.#records.heap) (this.#pages ??= new Map()).set(page, undefined);
+    this.#undoOf(heap)?.pageCreated(page);
   }
 
   forgetNewPage(heap: RecordHeap, page: number): boolean {
-    // A rollback drops the records that a flush has created as a whole.
-    if (heap !== this.#records.heap) return true;
-    return this.#pages?.get(page) === undefined && this.#pages?.delete(page) === true;
+    return this.#undoOf(heap)?.forgetNewPage(page) ?? true;
   }
 
   keepPage(heap: RecordHeap, page: number): void {
-    if (heap !== this.#records.heap || this.#pages?.has(page) === true) return;
-    const kept = { revision: heap.modifyRevisionOf(page), value: this.#copies.add(heap, page) };
-    (this.#pages ??= new Map()).set(page, kept);
+    this.#undoOf(heap)?.keepPage(page);
   }
 
-  #keep(head: KeyRecord<StoredType>, change: RecordChange): void {
-    const { id } = head;
-    if (change === 'deadline') (this.#withoutValue ??= new Set()).add(id);
-    else this.keptBytes += head.key.length + head.valueBytes;
-    if (change === 'removal') this.#records.retain(id);
-    this.#keys.push({ head, value: change === 'value' ? this.#copies.add(this.#records.heap, id) : change });
-  }
-
-  /** `presentId` identifies the record that holds the key now that all later changes are undone. */
-  #takeValue({ head, value }: KeptRecord, presentId: number): string {
-    if (typeof value !== 'string') return textOf(value);
-    const text = this.#records.heap.valueOf(value === 'deadline' ? presentId : head.id);
-    if (value === 'removal') this.#records.release(head.id);
-    return text;
+  /** Returns undefined for the records that a flush has created, because a rollback drops them as a whole. */
+  #undoOf(heap: RecordHeap): DatabaseUndo | undefined {
+    for (const database of this.#databases) if (database.records.heap === heap) return database;
+    return undefined;
   }
 }

@@ -1,0 +1,189 @@
+/**
+ * One database as it was at one moment, which can be read over many turns while it changes. Opening a view is
+ * cheap at any size: the key order is copied block by block as it changes, each older record is copied before
+ * its first change, and deleted records stay until the view is closed.
+ */
+import assert from 'node:assert/strict';
+import { isLongLeaf, LongEntry, type StoredEntry } from '../collections/pages/long-entry.ts';
+import { childPages } from '../collections/pages/page-layout.ts';
+import type { SequenceRoot } from '../collections/pages/sequence.ts';
+import type { OrderReader } from '../heap/id-order.ts';
+import { imageOf, type RecordImage } from '../heap/key-record.ts';
+import { UNMETERED } from '../work/element-meter.ts';
+import type { Records } from './records.ts';
+import type { DatabaseStorage } from './storage.ts';
+
+/**
+ * Copies are kept in many small maps, because one large map blocks the event loop whenever it doubles (0.1 s
+ * at a million entries), and a long view of a busy store collects that many. It must be a power of two.
+ */
+const COPY_SHARDS = 256;
+
+/** Consecutive keys may be anywhere in memory, so this many records are prefetched at a time. */
+const READ_AHEAD = 32;
+
+/** What a snapshot says about a database before its records. */
+export interface DatabaseHeader {
+  readonly index: number;
+  /** The number of records. */
+  readonly keys: number;
+  /** The revision of the last flush or swap, or 0 if there was none. */
+  readonly replacedAt: number;
+}
+
+/** The records and elements of a database, as a snapshot writer reads them. */
+export type RecordSource = Pick<DatabaseView, 'next' | 'entriesOf'>;
+
+export type DatabaseContent = RecordSource & Pick<DatabaseView, 'header'>;
+
+export class DatabaseView {
+  readonly header: DatabaseHeader;
+  /** The store's revision when the view was opened. */
+  readonly revision: number;
+  readonly #storage: DatabaseStorage;
+  readonly #records: Records;
+  readonly #reader: OrderReader;
+  /** Maps the id of each record that has changed since to the id of its copy. */
+  readonly #copies: (Map<number, number> | undefined)[] = Array.from({ length: COPY_SHARDS });
+  /** The ids that were read ahead. The next two fields count how many there are and how many are consumed. */
+  readonly #ahead = new Int32Array(READ_AHEAD);
+  #aheadCount = 0;
+  #aheadDone = 0;
+  #lastKey: string | undefined;
+  #isRead = false;
+  #isClosed = false;
+
+  constructor(storage: DatabaseStorage, revision: number) {
+    const { index, records, replacedAt } = storage;
+    this.header = { index, keys: records.size, replacedAt };
+    this.revision = revision;
+    this.#storage = storage;
+    this.#records = records;
+    this.#reader = records.openKeyOrder('');
+    storage.openViews.push(this);
+  }
+
+  /** The records that the view reads. After a flush, only the view keeps them in memory. */
+  get records(): Records {
+    return this.#records;
+  }
+
+  /** Returns an immutable image of the next record in key order, or undefined after the last. */
+  next(): RecordImage | undefined {
+    const id = this.#isClosed ? undefined : this.#nextId();
+    if (id === undefined) {
+      this.#isRead = true;
+      return undefined;
+    }
+    const { heap } = this.#records;
+    const copies = this.#copiesOf(id);
+    const copy = heap.modifyRevisionOf(id) > this.revision ? copies.get(id) : undefined;
+    const image = imageOf(heap.read(copy ?? id));
+    assert(
+      image.modifyRevision <= this.revision,
+      'view-keeps: a record changes only after open views have a copy',
+    );
+    this.#lastKey = image.key;
+    if (copy !== undefined) {
+      copies.delete(id);
+      heap.remove(copy);
+    }
+    return image;
+  }
+
+  #nextId(): number | undefined {
+    if (this.#aheadDone === this.#aheadCount) {
+      this.#aheadDone = 0;
+      for (this.#aheadCount = 0; this.#aheadCount < READ_AHEAD; this.#aheadCount += 1) {
+        const id = this.#reader.next();
+        if (id === undefined) break;
+        this.#ahead[this.#aheadCount] = id;
+      }
+      if (this.#aheadCount === 0) return undefined;
+      this.#records.heap.prefetch(this.#ahead, this.#aheadCount);
+    }
+    this.#aheadDone += 1;
+    return this.#ahead[this.#aheadDone - 1];
+  }
+
+  /** Must be called before a record changes. */
+  keep(records: Records, id: number): void {
+    if (records !== this.#records || this.#isRead) return;
+    const { heap } = records;
+    if (heap.modifyRevisionOf(id) > this.revision) return;
+    if (this.#lastKey !== undefined && heap.compareKey(id, this.#lastKey) <= 0) return;
+    const copies = this.#copiesOf(id);
+    if (!copies.has(id)) copies.set(id, heap.copy(id));
+  }
+
+  /**
+   * Yields the entries of a sequence as they were, one leaf at a time and prefixed with their lengths. A long
+   * entry comes alone and without a prefix. Each sequence can be read only once.
+   */
+  *entriesOf({ page, height }: SequenceRoot): Generator<StoredEntry> {
+    const { heap } = this.#records;
+    // The leaf of a long entry never changes, so it has no copy and stays until the view is closed.
+    if (height === 0 && !this.#copiesOf(page).has(page) && isLongLeaf(heap, page)) {
+      yield new LongEntry(heap, page, UNMETERED);
+      return;
+    }
+    const bytes = this.#takePage(page);
+    if (height === 0) yield bytes;
+    else
+      for (const child of childPages(bytes))
+        yield* this.entriesOf({ page: child, height: height - 1, length: 0 });
+  }
+
+  #takePage(page: number): string {
+    const copies = this.#copiesOf(page);
+    const copy = copies.get(page);
+    const bytes = this.#records.heap.valueOf(copy ?? page);
+    if (copy !== undefined) {
+      copies.delete(page);
+      this.#records.heap.remove(copy);
+    }
+    return bytes;
+  }
+
+  /** Must be called before a page of a collection changes or is freed. */
+  keepPage(records: Records, page: number): void {
+    if (!this.showsPage(records, page)) return;
+    const copies = this.#copiesOf(page);
+    if (!copies.has(page)) copies.set(page, records.heap.copy(page));
+  }
+
+  /** Whether the page has not changed since the view was opened. */
+  showsPage(records: Records, page: number): boolean {
+    return records === this.#records && records.heap.modifyRevisionOf(page) <= this.revision;
+  }
+
+  /** Frees up to `copiesMax` copies of a closed view. Returns whether more remain. */
+  reclaim(copiesMax: number): boolean {
+    let left = copiesMax;
+    while (left > 0) {
+      if (this.#copies.length === 0) return false;
+      const copies = this.#copies.at(-1) ?? new Map<number, number>();
+      for (const [id, copy] of copies) {
+        if (left === 0) return true;
+        this.#records.heap.remove(copy);
+        copies.delete(id);
+        left -= 1;
+      }
+      this.#copies.pop();
+    }
+    return true;
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#reader.close();
+    const { openViews, closedViews } = this.#storage;
+    openViews.splice(openViews.indexOf(this), 1);
+    closedViews.push(this);
+  }
+
+  #copiesOf(id: number): Map<number, number> {
+    return (this.#copies[id & (COPY_SHARDS - 1)] ??= new Map());
+  }
+}
