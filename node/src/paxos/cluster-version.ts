@@ -91,6 +91,8 @@ export const SINCE = {
   idleTimeout: 4,
   /** `maxmemory` and its policy are settings, of the whole store and of each database. */
   evictionSettings: 4,
+  /** Over the quota, elements may move between lists, and scripts may renew locks. */
+  drainWhenFull: 4,
   /** The limit on keys also counts those without a fixed position, as after `numkeys` or `STREAMS`. */
   movableKeysCount: 4,
   /**

@@ -6,6 +6,7 @@ import { Redis } from 'ioredis';
 const JOBS_PER_BULK = 1000;
 const CONCURRENCY = 100;
 const KEPT_JOBS = 100;
+const LARGE_JOB = { text: 'x'.repeat(100_000) };
 const NO_JOBS = { waiting: 0, active: 0, completed: 0, failed: 0, delayed: 0 };
 
 const connection = { host: '127.0.0.1', port: Number(process.env.REDIS_PORT) };
@@ -45,6 +46,30 @@ async function assertJobs(counts) {
   assert.deepEqual(await queue.getJobCounts(...Object.keys(NO_JOBS)), { ...NO_JOBS, ...counts });
   const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
   assert.equal((await redis.keys('bull:jobs:[0-9]*')).length, total);
+}
+
+/** Adds large jobs until the server refuses one, and returns their number. */
+async function fill() {
+  for (let count = 0; ; count += 1) {
+    try {
+      await queue.add('job', LARGE_JOB, { removeOnComplete: true });
+    } catch (error) {
+      assert.match(error.message, /^OOM /);
+      return count;
+    }
+  }
+}
+
+/** Unlike `complete`, this tolerates `OOM`, which the worker's periodic check for stalled jobs may get. */
+async function drainFullStore(count, processor) {
+  const worker = new Worker('jobs', processor, { connection });
+  let completed = 0;
+  await new Promise((resolve, reject) => {
+    worker.on('error', (error) => /^OOM /.test(error.message) || reject(error));
+    worker.on('failed', (_, error) => reject(error));
+    worker.on('completed', () => (completed += 1) === count && resolve());
+  });
+  await worker.close();
 }
 
 const CASES = {
@@ -104,6 +129,27 @@ const CASES = {
     await parent.remove();
     await assertJobs({});
     await producer.close();
+  },
+
+  /** The quota leaves room for about that many jobs. Redis counts its own overhead towards `maxmemory`. */
+  async 'full store'(count) {
+    const info = await redis.info('memory');
+    const isRedis = !info.includes('data_quota');
+    const overhead = isRedis ? /^used_memory:(\d+)/m.exec(info)[1] : 0;
+    await redis.config('SET', 'maxmemory', Number(overhead) + count * LARGE_JOB.text.length);
+    try {
+      const added = await fill();
+      assert(added > count / 2, `only ${added} jobs were added`);
+      // A long job renews its lock. Redis refuses that whenever its buffers take it over the limit.
+      await drainFullStore(
+        added,
+        async (job, token) => isRedis || assert.equal(await job.extendLock(token, 30_000), 1),
+      );
+      await assertJobs({});
+      await queue.add('job', LARGE_JOB);
+    } finally {
+      await redis.config('SET', 'maxmemory', 0);
+    }
   },
 };
 

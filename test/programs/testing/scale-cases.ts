@@ -38,6 +38,7 @@ export const SCALE_CASES: readonly ScaleCase[] = [
   { ...BULLMQ, name: 'removeOnComplete', size: 100_000 },
   { ...BULLMQ, name: 'flow', size: 5_000 },
   { ...BULLMQ, name: 'getWorkers', size: 300, quickSize: 12 },
+  { ...BULLMQ, name: 'full store', size: 500, quickSize: 52 },
   { ...RQ, name: 'enqueue_many', size: 50_000, quickSize: 12_000 },
   { ...CACHEOPS, name: 'save', size: 20_000 },
   { ...REDISSON, name: 'RBloomFilter', size: 1_000_000, quickSize: 5_000 },

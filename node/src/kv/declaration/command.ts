@@ -65,6 +65,7 @@ export interface Command extends Subcommand {
   /** Whether it has the flag `denyoom`. */
   readonly grows: boolean;
   readonly growsWith: ((args: readonly string[]) => boolean) | undefined;
+  readonly onlyMoves: boolean;
   readonly notifications: (
     args: readonly string[],
     reply: Reply,

@@ -95,6 +95,11 @@ export interface Declaration<
   readonly returnsValues?: true;
   /** Replaces the flag `denyoom` where it depends on the arguments whether the data may grow. */
   readonly growsWith?: (args: Args) => boolean;
+  /**
+   * The command has `denyoom` in Redis, but only moves data to another key, as `SMOVE` does. Workers take
+   * their jobs in this way, so it is allowed over the quota.
+   */
+  readonly onlyMoves?: true;
   /** The work that the leader assumes when it fills a batch. By default it is one unit for each key. */
   readonly expectedWork?: number;
   /** Keeps a slow read out of the log, where it would delay other clients. `walk` implies it. */
@@ -171,6 +176,7 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     execute: declaration.run,
     grows: flags.includes('denyoom'),
     growsWith: declaration.growsWith,
+    onlyMoves: declaration.onlyMoves === true,
     notifications: notificationsOf(name, declaration),
     notifiesWithoutChange: declaration.notifiesWithoutChange === true,
     returnsValues: declaration.returnsValues === true,

@@ -31,6 +31,7 @@ export class Admission implements AdmissionChecks {
 
   refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined {
     const refusal = this.#units.growthRefusal;
-    return refusal !== undefined && growsData(knownCommand(code), args) ? refusal : undefined;
+    if (refusal === undefined) return undefined;
+    return growsData(knownCommand(code), args, this.#state.agreedVersion) ? refusal : undefined;
   }
 }

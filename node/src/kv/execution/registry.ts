@@ -1,6 +1,6 @@
 /** Finds commands: by name for the requests of clients, and by code for the entries of the log. */
 import assert from 'node:assert/strict';
-import { VERSION } from '../../paxos/cluster-version.ts';
+import { SINCE, VERSION } from '../../paxos/cluster-version.ts';
 import { type Command, fitsArity } from '../declaration/command.ts';
 import { asUserCommands } from '../commands/internal/as-user.ts';
 import { inDatabaseCommands, SELECT } from '../commands/internal/databases.ts';
@@ -66,21 +66,22 @@ export function knownCommand(code: number): Command {
 }
 
 /** Whether a command, or any command that it wraps, may make the data larger. */
-export function growsData(command: Command, args: readonly string[]): boolean {
+export function growsData(command: Command, args: readonly string[], version = VERSION): boolean {
   const { code } = command;
+  if (command.onlyMoves) return version < SINCE.drainWhenFull;
   // The arity of a wrapped command has not been checked yet.
   if (command.growsWith !== undefined)
     return fitsArity(command.arity, args.length) && command.growsWith(args);
   if (!isWrapper(code)) return command.grows;
   // A session checks the command inside it, once it knows that the request is not a repetition.
   for (const inner of wrappedCommands(code, args))
-    if (inner.code !== INTERNAL.once && grows(inner)) return true;
+    if (inner.code !== INTERNAL.once && grows(inner, version)) return true;
   return false;
 }
 
-function grows({ code, args }: QueuedCommand): boolean {
+function grows({ code, args }: QueuedCommand, version: number): boolean {
   const command = commandByCode(code);
-  return command !== undefined && growsData(command, args);
+  return command !== undefined && growsData(command, args, version);
 }
 
 function indexByCode(commands: readonly Command[]): readonly (Command | undefined)[] {

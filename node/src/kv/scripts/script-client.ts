@@ -17,6 +17,7 @@ import type { StoreScope } from '../scope/store-scope.ts';
 import { commandOverheadBytes } from './command-overhead.ts';
 import { findStandIn, NOT_ALLOWED, type StandIn } from './connection-commands.ts';
 import { detached, type ScriptProtocol } from './conversions.ts';
+import { isLockRenewal } from './lock-renewal.ts';
 import { hasBudgets, isOverWorkBudget } from '../work/budgets.ts';
 
 const NO_ARGUMENTS = new ErrorReply('ERR Please specify at least one argument for this redis lib call');
@@ -180,8 +181,15 @@ export class ScriptClient {
     if (denied !== undefined) return denied;
     if (this.#isReadOnly && (command.access === 'write' || command.flags.includes('may_replicate')))
       return READ_ONLY;
-    if (command.grows && command.growsWith?.(args) !== false) return this.#growthRefusal;
+    if (command.grows && command.growsWith?.(args) !== false) return this.#refuseGrowth(command, args);
     return agreedVersion < SINCE.moreScriptCommands ? command.refuseInScript?.(args) : undefined;
+  }
+
+  #refuseGrowth(command: Command, args: readonly string[]): ErrorReply | undefined {
+    const { state, keyspace } = this.store;
+    if (this.#growthRefusal === undefined || state.agreedVersion < SINCE.drainWhenFull)
+      return this.#growthRefusal;
+    return command.onlyMoves || isLockRenewal(keyspace, command, args) ? undefined : this.#growthRefusal;
   }
 
   #execute(command: Command, args: readonly string[]): Reply {

@@ -196,7 +196,7 @@ export class PendingWrites {
     assert(command !== undefined, 'command-is-known: servers take their commands from the table');
     this.#work += workExpected(command, args.length);
     this.#expectedWork += this.costs.expectedWork(code, args);
-    if (!command.grows) {
+    if (!command.grows || command.onlyMoves) {
       this.#shrinking += 1;
       this.#shrinkingUnsealed += 1;
     }

@@ -54,6 +54,7 @@ export const BLOCKING_LIST_COMMANDS: readonly Command[] = [
     code: 307,
     since: 3,
     flags: ['write', 'denyoom', 'blocking'],
+    onlyMoves: true,
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW insert')],
     notifications: ([source, destination, from, to]) => moveNotifications(source, destination, from, to),
     ...blockingPop(([source, destination, from, to, timeout]: Arguments<5>) =>
@@ -67,6 +68,7 @@ export const BLOCKING_LIST_COMMANDS: readonly Command[] = [
     code: 308,
     since: 3,
     flags: ['write', 'denyoom', 'blocking'],
+    onlyMoves: true,
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW insert')],
     notifications: ([source, destination]) => moveNotifications(source, destination, 'RIGHT', 'LEFT'),
     ...blockingPop(([source, destination, timeout]: Arguments<3>) =>
