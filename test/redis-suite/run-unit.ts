@@ -69,7 +69,7 @@ function argumentsOf({ unit, port, skips, only, timeoutSeconds }: UnitRun, baseP
     `tests/test_helper.tcl --host 127.0.0.1 --port ${port} --baseport ${basePort} --single unit/${unit}`.split(
       ' ',
     ),
-    `--singledb --ignore-encoding --ignore-digest --durable --timeout ${timeoutSeconds}`.split(' '),
+    `--ignore-encoding --ignore-digest --durable --timeout ${timeoutSeconds}`.split(' '),
     ...DENIED_TAGS.map((tag) => ['--tags', `-${tag}`]),
     ...skips.map((name) => ['--skiptest', name]),
     ...only.map((name) => ['--only', name]),

@@ -219,6 +219,10 @@ test('docs/protocol.md lists every kind of chunk with its number', () => {
   store.state.definitions.set('setting', 'name', 'text');
   store.executor.execute(INTERNAL.beginUpload, ['1-1-1', '10', '10'], context);
   const kinds = snapshotChunks(store).map((chunk) => String(chunk[8]));
+  const withDatabase = new Store();
+  withDatabase.executor.execute(INTERNAL.inDatabase, ['1', String(codeOf('SET')), 'key', 'value'], context);
+  // The marker of a database follows the header. The table lists it by its number.
+  kinds.splice(7, 0, String(snapshotChunks(withDatabase)[1]?.[8]));
   assert.deepEqual(
     tableOf('chunks').map(([number]) => number),
     kinds,

@@ -6,8 +6,8 @@ export interface Denial {
   /**
    * `option`: SORT would read keys that it does not name. `auth`: the password is wrong, or no longer valid.
    */
-  readonly reason: 'command' | 'key' | 'channel' | 'option' | 'auth';
-  /** The name of that command, key, channel or option. */
+  readonly reason: 'command' | 'database' | 'key' | 'channel' | 'option' | 'auth';
+  /** The name of that command, database, key, channel or option. */
   readonly object: string;
 }
 
@@ -20,18 +20,27 @@ export const NOT_AUTHENTICATED: Denial = { reason: 'auth', object: 'AUTH' };
 export function denialDetails(user: string, { reason, object }: Denial): string {
   if (reason === 'auth') return 'Authentication required.';
   if (reason === 'option') return `${object} option of SORT denied due to insufficient ACL permissions.`;
+  if (reason === 'database') return `User ${user} has no permissions to access database ${object}`;
   const verb = reason === 'command' ? 'run' : 'access';
   return `User ${user} has no permissions to ${verb} the '${quotable(object)}' ${reason}`;
 }
 
 export function denialText(user: string, denial: Denial): string {
   const { reason } = denial;
+  if (reason === 'database') return 'No permissions to access database';
   return reason === 'key' || reason === 'channel'
     ? `No permissions to access a ${reason}`
     : denialDetails(user, denial);
 }
 
-const ERROR_CODES = { command: 'NOPERM', key: 'NOPERM', channel: 'NOPERM', option: 'ERR', auth: 'NOAUTH' };
+const ERROR_CODES = {
+  command: 'NOPERM',
+  database: 'NOPERM',
+  key: 'NOPERM',
+  channel: 'NOPERM',
+  option: 'ERR',
+  auth: 'NOAUTH',
+};
 
 export function denialError(user: string, denial: Denial): ErrorReply {
   return new ErrorReply(`${ERROR_CODES[denial.reason]} ${denialText(user, denial)}`);

@@ -1,6 +1,7 @@
 /** What a command of the log asks for, in the terms of ACL rules. */
 import type { Command } from '../declaration/command.ts';
 import { decodeTxn } from '../wrappers/conditional-txn.ts';
+import { namesDatabase } from '../wrappers/in-database.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../wrappers/multi-exec.ts';
 import { ErrorReply } from '../../redis/reply.ts';
@@ -37,17 +38,26 @@ export function refuseLogged(
 }
 
 /** Returns the requests that a command makes. Commands that replicas send on their own behalf make none. */
-export function requestsIn(commandOf: CommandOf, { code, args }: QueuedCommand): Iterable<Request> {
+export function requestsIn(
+  commandOf: CommandOf,
+  { code, args }: QueuedCommand,
+  database = 0,
+): Iterable<Request> {
   // A blocking command is checked each time it is tried.
   if (code === INTERNAL.beginWait) return [];
-  const own = ownRequests(commandOf, code, args);
+  const own = ownRequests(commandOf, code, args).map((request) => ({ ...request, database }));
   const wrapped = wrappedCommands(code, args);
   if (wrapped.length === 0) return own;
   // The commands of a long transaction must not all be in memory at once.
   return {
     *[Symbol.iterator]() {
       yield* own;
-      for (const inner of wrapped) yield* requestsIn(commandOf, inner);
+      let selected = namesDatabase(code) ? Number(args[0]) : database;
+      for (const inner of wrapped) {
+        yield* requestsIn(commandOf, inner, selected);
+        // If it fails, the transaction of a user is rolled back, so no later command runs elsewhere.
+        if (inner.code === INTERNAL.select) selected = Number(inner.args[0]);
+      }
     },
   };
 }

@@ -2,9 +2,11 @@
  * The rule language of `ACL SETUSER`: applies rules to a user's record, and formats a record as rules.
  * Passwords are already hashed when they arrive here.
  */
+import { SINCE, VERSION } from '../../paxos/cluster-version.ts';
+import { parseInteger } from '../../redis/integer.ts';
 import { quotable } from '../error-replies.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
-import { hasSubcommands, isCommandName } from './catalog.ts';
+import { hasSubcommands, isCommandNameIn } from './catalog.ts';
 import { CATEGORIES } from '../declaration/categories.ts';
 
 /** Each rule is compared with all of the user's rules, so this limit keeps a change within milliseconds. */
@@ -20,6 +22,8 @@ export interface SelectorRecord {
   commands: string[];
   keys: [pattern: string, access: KeyAccess][];
   channels: string[];
+  /** In ascending order. It is absent if all databases are allowed. */
+  databases?: number[];
 }
 
 /** Kept as JSON in the definitions, and so in snapshots. */
@@ -46,6 +50,8 @@ const TOO_LARGE = limitError(
 // oxlint-disable-next-line no-control-regex -- control characters are what this is about
 export const SPACE_OR_NULL = /[\0\t-\r ]/;
 
+const DATABASE_RULE = /^(?:alldbs$|resetdbs$|db=)/;
+
 const ALIASES: ReadonlyMap<string, string> = new Map(
   Object.entries({ allkeys: '~*', allchannels: '&*', allcommands: '+@all', nocommands: '-@all' }),
 );
@@ -65,14 +71,14 @@ export function newUser(): UserRecord {
   };
 }
 
-/** Whether a rule may name this command or subcommand, which is in lower case. */
-export type IsKnown = (name: string) => boolean;
-
-/** A copy of the user with all rules applied, or the error of the first that is wrong. */
+/**
+ * Returns a copy of the user with all rules applied, or the error of the first that is wrong. The commands and
+ * rules of later cluster versions are unknown.
+ */
 export function withRules(
   before: UserRecord,
   words: readonly string[],
-  isKnown: IsKnown = isCommandName,
+  version: number = VERSION,
 ): UserRecord | ErrorReply {
   const text = words.join(' ');
   if (text.length > USER_BYTES_MAX || text.split(' ').length > RULES_MAX) return TOO_LARGE;
@@ -84,7 +90,7 @@ export function withRules(
     if (count === 0)
       return new ErrorReply(`ERR Unmatched parenthesis in acl selector starting at '${quotable(first)}'.`);
     const rule = words.slice(start, start + count).join(' ');
-    const fault = applyToUser(user, rule, isKnown);
+    const fault = applyToUser(user, rule, version);
     if (fault !== undefined)
       return new ErrorReply(`ERR Error in ACL SETUSER modifier '${quotable(rule)}': ${fault}`);
     start += count;
@@ -94,7 +100,7 @@ export function withRules(
 
 // The functions that apply a rule return what is wrong with it.
 
-function applyToUser(user: UserRecord, rule: string, isKnown: IsKnown): string | undefined {
+function applyToUser(user: UserRecord, rule: string, version: number): string | undefined {
   const word = rule.toLowerCase();
   if (word === 'on' || word === 'off') user.enabled = word === 'on';
   else if (word === 'sanitize-payload' || word === 'skip-sanitize-payload') user.payloadFlag = word;
@@ -104,8 +110,8 @@ function applyToUser(user: UserRecord, rule: string, isKnown: IsKnown): string |
     user.nopass = word === 'nopass';
     user.hashes = [];
   } else if (/^[#!]/.test(rule)) return applyHash(user, rule);
-  else if (rule.startsWith('(')) return addSelector(user, rule.slice(1, -1), isKnown);
-  else return applyToSelector(user.root, rule, isKnown);
+  else if (rule.startsWith('(')) return addSelector(user, rule.slice(1, -1), version);
+  else return applyToSelector(user.root, rule, version);
   return undefined;
 }
 
@@ -123,17 +129,17 @@ function applyHash(user: UserRecord, rule: string): string | undefined {
   return undefined;
 }
 
-function addSelector(user: UserRecord, rules: string, isKnown: IsKnown): string | undefined {
+function addSelector(user: UserRecord, rules: string, version: number): string | undefined {
   const selector = newSelector();
   for (const rule of rules.split(' ')) {
-    const fault = applyToSelector(selector, rule, isKnown);
+    const fault = applyToSelector(selector, rule, version);
     if (fault !== undefined) return fault;
   }
   user.selectors.push(selector);
   return undefined;
 }
 
-function applyToSelector(selector: SelectorRecord, given: string, isKnown: IsKnown): string | undefined {
+function applyToSelector(selector: SelectorRecord, given: string, version: number): string | undefined {
   const rule = ALIASES.get(given.toLowerCase()) ?? given;
   const word = rule.toLowerCase();
   if (SPACE_OR_NULL.test(rule)) return SYNTAX;
@@ -141,8 +147,24 @@ function applyToSelector(selector: SelectorRecord, given: string, isKnown: IsKno
   else if (word === 'resetchannels') selector.channels = [];
   else if (/^[~%]/.test(rule)) return addKeys(selector, rule);
   else if (rule.startsWith('&')) return addChannels(selector, rule.slice(1));
-  else if (/^[+-]/.test(rule)) return addCommands(selector, word, isKnown);
+  else if (/^[+-]/.test(rule)) return addCommands(selector, word, version);
+  else if (DATABASE_RULE.test(word) && version >= SINCE.databases) return setDatabases(selector, word);
   else if (rule !== '') return SYNTAX;
+  return undefined;
+}
+
+/** As in Valkey, a rule replaces the previous list, and may name a database that does not exist yet. */
+function setDatabases(selector: SelectorRecord, rule: string): string | undefined {
+  if (rule === 'alldbs') {
+    delete selector.databases;
+    return undefined;
+  }
+  const indexes = rule === 'resetdbs' ? [] : rule.slice('db='.length).split(',').map(parseInteger);
+  if (indexes.includes(undefined)) return SYNTAX;
+  const numbers = indexes.map(Number);
+  if (numbers.some((index) => index < 0 || index >= 2 ** 31))
+    return 'The provided database ID is out of range';
+  selector.databases = [...new Set(numbers)].toSorted((one, other) => one - other);
   return undefined;
 }
 
@@ -173,12 +195,12 @@ function patternAfterAll(what: string, items: string): string {
   );
 }
 
-function addCommands(selector: SelectorRecord, rule: string, isKnown: IsKnown): string | undefined {
+function addCommands(selector: SelectorRecord, rule: string, version: number): string | undefined {
   const name = rule.slice(1);
   const isValid = name.startsWith('@')
     ? name === '@all' || CATEGORIES.some((category) => name === `@${category}`)
-    : isKnown(name);
-  const fault = isValid ? undefined : faultOfFirstArgument(rule, isKnown);
+    : isCommandNameIn(version, name);
+  const fault = isValid ? undefined : faultOfFirstArgument(rule, version);
   if (fault !== undefined) return fault;
   const isOverridden = (other: string): boolean => name === '@all' || `${other}|`.startsWith(`${name}|`, 1);
   selector.commands = [...selector.commands.filter((other) => !isOverridden(other)), rule];
@@ -186,9 +208,9 @@ function addCommands(selector: SelectorRecord, rule: string, isKnown: IsKnown): 
 }
 
 /** `+select|0` allows a command without subcommands for one first argument. */
-function faultOfFirstArgument(rule: string, isKnown: IsKnown): string | undefined {
+function faultOfFirstArgument(rule: string, version: number): string | undefined {
   const [, name = '', argument] = /^\+(.*)\|(.*)$/.exec(rule) ?? [];
-  if (!isKnown(name)) return UNKNOWN;
+  if (!isCommandNameIn(version, name)) return UNKNOWN;
   if (name.includes('|')) return 'Allowing first-arg of a subcommand is not supported';
   if (argument === '') return SYNTAX;
   return hasSubcommands(name) ? UNKNOWN : undefined;
@@ -206,6 +228,12 @@ export function channelsText({ channels }: SelectorRecord): string {
   return channels.map((pattern) => `&${pattern}`).join(' ');
 }
 
+/** Is empty if all databases are allowed, so that such a user appears as in Redis. */
+export function databasesText({ databases }: SelectorRecord): string {
+  if (databases === undefined) return '';
+  return databases.length === 0 ? 'resetdbs' : `db=${databases.join(',')}`;
+}
+
 /** Returns the rules that turn a new user into this one. */
 export function rulesText(user: UserRecord): string {
   const hashes = user.hashes.map((hash) => `#${hash}`);
@@ -215,7 +243,7 @@ export function rulesText(user: UserRecord): string {
 
 function selectorText(selector: SelectorRecord): string {
   const reset = selector.channels[0] === '*' ? '' : 'resetchannels';
-  return [keysText(selector), reset, channelsText(selector), ...selector.commands]
+  return [keysText(selector), reset, channelsText(selector), databasesText(selector), ...selector.commands]
     .filter((part) => part !== '')
     .join(' ');
 }

@@ -28,23 +28,23 @@ export class ScriptPermissions implements Permissions {
     this.#login = login;
   }
 
-  refuseCall(target: Command, args: readonly string[]): ErrorReply | undefined {
-    const denial = this.#denialOf(target, args);
+  refuseCall(target: Command, args: readonly string[], database: number): ErrorReply | undefined {
+    const denial = this.#denialOf(target, args, database);
     if (denial === undefined) return undefined;
     if (this.#denials.length < REPORTED_MAX) this.#denials.push([denial.reason, denial.object]);
     return new ErrorReply(`ERR ACL failure in script: ${denialText(this.#login.user, denial)}`);
   }
 
-  mayCall(target: Command, args: readonly string[]): boolean {
-    return this.#denialOf(target, args) === undefined;
+  mayCall(target: Command, args: readonly string[], database: number): boolean {
+    return this.#denialOf(target, args, database) === undefined;
   }
 
   withDenials(reply: Reply): Reply {
     return this.#denials.length === 0 ? reply : [DENIED, reply, this.#denials];
   }
 
-  #denialOf({ name }: Command, args: readonly string[]): Denial | undefined {
-    const request = { name: name.toLowerCase(), args };
+  #denialOf({ name }: Command, args: readonly string[], database: number): Denial | undefined {
+    const request = { name: name.toLowerCase(), args, database };
     return usersOf(this.#state).denialOf(this.#login, [request], spendSteps, this.#state.agreedVersion);
   }
 }

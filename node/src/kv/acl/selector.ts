@@ -1,4 +1,4 @@
-/** Checks requests against one set of permitted commands, keys and channels. */
+/** Checks requests against one set of permitted commands, databases, keys and channels. */
 import { Glob } from '../../redis/glob.ts';
 import {
   categoriesOf,
@@ -9,6 +9,7 @@ import {
   channelsOfCommand,
 } from './catalog.ts';
 import type { Denial } from './denial.ts';
+import { databasesOf, databaseText } from './request-databases.ts';
 import type { KeyAccess, SelectorRecord } from './rules.ts';
 
 /** What a client asks for, as a Redis command. */
@@ -18,6 +19,8 @@ export interface Request {
   readonly args: readonly string[];
   /** The request also reads all keys with this prefix, as listings and watches of the HTTP API do. */
   readonly prefix?: string;
+  /** The selected database. The default is 0. */
+  readonly database?: number;
 }
 
 /** Receives the cost of a check in script steps, and may abort the check by throwing. */
@@ -47,14 +50,18 @@ export class Selector {
     this.allowsAll =
       record.commands.every((rule) => rule.startsWith('+')) &&
       record.keys.some(([pattern, access]) => pattern === '*' && access === 'RW') &&
-      record.channels[0] === '*';
+      record.channels[0] === '*' &&
+      record.databases === undefined;
   }
 
-  denialOf({ name, args, prefix }: Request, spend?: Spend, version?: number): RankedDenial | undefined {
+  denialOf(request: Request, spend?: Spend, version?: number): RankedDenial | undefined {
+    const { name, args, prefix } = request;
     spend?.(SELECTOR_STEPS);
     if (!this.#allowsCommand(name, args))
       return { reason: 'command', object: fullName(name, args), passed: 0 };
-    let passed = 1;
+    const denied = this.#deniedDatabase(request);
+    if (denied !== undefined) return { reason: 'database', object: databaseText(denied), passed: 1 };
+    let passed = 2;
     for (const { key, reads, writes } of keysOfCommand(name, args, version)) {
       if (!this.#allowsKey(key, `${reads ? 'R' : ''}${writes ? 'W' : ''}`, spend))
         return { reason: 'key', object: key, passed };
@@ -78,6 +85,11 @@ export class Selector {
     const { channels } = this.#record;
     if (isPattern) return channels[0] === '*' || channels.includes(channel);
     return this.#channels.some((glob) => matches(glob, channel, spend));
+  }
+
+  #deniedDatabase(request: Request): number | undefined {
+    const allowed = this.#record.databases;
+    return allowed === undefined ? undefined : databasesOf(request).find((each) => !allowed.includes(each));
   }
 
   #allowsKey(key: string, needed: string, spend: Spend | undefined): boolean {

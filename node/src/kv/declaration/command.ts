@@ -27,9 +27,9 @@ export interface Context {
 /** Checks the calls of a script, which the server cannot check in advance from the arguments. */
 export interface Permissions {
   /** Returns the error if this user's script may not call the command. `args` exclude the command name. */
-  refuseCall(target: Command, args: readonly string[]): ErrorReply | undefined;
+  refuseCall(target: Command, args: readonly string[], database: number): ErrorReply | undefined;
   /** Makes the same check as `refuseCall`, but adds no entry to `ACL LOG`. */
-  mayCall(target: Command, args: readonly string[]): boolean;
+  mayCall(target: Command, args: readonly string[], database: number): boolean;
 }
 
 export interface Subcommand {

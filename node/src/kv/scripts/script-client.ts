@@ -133,7 +133,13 @@ export class ScriptClient {
     if (request instanceof ErrorReply) return request;
     if (request.callable === undefined) return UNKNOWN_TO_CHECK;
     spendSteps(STEPS_PER_WORK);
-    return this.#context.permissions?.mayCall(request.callable.command, request.args) ?? true;
+    return (
+      this.#context.permissions?.mayCall(
+        request.callable.command,
+        request.args,
+        this.store.keyspace.database,
+      ) ?? true
+    );
   }
 
   #parse(words: readonly LuaValue[]): Request | ErrorReply {
@@ -177,7 +183,7 @@ export class ScriptClient {
     const { agreedVersion } = this.store.state;
     if (!fitsArity(command.arity, args.length)) return WRONG_ARITY;
     if (agreedVersion < allowedSince) return NOT_ALLOWED;
-    const denied = this.#context.permissions?.refuseCall(command, args);
+    const denied = this.#context.permissions?.refuseCall(command, args, this.store.keyspace.database);
     if (denied !== undefined) return denied;
     if (this.#isReadOnly && (command.access === 'write' || command.flags.includes('may_replicate')))
       return READ_ONLY;

@@ -106,11 +106,15 @@ export class ClientAccess {
 
   #denialOf({ name, open }: CommandEntry, args: readonly string[]): Denial | undefined {
     if (open || !this.needsChecks) return undefined;
-    const requests: Request[] = [{ name, args }];
-    if (name === 'pxkv.once') requests.push({ name: (args[2] as string).toLowerCase(), args: args.slice(3) });
+    const { client } = this.#connection;
+    const database = this.#transaction.selected ?? client.database;
+    const requests: Request[] = [{ name, args, database }];
+    if (name === 'pxkv.once')
+      requests.push({ name: (args[2] as string).toLowerCase(), args: args.slice(3), database });
     // Permissions may have changed since the commands were queued.
-    const all = requests.at(-1)?.name === 'exec' ? this.#transaction.requestsAfter(requests) : requests;
-    return usersOf(this.#server.replica).denialOf(this.#connection.client.login, all);
+    const isExec = requests.at(-1)?.name === 'exec';
+    const all = isExec ? this.#transaction.requestsAfter(requests, client.database) : requests;
+    return usersOf(this.#server.replica).denialOf(client.login, all);
   }
 
   /**

@@ -9,6 +9,7 @@ import { commandsIn } from '../../kv/acl/catalog.ts';
 import { denialDetails } from '../../kv/acl/denial.ts';
 import {
   channelsText,
+  databasesText,
   flagsOf,
   keysText,
   newUser,
@@ -162,6 +163,7 @@ function fieldsOf(selector: SelectorRecord): [string, string][] {
     ['commands', selector.commands.join(' ')],
     ['keys', keysText(selector)],
     ['channels', channelsText(selector)],
+    ...(selector.databases === undefined ? [] : [['databases', databasesText(selector)] as [string, string]]),
   ];
 }
 
@@ -183,13 +185,15 @@ function cat(table: Table, [given, category, ...more]: readonly string[]): Reply
   });
 }
 
-function dryRun(table: Table, { server }: Caller, [, name, command, ...args]: Arguments<3>): Reply {
+function dryRun(table: Table, { server, client }: Caller, [, name, command, ...args]: Arguments<3>): Reply {
   const user = usersOf(server.replica).get(name);
   if (user === undefined) return new ErrorReply(`ERR User '${quotable(name)}' not found`);
   const entry = table.get(command.toLowerCase());
   if (entry === undefined) return new ErrorReply(`ERR Command '${quotable(command)}' not found`);
   if (!fitsArity(entry.arity, args.length)) return wrongArity(entry.name);
-  const denial = entry.open ? undefined : user.denialOf({ name: entry.name, args });
+  const denial = entry.open
+    ? undefined
+    : user.denialOf({ name: entry.name, args, database: client.database });
   return denial === undefined ? OK : denialDetails(name, denial);
 }
 

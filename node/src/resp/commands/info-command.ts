@@ -196,6 +196,7 @@ function statsFields({ statistics, diagnostics, replica }: ServerContext, status
     expired_keys: status.expiredKeys,
     acl_access_denied_auth: diagnostics.denials.counts.auth,
     acl_access_denied_cmd: diagnostics.denials.counts.command,
+    acl_access_denied_db: diagnostics.denials.counts.database,
     acl_access_denied_key: diagnostics.denials.counts.key,
     acl_access_denied_channel: diagnostics.denials.counts.channel,
     evicted_keys: 0,

@@ -24,7 +24,7 @@ interface Entry {
 
 export class DenialLog {
   /** The number of denials since startup, by reason. */
-  readonly counts = { auth: 0, command: 0, key: 0, channel: 0 };
+  readonly counts = { auth: 0, command: 0, database: 0, key: 0, channel: 0 };
   /** The newest first. */
   #entries: Entry[] = [];
   #nextId = 0;

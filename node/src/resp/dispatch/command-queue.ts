@@ -32,8 +32,8 @@ export class CommandQueue implements Iterable<Queued> {
   bytes = 0;
   /** Whether the connection runs some of the commands itself. */
   hasLocal = false;
-  /** Whether the replica executes a `SELECT`. */
-  hasSelect = false;
+  /** The argument of the last `SELECT` that the replica executes. */
+  selected: number | undefined;
   readonly #commands: QueuedCommand[] = [];
   readonly #entries: LogEntry[] = [];
   #packer: CommandPacker | undefined;
@@ -52,7 +52,7 @@ export class CommandQueue implements Iterable<Queued> {
     this.#commands.push(command);
     this.bytes += bytes;
     this.hasLocal ||= command.data === undefined;
-    this.hasSelect ||= command.data?.code === INTERNAL.select;
+    if (command.data?.code === INTERNAL.select) this.selected = Number(args[0]);
     if (command.data !== undefined && this.#isLong && this.#pack(command.data.code, args)) return;
     this.#endPack();
     this.#entries.push({ code: command.data?.code ?? LOCAL, args });

@@ -48,7 +48,7 @@ export function queuedSelect(
 ): CommandEntry {
   const refusal = refuseSelect(caller, text);
   if (refusal !== undefined) return { ...entry, run: () => refusal };
-  const isSame = !transaction.selectsDatabase && text === String(caller.client.database);
+  const isSame = transaction.selected === undefined && text === String(caller.client.database);
   return isSame ? entry : { ...entry, data: SELECT };
 }
 

@@ -161,3 +161,16 @@ test('a queue has a limit, and a command beyond it makes EXEC fail', async (cont
   );
   await client.ask('exec\r\n', '-EXECABORT Transaction discarded because of previous errors.\r\n');
 });
+
+test('a failed SELECT does not let a transaction run in a database that its user may not use', async (context) => {
+  const { client, other } = await clients(context);
+  other.send('set secret 1\r\nacl setuser u on nopass ~* +@all db=99\r\n');
+  await other.expect('+OK\r\n+OK\r\n');
+  client.send('auth u any\r\nmulti\r\nselect 99\r\ndel secret\r\nexec\r\n');
+  await client.expect(
+    '+OK\r\n+OK\r\n+QUEUED\r\n+QUEUED\r\n-EXECABORT Transaction discarded because of: the transaction was rolled back ' +
+      'and has changed nothing, because its command 1 failed: ERR DB index is out of range\r\n',
+  );
+  other.send('exists secret\r\n');
+  await other.expect(':1\r\n');
+});

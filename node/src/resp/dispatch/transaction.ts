@@ -66,15 +66,19 @@ export class Transaction {
     return this.#queue.memoryBytes + this.#watchBytes + this.#watches.size * WATCH_BYTES;
   }
 
-  /** Yields `first`, and then the queued commands that need a permission. */
-  *requestsAfter(first: readonly Request[]): Generator<Request> {
+  /** Yields `first`, and then the queued commands that need a permission. They begin in `firstDatabase`. */
+  *requestsAfter(first: readonly Request[], firstDatabase = 0): Generator<Request> {
     yield* first;
-    for (const { entry, args } of this.#queue) if (!entry.open) yield { name: entry.name, args };
+    let database = firstDatabase;
+    for (const { entry, args } of this.#queue) {
+      if (!entry.open) yield { name: entry.name, args, database };
+      if (entry.data?.code === INTERNAL.select) database = Number(args[0]);
+    }
   }
 
-  /** Whether a queued `SELECT` may change the database. */
-  get selectsDatabase(): boolean {
-    return this.#queue.hasSelect;
+  /** The database that the last queued `SELECT` names, unless that is the one of the connection anyway. */
+  get selected(): number | undefined {
+    return this.#queue.selected;
   }
 
   get watchedKeys(): number {
@@ -207,7 +211,7 @@ export class Transaction {
     const nothing = commands.length === 0 && watches.length === 0;
     return {
       args: nothing ? undefined : encodeTransaction(watches, storeRevision, commands),
-      local: queue.hasLocal || queue.hasSelect,
+      local: queue.hasLocal || queue.selected !== undefined,
       finish: (outcome) => combine(queue, outcome, caller, database),
     };
   }

@@ -137,7 +137,10 @@ function executeWhole(
           ? reply
           : rolledBack(`one of its commands exceeded a limit: ${reply.limitText}`);
       }
-      if (mode === ROLLBACK_ON_ERROR.code && reply instanceof ErrorReply)
+      // The user's permissions were checked for the database that the SELECT names.
+      const mustSucceed =
+        mode === ROLLBACK_ON_ERROR.code || (code === INTERNAL.select && context.permissions !== undefined);
+      if (mustSucceed && reply instanceof ErrorReply)
         return rolledBack(`its command ${replies.length + 1} failed: ${reply.message}`);
       // The texts are held until the whole reply has been sent, and are read for the digest.
       const bytes = textBytes(reply);

@@ -1,6 +1,6 @@
 /** The commands that change users. The server has already replaced passwords with their hashes. */
-import { isCommandNameIn } from '../../acl/catalog.ts';
-import { type IsKnown, newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../../acl/rules.ts';
+import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
+import { newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../../acl/rules.ts';
 import { DEFAULT_USER, USERS_MAX, usersOf } from '../../acl/users.ts';
 import type { Command } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -35,6 +35,9 @@ export const USER_COMMANDS: readonly Command[] = [
     code: INTERNAL.manageUser,
     since: 3,
     flags: ['write'],
+    // An older replica would ignore the restriction. Quotes within the patterns of a record are escaped.
+    versionOfArguments: ([, record]) =>
+      record?.includes('"databases":') === true ? SINCE.databases : VERSION_OLDEST,
     run: manageUser,
   }),
 ];
@@ -55,9 +58,9 @@ export function refuseUserName(name: string): ErrorReply | undefined {
 }
 
 function setUser(store: StoreScope, [, name, ...rules]: Arguments<2>): Reply {
-  const isKnown: IsKnown = (ruleName) => isCommandNameIn(store.state.agreedVersion, ruleName);
   const user: UserRecord | ErrorReply =
-    refuseUserName(name) ?? withRules(usersOf(store.state).get(name)?.record ?? newUser(), rules, isKnown);
+    refuseUserName(name) ??
+    withRules(usersOf(store.state).get(name)?.record ?? newUser(), rules, store.state.agreedVersion);
   return user instanceof ErrorReply ? user : saveUser(store, name, JSON.stringify(user));
 }
 
