@@ -66,6 +66,22 @@ compareWith(
     COMMAND GETKEYSANDFLAGS MSETEX 2 a 1 b 2 NX; COMMAND GETKEYSANDFLAGS DELEX a`),
 );
 
+const WRITE_ONLY_USER = 'ACL SETUSER writer on nopass +@all %W~*; AUTH writer any';
+
+compareWith(
+  'Redis 8',
+  'conditions need no read permission',
+  requests(`${WRITE_ONLY_USER}; SET a 1 IFNE 1; SET a 2 IFEQ 1; SET a 3 IFEQ 2 GET; SET a old IFDNE ${OLD_DIGEST}
+    DIGEST a; DELEX a IFEQ 1; DELEX a IFDEQ ${OLD_DIGEST}; COMMAND GETKEYSANDFLAGS SET a 1 IFEQ 2
+    COMMAND GETKEYSANDFLAGS DELEX a IFEQ 1`),
+);
+
+compareWith(
+  'Valkey',
+  'conditions need no read permission',
+  requests(`${WRITE_ONLY_USER}; SET a 1; SET a 2 IFEQ 1; DELIFEQ a 2; COMMAND GETKEYSANDFLAGS DELIFEQ a 1`),
+);
+
 compareWith('Redis 8', 'conditions in transactions and scripts', [
   ...requests(`MULTI; MSETEX 2 a 1 b 2; SET a 2 IFEQ 1; SET a 3 IFEQ 1; DELEX b IF 1; DELEX b IFNE 1
     BITOP DIFF c a; BITOP ONE c a b; EXEC; WATCH a; SET a 3 IFEQ 1; DELEX a IFEQ 1; MULTI; GET a; EXEC`),

@@ -83,8 +83,8 @@ export function fullName(name: string, args: readonly string[]): string {
 }
 
 /** `name` may be in any case here. `args` do not include it. */
-export function keysOfCommand(name: string, args: readonly string[], version?: number): KeyUse[] {
-  return keysBySpecs(keySpecsOf(fullName(name.toLowerCase(), args)), args, version);
+export function keysOfCommand(name: string, args: readonly string[]): KeyUse[] {
+  return keysBySpecs(keySpecsOf(fullName(name.toLowerCase(), args)), args);
 }
 
 export function channelsOfCommand(name: string, args: readonly string[]): readonly string[] {

@@ -33,7 +33,7 @@ export function refuseLogged(
     return first === undefined ? undefined : NO_LONGER_OPEN;
   }
   const inner = decodeAsUser(args);
-  const denial = users.denialOf(inner, requestsIn(commandOf, inner), spend, version);
+  const denial = users.denialOf(inner, requestsIn(commandOf, inner), spend);
   return denial === undefined ? undefined : denialError(inner.user, denial);
 }
 

@@ -45,7 +45,7 @@ export class ScriptPermissions implements Permissions {
 
   #denialOf({ name }: Command, args: readonly string[], database: number): Denial | undefined {
     const request = { name: name.toLowerCase(), args, database };
-    return usersOf(this.#state).denialOf(this.#login, [request], spendSteps, this.#state.agreedVersion);
+    return usersOf(this.#state).denialOf(this.#login, [request], spendSteps);
   }
 }
 

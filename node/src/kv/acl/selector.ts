@@ -54,7 +54,7 @@ export class Selector {
       record.databases === undefined;
   }
 
-  denialOf(request: Request, spend?: Spend, version?: number): RankedDenial | undefined {
+  denialOf(request: Request, spend?: Spend): RankedDenial | undefined {
     const { name, args, prefix } = request;
     spend?.(SELECTOR_STEPS);
     if (!this.#allowsCommand(name, args))
@@ -62,7 +62,7 @@ export class Selector {
     const denied = this.#deniedDatabase(request);
     if (denied !== undefined) return { reason: 'database', object: databaseText(denied), passed: 1 };
     let passed = 2;
-    for (const { key, reads, writes } of keysOfCommand(name, args, version)) {
+    for (const { key, reads, writes } of keysOfCommand(name, args)) {
       if (!this.#allowsKey(key, `${reads ? 'R' : ''}${writes ? 'W' : ''}`, spend))
         return { reason: 'key', object: key, passed };
       passed += 1;

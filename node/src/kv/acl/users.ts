@@ -49,11 +49,11 @@ export class User {
     return enabled && (nopass || proof === PROOF.file || hashes.some((hash) => hash.startsWith(proof)));
   }
 
-  denialOf(request: Request, spend?: Spend, version?: number): Denial | undefined {
+  denialOf(request: Request, spend?: Spend): Denial | undefined {
     if (this.mayDoAll) return undefined;
     let furthest: RankedDenial | undefined;
     for (const selector of this.#selectors) {
-      const denial = selector.denialOf(request, spend, version);
+      const denial = selector.denialOf(request, spend);
       if (denial === undefined) return undefined;
       if (furthest === undefined || denial.passed > furthest.passed) furthest = denial;
     }
@@ -106,15 +106,12 @@ export class Users {
     return user !== DEFAULT_USER || !this.isDefaultOpen;
   }
 
-  /**
-   * Returns the denial of the first request that is not allowed. The state machine must pass the agreed
-   * cluster version, because a newer option may need a further permission.
-   */
-  denialOf(login: Login, requests: Iterable<Request>, spend?: Spend, version?: number): Denial | undefined {
+  /** Returns the denial of the first request that is not allowed. */
+  denialOf(login: Login, requests: Iterable<Request>, spend?: Spend): Denial | undefined {
     const user = this.of(login);
     if (user === undefined) return NOT_AUTHENTICATED;
     for (const request of requests) {
-      const denial = user.denialOf(request, spend, version);
+      const denial = user.denialOf(request, spend);
       if (denial !== undefined) return denial;
     }
     return undefined;

@@ -1,5 +1,4 @@
 /** The keys that a request names. Arguments may be anything that a client sends: nothing here throws. */
-import { VERSION } from '../../paxos/cluster-version.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import { KEY_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX } from '../limits.ts';
@@ -40,10 +39,10 @@ export function keysOfRequest({ keySpecs, subcommands }: Command, args: readonly
  * Malformed arguments may leave keys undetermined. These are omitted, since the command refuses such a
  * request.
  */
-export function keysBySpecs(specs: readonly KeySpec[], args: readonly string[], version = VERSION): KeyUse[] {
+export function keysBySpecs(specs: readonly KeySpec[], args: readonly string[]): KeyUse[] {
   const uses: KeyUse[] = [];
   for (const spec of specs) {
-    const flags = (spec.accessOf?.(args, version) ?? spec.access).split(' ');
+    const flags = (spec.accessOf?.(args) ?? spec.access).split(' ');
     const reads = flags.includes('access');
     const writes = flags.some((flag) => WRITING_FLAGS.has(flag));
     for (const key of keysAt(spec.place, args)) uses.push({ key, flags, reads, writes });

@@ -28,8 +28,8 @@ export interface KeySpec {
   readonly place: KeyPlace;
   /** The most that the command can do to these keys. */
   readonly access: KeyAccess;
-  /** What one request does, if that depends on its options. The cluster version decides which exist. */
-  readonly accessOf?: (args: readonly string[], version: number) => KeyAccess;
+  /** What one request does, if that depends on its options. */
+  readonly accessOf?: (args: readonly string[]) => KeyAccess;
 }
 
 /** The older description that `COMMAND INFO` also returns. A `last` of −1 is the last argument. */

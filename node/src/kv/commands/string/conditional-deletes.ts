@@ -15,7 +15,7 @@ export const CONDITIONAL_DELETE_COMMANDS: readonly Command[] = [
     code: 486,
     since: 4,
     flags: ['write', 'fast'],
-    keys: [keyAt(1, 'RM access delete')],
+    keys: [keyAt(1, 'RM delete')],
     run(keyspace, [key, expected]) {
       const record = keyspace.findOf('string', key);
       if (record === undefined || !meetsValueCondition(keyspace, record, 'IFEQ', expected)) return 0;
@@ -26,15 +26,15 @@ export const CONDITIONAL_DELETE_COMMANDS: readonly Command[] = [
   command({
     syntax: 'DELEX key [IFEQ value|IFNE value|IFDEQ digest|IFDNE digest]',
     summary: 'Delete a key if its value meets a condition',
-    difference: 'From Redis 8.4. A condition needs permission to read the key',
+    difference: 'From Redis 8.4',
     group: 'string',
     code: 488,
     since: 4,
     flags: ['write', 'fast'],
     keys: [
       {
-        ...keyAt(1, 'RW access delete'),
-        accessOf: (args) => (args.length > 1 ? 'RW access delete' : 'RM delete'),
+        ...keyAt(1, 'RW delete'),
+        accessOf: (args) => (args.length > 1 ? 'RW delete' : 'RM delete'),
       },
     ],
     event: 'del',

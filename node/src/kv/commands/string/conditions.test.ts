@@ -92,7 +92,7 @@ test('a condition needs permission to read the key, and the values of MSETEX are
     );
     return reply instanceof ErrorReply && reply.message.startsWith('NOPERM');
   };
-  const allowed = ['SET a IFEQ', 'DELEX a', 'SET b 1 IFEQ 2', 'DELEX b IFEQ 1', 'MSETEX 2 a x b y NX'];
-  const denied = ['SET a 1 IFEQ 2', 'SET a 1 IFNE 2', 'DELEX a IFEQ 1', 'MSETEX 2 a b x a'];
+  const allowed = ['SET a 1 IFEQ 2', 'DELEX a IFEQ 1', 'DELIFEQ a 1', 'MSETEX 2 a x b y NX'];
+  const denied = ['SET a 1 IFEQ 2 GET', 'DIGEST a', 'DELEX c IFEQ 1', 'MSETEX 2 a b x a'];
   assert.deepEqual([...allowed, ...denied].filter(isDenied), denied);
 });

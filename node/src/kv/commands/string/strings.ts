@@ -45,7 +45,7 @@ export const STRING_COMMANDS: readonly Command[] = [
       'SET key value [NX|XX|IFEQ value|IFNE value|IFDEQ digest|IFDNE digest] [GET] [EX seconds|PX milliseconds|EXAT unix-seconds|PXAT unix-milliseconds|KEEPTTL]',
     summary: 'Set the value of a key',
     difference:
-      'Conditions on the value are from Redis 8.4. They need version 4, and permission to read the key',
+      'Conditions on the value are from Redis 8.4, and need version 4',
     group: 'string',
     code: 2,
     since: 1,
@@ -261,10 +261,10 @@ function hasKeyword(args: readonly string[], start: number, keywords: readonly s
   return false;
 }
 
-/** A condition reveals whether a guess of the value is right, so it counts as a read. */
-function accessOfSet(args: readonly string[], version: number): KeyAccess {
-  const compares = version >= SINCE.newerOptions && hasKeyword(args, 2, VALUE_CONDITIONS);
-  return compares || hasOption(args, 2, /^get$/i) ? 'RW access update' : 'OW update';
+/** As in Redis, a condition on the value needs no read permission. */
+function accessOfSet(args: readonly string[]): KeyAccess {
+  if (hasOption(args, 2, /^get$/i)) return 'RW access update';
+  return hasKeyword(args, 2, VALUE_CONDITIONS) ? 'RW update' : 'OW update';
 }
 
 /** Returns the deadline that the options ask for, or 0 if they have none. `name` is in lower case. */
