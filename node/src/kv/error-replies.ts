@@ -50,3 +50,8 @@ export function quotable(text: string): string {
 }
 
 export const NO_SUCH_DATABASE = new ErrorReply('ERR DB index is out of range');
+
+/** `name` is that of the command, in upper case. */
+export function unknownSubcommand(name: string, given: string): ErrorReply {
+  return new ErrorReply(`ERR unknown subcommand '${quotable(given)}'. Try ${name} HELP.`);
+}

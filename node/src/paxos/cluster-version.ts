@@ -77,8 +77,10 @@ export const SINCE = {
   chargedBytes: 4,
   /** A snapshot stores a long element of a collection in pieces. */
   elementPieces: 4,
-  /** `RESTORE` accepts the payloads of Redis and Valkey. */
+  /** `RESTORE` and `FUNCTION RESTORE` accept the payloads of Redis and Valkey. */
   redisPayloads: 4,
+  /** An unknown subcommand is reported as unknown, even if the user may not run its command. */
+  unknownSubcommands: 4,
   /** A follower that is behind tells the leader, which slows writers down. */
   pacing: 4,
   /** The setting `work-budget` and the memory budget replace the limits in `kv/older-limits.ts`. */

@@ -82,6 +82,11 @@ export function fullName(name: string, args: readonly string[]): string {
   return ENTRIES.has(full) ? full : name;
 }
 
+/** Returns the first argument if the command consists of subcommands, and none has that name. */
+export function unknownSubcommandOf(name: string, args: readonly string[]): string | undefined {
+  return CONTAINERS.has(name) && fullName(name, args) === name ? args[0] : undefined;
+}
+
 /** `name` may be in any case here. `args` do not include it. */
 export function keysOfCommand(name: string, args: readonly string[]): KeyUse[] {
   return keysBySpecs(keySpecsOf(fullName(name.toLowerCase(), args)), args);

@@ -1,5 +1,5 @@
 /** Why a user may not do something, in the words of Redis 7.2. */
-import { quotable } from '../error-replies.ts';
+import { quotable, unknownSubcommand } from '../error-replies.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 
 export interface Denial {
@@ -9,6 +9,8 @@ export interface Denial {
   readonly reason: 'command' | 'database' | 'key' | 'channel' | 'option' | 'auth';
   /** The name of that command, database, key, channel or option. */
   readonly object: string;
+  /** Set if the denied command was given a subcommand that does not exist. */
+  readonly unknownSubcommand?: string | undefined;
 }
 
 /** The context in which the denied request was made. */
@@ -44,4 +46,9 @@ const ERROR_CODES = {
 
 export function denialError(user: string, denial: Denial): ErrorReply {
   return new ErrorReply(`${ERROR_CODES[denial.reason]} ${denialText(user, denial)}`);
+}
+
+/** Clients probe for features with subcommands, and recognize only this error as a missing feature. */
+export function errorInsteadOf({ object, unknownSubcommand: given }: Denial): ErrorReply | undefined {
+  return given === undefined ? undefined : unknownSubcommand(object.toUpperCase(), given);
 }

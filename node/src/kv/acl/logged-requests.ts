@@ -1,4 +1,5 @@
 /** What a command of the log asks for, in the terms of ACL rules. */
+import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Command } from '../declaration/command.ts';
 import { decodeTxn } from '../wrappers/conditional-txn.ts';
 import { namesDatabase } from '../wrappers/in-database.ts';
@@ -8,7 +9,7 @@ import { ErrorReply } from '../../redis/reply.ts';
 import { wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';
 import { hasSubcommands } from './catalog.ts';
-import { denialError } from './denial.ts';
+import { denialError, errorInsteadOf } from './denial.ts';
 import type { Request, Spend } from './selector.ts';
 import type { Users } from './users.ts';
 
@@ -34,7 +35,9 @@ export function refuseLogged(
   }
   const inner = decodeAsUser(args);
   const denial = users.denialOf(inner, requestsIn(commandOf, inner), spend);
-  return denial === undefined ? undefined : denialError(inner.user, denial);
+  if (denial === undefined) return undefined;
+  const unknown = version >= SINCE.unknownSubcommands ? errorInsteadOf(denial) : undefined;
+  return unknown ?? denialError(inner.user, denial);
 }
 
 /** Returns the requests that a command makes. Commands that replicas send on their own behalf make none. */

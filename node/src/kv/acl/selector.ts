@@ -7,6 +7,7 @@ import {
   keysOfCommand,
   optionWithKeyPattern,
   channelsOfCommand,
+  unknownSubcommandOf,
 } from './catalog.ts';
 import type { Denial } from './denial.ts';
 import { databasesOf, databaseText } from './request-databases.ts';
@@ -57,8 +58,10 @@ export class Selector {
   denialOf(request: Request, spend?: Spend): RankedDenial | undefined {
     const { name, args, prefix } = request;
     spend?.(SELECTOR_STEPS);
-    if (!this.#allowsCommand(name, args))
-      return { reason: 'command', object: fullName(name, args), passed: 0 };
+    if (!this.#allowsCommand(name, args)) {
+      const unknownSubcommand = unknownSubcommandOf(name, args);
+      return { reason: 'command', object: fullName(name, args), unknownSubcommand, passed: 0 };
+    }
     const denied = this.#deniedDatabase(request);
     if (denied !== undefined) return { reason: 'database', object: databaseText(denied), passed: 1 };
     let passed = 2;

@@ -6,7 +6,7 @@
 import { authenticate, type ClientLogin } from '../../auth/passwords.ts';
 import { catchUp, ReplicaAsUser, type RequestTarget } from '../../auth/replica-as-user.ts';
 import { fullName } from '../../kv/acl/catalog.ts';
-import { type Denial, type DenialContext, denialError } from '../../kv/acl/denial.ts';
+import { type Denial, type DenialContext, denialError, errorInsteadOf } from '../../kv/acl/denial.ts';
 import type { Request } from '../../kv/acl/selector.ts';
 import { ANONYMOUS, DEFAULT_USER, type User, usersOf } from '../../kv/acl/users.ts';
 import { type ErrorReply, OK } from '../../redis/reply.ts';
@@ -90,8 +90,7 @@ export class ClientAccess {
     arrivedMs: number,
   ): ErrorReply | Failure | 'later' | undefined {
     const denial = this.#denialOf(entry, args);
-    // Clients probe for features with subcommands, and recognize only this error as a missing feature.
-    const unknown = denial === undefined ? undefined : refuseUnknownSubcommand(entry, args);
+    const unknown = denial && (refuseUnknownSubcommand(entry, args) ?? errorInsteadOf(denial));
     if (unknown !== undefined) return unknown;
     const need = denial === undefined ? entry.guarded && this.#needOfUsers(entry, args) : 'wanted';
     // An earlier transaction of this client may change users, too.

@@ -3,6 +3,7 @@ import { test, type TestContext } from 'node:test';
 import { passwordHash } from '../../auth/passwords.ts';
 import { secretsOf } from '../../auth/testing/secret-files.ts';
 import { categoriesOf, hasSubcommands, isCommandName, keySpecsOf } from '../../kv/acl/catalog.ts';
+import { encodeAsUser } from '../../kv/wrappers/as-user-command.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { Failure } from '../../replica/replica-api.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
@@ -182,4 +183,32 @@ test('an unknown subcommand is reported as unknown, and is not logged as a denia
   await admin.ask('ACL LOG\n', '*0\r\n');
   for (const known of ['client list', 'OBJECT HELP', 'object encoding a', 'COMMAND'])
     await ask(ann, known, /^-NOPERM.*\r\n/);
+});
+
+test('the same holds in scripts, in PXKV.ONCE, and when a permission is lost before EXEC', async (t) => {
+  const { admin, ann, setUser } = await start(t, '-@all +eval +multi +exec +pxkv.once +object ~*');
+  const unknown = "-ERR unknown subcommand 'nothing'. Try XINFO HELP.\r\n";
+  await ann.ask(`EVAL "return redis.pcall('xinfo', 'nothing')" 0\n`, unknown);
+  await ann.ask('PXKV.ONCE 0123456789abcdef 1 XINFO nothing\n', unknown);
+  await ann.ask('MULTI\nOBJECT nothing\n', `${OK}+QUEUED\r\n`);
+  setUser('ann -object');
+  await ask(ann, 'EXEC', /^-EXECABORT.*unknown subcommand 'nothing'.*\r\n/);
+  await admin.ask('ACL LOG\n', '*0\r\n');
+});
+
+test('an unknown subcommand in the log is a denial only below version 4', async (t) => {
+  const { store } = (await start(t, '-@all +eval')).replica;
+  const login = { user: 'ann', proof: passwordHash('sesame').slice(0, 12) };
+  const apply = (name: string, ...args: string[]): string => {
+    const logged = encodeAsUser(login, COMMANDS.find((each) => each.name === name)?.code ?? 0, args);
+    return JSON.stringify(store.executor.execute(INTERNAL.asUser, logged, { nowMs: 0, random: 0 }));
+  };
+  for (const [version, expected] of [
+    [4, /unknown subcommand/],
+    [3, /no permissions to run the 'xgroup' command/],
+  ] as const) {
+    store.state.agreedVersion = version;
+    assert.match(apply('XGROUP', 'nothing'), expected);
+    assert.match(apply('EVAL', "return redis.pcall('xgroup', 'nothing')", '0'), expected);
+  }
 });

@@ -4,7 +4,7 @@
  */
 import type { ClientLogin } from '../../auth/passwords.ts';
 import { type Command, wrongArity, fitsArity } from '../../kv/declaration/command.ts';
-import { quotable } from '../../kv/error-replies.ts';
+import { unknownSubcommand } from '../../kv/error-replies.ts';
 import { ErrorReply, Status } from '../../redis/reply.ts';
 import type { CommandResult } from '../wire/client-reply.ts';
 import type { Client, ClientHandle } from '../client/client.ts';
@@ -178,9 +178,6 @@ export function containerCommand(
   };
 }
 
-export function unknownSubcommand(name: string, given: string): ErrorReply {
-  return new ErrorReply(`ERR unknown subcommand '${quotable(given)}'. Try ${name} HELP.`);
-}
 
 export function helpLines({ name, subcommands }: CommandFacts): Status[] {
   const lines = subcommands.flatMap((each) => [

@@ -4,12 +4,11 @@ import { wrongArity, fitsArity } from '../../kv/declaration/command.ts';
 import type { Command } from '../../kv/declaration/command.ts';
 import { asKeyword } from '../../kv/declaration/keyword.ts';
 import { refuseLongKey } from '../../kv/declaration/command-keys.ts';
-import { quotable } from '../../kv/error-replies.ts';
+import { quotable, unknownSubcommand } from '../../kv/error-replies.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import type { Client } from '../client/client.ts';
-import { unknownSubcommand } from '../commands/connection-command.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { MISSING_COMMANDS } from './missing-commands.ts';
 import {

@@ -12,7 +12,7 @@ import {
   parseSequence,
   SESSION_PATTERN,
 } from '../../kv/wrappers/session-command.ts';
-import { quotable } from '../../kv/error-replies.ts';
+import { quotable, unknownSubcommand } from '../../kv/error-replies.ts';
 import { ErrorReply, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { inDatabase } from '../../kv/wrappers/in-database.ts';
@@ -20,7 +20,7 @@ import { encodeTransaction, type QueuedCommand } from '../../kv/wrappers/multi-e
 import type { ClientReply } from '../wire/client-reply.ts';
 import type { Submission, Submit, SubmitContext, TableCommand } from './command-entry.ts';
 import { refuseData } from './command-refusal.ts';
-import { unknownSubcommand, commandFacts, describe, helpLines } from '../commands/connection-command.ts';
+import { commandFacts, describe, helpLines } from '../commands/connection-command.ts';
 import { HELP_TEXTS } from '../../kv/declaration/declaration.ts';
 
 /** A session ID has 64 random bits, so IDs do not repeat and cannot be guessed. */

@@ -3,7 +3,7 @@ import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { type Context, wrongArity } from '../../declaration/command.ts';
 import type { Run } from '../../declaration/declaration.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { quotable } from '../../error-replies.ts';
+import { quotable, unknownSubcommand } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { LongWork } from '../../work/long-work.ts';
 
@@ -33,8 +33,7 @@ export function dispatch(
   const [subcommand] = args;
   const name = subcommand.toLowerCase();
   const found = handlers.get(name);
-  if (found === undefined)
-    return new ErrorReply(`ERR unknown subcommand '${quotable(subcommand)}'. Try ${parent} HELP.`);
+  if (found === undefined) return unknownSubcommand(parent, subcommand);
   const [min, max] = found.arity;
   if (args.length - 1 < min || args.length - 1 > max) return wrongArity(`${parent.toLowerCase()}|${name}`);
   return found.run(keyspace, args, context);
