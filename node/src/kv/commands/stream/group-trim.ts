@@ -18,6 +18,8 @@ export type PlannedEntries = Pick<Stream, 'added' | 'length' | 'countBefore' | '
 const BATCH_LENGTH = 256;
 /** Comparing the next pending IDs of this many groups is one unit of work. */
 const COMPARISONS_PER_WORK = 32;
+/** After this many pending entries in a row, the end of their run is searched instead of visited. */
+const VISITED_RUN_LENGTH = 32;
 
 /** Plans to remove the oldest `count` entries, which must exist, and to acknowledge them in all groups. */
 export function planWithReferences(
@@ -52,16 +54,23 @@ function acknowledgeBetween(stream: Stream, group: StreamGroup, first: StreamId,
   }
 }
 
+export interface AcknowledgedBounds {
+  readonly countMax: number;
+  /** Only the entries before this position may be removed. */
+  readonly positionEnd: number;
+  /** Pending entries up to this ID are visited one by one. See `endOfPendingRun`. */
+  readonly visitedThrough: StreamId;
+}
+
 /**
- * Plans to remove the oldest entries to which no group refers: at most `countMax`, from the positions before
- * `positionEnd`. It visits only pending entries, and removes the range between two of them at once.
+ * Plans to remove the oldest entries to which no group refers. It removes the range between two pending
+ * entries at once, and skips a long run of entries that are pending in one group in logarithmic time.
  */
 export function planAcknowledged(
   keyspace: Keyspace,
   stream: Stream,
   entries: PlannedEntries,
-  countMax: number,
-  positionEnd: number,
+  { countMax, positionEnd, visitedThrough }: AcknowledgedBounds,
 ): PlannedTrim {
   const work = new WorkTally(keyspace);
   const groups = openGroups(keyspace, stream, work);
@@ -70,11 +79,12 @@ export function planAcknowledged(
     LAST_ID,
   );
   const end = Math.min(positionEnd, entries.countThrough(readByAll));
-  const pendingIds = pendingInAny(groups, idAt(entries, 0), work);
+  let pendingIds = pendingInAny(groups, idAt(entries, 0), work);
   // The start and the length of each range, in one array of numbers to save memory.
   const ranges: number[] = [];
   let count = 0;
-  for (let from = 0; from < end && count < countMax;) {
+  let runLength = 0;
+  for (let from = 0; from < end && count < countMax; ) {
     const id = pendingIds.next().value;
     const to = id === undefined ? end : Math.min(end, entries.countBefore(id));
     const length = Math.min(to - from, countMax - count);
@@ -83,6 +93,12 @@ export function planAcknowledged(
     if (length > 0) ranges.push(from - count, length);
     count += length;
     from = id === undefined ? end : entries.countThrough(id);
+    runLength = length > 0 ? 0 : runLength + 1;
+    if (runLength < VISITED_RUN_LENGTH || id === undefined || id < visitedThrough) continue;
+    runLength = 0;
+    const runStart = from;
+    for (const group of groups) from = endOfPendingRun(group, entries, from, end, work);
+    if (from > runStart && from < end) pendingIds = pendingInAny(groups, idAt(entries, from), work);
   }
   return () => {
     for (let at = 0; at < ranges.length; at += 2) {
@@ -91,6 +107,32 @@ export function planAcknowledged(
     }
     return count;
   };
+}
+
+/**
+ * Returns a position up to which the entries from `start` on are pending in the group, by an exponential
+ * search. It compares only counts, so each deleted entry that is still pending may hide an acknowledged one.
+ */
+function endOfPendingRun(
+  group: StreamGroup,
+  entries: PlannedEntries,
+  start: number,
+  end: number,
+  work: WorkTally,
+): number {
+  let position = start;
+  const skip = (length: number): boolean => {
+    if (position + length > end) return false;
+    work.add(4 * WORK.lookup);
+    const [first, last] = [idAt(entries, position), idAt(entries, position + length - 1)];
+    if (group.pendingCountBetween(first, last) < length) return false;
+    position += length;
+    return true;
+  };
+  let length = VISITED_RUN_LENGTH;
+  while (skip(length)) length *= 2;
+  if (position > start) for (length /= 2; length >= 1; length /= 2) skip(length);
+  return position;
 }
 
 /** Yields each ID from `first` on that is pending in at least one group, in order. */

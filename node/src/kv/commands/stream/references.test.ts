@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import * as fc from 'fast-check';
 import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { commandByName } from '../../execution/registry.ts';
 import { versionNeeded } from '../../execution/version-needed.ts';
@@ -16,8 +17,8 @@ function withPending(entries: number, groups: number): Caller {
   return client;
 }
 
-function idsOf(client: Caller): number[] {
-  return (client.call('XRANGE s - +') as [string][]).map(([id]) => Number.parseInt(id, 10));
+function idsOf(client: Caller, key = 's'): number[] {
+  return (client.call(`XRANGE ${key} - +`) as [string][]).map(([id]) => Number.parseInt(id, 10));
 }
 
 function errorOf(reply: Reply): string {
@@ -25,8 +26,8 @@ function errorOf(reply: Reply): string {
   return reply.message;
 }
 
-function workOf(line: string, groups: number): number {
-  const client = withPending(2, groups);
+function workOf(line: string, groups: number, entries = 2): number {
+  const client = withPending(entries, groups);
   const before = client.store.work.total;
   client.call(line);
   return client.store.work.total - before;
@@ -64,6 +65,36 @@ describe('deletion policies', () => {
     assert.deepEqual(idsOf(client), [2, 4, 5, 6, 7]);
     assert.equal(client.call('XADD s ACKED MAXLEN 0 8 f v'), '8-0');
     assert.deepEqual(idsOf(client), [2, 5, 7, 8]);
+  });
+
+  it('ACKED skips long runs of pending entries, and finds the acknowledged ones between them', () => {
+    const filled = withPending(600, 2);
+    const ids = Array.from({ length: 600 }, (_, index) => index + 1);
+    const range = fc.tuple(fc.nat(599), fc.constantFrom(1, 2, 40, 300));
+    const acknowledged = fc
+      .array(range, { maxLength: 6 })
+      .map((ranges) => ranges.flatMap(([start, length]) => ids.slice(start, start + length)));
+    const trims = fc.constantFrom('XTRIM c MAXLEN 0 ACKED', 'XADD c ACKED MINID 601 601 f v');
+    const property = fc.property(acknowledged, acknowledged, trims, (first, second, trim) => {
+      filled.call('COPY s c REPLACE');
+      filled.call(`XACK c g0 0 ${first.join(' ')}`.trim());
+      filled.call(`XACK c g1 0 ${second.join(' ')}`.trim());
+      filled.call(trim);
+      const kept = ids.filter((id) => !first.includes(id) || !second.includes(id));
+      assert.deepEqual(idsOf(filled, 'c'), trim.startsWith('XADD') ? [...kept, 601] : kept);
+    });
+    fc.assert(property, { numRuns: 40 });
+  });
+
+  it('ACKED is charged about the same for 200 pending entries as for 5,000', () => {
+    for (const line of ['XADD s ACKED MAXLEN 10 * f v', 'XTRIM s MAXLEN 10 ACKED'])
+      assert(workOf(line, 2, 5_000) < 2 * workOf(line, 2, 200), line);
+  });
+
+  it('XTRIM with ACKED does not mistake a deleted pending entry for an acknowledged one', () => {
+    const client = withPending(300, 1);
+    for (const line of ['XDEL s 150', 'XACK s g0 151']) client.call(line);
+    assert.equal(client.call('XTRIM s MAXLEN 0 ACKED'), 1);
   });
 
   it('DELREF trims many pending entries, and keeps those that were deleted earlier pending', () => {

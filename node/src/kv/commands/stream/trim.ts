@@ -2,7 +2,7 @@
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { addIntegers } from '../../../redis/integer.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
-import type { StreamId } from '../../collections/stream/stream-id.ts';
+import { FIRST_ID, type StreamId } from '../../collections/stream/stream-id.ts';
 import type { Stream } from '../../collections/stream/stream.ts';
 import { ArgumentReader, catchRefusal, refuse } from '../../declaration/argument-reader.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
@@ -117,14 +117,13 @@ export function planTrim(
   const count = Math.min(excess, countMax);
   if (count === 0) return trimNothing;
   if (policy === 'DELREF') return planWithReferences(keyspace, stream, entries, count);
-  // To reach `MAXLEN`, later entries are removed in place of those to which a group refers.
-  return planAcknowledged(
-    keyspace,
-    stream,
-    entries,
-    count,
-    typeof threshold === 'string' ? excess : entries.length,
-  );
+  return planAcknowledged(keyspace, stream, entries, {
+    countMax: count,
+    // To reach `MAXLEN`, later entries are removed in place of those to which a group refers.
+    positionEnd: typeof threshold === 'string' ? excess : entries.length,
+    // `XTRIM` must be exact. `XADD` runs for every entry, so it must be fast even after deletions.
+    visitedThrough: addedId === undefined ? stream.highestDeletedId : FIRST_ID,
+  });
 }
 
 function trimNothing(): number {

@@ -79,7 +79,7 @@ test('MSETEX sets all keys or none', () => {
   assert.deepEqual(replies(caller, 'MSETEX 1 a 5; PTTL a; MSETEX 2 a 6 b 6 PXAT 1; DBSIZE'), [1, -1, 1, 1]);
 });
 
-test('a condition needs permission to read the key, and the values of MSETEX are not keys', () => {
+test('a condition needs no permission to read the key, and the values of MSETEX are not keys', () => {
   const { executor } = new Caller().store;
   const context = { nowMs: 1, random: 0 };
   executor.execute(INTERNAL.setUser, 'SETUSER ann on nopass +@all %W~a ~b'.split(' '), context);
