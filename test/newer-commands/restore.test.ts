@@ -1,4 +1,4 @@
-/** `RESTORE` of what real servers dump, in each of their encodings. */
+/** `RESTORE` and `FUNCTION RESTORE` of what real servers dump, in each of their encodings. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
@@ -69,6 +69,26 @@ const FIELD_TTLS = [3, 700].map((count): Value => [
   [...HASH_READS, 'HPEXPIRETIME k FIELDS 3 f1 f2 f3'],
 ]);
 
+function contentOf(bulk: string | undefined = ''): string {
+  return bulk.slice(bulk.indexOf('\n') + 1, -2);
+}
+
+async function compareLibraries(ours: RespConnection, theirs: RespConnection): Promise<void> {
+  for (const name of ['a', 'b']) {
+    const body = `redis.register_function('${name}', function() return '${name.repeat(99)}' end)`;
+    await theirs.ask('FUNCTION', 'LOAD', 'REPLACE', `#!lua name=${name}\n${body}`);
+  }
+  const payload = contentOf(await theirs.ask('FUNCTION', 'DUMP'));
+  const requests = [
+    ['FUNCTION', 'FLUSH'],
+    ...['APPEND', 'REPLACE', 'FLUSH'].map((policy) => ['FUNCTION', 'RESTORE', payload, policy]),
+    ['FUNCTION', 'RESTORE', payload.slice(1)],
+    ['FUNCTION', 'LIST', 'LIBRARYNAME', 'a', 'WITHCODE'],
+    ['FCALL', 'b', '0'],
+  ];
+  assert.deepEqual(await ours.pipeline(requests), await theirs.pipeline(requests));
+}
+
 async function compare(t: TestContext, port: number, values: readonly Value[]): Promise<void> {
   const replica = new StoreReplica();
   replica.nowMs = Date.now();
@@ -80,12 +100,12 @@ async function compare(t: TestContext, port: number, values: readonly Value[]): 
     for (const [writes, reads] of values) {
       const title = writes[0]?.slice(0, 40);
       await theirs.pipeline(['DEL k', ...writes].map((line) => line.split(' ')));
-      const bulk = (await theirs.ask('DUMP', 'k')) as string;
-      const payload = bulk.slice(bulk.indexOf('\n') + 1, -2);
+      const payload = contentOf(await theirs.ask('DUMP', 'k'));
       assert.equal(await ours.ask('RESTORE', 'k', '0', payload, 'REPLACE'), '+OK\r\n', title);
       const requests = ['TYPE k', ...reads].map((line) => line.split(' '));
       assert.deepEqual(await ours.pipeline(requests), await theirs.pipeline(requests), title);
     }
+    await compareLibraries(ours, theirs);
   }
 }
 

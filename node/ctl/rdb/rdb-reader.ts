@@ -1,10 +1,18 @@
 /** Reads Redis's snapshot format, from a file or from a replication link, key by key. */
-import { asFailure, type ByteInput, Cursor } from '../redis/byte-input.ts';
+import { asFailure, type ByteInput, type Cursor } from '../redis/byte-input.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
-import { Checksum, CRC_64_BYTES, PAYLOAD_FOOTER_BYTES } from '../../src/redis/rdb/checksum.ts';
-import { damaged, readByte, readLength, readString, readTimeMs } from '../../src/redis/rdb/encodings.ts';
+import { Checksum, CRC_64_BYTES } from '../../src/redis/rdb/checksum.ts';
+import {
+  damaged,
+  readByte,
+  readLength,
+  readString,
+  readTimeMs,
+  textOfStored,
+} from '../../src/redis/rdb/encodings.ts';
+import { LIBRARY_OPCODE, storedLibraries } from '../../src/redis/rdb/libraries.ts';
 import { KEY_METADATA, skipKeyMetadata, skipModuleData } from '../../src/redis/rdb/module-data.ts';
 import { decodeWhole } from './decoding.ts';
 import { keyParts, skipValue } from './values.ts';
@@ -20,7 +28,7 @@ const OPCODE = {
   /** Valkey's meaning of `KEY_METADATA`. */
   slotImport: 243,
   slotSizes: 244,
-  library: 245,
+  library: LIBRARY_OPCODE,
   moduleData: 247,
   idleTime: 248,
   frequency: 249,
@@ -127,17 +135,11 @@ export function isCopied(database: number, chosen: number | undefined): boolean 
 
 /** The code of the libraries in a payload of Redis's `FUNCTION DUMP`. */
 export function librariesIn(payload: string): string[] {
-  const cursor = new Cursor(Buffer.from(payload, 'latin1'));
-  const libraries: string[] = [];
   try {
-    while (cursor.at < payload.length - PAYLOAD_FOOTER_BYTES) {
-      if (cursor.byte() !== OPCODE.library) throw damaged('a payload of functions holds something else');
-      libraries.push(readString(cursor));
-    }
+    return Array.from(storedLibraries(Buffer.from(payload, 'latin1')), textOfStored);
   } catch (error) {
     throw asFailure(error);
   }
-  return libraries;
 }
 
 function readSecondsAsMs(cursor: Cursor): number {

@@ -32,7 +32,8 @@ export class ScriptPermissions implements Permissions {
   refuseCall(target: Command, args: readonly string[], database: number): ErrorReply | undefined {
     const denial = this.#denialOf(target, args, database);
     if (denial === undefined) return undefined;
-    const unknown = this.#state.agreedVersion >= SINCE.unknownSubcommands ? errorInsteadOf(denial) : undefined;
+    const unknown =
+      this.#state.agreedVersion >= SINCE.unknownSubcommands ? errorInsteadOf(denial) : undefined;
     if (unknown !== undefined) return unknown;
     if (this.#denials.length < REPORTED_MAX) this.#denials.push([denial.reason, denial.object]);
     return new ErrorReply(`ERR ACL failure in script: ${denialText(this.#login.user, denial)}`);

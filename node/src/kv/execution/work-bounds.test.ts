@@ -115,7 +115,9 @@ function problemsOf(
 function check(requests: readonly string[], bytesMaxOf: (request: string) => number): void {
   const problems = inEachShape(requests).flatMap((request) => {
     const outcome = run(caller.store, request, takeCountedWork);
-    const isMistyped = /syntax error|wrong number of arguments|NOGROUP/.test(errorOf(outcome.reply));
+    const isMistyped = /syntax error|wrong number of arguments|NOGROUP|Bad data format/.test(
+      errorOf(outcome.reply),
+    );
     return problemsOf(request, outcome, isMistyped || outcome.done.bytes >= bytesMaxOf(request));
   });
   assert.deepEqual(problems, []);

@@ -31,7 +31,7 @@ const NOT_FOUND = new ErrorReply('ERR Function not found');
 /** All loads count as one script when they run away. No function can have this name. */
 const LOADER = { name: 'FUNCTION LOAD', globals: FUNCTION_GLOBALS, stepsMax: LOAD_STEPS_MAX };
 
-const NO_ROOM = limitError(
+export const NO_ROOM = limitError(
   `ERR the libraries are too large: the limit is ${FUNCTIONS_MAX} functions and ${LIBRARIES_BYTES_MAX} bytes in all, remove some with FUNCTION DELETE`,
 );
 

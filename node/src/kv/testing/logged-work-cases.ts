@@ -6,6 +6,7 @@
  * part of the expected error.
  */
 import { createHash } from 'node:crypto';
+import { compressed, sealed, text } from '../../redis/testing/rdb-values.ts';
 import { numbered, requests } from './work-cases.ts';
 
 const COMMENT = `--${'x'.repeat(200_000)}\n`;
@@ -23,6 +24,11 @@ export const LOGGED_WORDS: Readonly<Record<string, readonly string[]>> = {
     `#!lua name=large\n${COMMENT}local function f(keys, args) return #args end ${FUNCTIONS}
     redis.register_function{function_name = 'reader', callback = f, flags = {'no-writes'}}`,
   ],
+  $REDIS_LIBRARY: [
+    sealed(`\xf5${text(`#!lua name=dumped\n${COMMENT}redis.register_function('g', function() end)`)}`),
+  ],
+  $REDIS_COMPRESSED: [sealed(`\xf5${compressed('ab', 1900)}`.repeat(2))],
+  $REDIS_EMPTY: [sealed('\xf5\0'.repeat(5000))],
   $PATTERNS: numbered(200, (index) => [`~prefix${index}:*`]),
   $TAGS: [`=${numbered(2000, (index) => [String(index)]).join(',')}|`],
 };
@@ -35,6 +41,8 @@ export const LOGGED_REQUESTS: readonly string[] = requests(`
   kv.function.load LOAD $LIBRARY; kv.function.load LOAD REPLACE $LIBRARY; FCALL f1 0; FCALL f2 0 $A $NAMES
   FCALL_RO reader 0; FCALL $A 0 => not found; kv.function.list LIST WITHCODE; kv.function.stats STATS
   kv.function.dump DUMP; kv.function.restore RESTORE $A => payload
+  kv.function.restore RESTORE $REDIS_LIBRARY; kv.function.restore RESTORE $REDIS_COMPRESSED => too large
+  kv.function.restore RESTORE $REDIS_EMPTY => too large
 
   kv.exec 0 0 500*(#SET,2,new,v); kv.exec 0 0 500*(#HEXISTS,2,hash:long,e1); kv.exec 0 0 9*(#GET,1,string)
   kv.exec 0 0 9*(#SET,2,new,$A); kv.exec 0 0 9*(#LRANGE,3,list:many,0,-1); kv.exec 0 0 500*(#SETBIT,3,other,9,1)

@@ -3,6 +3,7 @@
  * `work-bounds.test.ts` runs them. `@` stands for each of `SHAPES`, and a word that begins with `$` for its
  * entry in `WORDS`.
  */
+import { compressed, group, list, listpack, sealed, stream, text } from '../../redis/testing/rdb-values.ts';
 import type { Caller } from './caller.ts';
 
 export const LONG_BYTES = 512 * 1024;
@@ -14,6 +15,20 @@ export const SHAPES = ['long', 'many', 'packed'] as const;
 export function numbered(count: number, words: (index: number) => readonly string[]): string[] {
   return Array.from({ length: count }, (_, index) => words(index)).flat();
 }
+
+const NUMBERS = Array.from({ length: MANY }, (_, index) => index + 1);
+
+/** Values in Redis's RDB format. A compressed one is much larger than its payload. */
+const REDIS_VALUES: Readonly<Record<string, string>> = {
+  $RDB_STRING: `\0${text('x'.repeat(LONG_BYTES / 4))}`,
+  $RDB_COMPRESSED: `\0${compressed('ab', MANY)}`,
+  $RDB_LIST: `\x12${list(`\x02${listpack(NUMBERS)}`, `\x01${compressed('ab', MANY)}`)}`,
+  $RDB_SET: `\x02${list(...NUMBERS.map((number) => text(`e${number}`)))}`,
+  $RDB_LONG_MEMBERS: `\x02${list(...['a', 'b', 'c'].map((end) => compressed('ab', MANY, end)))}`,
+  $RDB_HASH: `\x10${listpack(NUMBERS)}`,
+  $RDB_ZSET: `\x11${listpack(NUMBERS)}`,
+  $RDB_STREAM: stream({ times: NUMBERS, lastMs: MANY, groups: [group(NUMBERS, ['ann', ...NUMBERS])] }),
+};
 
 /** The long texts differ only at their ends, which is the worst case for comparisons. */
 export const WORDS: Readonly<Record<string, readonly string[]>> = {
@@ -28,6 +43,7 @@ export const WORDS: Readonly<Record<string, readonly string[]>> = {
   $ABSENT: numbered(364, (index) => [`absent${index}`]),
   $ZEROS: numbered(364, () => ['0']),
   $GETS: numbered(20, () => ['GET', 'absent*']),
+  ...Object.fromEntries(Object.entries(REDIS_VALUES).map(([word, value]) => [word, [sealed(value)]])),
 };
 
 /** Creates the keys that the requests use. */
@@ -60,14 +76,14 @@ export function fill(caller: Caller): void {
   caller.words('HEXPIRE', 'hash:names', '1000', 'FIELDS', '1', a);
   caller.words('XADD', 'stream:wide', '1-0', ...numbered(MANY * 4, () => ['', '']));
   for (let index = 1; index <= 10; index += 1) caller.call(`XADD stream:groups ${index}-0 f v`);
-  for (const group of numbered(50, (index) => [`g${index}`])) {
-    caller.call(`XGROUP CREATE stream:groups ${group} 0`);
-    caller.call(`XREADGROUP GROUP ${group} reader STREAMS stream:groups >`);
+  for (const name of numbered(50, (index) => [`g${index}`])) {
+    caller.call(`XGROUP CREATE stream:groups ${name} 0`);
+    caller.call(`XREADGROUP GROUP ${name} reader STREAMS stream:groups >`);
   }
 }
 
-export function requests(text: string): string[] {
-  return text.trim().split(/\s*[;\n]\s*/);
+export function requests(lines: string): string[] {
+  return lines.trim().split(/\s*[;\n]\s*/);
 }
 
 const COLLECTIONS = ['hash', 'list', 'set', 'zset', 'stream'];
@@ -184,4 +200,5 @@ export const OTHER_REQUESTS: readonly string[] = [
   ...forEachType('DEL %', 'UNLINK %', 'RENAME % new', 'RENAMENX % new', 'COPY % new', 'DUMP %', 'SET % v'),
   ...forEachType('EXPIRE % 10', 'PEXPIRE % 0', 'EXPIREAT % 1900000000', 'PEXPIREAT % 1900000000000'),
   ...forEachType('RESTORE new 0 DUMP(%)', 'kv.elements % 0 100'),
+  ...Object.keys(REDIS_VALUES).map((word) => `RESTORE new 0 ${word}`),
 ];

@@ -13,7 +13,7 @@ const LENGTH_64 = 0x81;
 const INTEGER_8 = 0xc0;
 const COMPRESSED = 0xc3;
 
-interface StoredString {
+export interface StoredString {
   readonly bytes: Buffer;
   /** The length after decompression, if the bytes are compressed. */
   readonly length?: number;
@@ -53,7 +53,10 @@ export function readStoredString(cursor: ByteCursor): StoredString {
 
 /** Decompresses without announcing the memory, so it is not for values. */
 export function readString(cursor: ByteCursor): string {
-  const { bytes, length } = readStoredString(cursor);
+  return textOfStored(readStoredString(cursor));
+}
+
+export function textOfStored({ bytes, length }: StoredString): string {
   return (length === undefined ? bytes : decompress(new ByteCursor(bytes), length)).latin1Slice();
 }
 

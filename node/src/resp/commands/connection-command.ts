@@ -178,7 +178,6 @@ export function containerCommand(
   };
 }
 
-
 export function helpLines({ name, subcommands }: CommandFacts): Status[] {
   const lines = subcommands.flatMap((each) => [
     `${each.name} ${each.parameters}`.trimEnd(),

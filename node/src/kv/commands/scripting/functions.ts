@@ -1,7 +1,9 @@
 /** The subcommands of `FUNCTION`. Their arguments begin with the name of the subcommand. */
+import { SINCE } from '../../../paxos/cluster-version.ts';
 import { withLength } from '../../collections/pages/entry-text.ts';
 import type { Context } from '../../declaration/command.ts';
 import { checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
+import { openRedisLibraries } from './redis-libraries.ts';
 import { quotable } from '../../error-replies.ts';
 import { Glob } from '../../../redis/glob.ts';
 import { COPIED_BYTES, MATCH_STEPS, MATCH_STEPS_MAX, PATTERN_BYTES_MAX } from '../../limits.ts';
@@ -73,7 +75,7 @@ export const FUNCTION_SUBCOMMANDS = {
   restore: storeCommand({
     syntax: 'kv.function.restore RESTORE payload [FLUSH|APPEND|REPLACE]',
     summary: 'Load libraries from a dump',
-    difference: 'Takes dumps of PaxosKV only',
+    difference: 'Dumps of Redis and Valkey need version 4',
     group: 'internal',
     code: 591,
     since: 3,
@@ -162,13 +164,18 @@ function dump(store: StoreScope): Reply {
 function restore(store: StoreScope, args: Arguments<2>, context: Context): Reply {
   if (args.length > 3) return tooManyArguments(args);
   const policy = keywordArgument(args[2] ?? 'APPEND', ['APPEND', 'REPLACE', 'FLUSH'], WRONG_POLICY);
-  const content = openPayload(args[1]);
-  if (content === undefined) return new ErrorReply('ERR DUMP payload version or checksum are wrong');
-  const codes = [...checkedTexts(content).take(FUNCTIONS_MAX + 1)];
+  const codes = codesIn(store, args[1]);
+  if (codes === undefined) return new ErrorReply('ERR DUMP payload version or checksum are wrong');
   const added = addLibraries(store, context, codes, policy);
   // Here Redis names a library without quotes.
   if (!(added instanceof ErrorReply)) return OK;
   return added.isLimit ? added : new ErrorReply(added.message.replace(/^(ERR Library) '(\w+)'/, '$1 $2'));
+}
+
+function codesIn(store: StoreScope, payload: string): string[] | undefined {
+  const content = openPayload(payload);
+  if (content !== undefined) return [...checkedTexts(content).take(FUNCTIONS_MAX + 1)];
+  return store.state.agreedVersion >= SINCE.redisPayloads ? openRedisLibraries(store, payload) : undefined;
 }
 
 function tooManyArguments([subcommand]: readonly string[]): ErrorReply {

@@ -84,7 +84,7 @@ export function planAcknowledged(
   const ranges: number[] = [];
   let count = 0;
   let runLength = 0;
-  for (let from = 0; from < end && count < countMax; ) {
+  for (let from = 0; from < end && count < countMax;) {
     const id = pendingIds.next().value;
     const to = id === undefined ? end : Math.min(end, entries.countBefore(id));
     const length = Math.min(to - from, countMax - count);

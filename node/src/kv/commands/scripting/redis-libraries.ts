@@ -1,0 +1,45 @@
+/** The payloads of Redis's and Valkey's `FUNCTION DUMP`. They end like those of `DUMP`. */
+import { MalformedData } from '../../../redis/rdb/byte-cursor.ts';
+import { Checksum, CRC_64_BYTES } from '../../../redis/rdb/checksum.ts';
+import { textOfStored } from '../../../redis/rdb/encodings.ts';
+import { storedLibraries } from '../../../redis/rdb/libraries.ts';
+import { refuse } from '../../declaration/argument-reader.ts';
+import type { StoreScope } from '../../scope/store-scope.ts';
+import { NO_ROOM } from '../../scripts/libraries.ts';
+import { FUNCTIONS_MAX, LIBRARIES_BYTES_MAX } from '../../scripts/limits.ts';
+import { COST, COST_OF_WORK } from '../../work/long-work.ts';
+import { BAD_FORMAT } from '../../dump/payload.ts';
+import { hasRedisVersion } from '../../dump/redis-payload.ts';
+
+/** No longer payload can fit into the limits, so it is refused before its checksum is computed. */
+const PAYLOAD_BYTES_MAX = 2 * LIBRARIES_BYTES_MAX;
+
+/** Returns the code of each library, or undefined if the version or the checksum is wrong. */
+export function openRedisLibraries(store: StoreScope, payload: string): string[] | undefined {
+  if (!hasRedisVersion(payload)) return undefined;
+  if (payload.length > PAYLOAD_BYTES_MAX) refuse(NO_ROOM);
+  store.work.charge((payload.length * COST.hashedByte) / COST_OF_WORK);
+  const bytes = Buffer.from(payload, 'latin1');
+  const checksum = new Checksum();
+  checksum.add(bytes, 0, bytes.length - CRC_64_BYTES);
+  if (!checksum.matches(bytes.subarray(-CRC_64_BYTES))) return undefined;
+  try {
+    return decodeLibraries(store, bytes);
+  } catch (error) {
+    throw error instanceof MalformedData ? BAD_FORMAT : error;
+  }
+}
+
+/** The limits are checked before each decompression, because a short string can stand for a huge one. */
+function decodeLibraries(store: StoreScope, payload: Buffer): string[] {
+  const codes: string[] = [];
+  let codeBytes = 0;
+  for (const stored of storedLibraries(payload)) {
+    const length = stored.length ?? stored.bytes.length;
+    codeBytes += length;
+    if (codeBytes > LIBRARIES_BYTES_MAX || codes.length === FUNCTIONS_MAX) refuse(NO_ROOM);
+    store.work.charge((COST.lookup + length * COST.hashedByte) / COST_OF_WORK);
+    codes.push(textOfStored(stored));
+  }
+  return codes;
+}
