@@ -53,12 +53,16 @@ async function tips(port: number, names: string): Promise<string[][]> {
   return (JSON.parse(await cli(port, `--json command info ${names}`)) as Info[]).map((info) => info[7]);
 }
 
-test('COMMAND has the routing tips of Redis, but does not let clients split MSET', { skip }, async (t) => {
-  const names = 'get ttl hgetall del mget dbsize flushall keys ping script|load script|exists slowlog|len';
-  const { port } = await runServer(t, new StoreReplica());
-  assert.deepEqual(await tips(port, names), await tips(await startRedis(t), names));
-  assert.deepEqual(await tips(port, 'mset'), [[]]);
-});
+test(
+  'COMMAND has the routing tips of Redis, but does not let clients split requests',
+  { skip },
+  async (t) => {
+    const names = 'get ttl hgetall dbsize flushall keys ping script|load script|exists slowlog|len';
+    const { port } = await runServer(t, new StoreReplica());
+    assert.deepEqual(await tips(port, names), await tips(await startRedis(t), names));
+    assert.deepEqual((await tips(port, 'mset mget del unlink exists touch')).flat(), []);
+  },
+);
 
 test('redis-cli makes its help and hints of COMMAND DOCS', { skip }, async (t) => {
   const { port } = await runServer(t, new StoreReplica());

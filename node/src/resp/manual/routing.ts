@@ -1,8 +1,8 @@
 /** What `COMMAND INFO` tells cluster clients and proxies about where to send a command. */
 
 /**
- * Full command names by their tips, which have the meaning that Redis gives them. `MSET` lacks Redis's
- * `multi_shard`: it is atomic across hash slots here, and would not be if a client split it.
+ * Full command names by their tips, which have the meaning that Redis gives them. No command has Redis's
+ * `multi_shard`: `MGET`, `MSET` and `DEL` are atomic across hash slots here, unless a client splits them.
  */
 const NAMES_BY_TIPS: Readonly<Record<string, string>> = {
   nondeterministic_output: `client|info client|list cluster|getkeysinslot cluster|info cluster|links
@@ -28,8 +28,6 @@ const NAMES_BY_TIPS: Readonly<Record<string, string>> = {
   'request_policy:all_shards nondeterministic_output_order': 'keys',
   'nondeterministic_output request_policy:all_shards response_policy:special':
     'function|stats info memory|doctor memory|stats',
-  'request_policy:multi_shard': 'mget',
-  'request_policy:multi_shard response_policy:agg_sum': 'del exists touch unlink',
   'nondeterministic_output request_policy:special response_policy:special': 'scan',
 };
 
