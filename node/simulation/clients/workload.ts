@@ -19,7 +19,13 @@ import { type Call, SessionClient } from './session-client.ts';
 import type { Time } from '../cluster/time.ts';
 import { uploadCall, type UploadConnection } from './uploaded-call.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
-import { drawCollectionRead, drawCollectionWrite, drawPatch } from './collection-calls.ts';
+import {
+  drawCollectionRead,
+  drawCollectionWrite,
+  drawGroupWrite,
+  drawPatch,
+  drawStringWrite,
+} from './collection-calls.ts';
 
 export interface WorkloadOptions {
   readonly clients: number;
@@ -74,9 +80,6 @@ const CODES = {
   get: codeOf('GET'),
   set: codeOf('SET'),
   del: codeOf('DEL'),
-  delifeq: codeOf('DELIFEQ'),
-  delex: codeOf('DELEX'),
-  msetex: codeOf('MSETEX'),
   setbit: codeOf('SETBIT'),
   incrby: codeOf('INCRBY'),
   append: codeOf('APPEND'),
@@ -332,6 +335,7 @@ export class Client implements ReplySink {
     const key = this.#key();
     if (this.#drawsPatch()) return drawPatch(this.#random, key, this.#value());
     if (this.#random.chance(0.15)) return drawCollectionWrite(this.#random, key, this.#value());
+    if (this.#random.chance(0.05)) return drawGroupWrite(this.#random, this.#value());
     switch (this.#random.integer(0, 14)) {
       case 0:
         return { code: CODES.del, args: [key] };
@@ -391,17 +395,6 @@ export class Client implements ReplySink {
     return { code: INTERNAL.exec, args: encodeTransaction(watches, watched?.storeRevision ?? 0, commands) };
   }
 
-  /** These writes need version 4. The conditions are about a counter, so that they sometimes hold. */
-  #newerStringWrite(key: string): Call {
-    const number = this.#random.integer(1, 9);
-    const [counter, text] = [`n${key}`, String(number)];
-    const condition = number % 2 === 0 ? 'IFEQ' : 'IFNE';
-    if (number <= 2) return { code: CODES.delifeq, args: [counter, text] };
-    if (number <= 4) return { code: CODES.delex, args: [counter, condition, text] };
-    if (number <= 7) return { code: CODES.set, args: [counter, '1', condition, text, 'GET'] };
-    return { code: CODES.msetex, args: ['2', counter, '2', `a${key}`, text, 'PX', '500'] };
-  }
-
   /**
    * Changes of several kinds, and then a command that may reach a limit. Some of these make the data larger
    * only in a script.
@@ -413,7 +406,7 @@ export class Client implements ReplySink {
         : this.#random.pick([
             { code: CODES.del, args: [key, `l${key}`] },
             { code: CODES.lpop, args: [`l${key}`] },
-            this.#newerStringWrite(key),
+            drawStringWrite(this.#random, key),
             drawCollectionWrite(this.#random, key, this.#value()),
             this.#random.chance(0.1) ? { code: CODES.flushall, args: [] } : this.#drawScript(key),
           ]);

@@ -3,6 +3,7 @@
  */
 import { observe, REGISTER_BITS } from '../../src/kv/commands/hyperloglog/murmur-hash.ts';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
+import { xxh3 } from '../../src/redis/xxh3.ts';
 
 export const BIT_COMMANDS: ReadonlyMap<number, string> = new Map([
   [16, 'SETRANGE'],
@@ -45,6 +46,33 @@ export function executeOnBits(name: string, args: readonly string[], value: stri
   const [width = 0, offset = 0, amount = 0] = args.slice(1).map((word) => Number(word.replace('u', '')));
   const sum = (Number(`0b${bits.slice(offset, offset + width).padEnd(width, '0')}`) + amount) % 2 ** width;
   return [[sum], overwrite(bits, offset, binary(sum, width))];
+}
+
+/** Whether a newer operator of `BITOP` sets a bit, given the bits of the first source and the others. */
+export const BIT_OPERATORS: Readonly<Record<string, (first: boolean, others: boolean[]) => boolean>> = {
+  DIFF: (first, others) => first && !others.includes(true),
+  DIFF1: (first, others) => !first && others.includes(true),
+  ANDOR: (first, others) => first && others.includes(true),
+  ONE: (first, others) => [first, ...others].filter(Boolean).length === 1,
+};
+
+export function combineBits(operator: string, sources: readonly string[]): string {
+  const bits = Array.from({ length: 8 * Math.max(...sources.map(({ length }) => length)) }, (_, at) => {
+    const [first = false, ...others] = sources.map(
+      (value) => (value.charCodeAt(at >> 3) & (0x80 >> (at % 8))) > 0,
+    );
+    return Number(BIT_OPERATORS[operator]?.(first, others));
+  });
+  return overwrite('', 0, bits.join(''));
+}
+
+/** The hash function is that of the store, which other tests compare with Redis's. */
+export function digestOf(value: string): string {
+  const steps = xxh3(value.length, (start, end) => value.slice(start, end));
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value.toString(16).padStart(16, '0');
+  }
 }
 
 function binary(value: number, width: number): string {

@@ -1,17 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { knownCommand } from '../../src/kv/execution/registry.ts';
+import { wrappedCommands } from '../../src/kv/wrappers/wrapped-commands.ts';
 import { Store } from '../../src/kv/store.ts';
-import { drawCollectionRead, drawCollectionWrite, drawPatch } from '../clients/collection-calls.ts';
+import {
+  drawCollectionRead,
+  drawCollectionWrite,
+  drawGroupWrite,
+  drawPatch,
+} from '../clients/collection-calls.ts';
 import { BIT_COMMANDS } from './naive-bits.ts';
 import { COLLECTION_COMMANDS } from './naive-collections.ts';
+import { GROUP_COMMANDS } from './naive-groups.ts';
 import { HASH_COMMANDS } from './naive-hashes.ts';
 import { NaiveStore } from './naive-store.ts';
 import { Random } from '../random.ts';
 
 test('the naive types answer, expire and count in the quota as those of the store do', () => {
   const random = new Random(1);
-  const unused = new Map([...BIT_COMMANDS, ...COLLECTION_COMMANDS, ...HASH_COMMANDS]);
+  const unused = new Map([...BIT_COMMANDS, ...COLLECTION_COMMANDS, ...HASH_COMMANDS, ...GROUP_COMMANDS]);
   for (let run = 0; run < 40; run += 1) {
     const store = new Store();
     const twin = new NaiveStore();
@@ -26,8 +33,10 @@ test('the naive types answer, expire and count in the quota as those of the stor
       const value = 'v'.repeat(random.pick([1, 1, 110, 20_000]));
       const { code, args } = random.chance(0.3)
         ? drawCollectionRead(random, key)
-        : (random.chance(0.03) ? drawPatch : drawCollectionWrite)(random, key, value);
-      unused.delete(code);
+        : random.chance(0.2)
+          ? drawGroupWrite(random, value)
+          : (random.chance(0.03) ? drawPatch : drawCollectionWrite)(random, key, value);
+      for (const each of [{ code }, ...wrappedCommands(code, args)]) unused.delete(each.code);
       const { name } = knownCommand(code);
       assert.deepEqual(
         [
@@ -39,7 +48,8 @@ test('the naive types answer, expire and count in the quota as those of the stor
         [name, twin.execute(code, args, nowMs), twin.bytes, twin.revision],
       );
     }
-    for (const { key, value } of twin.contents()) assert.equal(store.keyspace.tryGetString(key) ?? '', value);
+    for (const { key, value, deadlineMs = Infinity } of twin.contents())
+      assert.equal(store.keyspace.tryGetString(key) ?? '', deadlineMs > twin.nowMs ? value : '');
   }
   assert.deepEqual([...unused.values()], []);
 });

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import type { Reply } from '../../src/redis/reply.ts';
 
 /** A member with its score, which is 0 in a set; or the id of an entry with the value of its only field. */
-type Element = readonly [name: string, value: string];
+export type Element = readonly [name: string, value: string];
 
 export interface NaiveCollection {
   readonly elements: readonly Element[];
@@ -13,6 +13,8 @@ export interface NaiveCollection {
   readonly isLarge: boolean;
   /** What it counts for in the quota. */
   readonly bytes: number;
+  /** Of a stream in `naive-groups.ts`: its pending IDs, and how many entries were added and read. */
+  readonly group?: { readonly pending: readonly string[]; readonly added: number; readonly read: number };
 }
 
 export const COLLECTION_COMMANDS: ReadonlyMap<number, string> = new Map([
@@ -79,6 +81,16 @@ export function executeOnCollection(
   }
 }
 
+/** A set that replaces the value of its key. */
+export function newSet(names: readonly string[]): NaiveCollection {
+  const isLarge = names.some(({ length }) => length > 64);
+  return members(
+    'SADD',
+    names.map((name) => [name, '0']),
+    isLarge,
+  );
+}
+
 function scoreAt(longitude: string | undefined): string {
   return PLACES.find(({ position }) => position[0] === longitude)?.score ?? assert.fail('an unknown place');
 }
@@ -113,12 +125,17 @@ function addEntry(
   const [lastMs = 0, lastNumber = 0] = present.elements.at(-1)?.[0].split('-').map(Number) ?? [];
   const id = nowMs > lastMs ? `${nowMs}-0` : `${lastMs}-${lastNumber + 1}`;
   const all = [...present.elements, [id, value] as const];
-  const sizes = all.map(([, text]) => 18 + withLength(text.length));
+  const sizes = all.map(([, text]) => entryBytes(text));
   const isLarge = present.isLarge || sizes.reduce((sum, size) => sum + size) > 512;
   const kept = sizes.slice(-lengthMax);
   const text = kept.reduce((sum, size) => sum + withLength(size), 0);
   const bytes = isLarge ? 57 + inFullPages(text + 7 * kept.length, kept.length) : 41 + text;
   return [id, { elements: all.slice(-lengthMax), isLarge, bytes }];
+}
+
+/** The ID, the field `f` and its value. */
+export function entryBytes(value: string): number {
+  return 18 + withLength(value.length);
 }
 
 function inRoomyPages(bytes: number): number {
@@ -130,6 +147,6 @@ export function inFullPages(bytes: number, count: number): number {
   return Math.floor((bytes * 12) / 11) - 6 * count;
 }
 
-function withLength(bytes: number): number {
+export function withLength(bytes: number): number {
   return bytes + Math.ceil(bytes.toString(2).length / 7);
 }

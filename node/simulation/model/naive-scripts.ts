@@ -13,7 +13,7 @@ if ARGV[2] == 'fails' then error('failed', 0) end
 if ARGV[2] == 'runs away' then string.rep('x', 2 ^ 29) end
 if ARGV[2] == 'is large' then string.rep('x', 40 * 2 ^ 20) end
 if ARGV[2] == 'takes long' then table.insert({}, -2 ^ 31 + 2, 0) end
-if ARGV[2] == 'waits' then while os.clock() < 0.0001 do server.call('MEMORY', 'USAGE', 'l' .. KEYS[1]) end end
+if ARGV[2] == 'waits' then while os.clock() < 0.0001 do length = server.call('MEMORY', 'USAGE', 'l' .. KEYS[1]) end end
 return {count, length}`;
 export const SCRIPT_SHA = hash('sha1', SCRIPT);
 export const SCRIPT_ENDINGS = ['returns', 'waits', 'fails', 'runs away', 'is large', 'takes long'];
@@ -61,6 +61,7 @@ export class NaiveScripts {
     call('DEL', key);
     if (ending === 'waits' && version < 4)
       return errorAt(8, "ERR user_script:8: Script attempted to access nonexistent global variable 'os'");
+    if (ending === 'waits') return replies.with(1, call('MEMORY USAGE', `l${key}`));
     return ending === 'fails' ? errorAt(4, 'ERR failed') : replies;
   }
 

@@ -12,7 +12,9 @@ import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../../src/kv/error-re
 import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../../src/kv/state/session-limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
-import { BIT_COMMANDS, executeOnBits } from './naive-bits.ts';
+import { BIT_COMMANDS, combineBits, digestOf, executeOnBits } from './naive-bits.ts';
+import { executeOnGroup, GROUP_COMMANDS, keyOfGroupCommand } from './naive-groups.ts';
+import { SET_PAYLOADS, STRING_PAYLOADS } from './naive-payloads.ts';
 import { executeOnHash, HASH_COMMANDS, hashBytes, type NaiveHash, withoutExpired } from './naive-hashes.ts';
 import { NaiveScripts } from './naive-scripts.ts';
 import { BEGIN_UPLOAD_CODE, DROP_UPLOAD_CODE, NaiveUploads } from './naive-uploads.ts';
@@ -23,6 +25,7 @@ import {
   executeOnCollection,
   inFullPages,
   type NaiveCollection,
+  newSet,
 } from './naive-collections.ts';
 
 interface Entry {
@@ -81,6 +84,9 @@ const NAMES = new Map([
   [486, 'DELIFEQ'],
   [488, 'DELEX'],
   [489, 'MSETEX'],
+  [490, 'DIGEST'],
+  [434, 'BITOP'],
+  [481, 'RESTORE'],
   [221, 'kv.scriptmemory'],
   [226, 'kv.safequota'],
   [576, 'EVAL'],
@@ -93,6 +99,7 @@ const NAMES = new Map([
   ...BIT_COMMANDS,
   ...HASH_COMMANDS,
   ...COLLECTION_COMMANDS,
+  ...GROUP_COMMANDS,
 ]);
 const TRANSACTION_CODE = 200;
 const OPEN_SESSION_CODE = 210;
@@ -101,7 +108,7 @@ const ONCE_CODE = 212;
 
 /** What may make the data larger, and is refused while nothing may. */
 const GROWING = new Set(
-  'SET MSETEX APPEND INCRBY HINCRBY HPEXPIRE HSETEX HGETEX RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD'.split(
+  'SET MSETEX APPEND INCRBY HINCRBY HPEXPIRE HSETEX HGETEX RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD BITOP RESTORE'.split(
     ' ',
   ),
 );
@@ -333,7 +340,7 @@ export class NaiveStore {
       case 'DELIFEQ':
         return Number(this.#value(key) === second && this.#delete(key));
       case 'DELEX':
-        return Number((this.#value(key) === args[2]) === (second === 'IFEQ') && this.#delete(key));
+        return Number(this.#meets(key, second, args[2]) && this.#delete(key));
       case 'MSETEX':
         return this.#setTwo(args, nowMs);
       case 'FLUSHALL':
@@ -372,8 +379,23 @@ export class NaiveStore {
         this.#diskFull = second === '1';
         return OK;
       default:
-        return this.#executeOnType(name, key, args.slice(1), nowMs);
+        return this.#executeNewer({ name, args }, nowMs);
     }
+  }
+
+  #executeNewer({ name, args }: NaiveCommand, nowMs: number): Reply {
+    const [key = '', second = '', third = ''] = args;
+    const entry = this.#find(key);
+    if (name === 'DIGEST') return entry === undefined ? null : digestOf(entry.value);
+    if (name === 'MEMORY USAGE')
+      return entry === undefined ? null : KEY_BYTES + key.length + valueBytes(entry);
+    if (name === 'RESTORE') return this.#restore(key, third);
+    if (name === 'BITOP') return this.#combine(key, second, args.slice(2));
+    const streamKey = keyOfGroupCommand(name, args);
+    if (streamKey === undefined) return this.#executeOnType(name, key, args.slice(1), nowMs);
+    const [reply, collection] = executeOnGroup(name, args, this.#find(streamKey)?.collection);
+    if (collection !== undefined) this.#putCollection(streamKey, { collection });
+    return reply;
   }
 
   #executeOnType(name: string, key: string, args: readonly string[], nowMs: number): Reply {
@@ -406,6 +428,13 @@ export class NaiveStore {
 
   #value(key: string): string | null {
     return this.#find(key)?.value ?? null;
+  }
+
+  /** `condition` is `IFEQ`, `IFNE`, `IFDEQ` or `IFDNE`. */
+  #meets(key: string, condition: string, operand: string | undefined): boolean {
+    const value = this.#value(key);
+    const compared = value !== null && condition.startsWith('IFD') ? digestOf(value) : value;
+    return (compared === operand) === condition.endsWith('EQ');
   }
 
   #entry(key: string): Entry {
@@ -514,11 +543,11 @@ export class NaiveStore {
   }
 
   #set(key: string, value: string, words: readonly string[], nowMs: number): Reply {
-    if (words[0] === 'IFEQ' || words[0] === 'IFNE') {
+    if (words[0]?.startsWith('IF') === true) {
       if (this.agreedVersion < 4) return new ErrorReply(SYNTAX);
       assert.deepEqual(words.slice(2), ['GET'], 'other options with a condition are not modelled');
       const previous = this.#value(key);
-      if ((previous === words[1]) === (words[0] === 'IFEQ')) this.#put(key, value, undefined);
+      if (this.#meets(key, words[0], words[1])) this.#put(key, value, undefined);
       return previous;
     }
     const options = setOptions(words);
@@ -542,6 +571,25 @@ export class NaiveStore {
     assert.deepEqual([args[0], args[5]], ['2', 'PX'], 'other forms of MSETEX are not modelled');
     for (const at of [1, 3]) this.#set(args[at] as string, args[at + 1] as string, args.slice(5), nowMs);
     return 1;
+  }
+
+  #combine(operator: string, destination: string, sources: readonly string[]): Reply {
+    const value = combineBits(
+      operator,
+      sources.map((key) => this.#value(key) ?? ''),
+    );
+    if (value === '') this.#delete(destination);
+    else this.#put(destination, value, undefined);
+    return value.length;
+  }
+
+  /** `RESTORE key 0 payload REPLACE` */
+  #restore(key: string, payload: string): Reply {
+    if (this.agreedVersion < 4) return new ErrorReply('ERR DUMP payload version or checksum are wrong');
+    const members = SET_PAYLOADS.get(payload);
+    if (members !== undefined) this.#putCollection(key, { collection: newSet(members) });
+    else this.#put(key, STRING_PAYLOADS.get(payload) ?? assert.fail('an unknown payload'), undefined);
+    return OK;
   }
 
   #increase(key: string, by: string): Reply {
