@@ -3,7 +3,7 @@
  * list, the least recently named session first, searched from end to end.
  */
 import { isGrowthRefusal } from '../../src/kv/error-replies.ts';
-import { ErrorReply, type Reply, Status } from '../../src/redis/reply.ts';
+import { ErrorReply, KeyedReply, type Reply, Status } from '../../src/redis/reply.ts';
 import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
 
 interface Session {
@@ -90,6 +90,10 @@ function textBytes(reply: Reply): number {
   if (typeof reply === 'string') return lengthened(reply.length);
   if (reply instanceof Status) return lengthened(reply.text.length);
   if (reply instanceof ErrorReply) return lengthened(reply.message.length);
+  if (reply instanceof KeyedReply)
+    return reply.entries
+      .flat()
+      .reduce<number>((sum, each) => sum + textBytes(each), 2 + String(reply.entries.length).length);
   if (!isArray(reply)) throw new Error('no command of the load gives it');
   return reply.reduce<number>((sum, each) => sum + textBytes(each), 2 + String(reply.length).length);
 }
