@@ -53,9 +53,7 @@ async function closed({ connection }: Named): Promise<void> {
   await eventually('the connection is closed', () => connection.isClosed || undefined);
 }
 
-test('CLIENT LIST covers the cluster', async (suite) => {
-  const cluster = await RealCluster.start(suite);
-
+async function testListing(suite: TestContext, cluster: RealCluster): Promise<void> {
   await suite.test('with both ports, and with the ids that the clients know', async (t) => {
     const [a, b, c] = await connectToAll(t, cluster);
     const d = await connect(t, cluster.address(1).clusterPort, 'd');
@@ -106,11 +104,9 @@ test('CLIENT LIST covers the cluster', async (suite) => {
       assert.deepEqual([ids.length, new Set(ids).size], [2 * MANY + 5, 2 * MANY + 5]);
     }
   });
-});
+}
 
-test('CLIENT KILL and UNBLOCK at three replicas', async (suite) => {
-  const cluster = await RealCluster.start(suite);
-
+async function testClosing(suite: TestContext, cluster: RealCluster): Promise<void> {
   await suite.test('reach another replica by id or address, if the other filters match', async (t) => {
     const [a, b, c] = await connectToAll(t, cluster);
     const d = await connect(t, cluster.address(2).clusterPort, 'd');
@@ -173,4 +169,10 @@ test('CLIENT KILL and UNBLOCK at three replicas', async (suite) => {
     assert.ok(Number(again.id) > Number(other.id));
     await listsEventually(a, 'a again');
   });
+}
+
+test('the clients of three replicas', async (suite) => {
+  const cluster = await RealCluster.start(suite);
+  await suite.test('are listed', (t) => testListing(t, cluster));
+  await suite.test('CLIENT KILL and UNBLOCK', (t) => testClosing(t, cluster));
 });

@@ -89,6 +89,13 @@ function installs(cluster: RealCluster, index: number): number {
   return cluster.lines(index).filter((line) => /installed a snapshot of /.test(line)).length;
 }
 
+async function infoField(cluster: RealCluster, index: number, name: string): Promise<number> {
+  const connection = await open(cluster, index);
+  const info = await connection.ask('INFO');
+  connection.close();
+  return Number(new RegExp(`^${name}:(\\d+)`, 'm').exec(info ?? '')?.[1]);
+}
+
 async function assertHolds(cluster: RealCluster, index: number, round: number): Promise<void> {
   await cluster.ready(index);
   const connection = await open(cluster, index);
@@ -117,6 +124,8 @@ test('a replica that was away takes over a snapshot, killed in the middle too, a
   cluster.restart(away);
   await assertHolds(cluster, away, 3);
   assert.equal(installs(cluster, away), 1);
+  const served = await Promise.all(serving.map((index) => infoField(cluster, index, 'sync_full')));
+  assert.ok(Math.max(...served) > 0);
 
   // In the middle of it, as far as a look at the file can tell, and later in each life.
   await cluster.kill(away);
@@ -136,6 +145,7 @@ test('a replica that was away takes over a snapshot, killed in the middle too, a
   }
   cluster.restart(away);
   await assertHolds(cluster, away, 6);
+  assert.equal(await infoField(cluster, away, 'rdb_last_load_keys_loaded'), KEYS);
   await cluster.assertSameState();
 
   // An empty disk is another replica: it is added, and the one that was lost is removed.

@@ -161,6 +161,12 @@ test(
       await assertRefusedAt(cluster, upgraded);
     });
 
+    await t.test('and CLIENT LIST sends it no query', async () => {
+      assert.match(await send(cluster, upgraded, [['CLIENT', 'LIST']]), /cmd=client\|list/);
+      assert.equal(await send(cluster, upgraded, [['CLIENT', 'KILL', 'ID', '1']]), ':0\r\n');
+      assert.doesNotMatch(cluster.story(), /unknown message kind/);
+    });
+
     await t.test('when both releases replay the log', async () => {
       await mixed.restart(oldFollower, older);
       await mixed.restart(upgraded, REPLICA_PROGRAM);

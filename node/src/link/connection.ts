@@ -130,6 +130,10 @@ export class Connection {
     return true;
   }
 
+  get queuedBytes(): number {
+    return this.#webSocket.bufferedAmount;
+  }
+
   flush(): void {
     this.#sender.flush();
   }

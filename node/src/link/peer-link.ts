@@ -117,6 +117,10 @@ export class PeerLink implements ConnectionOwner {
     return this.#bulk !== undefined && this.#bulk.send([frame], sent);
   }
 
+  get queuedBytes(): number {
+    return (this.#consensus?.queuedBytes ?? 0) + (this.#bulk?.queuedBytes ?? 0);
+  }
+
   flush(): void {
     this.#consensus?.flush();
   }

@@ -191,6 +191,12 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   }
 
   /** Returns the last measured round-trip time in milliseconds, or undefined while there is no link. */
+  get queuedBytes(): number {
+    let bytes = 0;
+    for (const link of this.#links.values()) bytes += link.queuedBytes;
+    return bytes;
+  }
+
   roundTripMs(peer: ReplicaId): number | undefined {
     return this.#links.get(peer)?.roundTripMs;
   }

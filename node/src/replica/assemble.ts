@@ -340,7 +340,7 @@ function buildClientService(
   parts: Base & Membership & RequestPaths & StateKeeping,
 ): ClientService {
   const { self, clock, random, observe, links, applier, pendingWrites } = options;
-  const statusReporter = new StatusReporter({ ...parts, self, clock, links, applier });
+  const statusReporter = new StatusReporter({ ...parts, self, clock, links, applier, log: options.log });
   return new ClientService({
     ...parts,
     clock,

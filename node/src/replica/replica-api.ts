@@ -12,6 +12,7 @@ import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Broker } from '../pubsub/broker.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
+import type { SnapshotFigures } from '../snapshot/keeper.ts';
 import type { Handovers } from './blocking/handovers.ts';
 
 /**
@@ -162,6 +163,20 @@ export interface DatabaseStatus {
   readonly bytes: number;
 }
 
+/** The figures that only `INFO` reports. */
+export interface ReplicaDetails {
+  /** `firstSlot` is 0 while the log has no entry. */
+  readonly log: { readonly bytes: number; readonly unwrittenBytes: number; readonly firstSlot: Slot };
+  readonly snapshots: SnapshotFigures;
+  /** The number of keys after the snapshot and the log were loaded at startup. */
+  readonly loadedKeys: number;
+  /** The bytes that wait to be sent to peers. */
+  readonly peerQueueBytes: number;
+  /** The number of blocked clients that have a timeout. */
+  readonly timedWaits: number;
+  readonly ticksPerSecond: number;
+}
+
 export interface ReplicaStatus {
   readonly id: ReplicaId;
   /** The cluster id in hexadecimal, or undefined while this replica belongs to no cluster. */
@@ -213,4 +228,6 @@ export interface ReplicaStatus {
   /** One sentence for each reason why the replica is not ready. Empty if it is ready. */
   readonly unreadyReasons: readonly string[];
   readonly uptimeMs: number;
+  /** Computed on demand, because it visits every blocked client. */
+  readonly details: () => ReplicaDetails;
 }

@@ -18,7 +18,7 @@ import { LOG_RETAINED_BYTES, SNAPSHOT_EVERY_BYTES_MIN, SNAPSHOT_PIECE_BYTES } fr
 import type { SnapshotParts } from './parts.ts';
 import { SnapshotFetcher } from './fetcher.ts';
 import { SnapshotServer } from './server.ts';
-import { SnapshotTaker } from './taker.ts';
+import { type SnapshotHistory, SnapshotTaker } from './taker.ts';
 
 /** The simulator uses tiny sizes, so that snapshots are taken and needed constantly. */
 export interface SnapshotSizes {
@@ -50,6 +50,14 @@ export interface SnapshotKeeperOptions extends Omit<SnapshotParts, 'failed'> {
   readonly install: (header: SnapshotHeader, store: Store) => void;
 }
 
+export interface SnapshotFigures extends SnapshotHistory {
+  /** The size of the newest snapshot on disk, or 0 if there is none. */
+  readonly newestBytes: number;
+  /** The number of snapshots that this process has sent to peers. */
+  readonly served: number;
+  readonly logRetainedBytes: number;
+}
+
 export class SnapshotKeeper {
   readonly #options: SnapshotKeeperOptions;
   readonly #taker: SnapshotTaker;
@@ -72,6 +80,17 @@ export class SnapshotKeeper {
         this.#compact();
       },
     });
+  }
+
+  get figures(): SnapshotFigures {
+    const { snapshots, sizes } = this.#options;
+    const newestBytes = snapshots.newest?.bytes ?? 0;
+    return {
+      ...this.#taker.history,
+      newestBytes,
+      served: this.#server.served,
+      logRetainedBytes: sizes.logRetainedBytes,
+    };
   }
 
   /** True while the replica must apply nothing. This ends without anything being applied. */

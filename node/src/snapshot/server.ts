@@ -20,6 +20,8 @@ interface Reader {
 }
 
 export class SnapshotServer {
+  /** How often the last piece of a snapshot has been sent. */
+  served = 0;
   readonly #parts: SnapshotParts;
   readonly #pieceBytes: number;
   readonly #readers = new Map<ReplicaId, Reader>();
@@ -96,6 +98,7 @@ export class SnapshotServer {
       rest(() => {
         const whole = frame.subarray(0, PIECE_HEAD_BYTES + bytes);
         if (!outbox.sendPiece(reader.peer, whole, slot, offset, free)) free();
+        else if (offset + bytes === snapshots.at(slot)?.bytes) this.served += 1;
       });
     });
   }

@@ -67,6 +67,16 @@ const FREE_COPIES_SHARE = 1 / 4;
 /** The buffer of a late snapshot takes at most an eighth as much as its copies. */
 const LATE_WRITE_SHARE = 8;
 
+/** The snapshots that this process has taken. */
+export interface SnapshotHistory {
+  readonly taken: number;
+  /** The age of the snapshot that is being written, if there is one. */
+  readonly runningMs: number | undefined;
+  /** Undefined until a snapshot has been taken. */
+  readonly lastDurationMs: number | undefined;
+  readonly failuresInRow: number;
+}
+
 export class SnapshotTaker {
   readonly #parts: SnapshotParts;
   readonly #everyBytes: number;
@@ -85,6 +95,9 @@ export class SnapshotTaker {
   #unwritten: Uint8Array | undefined;
   #notBeforeMs = 0;
   #closed = false;
+  #taken = 0;
+  #lastDurationMs: number | undefined;
+  #failuresInRow = 0;
 
   /** `grownBytes` is the size of the log after the newest snapshot, at startup. */
   constructor(parts: SnapshotParts, everyBytes: number, grownBytes: number, onTaken: (slot: Slot) => void) {
@@ -93,6 +106,16 @@ export class SnapshotTaker {
     this.#grownBytes = grownBytes;
     this.#isSynchronized = parts.snapshots.newest === undefined;
     this.#onTaken = onTaken;
+  }
+
+  get history(): SnapshotHistory {
+    const runningMs = this.#current && this.#parts.clock.nowMs() - this.#current.startedAtMs;
+    return {
+      taken: this.#taken,
+      runningMs,
+      lastDurationMs: this.#lastDurationMs,
+      failuresInRow: this.#failuresInRow,
+    };
   }
 
   /** How much of the current snapshot has been written, or 0 if there is none. */
@@ -284,12 +307,16 @@ export class SnapshotTaker {
       // A snapshot that began on time leaves this replica staggered from the others.
       this.#isSynchronized = !current.isOnTime;
       const durationMs = clock.nowMs() - current.startedAtMs;
+      this.#taken += 1;
+      this.#lastDurationMs = durationMs;
+      this.#failuresInRow = 0;
       observe({ kind: 'snapshotTaken', slot: current.slot, bytes: part.bytes, durationMs });
       this.#onTaken(current.slot);
     });
   }
 
   #failed(current: SnapshotInProgress, part: SnapshotPart | undefined, error: Error): void {
+    this.#failuresInRow += 1;
     this.#parts.failed('writing a snapshot', error);
     for (const { done } of this.#requests.splice(0)) done(error, 0);
     this.#notBeforeMs = this.#parts.clock.nowMs() + SNAPSHOT_SPACE_RETRY_MS;

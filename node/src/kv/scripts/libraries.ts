@@ -12,6 +12,7 @@ import type { Context } from '../declaration/command.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, TooComplex } from './compiled-chunks.ts';
+import type { ReadonlyDefinitions } from '../state/definitions.ts';
 import { FUNCTION_GLOBALS, type FunctionInfo, runBody } from './library-body.ts';
 import { COMPILED_BYTES, FUNCTIONS_MAX, LIBRARIES_BYTES_MAX, LOAD_STEPS_MAX } from './limits.ts';
 import { errorText, excessText, runningClient, type Script, withinBudget } from './run-script.ts';
@@ -45,6 +46,11 @@ export function allLibraries(store: StoreScope): readonly Library[] {
 
 export function functionCount(libraries: readonly Library[]): number {
   return libraries.reduce((count, { functions }) => count + functions.length, 0);
+}
+
+/** Counts the functions outside of a command, without charging work. */
+export function countFunctions(definitions: ReadonlyDefinitions): number {
+  return functionCount(definitions.derived('library', decodeLibraries));
 }
 
 /** `name` must be in lower case. */

@@ -75,6 +75,11 @@ export class WaitingClients implements WaitListener {
     this.attach(options.applier.store);
   }
 
+  /** The number of waiting clients that have a timeout. */
+  get countWithTimeout(): number {
+    return [...this.#clients.values()].filter(({ deadlineMs }) => Number.isFinite(deadlineMs)).length;
+  }
+
   get count(): number {
     return this.#clients.size;
   }

@@ -125,6 +125,11 @@ export class WaitingReads {
     }
   }
 
+  /** The number of waiting reads that have a timeout. */
+  get countWithTimeout(): number {
+    return [...this.#reads].filter(({ deadlineMs }) => Number.isFinite(deadlineMs)).length;
+  }
+
   #expire(): void {
     const nowMs = this.#nowMs();
     this.#firstDeadlineMs = Number.POSITIVE_INFINITY;

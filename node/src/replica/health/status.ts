@@ -2,11 +2,15 @@
 import type { Links } from '../../link/links.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
+import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { ContentChecks } from '../apply/content-checks.ts';
+import type { WaitingReads } from '../blocking/waiting-reads.ts';
+import { TICK_MS } from '../limits.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
-import type { PeerStatus, ReplicaStatus } from '../replica-api.ts';
+import type { PeerStatus, ReplicaDetails, ReplicaStatus } from '../replica-api.ts';
 import type { Clock } from '../time/clock.ts';
+import type { WriteAdmission } from '../writes/write-admission.ts';
 import type { Drain } from './drain.ts';
 import type { ReadonlyLifecycle } from './lifecycle.ts';
 import { dataStatus, keyCounts } from './data-status.ts';
@@ -15,7 +19,11 @@ import type { Readiness } from './readiness.ts';
 export interface StatusSources {
   readonly self: ReplicaId;
   readonly clock: Clock;
-  readonly links: Pick<Links, 'roundTripMs'>;
+  readonly links: Pick<Links, 'roundTripMs' | 'queuedBytes'>;
+  readonly log: ReplicaDetails['log'];
+  readonly snapshots: Pick<SnapshotKeeper, 'figures'>;
+  readonly admission: Pick<WriteAdmission, 'waitingClients'>;
+  readonly waitingReads: Pick<WaitingReads, 'countWithTimeout'>;
   readonly connected: ReadonlySet<ReplicaId>;
   readonly core: Paxos;
   readonly applier: Applier;
@@ -29,10 +37,12 @@ export interface StatusSources {
 export class StatusReporter {
   readonly #sources: StatusSources;
   readonly #startedAtMs: number;
+  readonly #loadedKeys: number;
 
   constructor(sources: StatusSources) {
     this.#sources = sources;
     this.#startedAtMs = sources.clock.nowMs();
+    this.#loadedKeys = this.report().keys;
   }
 
   report(): ReplicaStatus {
@@ -41,14 +51,27 @@ export class StatusReporter {
     const unreadyReasons = lifecycle.isClosed
       ? [lifecycle.refusalReason]
       : [...drain.reasons, ...readiness.reasons(peerRegistry, core.quarantine)];
-    return statusOf(this.#sources, unreadyReasons, nowMs - this.#startedAtMs);
+    return statusOf(this.#sources, unreadyReasons, nowMs - this.#startedAtMs, this.#details);
   }
+
+  readonly #details = (): ReplicaDetails => {
+    const { log, snapshots, links, admission, waitingReads } = this.#sources;
+    return {
+      log,
+      snapshots: snapshots.figures,
+      loadedKeys: this.#loadedKeys,
+      peerQueueBytes: links.queuedBytes ?? 0,
+      timedWaits: admission.waitingClients.countWithTimeout + waitingReads.countWithTimeout,
+      ticksPerSecond: 1000 / TICK_MS,
+    };
+  };
 }
 
 function statusOf(
   sources: StatusSources,
   unreadyReasons: readonly string[],
   uptimeMs: number,
+  details: ReplicaStatus['details'],
 ): ReplicaStatus {
   const { core, applier } = sources;
   const { store } = applier;
@@ -80,6 +103,7 @@ function statusOf(
     ready: unreadyReasons.length === 0,
     unreadyReasons,
     uptimeMs,
+    details,
   };
   const halt = applier.failure?.halt;
   if (halt === undefined) return status;

@@ -122,6 +122,22 @@ export class StoreReplica implements ReplicaApi {
       ready: true,
       unreadyReasons: [],
       uptimeMs: 1234,
+      details: () => ({
+        log: { bytes: 0, unwrittenBytes: 0, firstSlot: 1 },
+        snapshots: {
+          taken: 0,
+          runningMs: undefined,
+          lastDurationMs: undefined,
+          failuresInRow: 0,
+          newestBytes: 0,
+          served: 0,
+          logRetainedBytes: 0,
+        },
+        loadedKeys: 0,
+        peerQueueBytes: 0,
+        timedWaits: 0,
+        ticksPerSecond: 100,
+      }),
       ...this.statusChanges,
     };
   }

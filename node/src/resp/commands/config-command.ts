@@ -14,6 +14,7 @@ import {
   SETTINGS,
   UNSET,
 } from '../../kv/state/settings.ts';
+import { UNREAD_PUSHES_BYTES_MAX } from '../../pubsub/limits.ts';
 import { Glob } from '../../redis/glob.ts';
 import { SPARSE_BYTES_MAX } from '../../kv/commands/hyperloglog/registers.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
@@ -74,15 +75,19 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
   return new Map([
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
+    // Other clients wait instead of being disconnected at a fixed size.
+    ['client-output-buffer-limit', `normal 0 0 0 slave 0 0 0 pubsub ${UNREAD_PUSHES_BYTES_MAX} 0 0`],
     ['cluster-enabled', server.mode === 'cluster' ? 'yes' : 'no'],
     ['daemonize', 'no'],
     ['hll-sparse-max-bytes', String(SPARSE_BYTES_MAX)],
+    ['io-threads', '1'],
     ['maxclients', String(server.clientsMax)],
     ['maxmemory-clients', String(server.memory.limitBytes)],
     ['port', String(server.port)],
     ['proto-max-bulk-len', String(requestLimitsOf(server.replica).argumentBytes.max)],
     // Not even the length of a password is shown.
     ...(server.passwords === undefined ? [['requirepass', ''] as const] : []),
+    ['repl-backlog-size', String(server.topology.status().details().snapshots.logRetainedBytes)],
     ['replicaof', ''],
     ['save', ''],
     ['slaveof', ''],

@@ -49,7 +49,7 @@ test('INFO has the fields that clients read', async (context) => {
     assert.ok(text.includes(`\r\n${line}\r\n`), line);
   }
   client.send('info server\r\n');
-  assert.doesNotMatch(await client.expectMatch(/uptime_in_days:0\r\n\r\n$/), /# Clients/);
+  assert.doesNotMatch(await client.expectMatch(/io_threads_active:0\r\n\r\n$/), /# Clients/);
 });
 
 test('MEMORY USAGE counts a key as the data quota does, and nil where there is none', async (context) => {

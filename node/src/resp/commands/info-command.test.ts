@@ -42,3 +42,29 @@ test('INFO counts subscribers and watching clients, and reports the memory of th
   assert.match(await info(port, 'clients'), /pubsub_clients:1\r\nwatching_clients:1\r\n/);
   assert.match(await info(port, 'memory'), /total_system_memory:[1-9]\d{8,}\r\n/);
 });
+
+test('INFO counts the functions of all libraries', async (t) => {
+  const { port } = await runServer(t, new StoreReplica());
+  const client = await RawClient.open(port);
+  const load = (library: string, ...names: string[]): Promise<unknown> => {
+    const body = names.map((name) => `redis.register_function('${name}', function() end)`).join(' ');
+    return client.ask(`FUNCTION LOAD "#!lua name=${library}\\n${body}"\n`, `$1\r\n${library}\r\n`);
+  };
+  await load('a', 'one', 'two');
+  await load('b', 'three');
+  assert.match(await info(port, 'memory'), /number_of_functions:3\r\nnumber_of_libraries:2\r\n/);
+});
+
+test('INFO counts the clients that were disconnected for their memory, until CONFIG RESETSTAT', async (t) => {
+  const server = await runServer(t, new StoreReplica());
+  for (const reason of ['memory', 'memory', 'slow-subscriber', 'idle'] as const) {
+    await (await RawClient.open(server.port)).ask('PING\n', '+PONG\r\n');
+    [...server.clients.values()].at(-1)?.cut(reason);
+  }
+  assert.match(
+    await info(server.port, 'stats'),
+    /evicted_clients:2\r\nclient_output_buffer_limit_disconnections:1\r\n/,
+  );
+  await (await RawClient.open(server.port)).ask('CONFIG RESETSTAT\n', '+OK\r\n');
+  assert.match(await info(server.port, 'stats'), /evicted_clients:0\r\n/);
+});

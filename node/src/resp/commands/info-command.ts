@@ -1,7 +1,8 @@
 /** INFO: those of Redis's fields that have a meaning here, and PaxosKV's own under `# PaxosKV`. */
 import { totalmem } from 'node:os';
+import { countFunctions } from '../../kv/scripts/libraries.ts';
 import { ballotText, replicaText } from '../../paxos/ballot.ts';
-import type { PeerStatus, ReplicaStatus } from '../../replica/replica-api.ts';
+import type { PeerStatus, ReplicaDetails, ReplicaStatus } from '../../replica/replica-api.ts';
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
 import { nodeId } from '../topology.ts';
 import type { ServerContext } from '../server-context.ts';
@@ -10,7 +11,10 @@ import type { Caller } from './connection-command.ts';
 import { connectionCommand } from './connection-command.ts';
 
 type Fields = Record<string, string | number>;
-type Section = (server: ServerContext, status: ReplicaStatus) => Fields;
+type Section = (server: ServerContext, status: ReplicaStatus, details: ReplicaDetails) => Fields;
+
+/** The memory that is in use when the program has been loaded, before it reads any data. */
+const STARTUP_BYTES = usedBytes(process.memoryUsage());
 
 const SECTIONS: Readonly<Record<string, Section>> = {
   Server: serverFields,
@@ -51,16 +55,19 @@ function info({ server }: Caller, args: readonly string[]): ClientReply {
   const all = wanted.has('all') || wanted.has('everything');
   const usual = args.length === 0 || wanted.has('default');
   const status = server.topology.status();
+  const details = status.details();
   const parts: string[] = [];
   for (const [name, section] of Object.entries(SECTIONS)) {
     if (!all && !(usual && !LONG_SECTIONS.includes(name)) && !wanted.has(name.toLowerCase())) continue;
-    const lines = Object.entries(section(server, status)).map(([field, value]) => `${field}:${value}\r\n`);
+    const lines = Object.entries(section(server, status, details)).map(
+      ([field, value]) => `${field}:${value}\r\n`,
+    );
     parts.push(`# ${name}\r\n${lines.join('')}`);
   }
   return new Verbatim(parts.join('\r\n'));
 }
 
-function serverFields(server: ServerContext, status: ReplicaStatus): Fields {
+function serverFields(server: ServerContext, status: ReplicaStatus, details: ReplicaDetails): Fields {
   const seconds = Math.floor(status.uptimeMs / 1000);
   return {
     redis_version: REDIS_VERSION,
@@ -75,32 +82,46 @@ function serverFields(server: ServerContext, status: ReplicaStatus): Fields {
     server_time_usec: Math.floor(server.clock() * 1000),
     uptime_in_seconds: seconds,
     uptime_in_days: Math.floor(seconds / 86_400),
+    hz: details.ticksPerSecond,
+    configured_hz: details.ticksPerSecond,
+    io_threads_active: 0,
   };
 }
 
-function clientsFields(server: ServerContext): Fields {
+function clientsFields(server: ServerContext, _status: ReplicaStatus, details: ReplicaDetails): Fields {
   let subscribers = 0;
   let watchers = 0;
-  for (const { client } of server.clients.values()) {
+  let inputMax = 0;
+  let outputMax = 0;
+  for (const handle of server.clients.values()) {
+    const { client } = handle;
+    const { input, output } = handle.usage();
+    inputMax = Math.max(inputMax, input);
+    outputMax = Math.max(outputMax, output);
     if (client.subscriber?.isSubscribed === true) subscribers += 1;
     if (client.transaction.watchedKeys > 0) watchers += 1;
   }
   return {
     connected_clients: server.clients.size,
+    // There is no cluster bus. The links between replicas count as replication.
+    cluster_connections: 0,
     maxclients: server.clientsMax,
+    client_recent_max_input_buffer: inputMax,
+    client_recent_max_output_buffer: outputMax,
     blocked_clients: server.statistics.blockedClients,
     tracking_clients: server.replica.broker.tracking.clients,
     pubsub_clients: subscribers,
     watching_clients: watchers,
+    clients_in_timeout_table: details.timedWaits,
     paused_actions: server.pause.mode ?? 'none',
     paused_timeout_milliseconds: server.pause.remainingMs,
   };
 }
 
-function memoryFields(server: ServerContext, status: ReplicaStatus): Fields {
+function memoryFields(server: ServerContext, status: ReplicaStatus, details: ReplicaDetails): Fields {
   const usage = process.memoryUsage();
   const { definitions } = server.replica;
-  const used = usage.heapUsed + usage.external;
+  const used = usedBytes(usage);
   const scriptBytes = definitions.bytesOf('script') + definitions.bytesOf('evaluated');
   const libraryBytes = definitions.bytesOf('library');
   return {
@@ -112,6 +133,7 @@ function memoryFields(server: ServerContext, status: ReplicaStatus): Fields {
     used_memory_peak_human: megabytes(usage.heapTotal + usage.external),
     used_memory_dataset: status.data.bytes,
     used_memory_overhead: Math.max(0, used - status.data.bytes),
+    used_memory_startup: STARTUP_BYTES,
     total_system_memory: totalmem(),
     total_system_memory_human: megabytes(totalmem()),
     maxmemory: status.data.quotaBytes,
@@ -120,8 +142,15 @@ function memoryFields(server: ServerContext, status: ReplicaStatus): Fields {
     data_quota_safe: status.data.safeQuotaBytes,
     mem_fragmentation_ratio: (usage.rss / used).toFixed(2),
     mem_fragmentation_bytes: usage.rss - used,
+    // Only the data counts towards `maxmemory`.
+    mem_not_counted_for_evict: Math.max(0, used - status.data.bytes),
+    mem_total_replication_buffers: details.peerQueueBytes,
+    mem_clients_slaves: details.peerQueueBytes,
     mem_clients_normal: server.memory.bytes,
+    mem_cluster_links: 0,
+    mem_aof_buffer: details.log.unwrittenBytes,
     number_of_cached_scripts: definitions.all('script').size + definitions.all('evaluated').size,
+    number_of_functions: countFunctions(definitions),
     number_of_libraries: definitions.all('library').size,
     used_memory_scripts: scriptBytes + libraryBytes,
     used_memory_scripts_eval: scriptBytes,
@@ -139,11 +168,19 @@ function memoryFields(server: ServerContext, status: ReplicaStatus): Fields {
   };
 }
 
+function usedBytes({ heapUsed, external }: NodeJS.MemoryUsage): number {
+  return heapUsed + external;
+}
+
 function megabytes(bytes: number): string {
   return `${(bytes / 1024 / 1024).toFixed(2)}M`;
 }
 
-function persistenceFields({ saves }: ServerContext, status: ReplicaStatus): Fields {
+/**
+ * The log and the newest snapshot correspond to the append-only file, and taking a snapshot to its rewrite.
+ */
+function persistenceFields({ saves }: ServerContext, status: ReplicaStatus, details: ReplicaDetails): Fields {
+  const { log, snapshots } = details;
   return {
     loading: 0,
     async_loading: 0,
@@ -153,10 +190,23 @@ function persistenceFields({ saves }: ServerContext, status: ReplicaStatus): Fie
     rdb_last_bgsave_time_sec: secondsOf(saves.lastDurationMs),
     rdb_current_bgsave_time_sec: secondsOf(saves.runningMs),
     rdb_saves: saves.succeeded,
+    rdb_last_load_keys_loaded: details.loadedKeys,
+    // Only an entry of the log deletes expired keys.
+    rdb_last_load_keys_expired: 0,
     aof_enabled: 1,
-    aof_rewrite_in_progress: 0,
+    aof_rewrite_in_progress: snapshots.runningMs === undefined ? 0 : 1,
     aof_rewrite_scheduled: 0,
+    aof_pending_rewrite: 0,
+    aof_last_rewrite_time_sec: secondsOf(snapshots.lastDurationMs),
+    aof_current_rewrite_time_sec: secondsOf(snapshots.runningMs),
+    aof_last_bgrewrite_status: snapshots.failuresInRow === 0 ? 'ok' : 'err',
+    aof_rewrites: snapshots.taken,
+    aof_rewrites_consecutive_failures: snapshots.failuresInRow,
+    aof_current_size: snapshots.newestBytes + log.bytes,
+    aof_base_size: snapshots.newestBytes,
+    aof_buffer_length: log.unwrittenBytes,
     // No write is acknowledged before its fsync.
+    aof_pending_bio_fsync: 0,
     aof_delayed_fsync: 0,
     aof_last_write_status: status.data.diskFull ? 'err' : 'ok',
     rdb_last_bgsave_status: saves.hasLastFailed ? 'err' : 'ok',
@@ -173,7 +223,11 @@ function secondsOf(durationMs: number | undefined): number {
   return durationMs === undefined ? -1 : Math.floor(durationMs / 1000);
 }
 
-function statsFields({ statistics, diagnostics, replica }: ServerContext, status: ReplicaStatus): Fields {
+function statsFields(
+  { statistics, diagnostics, replica }: ServerContext,
+  status: ReplicaStatus,
+  details: ReplicaDetails,
+): Fields {
   const { subscriptions, tracking } = replica.broker;
   return {
     total_connections_received: statistics.connectionsReceived,
@@ -183,6 +237,15 @@ function statsFields({ statistics, diagnostics, replica }: ServerContext, status
     total_net_output_bytes: diagnostics.output.bytes,
     instantaneous_input_kbps: diagnostics.input.kibibytesPerSecond().toFixed(2),
     instantaneous_output_kbps: diagnostics.output.kibibytesPerSecond().toFixed(2),
+    total_net_repl_input_bytes: diagnostics.peerInput.bytes,
+    total_net_repl_output_bytes: diagnostics.peerOutput.bytes,
+    instantaneous_input_repl_kbps: diagnostics.peerInput.kibibytesPerSecond().toFixed(2),
+    instantaneous_output_repl_kbps: diagnostics.peerOutput.kibibytesPerSecond().toFixed(2),
+    total_reads_processed: diagnostics.input.transfers,
+    total_writes_processed: diagnostics.output.transfers,
+    sync_full: details.snapshots.served,
+    evicted_clients: diagnostics.evictedClients,
+    client_output_buffer_limit_disconnections: diagnostics.slowReaders,
     keyspace_hits: diagnostics.hits,
     keyspace_misses: diagnostics.misses,
     pubsub_channels: subscriptions.nameCount('channel'),
@@ -209,6 +272,12 @@ function statsFields({ statistics, diagnostics, replica }: ServerContext, status
     active_defrag_misses: 0,
     active_defrag_key_hits: 0,
     active_defrag_key_misses: 0,
+    slave_expires_tracked_keys: 0,
+    unexpected_error_replies: 0,
+    io_threaded_reads_processed: 0,
+    io_threaded_writes_processed: 0,
+    reply_buffer_shrinks: 0,
+    reply_buffer_expands: 0,
   };
 }
 
@@ -235,7 +304,11 @@ function latencyFields({ diagnostics }: ServerContext): Fields {
 }
 
 /** Every replica accepts writes, so each is a master to clients that choose a server by its role. */
-function replicationFields({ topology }: ServerContext): Fields {
+function replicationFields(
+  { topology }: ServerContext,
+  _status: ReplicaStatus,
+  { log, snapshots }: ReplicaDetails,
+): Fields {
   const status = topology.announced();
   const others = status.members.filter((member) => member.id !== status.id && member.connected);
   return {
@@ -245,6 +318,12 @@ function replicationFields({ topology }: ServerContext): Fields {
     master_failover_state: 'no-failover',
     master_replid: nodeId(status.id),
     master_repl_offset: status.applied,
+    second_repl_offset: -1,
+    // The log is the backlog from which peers catch up. Like all offsets, its bounds are slots.
+    repl_backlog_active: 1,
+    repl_backlog_size: snapshots.logRetainedBytes,
+    repl_backlog_first_byte_offset: log.firstSlot,
+    repl_backlog_histlen: log.firstSlot === 0 ? 0 : Math.max(0, status.applied - log.firstSlot + 1),
   };
 }
 

@@ -124,6 +124,7 @@ export class Connection implements DispatcherOwner {
       this.#server.observer?.({ kind: 'notice', name: 'closing-client', text });
     }
     this.#server.observer?.({ kind: 'clientCut', reason });
+    this.#server.diagnostics.countCut(reason);
     this.kill();
   }
 
@@ -210,7 +211,7 @@ export class Connection implements DispatcherOwner {
     if (this.#ending) return;
     this.#dispatcher.arrivedMs = performance.now();
     this.client.lastRequestAtMs = this.#server.clock();
-    this.#server.diagnostics.input.bytes += chunk.length;
+    this.#server.diagnostics.input.add(chunk.length);
     const isReadAhead = this.#stalled && this.#mayReadAhead;
     if (isReadAhead || this.#backlog.bytes > 0) this.#backlog.add(chunk.latin1Slice());
     else this.#parser.feed(chunk);

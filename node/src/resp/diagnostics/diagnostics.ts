@@ -2,7 +2,7 @@
  * Collects statistics about the commands of Redis clients on all ports, for INFO, SLOWLOG, LATENCY and
  * MONITOR.
  */
-import type { ReplicaEvent } from '../../events/replica-events.ts';
+import type { CutReason, ReplicaEvent } from '../../events/replica-events.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { settingOf } from '../../kv/state/settings.ts';
 import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
@@ -34,6 +34,12 @@ export class Diagnostics {
   misses = 0;
   input: Traffic;
   output: Traffic;
+  peerInput: Traffic;
+  peerOutput: Traffic;
+  /** Clients that were disconnected because all clients together used too much memory. */
+  evictedClients = 0;
+  /** Clients that were disconnected because they left too many replies or messages unread. */
+  slowReaders = 0;
   /** Wall clock. */
   readonly #clock: () => number;
   /**
@@ -49,6 +55,8 @@ export class Diagnostics {
     this.#clock = clock;
     this.input = new Traffic(clock);
     this.output = new Traffic(clock);
+    this.peerInput = new Traffic(clock);
+    this.peerOutput = new Traffic(clock);
     this.monitors = new Monitors(replica, clock);
     const setting = (name: string): number => Number(settingOf(replica.definitions, name));
     const configure = (): void => {
@@ -110,8 +118,15 @@ export class Diagnostics {
     this.#countError(error);
   }
 
-  /** Records the replica events that can make commands slow. */
+  countCut(reason: CutReason): void {
+    if (reason === 'memory') this.evictedClients += 1;
+    else if (reason === 'unread-answers' || reason === 'slow-subscriber') this.slowReaders += 1;
+  }
+
+  /** Records the traffic between replicas, and the events that can make commands slow. */
   observe(event: ReplicaEvent): void {
+    if (event.kind === 'sent') this.peerOutput.add(event.bytes);
+    else if (event.kind === 'received') this.peerInput.add(event.bytes);
     if (this.#spikeMs === Number.POSITIVE_INFINITY) return;
     if (event.kind === 'logSynced') this.#noteSpike('aof-fsync-always', event.durationMs);
     else if (event.kind === 'applied') this.#noteSpike('apply', event.durationMs);
@@ -126,6 +141,10 @@ export class Diagnostics {
     this.misses = 0;
     this.input = new Traffic(this.#clock);
     this.output = new Traffic(this.#clock);
+    this.peerInput = new Traffic(this.#clock);
+    this.peerOutput = new Traffic(this.#clock);
+    this.evictedClients = 0;
+    this.slowReaders = 0;
   }
 
   #advanceTo(nowMs: number): void {

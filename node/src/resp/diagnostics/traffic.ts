@@ -1,5 +1,6 @@
 /**
- * Counts bytes from or to clients. The rate is computed on demand, so that counting never reads the clock.
+ * Counts bytes from or to clients or peers. The rate is computed on demand, so that counting never reads the
+ * clock.
  */
 
 /** A rate over a shorter interval would be too noisy. */
@@ -7,12 +8,19 @@ const INTERVAL_MS_MIN = 1_000;
 
 export class Traffic {
   bytes = 0;
+  /** The number of reads or writes that carried the bytes. */
+  transfers = 0;
   readonly #clock: () => number;
   #sample: { readonly atMs: number; readonly bytes: number; readonly rate: number };
 
   constructor(clock: () => number) {
     this.#clock = clock;
     this.#sample = { atMs: clock(), bytes: 0, rate: 0 };
+  }
+
+  add(bytes: number): void {
+    this.bytes += bytes;
+    this.transfers += 1;
   }
 
   /** Returns the mean rate since the previous sample. */

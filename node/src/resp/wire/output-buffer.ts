@@ -209,7 +209,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
         : next.stream?.isReading === true && this.heldBytes < bounds.aheadBytes && bytes < limitBytes / 4;
     if (!isNeeded) return false;
     const text = this.#take(STREAMED_BYTES_MAX);
-    this.#server.diagnostics.output.bytes += text.length;
+    this.#server.diagnostics.output.add(text.length);
     this.#encoded.add(text);
     return true;
   }
@@ -220,7 +220,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
 
   #write(text: string): void {
     if (text === '') return;
-    this.#server.diagnostics.output.bytes += text.length;
+    this.#server.diagnostics.output.add(text.length);
     this.#writer.write(text);
   }
 
