@@ -56,6 +56,13 @@ paths:
             enum:
               - linearizable
               - stale
+        - name: db
+          in: query
+          description: The database; 0 by default
+          schema:
+            type: integer
+            minimum: 0
+            maximum: 1023
       responses:
         '200':
           description: A page of keys
@@ -115,6 +122,13 @@ paths:
           description: Where the page of elements begins
           schema:
             type: string
+        - name: db
+          in: query
+          description: The database; 0 by default
+          schema:
+            type: integer
+            minimum: 0
+            maximum: 1023
       responses:
         '200':
           description: The value; with elements=true a page of elements
@@ -212,6 +226,13 @@ paths:
             type: integer
             format: int64
             description: Milliseconds since 1970
+        - name: db
+          in: query
+          description: The database; 0 by default
+          schema:
+            type: integer
+            minimum: 0
+            maximum: 1023
       requestBody:
         required: true
         content:
@@ -277,6 +298,13 @@ paths:
           description: 'SESSION/SEQUENCE: a repeated request is executed once'
           schema:
             type: string
+        - name: db
+          in: query
+          description: The database; 0 by default
+          schema:
+            type: integer
+            minimum: 0
+            maximum: 1023
       responses:
         '204':
           description: Deleted
@@ -316,6 +344,13 @@ paths:
           description: 'SESSION/SEQUENCE: a repeated request is executed once'
           schema:
             type: string
+        - name: db
+          in: query
+          description: The database; 0 by default
+          schema:
+            type: integer
+            minimum: 0
+            maximum: 1023
       requestBody:
         required: true
         content:
@@ -361,6 +396,13 @@ paths:
           description: With previous values
           schema:
             type: boolean
+        - name: db
+          in: query
+          description: The database; 0 by default
+          schema:
+            type: integer
+            minimum: 0
+            maximum: 1023
         - name: Last-Event-ID
           in: header
           description: Resumes after this revision
@@ -833,7 +875,6 @@ components:
             - put
             - delete
             - expire
-            - evict
             - clear
         key:
           type: string

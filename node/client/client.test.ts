@@ -212,3 +212,27 @@ test('a password that no request can carry is refused at once, and not shown', (
   ])
     assert.throws(() => new Client(options), /^TypeError(?![^]*sesame)/);
 });
+
+test('the keys, transactions, watches and locks of a client are in its database', async (t) => {
+  t.after(() => Promise.all([cache.close(), missing.close()]));
+  const { client, proxy } = await connect(t);
+  const cache = new Client({ endpoints: proxy.endpoints, db: 1 });
+  const missing = new Client({ endpoints: proxy.endpoints, db: 16 });
+  const changes = await cache.watch({ key: 'a' });
+  await client.put('a', 'zero');
+  const revision = await cache.put('a', 'one');
+  assert.partialDeepStrictEqual((await changes.next()).value, { revision, events: [{ value: 'one' }] });
+  assert.equal((await cache.get('a'))?.value, 'one');
+  await cache.transaction({
+    success: Array.from({ length: 1_010 }, (_, index) => ({ put: `k${index}`, value: '' })),
+  });
+  assert.equal((await cache.list('k')).entries.length, 1_010);
+  assert.equal(await cache.delete('a'), true);
+  assert.partialDeepStrictEqual((await client.list('')).entries, [{ key: 'a', value: 'zero' }]);
+  assert.ok(await client.tryLock('lock'));
+  assert.ok(await cache.tryLock('lock'));
+  assert.equal(await cache.tryLock('lock'), undefined);
+  await assert.rejects(missing.put('a', ''), { code: 'no-such-database', outcome: 'not-done' });
+  await assert.rejects(missing.watch({ key: 'a' }), { code: 'no-such-database' });
+  assert.throws(() => new Client({ endpoints: proxy.endpoints, db: -1 }), /db must be a whole number/);
+});

@@ -1,4 +1,5 @@
 /** `paxoskv/client` offers over HTTP what Redis clients lack. It runs in both Node.js and browsers. */
+import { checkDatabase } from './database.ts';
 import { type ClientOptions, Endpoints, type ReplicaStatus } from './endpoints.ts';
 import { type Bytes, copyBytes, type Entry, makeEntry, parseEntry } from './entry.ts';
 import { hasCode, PaxosKVError } from './error.ts';
@@ -40,6 +41,7 @@ export type EndpointStatus = { readonly endpoint: string } & (
 
 export class Client {
   readonly #endpoints: Endpoints;
+  readonly #database: number;
   readonly #sessions: Sessions;
   readonly #keys: KeyApi;
   /** Locks have their own sessions, so that a renewal does not wait behind a burst of writes. */
@@ -49,15 +51,16 @@ export class Client {
   /** This keeps working while the client closes, so that locks can be released. */
   readonly #store: LockStore = {
     transaction: (transaction, attemptTimeoutMs) =>
-      transact(this.#lockSessions, transaction, attemptTimeoutMs),
-    watch: (options) => watch(this.#endpoints, options),
+      transact(this.#lockSessions, this.#database, transaction, attemptTimeoutMs),
+    watch: (options) => watch(this.#endpoints, this.#database, options),
   };
 
   /** The client does not connect until the first request. */
   constructor(options: ClientOptions) {
     this.#endpoints = new Endpoints(options);
+    this.#database = checkDatabase(options.db ?? 0);
     this.#sessions = new Sessions(this.#endpoints);
-    this.#keys = new KeyApi(this.#sessions);
+    this.#keys = new KeyApi(this.#sessions, 'query', this.#database);
     this.#lockSessions = new Sessions(this.#endpoints);
   }
 

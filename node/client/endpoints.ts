@@ -11,6 +11,8 @@ import { type ApiRequest, type ApiResponse, parseJson } from './transport.ts';
 export interface ClientOptions {
   /** URLs such as `http://10.0.0.1:8379`. They may have a path, for replicas behind a proxy. */
   readonly endpoints: readonly string[];
+  /** The database of all keys, watches and locks of this client. The default is 0. */
+  readonly db?: number;
   readonly user?: string;
   readonly password?: string;
   /** How long a request is retried while the cluster is unavailable. The default is 30 s. */

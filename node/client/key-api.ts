@@ -2,6 +2,7 @@
  * The operations of the HTTP API on keys. Both `Client` and paxosctl use them, each with its own transport.
  * A missing key or a failed condition is an error of the transport, like any other unsuccessful response.
  */
+import { pathInDatabase } from './database.ts';
 import { type Bytes, copyBytes, type EntryJson, percentEncode } from './entry.ts';
 import { transact, type Transaction, type TransactionResult } from './transaction.ts';
 import { type ApiResponse, parseJson, type Transport } from './transport.ts';
@@ -42,14 +43,16 @@ export type KeyAddressing = 'query' | 'path';
 export class KeyApi {
   readonly #transport: Transport;
   readonly #addressing: KeyAddressing;
+  readonly #database: number;
 
-  constructor(transport: Transport, addressing: KeyAddressing = 'query') {
+  constructor(transport: Transport, addressing: KeyAddressing = 'query', database = 0) {
     this.#transport = transport;
     this.#addressing = addressing;
+    this.#database = database;
   }
 
   async get(key: Bytes): Promise<StoredValue> {
-    const response = await this.#transport.read({ path: keyPath(key, this.#addressing) });
+    const response = await this.#transport.read({ path: this.#pathOf(key) });
     const expiresAt = response.header('paxoskv-expires-at');
     const expiresAtMs = expiresAt === undefined ? undefined : Number(expiresAt);
     return { value: response.body, revision: revisionOf(response), expiresAtMs };
@@ -66,7 +69,7 @@ export class KeyApi {
     ];
     const response = await this.#transport.write({
       method: 'PUT',
-      path: keyPath(key, this.#addressing, parameters),
+      path: this.#pathOf(key, parameters),
       headers: preconditionHeader(ifRevision),
       body: copyBytes(value),
     });
@@ -76,9 +79,7 @@ export class KeyApi {
   /** Returns the revision of the deletion. */
   async delete(key: Bytes, { ifRevision }: WriteOptions = {}): Promise<number> {
     const headers = preconditionHeader(ifRevision);
-    return revisionOf(
-      await this.#transport.write({ method: 'DELETE', path: keyPath(key, this.#addressing), headers }),
-    );
+    return revisionOf(await this.#transport.write({ method: 'DELETE', path: this.#pathOf(key), headers }));
   }
 
   /**
@@ -87,7 +88,8 @@ export class KeyApi {
    */
   async *pages(prefix: Bytes, { values = false } = {}): AsyncGenerator<KeyPage> {
     const content = values ? '&values=true&deadlines=true' : '';
-    let path: string | undefined = `/v1/kv?prefix=${percentEncode(prefix)}&limit=${PAGE_ITEMS_MAX}${content}`;
+    const first = `/v1/kv?prefix=${percentEncode(prefix)}&limit=${PAGE_ITEMS_MAX}${content}`;
+    let path: string | undefined = pathInDatabase(first, this.#database);
     while (path !== undefined) {
       const page = parseJson(await this.#transport.read({ path })) as KeyPage;
       yield page;
@@ -96,7 +98,11 @@ export class KeyApi {
   }
 
   async transaction(transaction: Transaction): Promise<TransactionResult> {
-    return await transact(this.#transport, transaction);
+    return await transact(this.#transport, this.#database, transaction);
+  }
+
+  #pathOf(key: Bytes, parameters?: readonly string[]): string {
+    return pathInDatabase(keyPath(key, this.#addressing, parameters), this.#database);
   }
 }
 

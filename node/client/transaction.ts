@@ -1,4 +1,5 @@
 /** A transaction checks conditions on keys and then runs one of two lists of operations, at one revision. */
+import { pathInDatabase } from './database.ts';
 import { type Bytes, type Entry, type EntryJson, parseEntry, jsonFields } from './entry.ts';
 import { parseJson, type Transport } from './transport.ts';
 
@@ -33,6 +34,7 @@ interface ResultJson extends Omit<TransactionResult, 'entries'> {
 
 export async function transact(
   transport: Transport,
+  database: number,
   transaction: Transaction,
   attemptTimeoutMs?: number,
 ): Promise<TransactionResult> {
@@ -44,7 +46,7 @@ export async function transact(
     success: transaction.success?.map(operationJson),
     failure: transaction.failure?.map(operationJson),
   });
-  const request = { method: 'POST', path: '/v1/txn', body, attemptTimeoutMs };
+  const request = { method: 'POST', path: pathInDatabase('/v1/txn', database), body, attemptTimeoutMs };
   const onlyReads = [...(transaction.success ?? []), ...(transaction.failure ?? [])].every(
     (operation) => 'get' in operation,
   );

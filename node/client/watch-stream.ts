@@ -1,10 +1,13 @@
 /** The protocol of `GET /v1/watch`. It tracks the revision of a watch, so that any replica can resume it. */
+import { pathInDatabase } from './database.ts';
 import { type Bytes, type EntryJson, percentEncode, type ValueType } from './entry.ts';
 import { readEvents } from './event-stream.ts';
 
 export type WatchTarget = { readonly key: Bytes } | { readonly prefix: Bytes };
 
 export interface WatchStreamOptions {
+  /** The default is 0. */
+  readonly database?: number;
   /** The first revision to report. By default, the watch starts with the next change. */
   readonly from?: number | undefined;
   /** Whether events include the previous value of their key. */
@@ -45,7 +48,8 @@ export class WatchStream {
   constructor(target: WatchTarget, options: WatchStreamOptions) {
     const keys =
       'key' in target ? `key=${percentEncode(target.key)}` : `prefix=${percentEncode(target.prefix)}`;
-    this.#path = `/v1/watch?${keys}${options.previous === true ? '&prev=true' : ''}`;
+    const path = `/v1/watch?${keys}${options.previous === true ? '&prev=true' : ''}`;
+    this.#path = pathInDatabase(path, options.database ?? 0);
     this.#options = options;
     this.from = options.from;
   }

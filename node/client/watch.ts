@@ -12,7 +12,7 @@ export type WatchOptions = WatchTarget & {
   readonly signal?: AbortSignal | undefined;
 };
 
-/** `clear` means that all keys were deleted. `created` is true for a `put` of a key that did not exist. */
+/** `clear` means that the database was flushed. `created` is true for a `put` of a key that did not exist. */
 export type KeyEvent =
   | (Entry & { readonly kind: 'put' | 'delete' | 'expire' | 'evict'; readonly created: boolean })
   | { readonly kind: 'clear' };
@@ -29,17 +29,22 @@ const IDLE_TIMEOUT_MS = 25_000;
 /** Resolves when the watch has started. */
 export async function watch(
   endpoints: Endpoints,
+  database: number,
   options: WatchOptions,
 ): Promise<AsyncIterableIterator<Change>> {
-  const changes = follow(endpoints, options);
+  const changes = follow(endpoints, database, options);
   await changes.next();
   return changes as AsyncGenerator<Change>;
 }
 
 /** Yields undefined once, when the watch has started. From then on, it retries without a time limit. */
-async function* follow(endpoints: Endpoints, options: WatchOptions): AsyncGenerator<Change | undefined> {
+async function* follow(
+  endpoints: Endpoints,
+  database: number,
+  options: WatchOptions,
+): AsyncGenerator<Change | undefined> {
   const { from, signal } = options;
-  const stream = new WatchStream(options, { from, signal, idleTimeoutMs: IDLE_TIMEOUT_MS });
+  const stream = new WatchStream(options, { database, from, signal, idleTimeoutMs: IDLE_TIMEOUT_MS });
   const deadlineMs = performance.now() + endpoints.timeoutMs;
   let hasStarted = false;
   /** The endpoints that no longer have the next change. */

@@ -2,9 +2,11 @@
  * The source of `docs/openapi.yaml`. The routes say which query parameters they take, and their limits; this
  * file says what they mean.
  */
-import { GET_PARAMETERS, PUT_PARAMETERS } from '../../node/src/http/keys/kv-routes.ts';
+import { DELETE_PARAMETERS, GET_PARAMETERS, PUT_PARAMETERS } from '../../node/src/http/keys/kv-routes.ts';
 import { LISTING_PARAMETERS, PAGE_KEYS_MAX } from '../../node/src/http/keys/listing.ts';
+import { TXN_PARAMETERS } from '../../node/src/http/keys/txn-route.ts';
 import { WATCH_PARAMETERS, WATCH_PATH } from '../../node/src/http/watch/watch-route.ts';
+import { DATABASES_MAX } from '../../node/src/kv/limits.ts';
 import { PAXOSKV_VERSION } from '../../node/src/release.ts';
 import { BOOLEAN, DEADLINE, INTEGER, named, object, type Schema, SCHEMAS, TEXT, TTL } from './schemas.ts';
 
@@ -26,6 +28,7 @@ export interface Operation {
 
 const PARAMETERS = {
   key: [TEXT, 'The key, as percent-encoded bytes'],
+  db: [{ type: 'integer', minimum: 0, maximum: DATABASES_MAX - 1 }, 'The database; 0 by default'],
   prefix: [TEXT, 'Only keys that begin with it'],
   after: [TEXT, 'Only keys after this one'],
   limit: [{ type: 'integer', minimum: 1, maximum: PAGE_KEYS_MAX }, 'Keys or elements on a page'],
@@ -111,17 +114,22 @@ export const PATHS: Readonly<Record<string, Readonly<Record<string, Operation>>>
       },
       BYTES,
     ),
-    delete: operation('deleteKey', 'Delete a key', [...ONE_KEY, ...ONCE], {
-      204: { description: 'Deleted', headers: REVISION },
-      ...ABSENT,
-      ...REJECTED,
-    }),
+    delete: operation(
+      'deleteKey',
+      'Delete a key',
+      [...ONE_KEY, ...ONCE, ...inside('query', ...DELETE_PARAMETERS)],
+      {
+        204: { description: 'Deleted', headers: REVISION },
+        ...ABSENT,
+        ...REJECTED,
+      },
+    ),
   },
   '/v1/txn': {
     post: operation(
       'transact',
       'Execute success if all conditions hold, else failure',
-      ONCE,
+      [...ONCE, ...inside('query', ...TXN_PARAMETERS)],
       { 200: { description: 'The results of either branch', content: json(named('TransactionResult')) } },
       json(named('Transaction')),
     ),

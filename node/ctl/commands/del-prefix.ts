@@ -6,6 +6,7 @@ import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { refused } from '../../src/cli/failure.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 import { isRefusal } from '../client/problem.ts';
+import { databaseOf } from '../keys/database-option.ts';
 import { Progress } from '../../src/cli/progress.ts';
 
 /** A transaction that deletes this many keys blocks other requests for a millisecond or two. */
@@ -16,7 +17,7 @@ const BATCH_LENGTH_MAX = 512 * 1024;
 /** `text` is the prefix as the user typed it. Without `--yes`, this counts the keys and throws. */
 export async function deletePrefix(invocation: Invocation, prefix: Buffer, text: string): Promise<ExitCode> {
   const { connections, line, output, signal } = invocation;
-  const api = new KeyApi(new RetryingClient(connections, signal));
+  const api = new KeyApi(new RetryingClient(connections, signal), 'query', databaseOf(line));
   const progress = new Progress(output.streams, 'del');
   const isConfirmed = line.has('yes');
   let keys = 0;

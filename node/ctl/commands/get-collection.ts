@@ -4,6 +4,7 @@ import { CollectionReader } from '../keys/collection-reader.ts';
 import type { Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
+import { databaseOf } from '../keys/database-option.ts';
 import { bytesFields, printable } from '../keys/json-bytes.ts';
 import type { Row } from '../../src/cli/output.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
@@ -17,11 +18,11 @@ const COLUMNS: Readonly<Record<CollectionPage['type'], (element: Row) => string[
 };
 
 export async function printCollection(
-  { connections, signal, output }: Invocation,
+  { connections, line, signal, output }: Invocation,
   key: Buffer,
   limit: number,
 ): Promise<ExitCode> {
-  const reader = new CollectionReader(new RetryingClient(connections, signal), key, limit);
+  const reader = new CollectionReader(new RetryingClient(connections, signal), key, limit, databaseOf(line));
   const first = await reader.next();
   let printed = 0;
   for (let page = first; page !== undefined; page = printed < limit ? await reader.next() : undefined) {

@@ -9,6 +9,7 @@ import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { deletePrefix } from './del-prefix.ts';
 import { printCollection } from './get-collection.ts';
+import { DATABASE, databaseOf } from '../keys/database-option.ts';
 import { bytesFields } from '../keys/json-bytes.ts';
 import { BASE64, parseKey } from '../keys/key-argument.ts';
 import { isRefusal } from '../client/problem.ts';
@@ -29,7 +30,11 @@ export const GET: Command = {
   notes:
     'Prints the exact bytes of a string. Exits with 1 if the key does not exist.\n' +
     'Prints a collection with one element per line, its parts separated by tabs and quoted as in list; with --output json, one page of elements per line. Exits with 1 if a change between two pages may have moved elements.',
-  options: [{ name: 'limit', value: 'N', help: 'print at most N elements of a collection' }, BASE64],
+  options: [
+    { name: 'limit', value: 'N', help: 'print at most N elements of a collection' },
+    DATABASE,
+    BASE64,
+  ],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { operands, line, output } = invocation;
     const limit = line.has('limit') ? line.integer('limit', 1, 2 ** 32) : Number.POSITIVE_INFINITY;
@@ -70,6 +75,7 @@ export const PUT: Command = {
   options: [
     { name: 'ttl', value: 'TIME', help: 'expire the key after this time, such as 30s or 1500ms' },
     IF_REVISION,
+    DATABASE,
     BASE64,
   ],
   async run(invocation: Invocation): Promise<ExitCode> {
@@ -94,6 +100,7 @@ export const DEL: Command = {
     IF_REVISION,
     { name: 'prefix', help: 'KEY is a prefix; "" matches every key' },
     { name: 'yes', help: 'with --prefix: delete the keys instead of counting them' },
+    DATABASE,
     BASE64,
   ],
   async run(invocation): Promise<ExitCode> {
@@ -115,8 +122,8 @@ export const DEL: Command = {
   },
 };
 
-function keyApi({ connections, signal }: Invocation): KeyApi {
-  return new KeyApi(new FailFastTransport(connections, signal), 'path');
+function keyApi({ connections, line, signal }: Invocation): KeyApi {
+  return new KeyApi(new FailFastTransport(connections, signal), 'path', databaseOf(line));
 }
 
 /** `write` returns the revision of its change. A missing key or a failed condition is a negative result. */

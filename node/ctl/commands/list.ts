@@ -2,6 +2,7 @@
 import { KeyApi } from '../../client/key-api.ts';
 import type { Command } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { DATABASE, databaseOf } from '../keys/database-option.ts';
 import { printable } from '../keys/json-bytes.ts';
 import { BASE64, parseKey } from '../keys/key-argument.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
@@ -17,11 +18,12 @@ export const LIST: Command = {
   options: [
     { name: 'limit', value: 'N', help: 'list at most N keys' },
     { name: 'types', help: 'print the type and a tab before each key' },
+    DATABASE,
     BASE64,
   ],
   async run({ operands: [prefix = ''], line, output, connections, signal }): Promise<ExitCode> {
     let remaining = line.has('limit') ? line.integer('limit', 1, LIMIT_MAX) : Number.POSITIVE_INFINITY;
-    const keys = new KeyApi(new RetryingClient(connections, signal));
+    const keys = new KeyApi(new RetryingClient(connections, signal), 'query', databaseOf(line));
     for await (const { items } of keys.pages(parseKey(line, prefix))) {
       for (const item of items.slice(0, remaining)) {
         const type = line.has('types') ? `${item.type ?? 'string'}\t` : '';

@@ -3,6 +3,7 @@ import type { ChangeJson } from '../../client/watch-stream.ts';
 import { InvalidInput } from '../../src/errors.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { DATABASE, databaseOf } from '../keys/database-option.ts';
 import { bytesIn } from '../keys/json-bytes.ts';
 import { BASE64, parseKey } from '../keys/key-argument.ts';
 import { Watcher } from '../keys/watcher.ts';
@@ -28,6 +29,7 @@ export const WATCH: Command = {
       help: 'switch to another replica after so long without a heartbeat',
       fallback: SILENCE,
     },
+    DATABASE,
     BASE64,
   ],
   async run(invocation: Invocation): Promise<ExitCode> {
@@ -39,6 +41,7 @@ export const WATCH: Command = {
     const from = line.has('from') ? line.integer('from', 1, REVISION_MAX) : undefined;
     let remaining = line.has('limit') ? line.integer('limit', 1, REVISION_MAX) : Number.POSITIVE_INFINITY;
     const watcher = new Watcher(invocation, line.has('prefix') ? { prefix: bytes } : { key: bytes }, {
+      database: databaseOf(line),
       from,
       previous: line.has('prev'),
       idleTimeoutMs: line.durationMs('silence') ?? 0,

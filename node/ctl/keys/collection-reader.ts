@@ -1,4 +1,5 @@
 /** Reads a collection page by page, and detects changes that make the pages inconsistent. */
+import { pathInDatabase } from '../../client/database.ts';
 import type { Bytes } from '../../client/entry.ts';
 import { keyPath, PAGE_ITEMS_MAX } from '../../client/key-api.ts';
 import { parseJson, type Transport } from '../../client/transport.ts';
@@ -15,9 +16,10 @@ export class CollectionReader {
   #path: string | undefined;
   #first: CollectionPage | undefined;
 
-  constructor(transport: Transport, key: Bytes, limit = PAGE_ITEMS_MAX) {
+  constructor(transport: Transport, key: Bytes, limit = PAGE_ITEMS_MAX, database = 0) {
     this.#transport = transport;
-    this.#path = keyPath(key, 'path', ['elements=true', `limit=${Math.min(limit, PAGE_ITEMS_MAX)}`]);
+    const parameters = ['elements=true', `limit=${Math.min(limit, PAGE_ITEMS_MAX)}`];
+    this.#path = pathInDatabase(keyPath(key, 'path', parameters), database);
   }
 
   /** Returns undefined after the last page, or if the collection is gone. Throws `CommandFailure`. */

@@ -19,6 +19,7 @@ const START_RETRIES_MAX = 20;
 const EVENT_LENGTH_MAX = 64 * 1024 * 1024;
 
 export interface WatcherOptions {
+  readonly database: number;
   readonly from: number | undefined;
   readonly previous: boolean;
   readonly idleTimeoutMs: number;

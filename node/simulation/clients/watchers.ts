@@ -249,7 +249,7 @@ class Watcher implements Subscriber, ReplySink {
 
   #create(hub: WatchHub, from: number | undefined): Watch | WatchEnd {
     return hub.create(
-      { key: this.#key, isPrefix: this.#isPrefix, from, previous: true, tag: this.#number },
+      { database: 0, key: this.#key, isPrefix: this.#isPrefix, from, previous: true, tag: this.#number },
       this,
     );
   }

@@ -79,3 +79,27 @@ test('a watch ends when its user loses the permission, and tells of no later cha
   assert.match(text, /unauthorized/);
   assert.doesNotMatch(text, /hidden/);
 });
+
+test('a user reaches only the databases of the rule db=, and a watch ends with that permission', async (t) => {
+  const { url, setUser, statusOf } = await start(t);
+  setUser('ann on >open:sesame ~* db=1 +@all');
+  for (const line of [
+    'PUT /v1/kv/a?DB 1',
+    'PUT /v1/kv/a?expiresAtMs=9000000000000&DB 1',
+    'GET /v1/kv/a?DB',
+    'GET /v1/kv/a?consistency=stale&DB',
+    'GET /v1/kv?DB',
+    'GET /v1/watch?key=a&DB',
+    'GET /v1/watch?prefix=&from=1&DB',
+    'POST /v1/txn?DB {"compare":[{"key":"a","exists":true}],"success":[{"get":{"key":"a"}}]}',
+    'DELETE /v1/kv/a?DB',
+  ]) {
+    for (const other of ['', 'db=2']) assert.equal(await statusOf(line.replace('DB', other), ANN), 403, line);
+    assert((await statusOf(line.replace('DB', 'db=1'), ANN)) < 300, line);
+  }
+  assert.equal(await statusOf('GET /v1/kv/a?elements=true&db=2', ANN), 403);
+  assert.equal(await statusOf('GET /log/print', ANN), 403);
+  const watch = await fetch(url('/v1/watch?prefix=a&db=1'), { headers: ANN });
+  setUser('ann db=0');
+  assert.match(await watch.text(), /unauthorized/);
+});

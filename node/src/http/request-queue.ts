@@ -7,6 +7,7 @@ import { ReplicaAsUser } from '../auth/replica-as-user.ts';
 import { IMMEDIATE_BYTES_MAX } from './transport/body.ts';
 import type { InputGate } from './transport/request-scheduler.ts';
 import type { Login } from '../kv/wrappers/as-user-command.ts';
+import { codeInDatabase } from '../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { commandByCode } from '../kv/execution/registry.ts';
 import { BODY_BYTES_MAX } from './transport/body.ts';
@@ -220,9 +221,10 @@ export class RequestQueue implements ReplySink, InputGate {
   }
 
   #answer(call: Call, outcome: Outcome): void {
+    const code = codeInDatabase(call.code, call.args);
     this.#observer?.({
       kind: 'commandDone',
-      name: commandByCode(call.code)?.name ?? String(call.code),
+      name: commandByCode(code)?.name ?? String(code),
       outcome: outcomeName(outcome),
       durationMs: performance.now() - call.arrivedMs,
     });
@@ -231,8 +233,8 @@ export class RequestQueue implements ReplySink, InputGate {
 }
 
 /** Whether the response may be long. Of the writes, only a transaction reads, possibly within a session. */
-function returnsValues({ write, code }: Call): boolean {
-  return !write || code === INTERNAL.txn || code === INTERNAL.once;
+function returnsValues({ write, code, args }: Call): boolean {
+  return !write || codeInDatabase(code, args) === INTERNAL.txn || code === INTERNAL.once;
 }
 
 function offer(read: PausedRead, takeSteps: TakeSteps | undefined): boolean {

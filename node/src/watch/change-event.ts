@@ -5,7 +5,7 @@
 
 import type { ValueType } from '../kv/heap/value-type.ts';
 
-/** `clear` means that all keys were deleted at once. It has no key, and matches every watch. */
+/** `clear` means that a database was flushed. It has no key, and matches every watch of that database. */
 export type ChangeKind = 'put' | 'delete' | 'expire' | 'evict' | 'clear';
 
 /** The memory overhead of an event: the object, its slot in the history, and the headers of its strings. */

@@ -1,7 +1,7 @@
 /**
  * Keeps the most recent changes, so that a watch can start in the past. The history is not part of the
  * replicated state. It begins where this replica began to listen, and drops its oldest changes when it
- * exceeds its limits.
+ * exceeds its limits. All databases share it, as they share the revisions.
  *
  *     … compacted │ first ……………………………………………… end       positions only increase
  *       ┌─ chunk ─┬─ chunk ─┬─ chunk ─┬─ chunk ─┐   each holds the fields of its events
@@ -89,13 +89,25 @@ export class ChangeHistory {
     version: number,
     expiresAtMs: number,
     valueType: ValueType = 'string',
+    database = 0,
     long?: LongChange,
   ): void {
     const textBytes = key.length + value.length + (previous === undefined ? 0 : previous.length);
     const bytes = textBytes + EVENT_BYTES + (long === undefined ? 0 : longBytes(long));
     if (!this.#mayKeep(revision, bytes)) return;
     const chunk = this.#chunkFor(revision);
-    chunk.add(kind, key, value, previous, revision, createRevision, version, expiresAtMs, valueType);
+    chunk.add(
+      kind,
+      key,
+      value,
+      previous,
+      revision,
+      createRevision,
+      version,
+      expiresAtMs,
+      valueType,
+      database,
+    );
     if (long !== undefined) chunk.addLong(long);
     this.#bytes += bytes;
     this.#end += 1;
@@ -113,6 +125,10 @@ export class ChangeHistory {
 
   revisionAt(position: number): number {
     return this.#chunkOf(position).revisionAt(position);
+  }
+
+  databaseAt(position: number): number {
+    return this.#chunkOf(position).databaseAt(position);
   }
 
   /** Returns only the key of an event, or undefined for a clear. */

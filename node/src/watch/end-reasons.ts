@@ -8,6 +8,14 @@ export function compacted(resumeFrom: number): WatchEnd {
   return { code: 'compacted', detail, resumeFrom };
 }
 
+/** A swap changes all keys of a database without an event for any of them. */
+export function swapped(database: number, revision: number): WatchEnd {
+  const detail =
+    `SWAPDB replaced all keys of database ${database} at revision ${revision}: ` +
+    `read what you need, and watch from the revision after that of the reading`;
+  return { code: 'compacted', detail, resumeFrom: revision + 1 };
+}
+
 /** `revision` is the cluster's current revision, which covers everything that has been chosen. */
 export function futureRevision(from: number, revision: number): WatchEnd {
   const detail =

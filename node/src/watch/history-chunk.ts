@@ -15,7 +15,8 @@ const REVISION = 0;
 const CREATE_REVISION = 1;
 const VERSION = 2;
 const EXPIRES_AT = 3;
-const KIND_AND_TYPE = 4;
+/** Combines the database, the type and the kind, with the kind as the least significant part. */
+const TAG = 4;
 /**
  * The offsets at which the key, the value and the previous value begin, and at which the previous value ends.
  * The end is `ABSENT` if there was no previous value.
@@ -26,6 +27,8 @@ const PREVIOUS_START = 7;
 const PREVIOUS_END = 8;
 const NUMBERS = 9;
 const ABSENT = -1;
+
+const TAGS_PER_DATABASE = VALUE_TYPES.length * KINDS.length;
 
 /** The size of an event without its key and values. */
 export const EVENT_BYTES = NUMBERS * Float64Array.BYTES_PER_ELEMENT;
@@ -70,7 +73,7 @@ export class HistoryChunk {
     this.#long.clear();
   }
 
-  /** The chunk must not be full. The arguments are those of a `ChangeEvent`. */
+  /** The chunk must not be full. The arguments are those of a `ChangeEvent`, and its database. */
   add(
     kind: ChangeKind,
     key: string,
@@ -81,6 +84,7 @@ export class HistoryChunk {
     version: number,
     expiresAtMs: number,
     type: ValueType,
+    database: number,
   ): void {
     const numbers = this.#numbers;
     const at = this.count * NUMBERS;
@@ -88,6 +92,8 @@ export class HistoryChunk {
     this.count += 1;
     this.bytes += textBytes + EVENT_BYTES;
     numbers[at + REVISION] = revision;
+    numbers[at + TAG] =
+      database * TAGS_PER_DATABASE + VALUE_TYPES.indexOf(type) * KINDS.length + KINDS.indexOf(kind);
     if (this.#textsEnd + textBytes > this.#texts.length) {
       this.#overflow = new ChangeEvent(
         kind,
@@ -105,7 +111,6 @@ export class HistoryChunk {
     numbers[at + CREATE_REVISION] = createRevision;
     numbers[at + VERSION] = version;
     numbers[at + EXPIRES_AT] = expiresAtMs;
-    numbers[at + KIND_AND_TYPE] = VALUE_TYPES.indexOf(type) * KINDS.length + KINDS.indexOf(kind);
     numbers[at + KEY_START] = this.#textsEnd;
     numbers[at + VALUE_START] = this.#write(key);
     numbers[at + PREVIOUS_START] = this.#write(value);
@@ -134,13 +139,17 @@ export class HistoryChunk {
         this.#number(position, CREATE_REVISION),
         this.#number(position, VERSION),
         this.#number(position, EXPIRES_AT),
-        VALUE_TYPES[Math.floor(this.#number(position, KIND_AND_TYPE) / KINDS.length)],
+        VALUE_TYPES[Math.floor(this.#number(position, TAG) / KINDS.length) % VALUE_TYPES.length],
       )
     );
   }
 
   revisionAt(position: number): number {
     return this.#number(position, REVISION);
+  }
+
+  databaseAt(position: number): number {
+    return Math.floor(this.#number(position, TAG) / TAGS_PER_DATABASE);
   }
 
   /** Returns undefined for a clear, which has no key. */
@@ -162,7 +171,7 @@ export class HistoryChunk {
   }
 
   #kindAt(position: number): ChangeKind {
-    return KINDS[this.#number(position, KIND_AND_TYPE) % KINDS.length] as ChangeKind;
+    return KINDS[this.#number(position, TAG) % KINDS.length] as ChangeKind;
   }
 
   #text(position: number, startField: number): string {

@@ -13,13 +13,15 @@
  * - Atomic: all events of one revision are delivered together.
  * - Resumable: a watch can start at any revision that the history still has, here or on another replica.
  * - Bookmarkable: `sentThrough` reports the revision up to which everything has been delivered.
+ *
+ * A watch sees one database. It cannot pass a swap of that database, and ends there as compacted.
  */
 import type { ChangeListener, ReportedValue } from '../kv/database/changes/change-listener.ts';
 import type { StoreListener } from '../kv/store.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
 import type { Store } from '../kv/store.ts';
 import { ChangeEvent, type ChangeKind } from './change-event.ts';
-import { compacted, closing, slow, tooMany } from './end-reasons.ts';
+import { compacted, closing, slow, swapped, tooMany } from './end-reasons.ts';
 import { ChangeHistory } from './change-history.ts';
 import { BYTES_PER_CHANGE, CHANGES_PER_TURN_MAX, SCANNED_PER_TURN_MAX, type WatchLimits } from './limits.ts';
 import { type LongChange, readLongValues, unreadBytesOf, unreadEvent } from './long-values.ts';
@@ -54,6 +56,8 @@ export class WatchHub implements ChangeListener, StoreListener {
   /** The subscribers that received something in this turn. */
   readonly #touched = new Set<Subscriber>();
   readonly #matched: Watch[] = [];
+  /** The revision of the last swap, by database. */
+  readonly #swappedAt = new Map<number, number>();
   #revision = 0;
   /** No queue holds an unread long value from before this revision. */
   #unreadFrom = Number.POSITIVE_INFINITY;
@@ -100,6 +104,7 @@ export class WatchHub implements ChangeListener, StoreListener {
   reset(revision: number): void {
     const isJump = revision !== this.#revision;
     this.#history.reset(revision);
+    this.#swappedAt.clear();
     this.#revision = revision;
     for (const watch of this.#watches) {
       const isCaughtUp = watch.state === 'live' && watch.queue.length === 0 && !isJump;
@@ -119,13 +124,33 @@ export class WatchHub implements ChangeListener, StoreListener {
     type: ValueType,
     database: number,
   ): void {
-    if (database !== 0) return this.#pass(revision);
     if (typeof value === 'string' && typeof previous !== 'object')
-      return this.#note('put', key, value, previous, revision, createRevision, version, expiresAtMs, type);
-    this.#note('put', key, '', undefined, revision, createRevision, version, expiresAtMs, type, {
-      value,
-      previous,
-    });
+      return this.#note(
+        'put',
+        key,
+        value,
+        previous,
+        revision,
+        createRevision,
+        version,
+        expiresAtMs,
+        type,
+        database,
+      );
+    const long = { value, previous };
+    this.#note(
+      'put',
+      key,
+      '',
+      undefined,
+      revision,
+      createRevision,
+      version,
+      expiresAtMs,
+      type,
+      database,
+      long,
+    );
   }
 
   removed(
@@ -136,25 +161,26 @@ export class WatchHub implements ChangeListener, StoreListener {
     type: ValueType,
     database: number,
   ): void {
-    if (database !== 0) return this.#pass(revision);
     const kind = expired ? 'expire' : 'delete';
     if (typeof previous === 'object')
-      this.#note(kind, key, '', undefined, revision, 0, 0, 0, type, { value: '', previous });
-    else this.#note(kind, key, '', type === 'string' ? previous : undefined, revision, 0, 0, 0, type);
+      this.#note(kind, key, '', undefined, revision, 0, 0, 0, type, database, { value: '', previous });
+    else
+      this.#note(kind, key, '', type === 'string' ? previous : undefined, revision, 0, 0, 0, type, database);
   }
 
+  /** Watches that are catching up end in their next turn. The history stays valid for other databases. */
   swapped(revision: number, database: number): void {
-    this.skipped(revision, [undefined], database);
-  }
-
-  /** Watches see only database 0. */
-  #pass(revision: number): void {
     this.#revision = revision;
+    this.#swappedAt.set(database, revision);
+    const live: Watch[] = [];
+    this.#index.match(database, undefined, live);
+    for (const watch of live) if (watch.from <= revision) this.#end(watch, swapped(database, revision));
+    // Schedule a turn, so that the subscribers are flushed.
+    if (live.length > 0) this.#scheduleTurn();
   }
 
   cleared(revision: number, database: number): void {
-    if (database !== 0) return this.#pass(revision);
-    this.#note('clear', '', '', undefined, revision, 0, 0, 0, 'string');
+    this.#note('clear', '', '', undefined, revision, 0, 0, 0, 'string', database);
   }
 
   get revisionBytesMax(): number {
@@ -165,16 +191,28 @@ export class WatchHub implements ChangeListener, StoreListener {
     return this.#history.compactedThrough;
   }
 
-  beforeFlush(): void {
-    this.#readQueuedThrough(this.#revision);
+  beforeFlush(database: number): void {
+    if (this.#revision < this.#unreadFrom) return;
+    for (const watch of this.#watches)
+      if (watch.state === 'live' && watch.database === database) this.#readQueue(watch, this.#revision);
   }
 
   skipped(revision: number, keys: readonly (string | undefined)[], database: number): void {
-    if (database !== 0) return this.#pass(revision);
     this.#history.reset(revision);
     // The history keeps nothing of this revision now, so each change only ends the watches that it matches.
     for (const key of keys)
-      this.#note(key === undefined ? 'clear' : 'put', key ?? '', '', undefined, revision, 0, 0, 0, 'string');
+      this.#note(
+        key === undefined ? 'clear' : 'put',
+        key ?? '',
+        '',
+        undefined,
+        revision,
+        0,
+        0,
+        0,
+        'string',
+        database,
+      );
   }
 
   /** The arguments are those of a `ChangeEvent`. The object is allocated only if a watch needs it. */
@@ -188,14 +226,27 @@ export class WatchHub implements ChangeListener, StoreListener {
     version: number,
     expiresAtMs: number,
     type: ValueType,
+    database: number,
     long?: LongChange,
   ): void {
     this.#revision = revision;
-    this.#history.add(kind, key, value, previous, revision, createRevision, version, expiresAtMs, type, long);
+    this.#history.add(
+      kind,
+      key,
+      value,
+      previous,
+      revision,
+      createRevision,
+      version,
+      expiresAtMs,
+      type,
+      database,
+      long,
+    );
     if (this.#index.size === 0) return;
     this.#readQueuedThrough(this.#history.compactedThrough);
     const matched = this.#matched;
-    this.#index.match(kind === 'clear' ? undefined : key, matched);
+    this.#index.match(database, kind === 'clear' ? undefined : key, matched);
     if (matched.length === 0) return;
     const event = new ChangeEvent(
       kind,
@@ -295,7 +346,7 @@ export class WatchHub implements ChangeListener, StoreListener {
    */
   create(request: WatchRequest, subscriber: Subscriber): Watch | WatchEnd {
     const from = request.from ?? this.#revision + 1;
-    const refusal = this.#refusal(from);
+    const refusal = this.#refusal(request.database, from);
     if (refusal !== undefined) {
       this.#ended[refusal.code] += 1;
       return refusal;
@@ -311,13 +362,20 @@ export class WatchHub implements ChangeListener, StoreListener {
     return watch;
   }
 
-  #refusal(from: number): WatchEnd | undefined {
+  #refusal(database: number, from: number): WatchEnd | undefined {
     const { watchesMax } = this.#options.limits;
     if (this.#isClosed) return closing(from);
     if (this.#watches.size >= watchesMax) {
       return tooMany(`this replica has ${watchesMax} watches, which is its limit`, from);
     }
+    return this.#gapSince(database, from);
+  }
+
+  /** Returns the reason why not all changes of a database from this revision on can be delivered, if any. */
+  #gapSince(database: number, from: number): WatchEnd | undefined {
     const { compactedThrough } = this.#history;
+    const swappedAt = this.#swappedAt.get(database) ?? 0;
+    if (from <= swappedAt && compactedThrough <= swappedAt) return swapped(database, swappedAt);
     return from <= compactedThrough ? compacted(compactedThrough + 1) : undefined;
   }
 
@@ -426,6 +484,11 @@ export class WatchHub implements ChangeListener, StoreListener {
       this.#end(watch, compacted(history.compactedThrough + 1));
       return 1;
     }
+    const swappedAt = this.#swappedAt.get(watch.database) ?? 0;
+    if (watch.passed < swappedAt) {
+      this.#end(watch, swapped(watch.database, swappedAt));
+      return 1;
+    }
     let changes = 0;
     const stop = watch.position + scannedMax;
     while (watch.position < history.end) {
@@ -456,6 +519,7 @@ export class WatchHub implements ChangeListener, StoreListener {
       watch.position < history.end && history.revisionAt(watch.position) === revision;
       watch.position += 1
     ) {
+      if (history.databaseAt(watch.position) !== watch.database) continue;
       if (!watch.wants(history.keyAt(watch.position))) continue;
       const event = history.at(watch.position);
       const long = history.longAt(watch.position);

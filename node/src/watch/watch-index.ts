@@ -1,50 +1,66 @@
 /**
- * Finds the live watches that match an event: key watches in a map, and prefix watches in a tree. A clear
- * matches all watches.
+ * Finds the live watches that match an event. Each database has its key watches in a map, and its prefix
+ * watches in a tree. A clear matches all watches of its database.
  */
 import { PrefixTree } from './prefix-tree.ts';
 import type { Watch } from './watch.ts';
 
+interface DatabaseWatches {
+  readonly all: Set<Watch>;
+  readonly byKey: Map<string, Set<Watch>>;
+  readonly byPrefix: PrefixTree<Watch>;
+}
+
 export class WatchIndex {
-  readonly #all = new Set<Watch>();
-  readonly #byKey = new Map<string, Set<Watch>>();
-  readonly #byPrefix = new PrefixTree<Watch>();
+  readonly #byDatabase: (DatabaseWatches | undefined)[] = [];
+  #size = 0;
 
   get size(): number {
-    return this.#all.size;
+    return this.#size;
   }
 
+  /** The watch must be absent. */
   add(watch: Watch): void {
-    this.#all.add(watch);
+    const { all, byKey, byPrefix } = (this.#byDatabase[watch.database] ??= {
+      all: new Set(),
+      byKey: new Map(),
+      byPrefix: new PrefixTree(),
+    });
+    all.add(watch);
+    this.#size += 1;
     if (watch.isPrefix) {
-      this.#byPrefix.add(watch.key, watch);
+      byPrefix.add(watch.key, watch);
       return;
     }
-    const watches = this.#byKey.get(watch.key);
-    if (watches === undefined) this.#byKey.set(watch.key, new Set([watch]));
+    const watches = byKey.get(watch.key);
+    if (watches === undefined) byKey.set(watch.key, new Set([watch]));
     else watches.add(watch);
   }
 
   /** Does nothing if the watch is absent. */
   remove(watch: Watch): void {
-    if (!this.#all.delete(watch)) return;
+    const indexed = this.#byDatabase[watch.database];
+    if (indexed?.all.delete(watch) !== true) return;
+    this.#size -= 1;
     if (watch.isPrefix) {
-      this.#byPrefix.remove(watch.key, watch);
+      indexed.byPrefix.remove(watch.key, watch);
       return;
     }
-    const watches = this.#byKey.get(watch.key);
+    const watches = indexed.byKey.get(watch.key);
     watches?.delete(watch);
-    if (watches?.size === 0) this.#byKey.delete(watch.key);
+    if (watches?.size === 0) indexed.byKey.delete(watch.key);
   }
 
-  /** Appends each watch that matches the key once. An undefined key matches all watches. */
-  match(key: string | undefined, into: Watch[]): void {
+  /** Appends each watch that matches the key once. An undefined key matches all watches of the database. */
+  match(database: number, key: string | undefined, into: Watch[]): void {
+    const indexed = this.#byDatabase[database];
+    if (indexed === undefined) return;
     if (key === undefined) {
-      for (const watch of this.#all) into.push(watch);
+      for (const watch of indexed.all) into.push(watch);
       return;
     }
-    const watches = this.#byKey.get(key);
+    const watches = indexed.byKey.get(key);
     if (watches !== undefined) for (const watch of watches) into.push(watch);
-    this.#byPrefix.match(key, into);
+    indexed.byPrefix.match(key, into);
   }
 }

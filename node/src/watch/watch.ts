@@ -3,6 +3,7 @@ import type { ChangeEvent } from './change-event.ts';
 import type { Subscriber } from './subscriber.ts';
 
 export interface WatchRequest {
+  readonly database: number;
   /** A key or a key prefix, with one byte per character (latin1). The empty prefix matches all keys. */
   readonly key: string;
   readonly isPrefix: boolean;
@@ -42,6 +43,7 @@ export interface WatchEnd {
 export type WatchState = 'catching' | 'live' | 'overflowed' | 'ended';
 
 export class Watch {
+  readonly database: number;
   readonly key: string;
   readonly isPrefix: boolean;
   readonly previous: boolean;
@@ -64,6 +66,7 @@ export class Watch {
   isScheduled = false;
 
   constructor(request: WatchRequest, from: number, subscriber: Subscriber) {
+    this.database = request.database;
     this.key = request.key;
     this.isPrefix = request.isPrefix;
     this.previous = request.previous;
@@ -72,7 +75,7 @@ export class Watch {
     this.subscriber = subscriber;
   }
 
-  /** An undefined key means all keys. */
+  /** The key must be of the watch's database. An undefined key means all keys. */
   wants(key: string | undefined): boolean {
     if (key === undefined) return true;
     return this.isPrefix ? key.startsWith(this.key) : key === this.key;

@@ -9,13 +9,12 @@ import type { ElementRow, ElementsReply, StreamState } from '../../kv/commands/i
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { CollectionType } from '../../kv/heap/value-type.ts';
 import { bytesInJson } from './bytes-in-json.ts';
-import { read } from './consistency.ts';
+import { read, readOptions, readOptionsSuffix } from './consistency.ts';
 import { noSuchKey, wrongType } from './found-key.ts';
 import { limitParameter } from './listing.ts';
 import { LongValues } from './long-values.ts';
 import { percentEncode } from '../transport/percent-encoding.ts';
 import { sendProblem } from '../transport/problem.ts';
-import { staleParameter } from '../transport/query.ts';
 import type { RequestQueue } from '../request-queue.ts';
 import { replyOf } from '../transport/responses.ts';
 
@@ -62,7 +61,7 @@ export function answerElements(
   response: ServerResponse,
 ): void {
   const limit = limitParameter(parameters);
-  const stale = staleParameter(parameters);
+  const options = readOptions(parameters);
   const cursor = parameters.get('cursor') ?? '0';
   if (!/^\d+(?:-\d+)?$/.test(cursor) || parseId(cursor) === undefined) {
     throw new InvalidInput(
@@ -71,8 +70,8 @@ export function answerElements(
       'must be a position, the id of an entry, or the cursor in "next" of a page',
     );
   }
-  const address = `/v1/kv?key=${percentEncode(key)}&elements=true&limit=${limit}${stale ? '&consistency=stale' : ''}`;
-  read(calls, stale, response, INTERNAL.elements, [key, cursor, String(limit)], (outcome) => {
+  const address = `/v1/kv?key=${percentEncode(key)}&elements=true&limit=${limit}${readOptionsSuffix(options)}`;
+  read(calls, options, response, INTERNAL.elements, [key, cursor, String(limit)], (outcome) => {
     const reply = replyOf(outcome, response);
     if (reply === null) sendProblem(response, noSuchKey());
     else if (reply !== undefined) answerPage(reply as ElementsReply, address, response);

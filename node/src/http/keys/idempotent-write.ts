@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { Request, Response } from 'express';
 import { InvalidInput } from '../../errors.ts';
+import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import {
   encodeOnce,
@@ -23,18 +24,21 @@ export class IdempotentWrite {
   readonly #calls: RequestQueue;
   readonly #request: Request;
   readonly #response: Response;
+  readonly #database: number;
   readonly #key: OnceKey | undefined;
 
   /** Throws `InvalidInput` if the `Idempotency-Key` is malformed. */
-  constructor(calls: RequestQueue, request: Request, response: Response) {
+  constructor(calls: RequestQueue, request: Request, response: Response, database = 0) {
     this.#calls = calls;
     this.#request = request;
     this.#response = response;
+    this.#database = database;
     this.#key = parseKey(request.headers['idempotency-key']);
   }
 
   /** Proposes a command for the log. `body` is the complete request body. */
-  run(body: Buffer, code: number, args: readonly string[], answered: Answered): void {
+  run(body: Buffer, innerCode: number, innerArgs: readonly string[], answered: Answered): void {
+    const { code, args } = inDatabase(this.#database, 'write', innerCode, innerArgs);
     if (this.#key === undefined) {
       this.#calls.write(loginOf(this.#request), code, args, answered);
       return;
@@ -69,7 +73,7 @@ function parseKey(text: string | string[] | undefined): OnceKey | undefined {
 
 /**
  * Hashes everything that defines the request. This must never change, because a client may retry a request
- * across an upgrade.
+ * across an upgrade. The database is part of the URL.
  */
 function fingerprintOf(request: Request, body: Buffer): string {
   const { method, originalUrl, headers } = request;

@@ -11,7 +11,7 @@ import { replyOf } from '../transport/responses.ts';
 import type { BodyRead, BodyReader } from '../transport/body.ts';
 import type { RequestQueue } from '../request-queue.ts';
 import { answerElements } from './collection-page.ts';
-import { read } from './consistency.ts';
+import { read, readOptions } from './consistency.ts';
 import { conditionalPutUntil, deadlineParameter, putUntil, replyOfPutUntil } from './dated-put.ts';
 import { type FoundKey, noSuchKey, wrongType } from './found-key.ts';
 import { IdempotentWrite } from './idempotent-write.ts';
@@ -28,10 +28,10 @@ import {
 import { methodNotAllowed, preconditionFailed, sendProblem } from '../transport/problem.ts';
 import {
   booleanParameter,
+  databaseParameter,
   parseQuery,
   splitKey,
   splitTarget,
-  staleParameter,
   ttlParameter,
 } from '../transport/query.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
@@ -51,8 +51,9 @@ interface Change {
   done(revision: number, fresh: boolean): void;
 }
 
-export const GET_PARAMETERS = ['consistency', 'elements', 'limit', 'cursor'] as const;
-export const PUT_PARAMETERS = ['ttl', 'expiresAtMs'] as const;
+export const GET_PARAMETERS = ['consistency', 'elements', 'limit', 'cursor', 'db'] as const;
+export const PUT_PARAMETERS = ['ttl', 'expiresAtMs', 'db'] as const;
+export const DELETE_PARAMETERS = ['db'] as const;
 const READS = ['GET', 'HEAD'];
 
 /** The body of a DELETE has no meaning and is not read. */
@@ -117,7 +118,7 @@ export class KvRoutes {
       if (parameters.has(name))
         throw new InvalidInput(name, parameters.get(name), 'must come with elements=true');
     }
-    const stale = staleParameter(parameters);
+    const options = readOptions(parameters);
     const preconditions = preconditionsOf(request);
     let paused: PausedRead | undefined;
     const answered = (outcome: Outcome): void => {
@@ -133,7 +134,7 @@ export class KvRoutes {
           this.#responses,
         );
     };
-    read(this.#calls, stale, response, INTERNAL.get, [key], answered, (steps) => {
+    read(this.#calls, options, response, INTERNAL.get, [key], answered, (steps) => {
       paused = steps;
       if (response.destroyed) steps.close();
       else response.once('close', () => steps.close());
@@ -147,7 +148,7 @@ export class KvRoutes {
     const preconditions = preconditionsOf(request);
     const range = request.headers['content-range'];
     if (range !== undefined) throw new InvalidInput('Content-Range', range, 'must be absent: a PUT is whole');
-    const write = new IdempotentWrite(this.#calls, request, response);
+    const write = new IdempotentWrite(this.#calls, request, response, databaseParameter(parameters));
     const store: BodyRead = (problem, body) => {
       if (problem !== undefined) {
         sendProblem(response, problem);
@@ -175,9 +176,9 @@ export class KvRoutes {
   }
 
   #delete(key: string, query: string, request: Request, response: Response): void {
-    parseQuery(query, []);
+    const database = databaseParameter(parseQuery(query, DELETE_PARAMETERS));
     const change: Change = {
-      write: new IdempotentWrite(this.#calls, request, response),
+      write: new IdempotentWrite(this.#calls, request, response, database),
       preconditions: preconditionsOf(request),
       response,
       code: INTERNAL.delete,

@@ -10,13 +10,21 @@ import { setBytes } from './bytes-in-json.ts';
 import { LongValues } from './long-values.ts';
 import { percentEncode } from '../transport/percent-encoding.ts';
 import { sendProblem } from '../transport/problem.ts';
-import { booleanParameter, integerParameter, parseQuery, staleParameter } from '../transport/query.ts';
-import { read } from './consistency.ts';
+import { booleanParameter, integerParameter, parseQuery } from '../transport/query.ts';
+import { read, type ReadOptions, readOptions, readOptionsSuffix } from './consistency.ts';
 
 /** The maximum number of keys on a page, which is built and sent in one piece. */
 export const PAGE_KEYS_MAX = 1000;
 const PAGE_KEYS_DEFAULT = 100;
-export const LISTING_PARAMETERS = ['prefix', 'after', 'limit', 'values', 'deadlines', 'consistency'] as const;
+export const LISTING_PARAMETERS = [
+  'prefix',
+  'after',
+  'limit',
+  'values',
+  'deadlines',
+  'consistency',
+  'db',
+] as const;
 
 /**
  * The reply of `kv.list`: the rows, the store's revision, and whether more keys follow. Each row holds the
@@ -41,13 +49,12 @@ export function limitParameter(parameters: ReadonlyMap<string, string>): number 
   return integerParameter(parameters, 'limit', 1, PAGE_KEYS_MAX, PAGE_KEYS_DEFAULT);
 }
 
-interface Listing {
+interface Listing extends ReadOptions {
   readonly prefix: string;
   readonly limit: number;
   readonly values: boolean;
   /** Whether to include the expiry times of the keys that have one. */
   readonly deadlines: boolean;
-  readonly stale: boolean;
 }
 
 /** Responds with a listing. Throws `InvalidInput` that names the parameter if the query is invalid. */
@@ -58,7 +65,7 @@ export function answerListing(calls: RequestQueue, query: string, response: Serv
     limit: limitParameter(parameters),
     values: booleanParameter(parameters, 'values'),
     deadlines: booleanParameter(parameters, 'deadlines'),
-    stale: staleParameter(parameters),
+    ...readOptions(parameters),
   };
   if (listing.deadlines && !listing.values) {
     throw new InvalidInput('deadlines', 'true', 'must come with values=true');
@@ -71,7 +78,7 @@ export function answerListing(calls: RequestQueue, query: string, response: Serv
   }
   const content = listing.deadlines ? 'records' : listing.values ? 'values' : 'keys';
   const args = [listing.prefix, after, String(listing.limit), content];
-  read(calls, listing.stale, response, INTERNAL.list, args, (outcome) => {
+  read(calls, listing, response, INTERNAL.list, args, (outcome) => {
     const reply = replyOf(outcome, response);
     if (reply === undefined) return;
     const longValues = new LongValues();
@@ -106,6 +113,6 @@ function pageBody(reply: Reply, listing: Listing, longValues: LongValues): Recor
 function nextPage(listing: Listing, after: string): string {
   return (
     `/v1/kv?prefix=${percentEncode(listing.prefix)}&after=${percentEncode(after)}` +
-    `&limit=${listing.limit}${listing.values ? '&values=true' : ''}${listing.deadlines ? '&deadlines=true' : ''}${listing.stale ? '&consistency=stale' : ''}`
+    `&limit=${listing.limit}${listing.values ? '&values=true' : ''}${listing.deadlines ? '&deadlines=true' : ''}${readOptionsSuffix(listing)}`
   );
 }

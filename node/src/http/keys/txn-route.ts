@@ -13,16 +13,18 @@ import type { FoundKey } from './found-key.ts';
 import { IdempotentWrite } from './idempotent-write.ts';
 import { setBytes } from './bytes-in-json.ts';
 import { invalidInput, sendProblem } from '../transport/problem.ts';
-import { parseQuery, splitTarget } from '../transport/query.ts';
+import { databaseParameter, parseQuery, splitTarget } from '../transport/query.ts';
 import { onlyMethods } from '../transport/routes.ts';
 import { parseTxn } from './txn-body.ts';
+
+export const TXN_PARAMETERS = ['db'] as const;
 
 export function addTxnRoute(routes: Express, calls: RequestQueue, bodies: BodyReader): void {
   routes
     .route('/v1/txn')
     .post((request, response) => {
-      parseQuery(splitTarget(request.url).query, []);
-      const write = new IdempotentWrite(calls, request, response);
+      const database = databaseParameter(parseQuery(splitTarget(request.url).query, TXN_PARAMETERS));
+      const write = new IdempotentWrite(calls, request, response, database);
       bodies.read(
         request,
         (problem, body) => {

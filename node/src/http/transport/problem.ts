@@ -1,6 +1,7 @@
 /** Error responses in the format `application/problem+json` (RFC 9457). */
 import type { ServerResponse } from 'node:http';
 import type { InvalidInput } from '../../errors.ts';
+import { NO_SUCH_DATABASE } from '../../kv/error-replies.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import type { Failure } from '../../replica/replica-api.ts';
 
@@ -104,6 +105,7 @@ export function failed(failure: Failure): Problem {
 
 /** Converts a Redis-style error reply of the store. This attempt was definitely not executed. */
 export function refused(reply: ErrorReply): Problem {
+  if (reply.message === NO_SUCH_DATABASE.message) return DATABASE_OUT_OF_RANGE;
   const word = reply.message.slice(0, reply.message.indexOf(' '));
   const refusal = REFUSALS.get(word) ?? { status: 400, name: 'refused', title: 'Refused by the store' };
   const { outcome = 'not-done', ...problem } = refusal;
@@ -117,6 +119,14 @@ interface Refusal extends Pick<Problem, 'status' | 'name' | 'title'> {
    */
   readonly outcome?: 'unknown' | 'done';
 }
+
+const DATABASE_OUT_OF_RANGE: Problem = {
+  status: 400,
+  name: 'no-such-database',
+  title: 'No such database',
+  detail: 'db must be less than the number of databases: CONFIG GET databases shows it',
+  more: { outcome: 'not-done' },
+};
 
 const SESSION_GONE = { status: 410, name: 'session-gone', title: 'No such session' } as const;
 

@@ -1,5 +1,6 @@
 /** Parses query strings. Each parameter may appear only once, and must be known to the route. */
 import { InvalidInput } from '../../errors.ts';
+import { DATABASES_MAX } from '../../kv/limits.ts';
 import { formDecode } from './percent-encoding.ts';
 
 /** Splits a request target into its path, which stays percent-encoded, and its query. */
@@ -76,6 +77,11 @@ export function staleParameter(values: ReadonlyMap<string, string>): boolean {
     throw new InvalidInput('consistency', text, 'must be linearizable or stale');
   }
   return text === 'stale';
+}
+
+/** Parses `db`. The number of databases is a setting, so only the store knows whether this one exists. */
+export function databaseParameter(values: ReadonlyMap<string, string>): number {
+  return integerParameter(values, 'db', 0, DATABASES_MAX - 1, 0);
 }
 
 /** A TTL of more than ten years is almost certainly given in the wrong unit. */

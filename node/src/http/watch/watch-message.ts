@@ -1,11 +1,13 @@
 /** Parses the messages that a client sends on a watch WebSocket. Each text message holds one JSON object. */
 import { InvalidInput } from '../../errors.ts';
+import { DATABASES_MAX } from '../../kv/limits.ts';
 import { bytesOf, KEY_BYTES_MAX } from '../keys/key.ts';
 
 export interface CreateMessage {
   readonly type: 'create';
   /** The number that the client assigns to the watch. It must not be in use on this connection. */
   readonly watch: number;
+  readonly database: number;
   readonly key: string;
   readonly isPrefix: boolean;
   readonly from: number | undefined;
@@ -19,7 +21,7 @@ export type ClientMessage =
   | { readonly type: 'progress' };
 
 const MEMBERS: Readonly<Record<ClientMessage['type'], readonly string[]>> = {
-  create: ['type', 'watch', 'key', 'keyEncoding', 'prefix', 'prefixEncoding', 'from', 'prev'],
+  create: ['type', 'watch', 'key', 'keyEncoding', 'prefix', 'prefixEncoding', 'from', 'prev', 'db'],
   cancel: ['type', 'watch'],
   progress: ['type'],
 };
@@ -65,7 +67,9 @@ function create(record: Readonly<Record<string, unknown>>, watch: number): Creat
   const previous = record['prev'] ?? false;
   if (typeof previous !== 'boolean') throw new InvalidInput('prev', previous, 'must be true or false');
   const from = record['from'] === undefined ? undefined : integer(record, 'from', 1);
-  return { type: 'create', watch, key, isPrefix, from, previous };
+  const database = record['db'] === undefined ? 0 : integer(record, 'db', 0);
+  if (database >= DATABASES_MAX) throw new InvalidInput('db', database, `must be less than ${DATABASES_MAX}`);
+  return { type: 'create', watch, database, key, isPrefix, from, previous };
 }
 
 function integer(record: Readonly<Record<string, unknown>>, name: string, min: number): number {

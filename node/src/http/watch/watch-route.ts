@@ -10,6 +10,8 @@ import { InvalidInput } from '../../errors.ts';
 import { denialError, NOT_AUTHENTICATED } from '../../kv/acl/denial.ts';
 import { prefixRequests } from '../../kv/acl/logged-requests.ts';
 import { usersOf } from '../../kv/acl/users.ts';
+import { databaseCountOf } from '../../kv/state/settings.ts';
+import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
@@ -23,7 +25,13 @@ import { isOfHost } from '../transport/cross-origin.ts';
 import { keyProblem } from '../keys/key.ts';
 import { isWebSocketUpgrade } from '../transport/listener.ts';
 import { failed, type Problem, refused, sendProblem } from '../transport/problem.ts';
-import { booleanParameter, integerParameter, parseQuery, splitTarget } from '../transport/query.ts';
+import {
+  booleanParameter,
+  databaseParameter,
+  integerParameter,
+  parseQuery,
+  splitTarget,
+} from '../transport/query.ts';
 import { onlyMethods } from '../transport/routes.ts';
 import { WatchConnections } from './watch-connections.ts';
 import { CLIENT_MESSAGE_BYTES_MAX } from './watch-limits.ts';
@@ -34,7 +42,7 @@ import { type StreamRefusal, WatchStream } from './watch-stream.ts';
 import { WatchJson } from './watch-json.ts';
 
 export const WATCH_PATH = '/v1/watch';
-export const WATCH_PARAMETERS = ['key', 'prefix', 'from', 'prev'] as const;
+export const WATCH_PARAMETERS = ['key', 'prefix', 'from', 'prev', 'db'] as const;
 
 /** The largest value that an integer parameter can have, which is far above any revision. */
 const REVISION_MAX = 10 ** 15 - 1;
@@ -102,11 +110,14 @@ export class WatchRoute {
 
   #refusalOf(
     login: ClientLogin,
-    watches: readonly Pick<Watch, 'key' | 'isPrefix'>[],
+    watches: readonly Pick<Watch, 'database' | 'key' | 'isPrefix'>[],
   ): ErrorReply | undefined {
     const isRevoked = login.secret !== undefined && this.#passwords?.current.includes(login.secret) !== true;
-    const requests = watches.flatMap(({ key, isPrefix }) =>
-      isPrefix ? prefixRequests(key) : [{ name: 'get', args: [key] }],
+    const requests = watches.flatMap(({ database, key, isPrefix }) =>
+      (isPrefix ? prefixRequests(key) : [{ name: 'get', args: [key] }]).map((request) => ({
+        ...request,
+        database,
+      })),
     );
     const denial = isRevoked ? NOT_AUTHENTICATED : usersOf(this.#replica).denialOf(login, requests);
     return denial === undefined ? undefined : denialError(login.user, denial);
@@ -160,7 +171,7 @@ export class WatchRoute {
    * Starts a watch. A watch from "now" starts with a linearizable read, so that it begins after every change
    * that was acknowledged before the request arrived. A watch from a revision that this replica has applied
    * starts locally. A watch from a later revision also needs the read, because either this replica lags or
-   * the cluster has never reached that revision.
+   * the cluster has never reached that revision. The same holds for a database that this replica does not know.
    */
   #begin(
     login: ClientLogin,
@@ -169,12 +180,15 @@ export class WatchRoute {
     done: (outcome: Watch | WatchEnd | Problem) => void,
   ): void {
     const hub = this.#hub;
-    const { from } = request;
-    if (from !== undefined && from <= hub.revision + 1 && this.#refusalOf(login, [request]) === undefined) {
+    const { database, from } = request;
+    const isKnown =
+      from !== undefined && from <= hub.revision + 1 && database < databaseCountOf(this.#replica.definitions);
+    if (isKnown && this.#refusalOf(login, [request]) === undefined) {
       done(hub.create(request, subscriber));
       return;
     }
-    this.#calls.read(login, INTERNAL.watch, [''], (read) => {
+    const { code, args } = inDatabase(database, 'read', INTERNAL.watch, ['']);
+    this.#calls.read(login, code, args, (read) => {
       const outcome = this.#refusalOf(login, [request]) ?? read;
       if (outcome instanceof Failure) done(failed(outcome));
       else if (outcome instanceof ErrorReply) done(refused(outcome));
@@ -195,6 +209,7 @@ function parseWatchQuery(query: string, lastEventId: string | string[] | undefin
   }
   const from = parameters.has('from') ? integerParameter(parameters, 'from', 1, REVISION_MAX, 0) : undefined;
   return {
+    database: databaseParameter(parameters),
     key: key ?? prefix ?? '',
     isPrefix: prefix !== undefined,
     // A browser reconnects with its original URL and this header, so the header is more recent than `from`.

@@ -194,7 +194,7 @@ export class WatchSocket implements Subscriber, WatchConnection, BatchedWriter {
   }
 
   #create(message: CreateMessage): void {
-    const { watch: tag, key, isPrefix, from, previous } = message;
+    const { watch: tag, database, key, isPrefix, from, previous } = message;
     if (this.#watches.has(tag)) {
       throw new InvalidInput('watch', tag, 'must be a number that no other watch of this connection has');
     }
@@ -204,7 +204,7 @@ export class WatchSocket implements Subscriber, WatchConnection, BatchedWriter {
       return;
     }
     this.#watches.set(tag, 'beginning');
-    this.#options.begin({ key, isPrefix, from, previous, tag }, this, (outcome) => {
+    this.#options.begin({ database, key, isPrefix, from, previous, tag }, this, (outcome) => {
       if (outcome instanceof Watch) {
         if (this.#watches.get(tag) !== 'beginning') {
           // The watch was cancelled in the meantime, or the client has disconnected.

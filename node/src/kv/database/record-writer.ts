@@ -172,7 +172,7 @@ export class RecordWriter {
     const { records } = storage;
     storage.afterCommit(() => {
       storage.replacedAt = revision;
-      this.#changes.beforeFlush();
+      this.#changes.beforeFlush(storage.index);
       records.retire();
     });
     storage.replaceRecords();

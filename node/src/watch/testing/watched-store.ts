@@ -1,4 +1,5 @@
 /** A store with a hub attached, whose turns run when the test says so. */
+import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { commandByName } from '../../kv/execution/registry.ts';
 import { Store } from '../../kv/store.ts';
@@ -8,7 +9,14 @@ import { WATCH_LIMITS, type WatchLimits } from '../limits.ts';
 import type { Subscriber } from '../subscriber.ts';
 import { Watch, type WatchEnd, type WatchRequest } from '../watch.ts';
 
-export const REQUEST: WatchRequest = { key: '', isPrefix: true, from: undefined, previous: false, tag: 0 };
+export const REQUEST: WatchRequest = {
+  database: 0,
+  key: '',
+  isPrefix: true,
+  from: undefined,
+  previous: false,
+  tag: 0,
+};
 
 export class WatchedStore {
   readonly store = new Store();
@@ -25,8 +33,13 @@ export class WatchedStore {
 
   /** `SET key value` and the like. */
   run(...words: string[]): void {
-    const [name = '', ...args] = words;
-    this.store.executor.execute(codeOf(name), args, { nowMs: 1_000, random: 0 });
+    this.runIn(0, ...words);
+  }
+
+  /** Like `run`, for a write in any database. */
+  runIn(database: number, ...[name = '', ...rest]: string[]): void {
+    const { code, args } = inDatabase(database, 'write', codeOf(name), rest);
+    this.store.executor.execute(code, args, { nowMs: 1_000, random: 0 });
   }
 
   /** Commands that share a revision. */

@@ -23,8 +23,8 @@ export class ChangeFeed {
   }
 
   /** See `ChangeListener.beforeFlush`. */
-  beforeFlush(): void {
-    this.#listener?.beforeFlush();
+  beforeFlush(database: number): void {
+    this.#listener?.beforeFlush(database);
   }
 
   /** Replaces the listener, which receives all changes from now on. */

@@ -63,8 +63,8 @@ export interface ChangeListener extends ChangeSink {
   readonly revisionBytesMax: number;
   /** The listener no longer reads the long values of this revision and earlier ones. */
   readonly forgottenThrough: number;
-  /** Called before a flush takes effect. It is the last chance to read the long values reported so far. */
-  beforeFlush(): void;
+  /** Called before a flush takes effect. It is the last chance to read the long values of that database. */
+  beforeFlush(database: number): void;
   /**
    * Replaces the changes of a revision that exceeds that size, with one call for each database. An undefined
    * key stands for all keys.
