@@ -27,6 +27,9 @@ import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { containerCommand, subcommand } from './connection-command.ts';
 import { ArgumentReader } from '../../kv/declaration/argument-reader.ts';
 import { requestLimitsOf } from '../../replica/request-limits.ts';
+import { knownCommand } from '../../kv/execution/registry.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { hasNoPassword, REQUIREPASS } from './requirepass.ts';
 
 export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
   syntax: 'CONFIG subcommand [arg ...]',
@@ -86,7 +89,7 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['port', String(server.port)],
     ['proto-max-bulk-len', String(requestLimitsOf(server.replica).argumentBytes.max)],
     // Not even the length of a password is shown.
-    ...(server.passwords === undefined ? [['requirepass', ''] as const] : []),
+    ...(hasNoPassword(server) ? [[REQUIREPASS, ''] as const] : []),
     ['repl-backlog-size', String(server.topology.status().details().snapshots.logRetainedBytes)],
     ['replicaof', ''],
     ['save', ''],
@@ -112,7 +115,9 @@ function get({ server }: Caller, args: readonly string[]): ClientReply {
 }
 
 /** A valid CONFIG SET that names a setting goes through the log. */
-function delegate({ server }: Caller, args: readonly string[]): Command | undefined {
+function delegate(caller: Caller, args: readonly string[]): Command | undefined {
+  if (setsPassword(caller, args)) return knownCommand(INTERNAL.setUser);
+  const { server } = caller;
   if (refuseChanges(server, args) !== undefined) return undefined;
   const { replica } = server;
   // Until the upgrade completes, every setting has its initial value, so setting that value needs no write.
@@ -126,6 +131,13 @@ function delegate({ server }: Caller, args: readonly string[]): Command | undefi
   return isNeeded ? CONFIGURE : undefined;
 }
 
+/** The passwords of a password file cannot be replaced, and a user cannot change together with a setting. */
+function setsPassword({ server, client }: Caller, args: readonly string[]): boolean {
+  if (args.length !== 3 || args[1]?.toLowerCase() !== REQUIREPASS) return false;
+  const hasUsers = (server.replica.status().version ?? 0) >= knownCommand(INTERNAL.setUser).since;
+  return hasUsers && server.passwords === undefined && client.transaction.queuedCommands < 0;
+}
+
 function changesOf(args: readonly string[]): (readonly [name: string, value: string])[] {
   const reader = new ArgumentReader(args, 1);
   return Array.from({ length: reader.remaining / 2 }, () => [reader.next(), reader.next()]);
@@ -135,8 +147,11 @@ function refuseChanges(server: ServerContext, args: readonly string[]): ErrorRep
   if (args.length % 2 === 0) return wrongArity('config|set');
   const present = parameters(server);
   const seen = new Set<string>();
-  for (const [given] of changesOf(args)) {
+  for (const [given, value] of changesOf(args)) {
     const name = settingName(given);
+    if (name === REQUIREPASS && server.passwords === undefined && present.get(name) !== value) {
+      return failed(given, 'set it by itself and outside of MULTI, or use ACL SETUSER default');
+    }
     if (!present.has(name) && findSetting(name) === undefined) {
       return new ErrorReply(
         `ERR Unknown option or number of arguments for CONFIG SET - '${quotable(given)}'`,

@@ -65,8 +65,14 @@ test('MEMORY STATS returns what the keys take, and PURGE is accepted', async (co
   await client.ask('set key value\r\nmemory purge\r\n', '+OK\r\n+OK\r\n');
   client.send('memory stats\r\n');
   await client.expectMatch(
-    /^\*10\r\n\$15\r\ntotal\.allocated\r\n:\d+\r\n[^]*keys\.count\r\n:1\r\n\$18\r\nkeys\.bytes-per-key\r\n:120\r\n\$13\r\ndataset\.bytes\r\n:120\r\n$/,
+    /^\*20\r\n\$14\r\npeak\.allocated\r\n:\d+\r\n\$15\r\ntotal\.allocated\r\n:\d+\r\n[^]*keys\.count\r\n:1\r\n\$18\r\nkeys\.bytes-per-key\r\n:120\r\n\$13\r\ndataset\.bytes\r\n:120\r\n[^]*fragmentation\r\n\$\d+\r\n[\d.]+\r\n\$19\r\nfragmentation\.bytes\r\n:-?\d+\r\n$/,
   );
+});
+
+test('MEMORY MALLOC-STATS describes the heap, and LOLWUT names the version of Redis', async (context) => {
+  const { client } = await connected(context);
+  client.send('memory malloc-stats\r\nlolwut version 5\r\n');
+  await client.expectMatch(/\nused_heap_size: \d+\n[^]*PaxosKV .* Redis ver\. 7\.2\.0\n\r\n$/);
 });
 
 test('text for people is a verbatim string in RESP3', async (context) => {

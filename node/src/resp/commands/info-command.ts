@@ -9,12 +9,13 @@ import type { ServerContext } from '../server-context.ts';
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../../release.ts';
 import type { Caller } from './connection-command.ts';
 import { connectionCommand } from './connection-command.ts';
+import { processMemory } from './process-memory.ts';
 
 type Fields = Record<string, string | number>;
 type Section = (server: ServerContext, status: ReplicaStatus, details: ReplicaDetails) => Fields;
 
 /** The memory that is in use when the program has been loaded, before it reads any data. */
-const STARTUP_BYTES = usedBytes(process.memoryUsage());
+const STARTUP_BYTES = processMemory().usedBytes;
 
 const SECTIONS: Readonly<Record<string, Section>> = {
   Server: serverFields,
@@ -119,18 +120,17 @@ function clientsFields(server: ServerContext, _status: ReplicaStatus, details: R
 }
 
 function memoryFields(server: ServerContext, status: ReplicaStatus, details: ReplicaDetails): Fields {
-  const usage = process.memoryUsage();
+  const { usedBytes: used, peakBytes, residentBytes } = processMemory();
   const { definitions } = server.replica;
-  const used = usedBytes(usage);
   const scriptBytes = definitions.bytesOf('script') + definitions.bytesOf('evaluated');
   const libraryBytes = definitions.bytesOf('library');
   return {
     used_memory: used,
     used_memory_human: megabytes(used),
-    used_memory_rss: usage.rss,
-    used_memory_rss_human: megabytes(usage.rss),
-    used_memory_peak: usage.heapTotal + usage.external,
-    used_memory_peak_human: megabytes(usage.heapTotal + usage.external),
+    used_memory_rss: residentBytes,
+    used_memory_rss_human: megabytes(residentBytes),
+    used_memory_peak: peakBytes,
+    used_memory_peak_human: megabytes(peakBytes),
     used_memory_dataset: status.data.bytes,
     used_memory_overhead: Math.max(0, used - status.data.bytes),
     used_memory_startup: STARTUP_BYTES,
@@ -140,8 +140,8 @@ function memoryFields(server: ServerContext, status: ReplicaStatus, details: Rep
     maxmemory_human: megabytes(status.data.quotaBytes),
     data_quota_configured: status.data.configuredQuotaBytes,
     data_quota_safe: status.data.safeQuotaBytes,
-    mem_fragmentation_ratio: (usage.rss / used).toFixed(2),
-    mem_fragmentation_bytes: usage.rss - used,
+    mem_fragmentation_ratio: (residentBytes / used).toFixed(2),
+    mem_fragmentation_bytes: residentBytes - used,
     // Only the data counts towards `maxmemory`.
     mem_not_counted_for_evict: Math.max(0, used - status.data.bytes),
     mem_total_replication_buffers: details.peerQueueBytes,
@@ -166,10 +166,6 @@ function memoryFields(server: ServerContext, status: ReplicaStatus, details: Rep
     mem_allocator: 'v8',
     active_defrag_running: 0,
   };
-}
-
-function usedBytes({ heapUsed, external }: NodeJS.MemoryUsage): number {
-  return heapUsed + external;
 }
 
 function megabytes(bytes: number): string {

@@ -1,14 +1,17 @@
 /** Commands about the server: replication, disk, memory. */
+import { getHeapStatistics } from 'node:v8';
 import { MEMORY_USAGE_CODE, refuseUsageOptions } from '../../kv/scripts/memory-usage.ts';
 import { parseInteger } from '../../redis/integer.ts';
 import { NOT_AN_INTEGER } from '../../kv/error-replies.ts';
-import { ErrorReply, MapReply, OK } from '../../redis/reply.ts';
+import { Double, ErrorReply, MapReply, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { ReplicaStatus } from '../../replica/replica-api.ts';
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { connectionCommand, containerCommand, subcommand } from './connection-command.ts';
 import { type Arguments } from '../../kv/declaration/syntax.ts';
+import { PAXOSKV_VERSION, REDIS_VERSION } from '../../release.ts';
+import { processMemory } from './process-memory.ts';
 
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
 const NO_MASTER = new ErrorReply(
@@ -66,6 +69,15 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
       return OK;
     },
   }),
+  connectionCommand({
+    syntax: 'LOLWUT [arg ...]',
+    summary: 'Return the version',
+    difference: 'Without a picture',
+    group: 'server',
+    since: 4,
+    flags: ['readonly', 'fast'],
+    run: () => new Verbatim(`PaxosKV ${PAXOSKV_VERSION}, compatible with Redis ver. ${REDIS_VERSION}\n`),
+  }),
   ...(['REPLICAOF', 'SLAVEOF'] as const).map((name) =>
     connectionCommand({
       syntax: `${name} host port`,
@@ -115,6 +127,12 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
         run: memoryStats,
       }),
       subcommand({
+        syntax: 'MALLOC-STATS',
+        summary: "Return the statistics of this replica's allocator, which is the heap of V8",
+        since: 4,
+        run: heapStatistics,
+      }),
+      subcommand({
         syntax: 'PURGE',
         summary: 'Accepted, without effect: free memory returns to the system by itself',
         since: 3,
@@ -138,15 +156,24 @@ function memoryUsage({ server }: Caller, args: Arguments<2>): ClientReply {
 /** Returns the fields of Redis's `MEMORY STATS` that apply to PaxosKV. */
 function memoryStats({ server }: Caller): ClientReply {
   const { keys, data } = server.topology.status();
-  const { heapUsed, external } = process.memoryUsage();
-  const used = heapUsed + external;
+  const { usedBytes, peakBytes, residentBytes } = processMemory();
   return new MapReply([
-    ['total.allocated', used],
+    ['peak.allocated', peakBytes],
+    ['total.allocated', usedBytes],
     ['clients.normal', server.memory.bytes],
     ['keys.count', keys],
     ['keys.bytes-per-key', keys === 0 ? 0 : Math.floor(data.bytes / keys)],
     ['dataset.bytes', data.bytes],
+    ['dataset.percentage', new Double((100 * data.bytes) / usedBytes)],
+    ['peak.percentage', new Double((100 * usedBytes) / peakBytes)],
+    ['fragmentation', new Double(residentBytes / usedBytes)],
+    ['fragmentation.bytes', residentBytes - usedBytes],
   ]);
+}
+
+function heapStatistics(): ClientReply {
+  const lines = Object.entries(getHeapStatistics()).map(([name, value]) => `${name}: ${value}\n`);
+  return new Verbatim(lines.join(''));
 }
 
 /**

@@ -41,6 +41,15 @@ test('INFO counts executed, failed and refused commands, those of a transaction 
   assert.doesNotMatch(await ask('config resetstat', 'info all'), /cmdstat_get|errorstat_/);
 });
 
+test('INFO counts the errors of scripts by their own codes', async (context) => {
+  const { client, ask } = await connected(context);
+  await client.ask(
+    request('EVAL', "return redis.error_reply('NO-JOB:#1 is gone')", '0'),
+    '-NO-JOB:#1 is gone\r\n',
+  );
+  assert.match(await ask('info errorstats'), /errorstat_NO-JOB__1:count=1\r\n/);
+});
+
 test('neither SLOWLOG nor MONITOR shows a password', async (context) => {
   const { ask, monitor } = await connected(context);
   await monitor.ask('monitor\r\n', '+OK\r\n');

@@ -180,5 +180,6 @@ export class Diagnostics {
 
 function codeOf(error: ErrorReply | Failure): string {
   if (error instanceof Failure) return error.kind === 'notDone' ? 'CLUSTERDOWN' : 'UNKNOWNOUTCOME';
-  return /^\w{1,32}(?= )/.exec(error.message)?.[0] ?? 'ERR';
+  // A script chooses its own code. As in Redis, the characters that give INFO its structure are replaced.
+  return /^[^ ]{1,32}(?= )/.exec(error.message)?.[0].replaceAll(/[#:\r\n]/g, '_') ?? 'ERR';
 }

@@ -35,6 +35,7 @@ import {
 } from './command-refusal.ts';
 import { commandEntry } from './command-table.ts';
 import { withHashes } from '../commands/acl-command.ts';
+import { asSetUser } from '../commands/requirepass.ts';
 import { type Caller, fullName, type Run } from '../commands/connection-command.ts';
 import type { RequestParser } from '../wire/parser.ts';
 import { admissionKind } from './admission-kind.ts';
@@ -394,7 +395,8 @@ export class Dispatcher implements ReplySink, Caller {
   #delegate(entry: CommandEntry, given: readonly string[]): boolean {
     const data = entry.delegate?.(this, given);
     if (data === undefined) return false;
-    const args = data.code === INTERNAL.setUser ? withHashes(given) : given;
+    const args =
+      data.code === INTERNAL.setUser ? withHashes(entry.name === 'config' ? asSetUser(given) : given) : given;
     if (this.#transaction.open) return this.#queue({ ...entry, data }, args);
     if (data.code === INTERNAL.setUser) {
       const reply = this.#open(entry.name, 'write');

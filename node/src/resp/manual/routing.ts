@@ -27,7 +27,7 @@ const NAMES_BY_TIPS: Readonly<Record<string, string>> = {
   'request_policy:all_shards response_policy:special nondeterministic_output': 'randomkey',
   'request_policy:all_shards nondeterministic_output_order': 'keys',
   'nondeterministic_output request_policy:all_shards response_policy:special':
-    'function|stats info memory|doctor memory|stats',
+    'function|stats info memory|doctor memory|malloc-stats memory|stats',
   'nondeterministic_output request_policy:special response_policy:special': 'scan',
 };
 
