@@ -12,6 +12,7 @@ import type { ClientMemory } from './connection/client-memory.ts';
 import type { Diagnostics } from './diagnostics/diagnostics.ts';
 import type { Saves } from './saves.ts';
 import type { Topology } from './topology.ts';
+import type { StartingSubscriptions } from './client/starting-subscriptions.ts';
 import type { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
 
 /**
@@ -39,6 +40,7 @@ export interface ServerContext {
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;
   readonly pause: ClientPause;
+  readonly startingSubscriptions: StartingSubscriptions;
   readonly memory: ClientMemory;
   /** The clients of this port. */
   readonly clients: ReadonlyMap<number, ClientHandle>;

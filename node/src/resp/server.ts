@@ -10,6 +10,7 @@ import type { Tls } from '../tls/tls.ts';
 import { Client } from './client/client.ts';
 import { ClientIds } from './client/client-ids.ts';
 import { ClientPause } from './client/client-pause.ts';
+import { StartingSubscriptions } from './client/starting-subscriptions.ts';
 import { ClusterClients } from './client/cluster-clients.ts';
 import { ClientMemory } from './connection/client-memory.ts';
 import { Connection } from './connection/connection.ts';
@@ -75,6 +76,7 @@ export class RespServer implements ServerContext {
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;
   readonly pause: ClientPause;
+  readonly startingSubscriptions = new StartingSubscriptions();
   readonly clusterClients: ClusterClients;
   readonly statistics: Statistics = {
     connectionsReceived: 0,

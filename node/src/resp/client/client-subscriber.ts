@@ -10,6 +10,8 @@ import type { ClientHandle } from './client.ts';
 import type { Caller } from '../commands/connection-command.ts';
 import { encodePush } from '../wire/encoder.ts';
 import type { ChannelKind, SubscriberMode } from './push-modes.ts';
+import type { ServerContext } from '../server-context.ts';
+import type { StartingSubscriptions } from './starting-subscriptions.ts';
 
 /** In RESP2, invalidations are sent as messages on this channel. */
 const INVALIDATIONS = '__redis__:invalidate';
@@ -39,7 +41,7 @@ function encodeMessage(message: ChannelMessage, pattern: string | undefined, pro
 }
 
 export function subscriberOf({ client, connection, server }: Caller): SubscriberMode {
-  return (client.subscriber ??= new ClientSubscriber(connection, server.replica));
+  return (client.subscriber ??= new ClientSubscriber(connection, server));
 }
 
 /**
@@ -58,6 +60,7 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
   bytes = 0;
   readonly #connection: ClientHandle;
   readonly #replica: ReplicaApi;
+  readonly #starting: StartingSubscriptions;
   readonly #names: Readonly<Record<ChannelKind, Set<string>>> = {
     channel: new Set(),
     pattern: new Set(),
@@ -67,9 +70,10 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
   /** The last catch-up covers the requests that had arrived by this time. */
   #coveredMs = Number.NEGATIVE_INFINITY;
 
-  constructor(connection: ClientHandle, replica: ReplicaApi) {
+  constructor(connection: ClientHandle, { replica, startingSubscriptions }: ServerContext) {
     this.#connection = connection;
     this.#replica = replica;
+    this.#starting = startingSubscriptions;
   }
 
   get isSubscribed(): boolean {
@@ -112,9 +116,11 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     if (this.#catchUp === 'none' && arrivedMs > this.#coveredMs) {
       this.#catchUp = 'inFlight';
       this.#coveredMs = arrivedMs;
+      const resumePublishers = this.#starting.begin(arrivedMs);
       const settle = (): void => {
         this.#catchUp = 'done';
         resume();
+        resumePublishers();
       };
       this.#replica.read(INTERNAL.watch, [''], { settle }, 0);
     }

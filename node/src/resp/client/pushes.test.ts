@@ -68,6 +68,21 @@ test('a message waits for earlier reads, and goes through the log only behind a 
   assert.equal((await replica.called(5))[4], 'publish c 3');
 });
 
+test('a message waits for the subscriptions that arrived before it, and for no later one', async (t) => {
+  const replica = new ScriptedReplica();
+  const { port } = await runServer(t, replica);
+  const [early, publisher, late] = await Promise.all([1, 2, 3].map(() => RawClient.open(port)));
+  assert.ok(early && publisher && late);
+  early.send('subscribe c\r\n');
+  await replica.called(1);
+  await publisher.ask('ping\r\npublish c m\r\n', '+PONG\r\n');
+  late.send('subscribe c\r\n');
+  assert.deepEqual(await replica.called(2), ['read ', 'read ']);
+  replica.settle(0, null);
+  assert.equal((await replica.called(3))[2], 'publish c m');
+  await early.expect(`*${SUBSCRIBED}`);
+});
+
 test('an invalidation stands behind the reply that it concerns, and waits for no later one', async (t) => {
   const replica = new ScriptedReplica();
   const [client] = await clientsOf(t, replica, 'client tracking on');

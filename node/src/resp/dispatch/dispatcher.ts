@@ -71,6 +71,8 @@ export class Dispatcher implements ReplySink, Caller {
   /** When the client was last unblocked. Time spent blocked does not count towards a command's duration. */
   #waitEndedMs = 0;
   #hasLeft = false;
+  /** Set while the present request, a message, waits for the subscription of another client. */
+  #awaitsSubscription = false;
   /** Set while CLIENT PAUSE holds the present request. It withdraws the client from the pause. */
   #leavePause: (() => void) | undefined;
   /** Set while the replica holds the arguments of a large write. A connection has at most one. */
@@ -120,7 +122,7 @@ export class Dispatcher implements ReplySink, Caller {
 
   /** Whether the present request still has to wait for earlier ones. */
   mustWait(): boolean {
-    if (this.client.subscriber?.isCatchingUp === true) return true;
+    if (this.client.subscriber?.isCatchingUp === true || this.#awaitsSubscription) return true;
     const entry = commandEntry(this.#parser.name);
     return (
       entry !== undefined && mustWaitForEarlier(entry, this.#parser.bytes, this.#replies, this.#transaction)
@@ -375,8 +377,19 @@ export class Dispatcher implements ReplySink, Caller {
     return reply.token;
   }
 
-  #mustCatchUp({ name }: CommandEntry): boolean {
-    if (this.#transaction.open || !SUBSCRIBE_COMMANDS.has(name)) return false;
+  #mustAwaitSubscription(): boolean {
+    this.#awaitsSubscription ||= this.server.startingSubscriptions.holds(this.arrivedMs, this.#resumeMessage);
+    return this.#awaitsSubscription;
+  }
+
+  readonly #resumeMessage = (): void => {
+    this.#awaitsSubscription = false;
+    this.#connection.replied();
+  };
+
+  #mustCatchUp({ name, data }: CommandEntry): boolean {
+    if (this.#transaction.open) return false;
+    if (!SUBSCRIBE_COMMANDS.has(name)) return data !== undefined && this.#mustAwaitSubscription();
     return !subscriberOf(this).hasCaughtUp(this.arrivedMs, () => this.#connection.replied());
   }
 
