@@ -36,20 +36,6 @@ interface Difference {
 /** Every case in which we answer differently on purpose. */
 const DIFFERENCES: readonly Difference[] = [
   {
-    why: 'there is one database',
-    before: [['SET', 'a', '1']],
-    request: ['COPY', 'a', 'b', 'DB', '1'],
-    ours: '-ERR DB index is out of range\r\n',
-    redis: ':1\r\n',
-  },
-  {
-    why: 'there is one database',
-    before: [],
-    request: ['SELECT', '1'],
-    ours: '-ERR DB index is out of range\r\n',
-    redis: '+OK\r\n',
-  },
-  {
     why: 'encodings are derived from the value, for we keep all alike',
     before: [
       ['SET', 'a', '1'],
@@ -126,7 +112,7 @@ class Peer {
 
   async forget(): Promise<void> {
     for (const connection of this.#connections) {
-      await connection.pipeline([['DISCARD'], ['UNWATCH'], ['FLUSHALL']]);
+      await connection.pipeline([['DISCARD'], ['UNWATCH'], ['SELECT', '0'], ['FLUSHALL']]);
     }
   }
 

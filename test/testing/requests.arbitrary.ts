@@ -119,8 +119,16 @@ const CONNECTION: readonly fc.Arbitrary<Words>[] = [
   words('PING'),
   words('PING', value),
   words('ECHO', value),
-  words('SELECT', one('0', 'x')),
   words('nonsense', value, key),
+];
+
+const database = one('0', '1', '1', '16', 'x');
+const DATABASES: readonly fc.Arbitrary<Words>[] = [
+  words('SELECT', database),
+  words('SELECT', one('0', '1')),
+  words('MOVE', key, database),
+  words('COPY', key, key, 'DB', database),
+  words('SWAPDB', one('0', '1'), database),
 ];
 
 const TRANSACTION: readonly fc.Arbitrary<Words>[] = [
@@ -148,6 +156,7 @@ export const dataRequestArbitrary: fc.Arbitrary<Words> = fc.oneof(
 export const requestArbitrary: fc.Arbitrary<Words> = fc.oneof(
   { arbitrary: dataRequestArbitrary, weight: 20 },
   { arbitrary: fc.oneof(...TRANSACTION), weight: 4 },
+  { arbitrary: fc.oneof(...DATABASES), weight: 3 },
   { arbitrary: MISCOUNTED, weight: 1 },
   { arbitrary: fc.oneof(...CONNECTION), weight: 1 },
 );

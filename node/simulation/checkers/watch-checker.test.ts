@@ -17,6 +17,7 @@ const KEYS: readonly (readonly [number, string])[] = [
 const changes = KEYS.map(([revision, key]): NaiveChange => ({
   revision,
   kind: 'put',
+  database: 0,
   key,
   value: `${revision}`,
   previous: key === 'a' && revision === 3 ? '1' : undefined,
@@ -47,7 +48,7 @@ const resumed = (from: number): Heard => ({ kind: 'resumed', from, place: 1 });
 function check(heard: readonly Heard[], more: Partial<Story> = {}): void {
   const checker = new WatchChecker({ changes, revisionAt: (slot) => slot });
   checker.check([
-    { watcher: 1, key: '', isPrefix: true, from: 1, slotAtCall: 0, heard: [...heard], ...more },
+    { watcher: 1, database: 0, key: '', isPrefix: true, from: 1, slotAtCall: 0, heard: [...heard], ...more },
   ]);
 }
 

@@ -20,17 +20,35 @@ interface Wanted {
   readonly events: readonly string[];
 }
 
+/** An undefined key stands for all keys of the database. */
+interface ModelEvent {
+  readonly revision: number;
+  readonly database: number;
+  readonly key: string | undefined;
+  readonly text: string;
+}
+
+type Created = Map<string, { revision: number; version: number }>;
+
 export class WatchChecker {
   readonly #truth: Truth;
   /** With creation revisions and versions, which the naive store does not keep. */
-  readonly #events: { readonly revision: number; readonly key: string | undefined; readonly text: string }[] =
-    [];
+  readonly #events: ModelEvent[] = [];
 
   constructor(truth: Truth) {
     this.#truth = truth;
-    const created = new Map<string, { revision: number; version: number }>();
+    const databases = new Map<number, Created>();
+    const createdIn = (database: number): Created => databases.get(database) ?? new Map();
     for (const change of truth.changes) {
-      const { revision, kind, key, value, previous, deadlineMs } = change;
+      const { revision, kind, database, other = database, key, value, previous, deadlineMs } = change;
+      const created = createdIn(database);
+      databases.set(database, created);
+      if (kind === 'swap') {
+        if (database < other) databases.set(database, createdIn(other)).set(other, created);
+        // No event matches this one, so a watch must end before it.
+        this.#events.push({ revision, database, key: undefined, text: kind });
+        continue;
+      }
       const known = kind === 'put' ? (created.get(key) ?? { revision, version: 0 }) : undefined;
       if (known !== undefined) {
         known.version += 1;
@@ -47,7 +65,7 @@ export class WatchChecker {
         version: known?.version ?? 0,
         expiresAtMs: deadlineMs ?? 0,
       });
-      this.#events.push({ revision, key: kind === 'clear' ? undefined : key, text });
+      this.#events.push({ revision, database, key: kind === 'clear' ? undefined : key, text });
     }
   }
 
@@ -86,11 +104,11 @@ export class WatchChecker {
     }
   }
 
-  #wanted({ key, isPrefix, from }: Story): Wanted[] {
+  #wanted({ database, key, isPrefix, from }: Story): Wanted[] {
     const wanted: { revision: number; events: string[] }[] = [];
     for (const event of this.#events) {
       const isWanted = event.key === undefined || (isPrefix ? event.key.startsWith(key) : event.key === key);
-      if (event.revision < from || !isWanted) continue;
+      if (event.revision < from || event.database !== database || !isWanted) continue;
       const open = wanted.at(-1);
       if (open?.revision === event.revision) open.events.push(event.text);
       else wanted.push({ revision: event.revision, events: [event.text] });

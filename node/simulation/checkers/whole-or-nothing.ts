@@ -4,7 +4,7 @@
  */
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
-import { commandOfOnce } from '../../src/kv/wrappers/session-command.ts';
+import { clientCommand } from '../../src/kv/wrappers/wrapped-commands.ts';
 import type { Operation } from './history.ts';
 import { Violation } from './violation.ts';
 
@@ -23,9 +23,9 @@ export function isCausedByLimit(reply: unknown): reply is ErrorReply {
  * requests.
  */
 function transactionOutcome({ code, args, outcome }: Operation): unknown {
-  if (code === INTERNAL.exec) return outcome;
-  const isInSession = code === INTERNAL.once && commandOfOnce(args).code === INTERNAL.exec;
-  return isInSession && Array.isArray(outcome) ? outcome[1] : undefined;
+  if (clientCommand(code, args).code !== INTERNAL.exec) return undefined;
+  if (code !== INTERNAL.once) return outcome;
+  return Array.isArray(outcome) ? outcome[1] : undefined;
 }
 
 export function checkWholeOrNothing(operation: Operation): void {

@@ -25,6 +25,7 @@ export type Heard =
 
 export interface Story {
   readonly watcher: number;
+  readonly database: number;
   readonly key: string;
   readonly isPrefix: boolean;
   /** Everything from this revision on must be heard. */
@@ -92,6 +93,7 @@ class Watcher implements Subscriber, ReplySink {
   readonly #random: Random;
   readonly #all: Watchers;
   readonly #world: World;
+  readonly #database: number;
   readonly #key: string;
   readonly #isPrefix: boolean;
   #machine: Machine | undefined;
@@ -109,6 +111,7 @@ class Watcher implements Subscriber, ReplySink {
     this.#random = random;
     this.#all = all;
     this.#world = world;
+    this.#database = random.fork('database').pick([0, 0, 0, 1]);
     this.#isPrefix = random.chance(0.6);
     this.#key = random.pick(this.#isPrefix ? ['', 'k', 'k1', 'n', 'nk'] : ['k1', 'k2', 'nk1']);
   }
@@ -242,14 +245,29 @@ class Watcher implements Subscriber, ReplySink {
     if (!(begun instanceof Watch)) return;
     this.#watch = begun;
     const { key, isPrefix, from } = begun;
-    const story = { watcher: this.#number, key, isPrefix, from, slotAtCall: this.#slotAtCall, heard: [] };
+    const story = {
+      watcher: this.#number,
+      database: this.#database,
+      key,
+      isPrefix,
+      from,
+      slotAtCall: this.#slotAtCall,
+      heard: [],
+    };
     this.#story = story;
     this.#all.stories.push(story);
   }
 
   #create(hub: WatchHub, from: number | undefined): Watch | WatchEnd {
     return hub.create(
-      { database: 0, key: this.#key, isPrefix: this.#isPrefix, from, previous: true, tag: this.#number },
+      {
+        database: this.#database,
+        key: this.#key,
+        isPrefix: this.#isPrefix,
+        from,
+        previous: true,
+        tag: this.#number,
+      },
       this,
     );
   }

@@ -18,6 +18,8 @@ import type { Random } from '../random.ts';
 import { type Call, SessionClient } from './session-client.ts';
 import type { Time } from '../cluster/time.ts';
 import { uploadCall, type UploadConnection } from './uploaded-call.ts';
+import { withoutDatabase } from '../../src/kv/wrappers/in-database.ts';
+import { DatabaseCalls } from './database-calls.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
 import {
   drawCollectionRead,
@@ -30,6 +32,8 @@ import {
 export interface WorkloadOptions {
   readonly clients: number;
   readonly keys: number;
+  /** The databases that clients use, once the cluster version allows it. */
+  readonly databases: readonly number[];
   /** Mean pause of a client between its answers and its next calls. */
   readonly thinkMeanMs: number;
   /** Calls that a client makes at once, at most. */
@@ -59,6 +63,7 @@ export function drawWorkloadOptions(random: Random, endMs: number, answersMin: n
     sessionShare: random.pick([0, 0.3, 0.8]),
     largeShare: random.pick([0, 0, 0.02]),
     uploadShare: random.pick([0, 0, 0.1, 0.3]),
+    databases: random.fork('databases').pick([[0], [0, 1], [0, 1, 15]]),
     endMs,
     answersMin,
   };
@@ -124,8 +129,9 @@ export class Client implements ReplySink {
   #token = 0;
   #values = 0;
   readonly #session: SessionClient;
+  readonly #databases: DatabaseCalls;
   /** From the last read of revisions: what a transaction may compare with. */
-  #watched: { key: string; revision: number; storeRevision: number } | undefined;
+  #watched: { key: string; revision: number; database: number; storeRevision: number } | undefined;
 
   constructor(
     number: number,
@@ -144,6 +150,7 @@ export class Client implements ReplySink {
     this.#history = history;
     this.#requestCounts = requestCounts;
     this.#session = new SessionClient(random.fork('session'));
+    this.#databases = new DatabaseCalls(random.fork('databases'), options.databases);
   }
 
   start(): void {
@@ -206,6 +213,7 @@ export class Client implements ReplySink {
     if (!this.#isConnected || (this.#leaves && this.#open.size === 0)) this.#connect();
     const replica = this.#machine?.replica;
     if (replica === undefined || this.#open.size > 0) return this.#think();
+    this.#databases.beginTurn(replica.core.configurations.version >= SINCE.databases);
     const { uploadShare } = this.#options;
     const mayUpload = uploadShare > 0 && replica.core.configurations.version >= SINCE.largeRequests;
     if (mayUpload && this.#random.chance(uploadShare)) return this.#upload();
@@ -257,8 +265,10 @@ export class Client implements ReplySink {
   }
 
   /** What will be compared at EXEC is never read like this. */
-  #mayBeStale({ code }: Call): boolean {
-    return code !== INTERNAL.watch && this.#random.chance(this.#options.staleShare);
+  #mayBeStale({ code, args }: Call): boolean {
+    return (
+      withoutDatabase(code, args).code !== INTERNAL.watch && this.#random.chance(this.#options.staleShare)
+    );
   }
 
   #readStale({ code, args }: Call): void {
@@ -313,6 +323,10 @@ export class Client implements ReplySink {
   }
 
   #drawRead(byTheLog: boolean): Call {
+    return this.#databases.inSelected(this.#drawPlainRead(byTheLog));
+  }
+
+  #drawPlainRead(byTheLog: boolean): Call {
     const key = this.#key();
     if (this.#random.chance(0.15)) return drawCollectionRead(this.#random, key);
     const kind = this.#random.integer(0, byTheLog ? 6 : 5);
@@ -333,6 +347,10 @@ export class Client implements ReplySink {
 
   #drawWrite(): Call {
     const key = this.#key();
+    return this.#databases.inSelected(this.#databases.drawWrite(key) ?? this.#drawPlainWrite(key));
+  }
+
+  #drawPlainWrite(key: string): Call {
     if (this.#drawsPatch()) return drawPatch(this.#random, key, this.#value());
     if (this.#random.chance(0.15)) return drawCollectionWrite(this.#random, key, this.#value());
     if (this.#random.chance(0.05)) return drawGroupWrite(this.#random, this.#value());
@@ -391,8 +409,9 @@ export class Client implements ReplySink {
       { code: CODES.get, args: [this.#key()] },
     ];
     if (this.#random.chance(0.4)) commands.splice(0, this.#random.pick([0, 3]), ...this.#drawNearLimits(key));
-    const watches = watched === undefined ? [] : [{ key, revision: watched.revision }];
-    return { code: INTERNAL.exec, args: encodeTransaction(watches, watched?.storeRevision ?? 0, commands) };
+    const watches = watched === undefined ? [] : [watched];
+    const varied = this.#databases.vary(commands, key);
+    return { code: INTERNAL.exec, args: encodeTransaction(watches, watched?.storeRevision ?? 0, varied) };
   }
 
   /**
@@ -418,10 +437,11 @@ export class Client implements ReplySink {
 
   #remember(operation: Operation, outcome: Outcome): void {
     if (operation.code === INTERNAL.once) this.#countOnce(outcome);
-    const key = operation.args[0];
-    if (operation.code !== INTERNAL.watch || !Array.isArray(outcome) || key === undefined) return;
+    const { code, database, args } = withoutDatabase(operation.code, operation.args);
+    const [key] = args;
+    if (code !== INTERNAL.watch || !Array.isArray(outcome) || key === undefined) return;
     const [storeRevision, revision] = outcome as unknown[];
-    this.#watched = { key, revision: Number(revision), storeRevision: Number(storeRevision) };
+    this.#watched = { key, revision: Number(revision), database, storeRevision: Number(storeRevision) };
   }
 
   #countOnce(outcome: Outcome): void {

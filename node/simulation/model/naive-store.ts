@@ -42,16 +42,35 @@ interface Entry {
   deadlineMs: number | undefined;
 }
 
+class NaiveDatabase {
+  entries = new Map<string, Entry>();
+  /** The revision of each key's last change, its deletion included. */
+  changedAt = new Map<string, number>();
+  /** The revision at which each key was last created. */
+  cameAt = new Map<string, number>();
+  /** The revision of the last flush or swap. */
+  replacedAt = 0;
+
+  copy(): NaiveDatabase {
+    const { entries, changedAt, cameAt, replacedAt } = this;
+    const maps = { entries: new Map(entries), changedAt: new Map(changedAt), cameAt: new Map(cameAt) };
+    return Object.assign(new NaiveDatabase(), maps, { replacedAt });
+  }
+}
+
 export interface NaiveCommand {
   /** Upper case, as Redis calls it; `kv.watch` and `kv.nop` as our servers do. */
   readonly name: string;
   readonly args: readonly string[];
 }
 
-/** One change of one key, as watchers hear of it; a flush is one change of all. */
+/** One change of one key, as watchers hear of it; a flush or a swap is one change of all. */
 export interface NaiveChange {
   readonly revision: number;
-  readonly kind: 'put' | 'delete' | 'expire' | 'clear';
+  readonly kind: 'put' | 'delete' | 'expire' | 'clear' | 'swap';
+  readonly database: number;
+  /** The other database of a swap. Each of the two has a change, and that of the lower one comes first. */
+  readonly other?: number;
   readonly key: string;
   readonly value: string;
   readonly previous: string | undefined;
@@ -76,6 +95,11 @@ const NAMES = new Map([
   [32, 'EXISTS'],
   [41, 'DBSIZE'],
   [42, 'FLUSHALL'],
+  [43, 'FLUSHDB'],
+  [36, 'COPY'],
+  [482, 'MOVE'],
+  [484, 'SWAPDB'],
+  [242, 'kv.select'],
   [51, 'PEXPIRE'],
   [55, 'PTTL'],
   [205, 'kv.nop'],
@@ -105,10 +129,13 @@ const TRANSACTION_CODE = 200;
 const OPEN_SESSION_CODE = 210;
 const END_SESSION_CODE = 211;
 const ONCE_CODE = 212;
+const IN_DATABASE_CODES = [240, 241];
+const DATABASES = 16;
+const DATABASE_COMMANDS = ['kv.select', 'FLUSHDB', 'SWAPDB', 'MOVE', 'COPY'];
 
 /** What may make the data larger, and is refused while nothing may. */
 const GROWING = new Set(
-  'SET MSETEX APPEND INCRBY HINCRBY HPEXPIRE HSETEX HGETEX RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD BITOP RESTORE'.split(
+  'SET MSETEX APPEND INCRBY HINCRBY HPEXPIRE HSETEX HGETEX RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD BITOP RESTORE COPY'.split(
     ' ',
   ),
 );
@@ -122,16 +149,14 @@ const SMALL_LIST_BYTES_MAX = 1024;
 const LARGE_LIST_BYTES = 17;
 const LARGE_ELEMENT_BYTES = 8;
 
+const NO_KEY = { key: '', value: '', previous: undefined, deadlineMs: undefined };
+
 export class NaiveStore {
-  #entries = new Map<string, Entry>();
-  /** The revision of each key's last change, its deletion included. */
-  #changedAt = new Map<string, number>();
-  /** The revision at which each key was last created. */
-  #cameAt = new Map<string, number>();
+  #databases = several(DATABASES, () => new NaiveDatabase());
+  #selected = 0;
   readonly scripts = new NaiveScripts();
   readonly uploads = new NaiveUploads();
   readonly #sessions: NaiveSessions;
-  #flushedAt = 0;
   /** Everything that ever changed, in order. */
   readonly changes: NaiveChange[] = [];
   /**
@@ -158,18 +183,36 @@ export class NaiveStore {
     return this.#revision;
   }
 
+  get #database(): NaiveDatabase {
+    return this.#databases[this.#selected] ?? assert.fail(`no database ${this.#selected}`);
+  }
+
+  #within<Result>(database: number, work: () => Result): Result {
+    const previous = this.#selected;
+    this.#selected = database;
+    const result = work();
+    this.#selected = previous;
+    return result;
+  }
+
   /**
-   * Every key with its value, deadline (undefined for none) and the revision of its last change, in key
+   * Every key of database 0 with its value, deadline (undefined for none) and the revision of its last change, in key
    * order.
    */
   contents(): { key: string; value: string; deadlineMs: number | undefined; revision: number }[] {
-    const keys = [...this.#entries.keys()].toSorted(compareBytes);
-    return keys.map((key) => ({ key, ...this.#entry(key), revision: this.#changedAt.get(key) ?? 0 }));
+    const keys = [...this.#database.entries.keys()].toSorted(compareBytes);
+    return keys.map((key) => ({
+      key,
+      ...this.#entry(key),
+      revision: this.#database.changedAt.get(key) ?? 0,
+    }));
   }
 
   /** A command as the log holds it, one about sessions or a transaction too. */
   execute(code: number, args: readonly string[], nowMs: number): Reply {
     const [session = '', sequence, fingerprint = '', inner, ...own] = args;
+    if (IN_DATABASE_CODES.includes(code))
+      return this.#within(Number(args[0]), () => this.execute(Number(args[1]), args.slice(2), nowMs));
     if (code === OPEN_SESSION_CODE) return this.#sessions.open(session) ? OK : assert.fail('ids are unique');
     if (code === END_SESSION_CODE) return this.#sessions.end(session);
     if (code === ONCE_CODE) {
@@ -187,7 +230,11 @@ export class NaiveStore {
     const words = [...args];
     const next = (): string => words.shift() ?? assert.fail('a transaction ends too early');
     const storeRevision = Number(next());
-    const watches = several(Number(next()), () => ({ key: next(), revision: Number(next()) }));
+    const watches = several(Number(next()), () => {
+      const key = next();
+      const [revision = 0, database = 0] = next().split('@').map(Number);
+      return { key, revision, database };
+    });
     const commands: NaiveCommand[] = [];
     while (words.length > 0) {
       const queued = Number(next());
@@ -208,7 +255,8 @@ export class NaiveStore {
   get bytes(): number {
     let { bytes } = this.scripts;
     const keyBytes = this.agreedVersion < 3 ? OLDER_KEY_BYTES : KEY_BYTES;
-    for (const [key, entry] of this.#entries) bytes += key.length + valueBytes(entry) + keyBytes;
+    for (const { entries } of this.#databases)
+      for (const [key, entry] of entries) bytes += key.length + valueBytes(entry) + keyBytes;
     return bytes;
   }
 
@@ -224,24 +272,27 @@ export class NaiveStore {
    * 0 if it was absent.
    */
   transaction(
-    watches: readonly { readonly key: string; readonly revision: number }[],
+    watches: readonly { readonly key: string; readonly revision: number; readonly database?: number }[],
     storeRevision: number,
     commands: readonly NaiveCommand[],
     nowMs: number,
   ): Reply {
     this.#changed = false;
-    for (const { key, revision } of watches) {
-      if (this.#revisionOf(key) !== revision) return null;
-      const isAbsent = this.#find(key) === undefined;
-      if (isAbsent && (this.#cameAt.get(key) ?? 0) > storeRevision) return null;
-      // A flush ends the history of deletions: nobody knows any longer which absent keys were there.
-      if (isAbsent && this.#flushedAt > storeRevision) return null;
-    }
-    if (this.agreedVersion >= 4) return this.#wholeOrNothing(commands, nowMs);
+    for (const { key, revision, database = 0 } of watches)
+      if (!this.#within(database, () => this.#isUnchanged(key, revision, storeRevision))) return null;
+    if (this.agreedVersion >= 4)
+      return this.#within(this.#selected, () => this.#wholeOrNothing(commands, nowMs));
     return commands.map((command) => {
       const refused = this.agreedVersion >= 2 ? this.#refuseGrowth([command]) : undefined;
       return refused ?? this.#execute(command, nowMs);
     });
+  }
+
+  #isUnchanged(key: string, revision: number, storeRevision: number): boolean {
+    if (this.#revisionOf(key) !== revision) return false;
+    // A flush ends the history of deletions: nobody knows any longer which absent keys were there.
+    const { cameAt, replacedAt } = this.#database;
+    return this.#find(key) !== undefined || Math.max(cameAt.get(key) ?? 0, replacedAt) <= storeRevision;
   }
 
   #wholeOrNothing(commands: readonly NaiveCommand[], nowMs: number): Reply {
@@ -270,19 +321,13 @@ export class NaiveStore {
   /** Returns a function that puts everything back as it is now. */
   #saveState(): () => void {
     const before = {
-      entries: new Map(this.#entries),
-      changedAt: new Map(this.#changedAt),
-      cameAt: new Map(this.#cameAt),
-      flushedAt: this.#flushedAt,
+      databases: this.#databases.map((each) => each.copy()),
       revision: this.#revision,
       changes: this.changes.length,
       isStored: this.scripts.isStored,
     };
     return () => {
-      this.#entries = before.entries;
-      this.#changedAt = before.changedAt;
-      this.#cameAt = before.cameAt;
-      this.#flushedAt = before.flushedAt;
+      this.#databases = before.databases;
       this.#revision = before.revision;
       this.changes.length = before.changes;
       this.scripts.isStored = before.isStored;
@@ -290,16 +335,19 @@ export class NaiveStore {
   }
 
   /**
-   * Deletes what is due at the stamp, earliest deadline first, then by key; each takes a revision. Returns
-   * how many.
+   * Deletes what is due at the stamp, earliest deadline first, then by database and key; each takes a
+   * revision. Returns how many.
    */
   expireDue(stampMs: number, keysMax = Infinity, afterEach?: () => void): number {
-    const due = [...this.#entries].filter(([, entry]) => dueMs(entry) <= stampMs);
-    due.sort((a, b) => dueMs(a[1]) - dueMs(b[1]) || compareBytes(a[0], b[0]));
+    const due = this.#databases.flatMap(({ entries }, database) =>
+      [...entries].filter(([, entry]) => dueMs(entry) <= stampMs).map((pair) => [...pair, database] as const),
+    );
+    due.sort((a, b) => dueMs(a[1]) - dueMs(b[1]) || a[2] - b[2] || compareBytes(a[0], b[0]));
     let keys = 0;
     let fields = 0;
-    for (const [key, entry] of due) {
+    for (const [key, entry, database] of due) {
       if (keys + 3 * fields >= keysMax) break;
+      this.#selected = database;
       this.#changed = false;
       if (entry.hash === undefined || endMs(entry) <= stampMs) keys += Number(this.#drop(key, 'expire'));
       else {
@@ -307,6 +355,7 @@ export class NaiveStore {
         fields += entry.hash.fields.length - hash.fields.length;
         this.#putCollection(key, { hash });
       }
+      this.#selected = 0;
       afterEach?.();
     }
     return keys + fields;
@@ -322,7 +371,7 @@ export class NaiveStore {
       case 'EXISTS':
         return args.filter((each) => this.#find(each) !== undefined).length;
       case 'DBSIZE':
-        return this.#entries.size;
+        return this.#database.entries.size;
       case 'PTTL':
         return this.#timeLeft(key, nowMs);
       case 'SET':
@@ -344,7 +393,8 @@ export class NaiveStore {
       case 'MSETEX':
         return this.#setTwo(args, nowMs);
       case 'FLUSHALL':
-        return this.#flush();
+        for (const database of this.#databases.keys()) this.#within(database, () => this.#flush());
+        return OK;
       case 'PUBLISH':
         return 0;
       case 'RPUSH':
@@ -385,6 +435,7 @@ export class NaiveStore {
 
   #executeNewer({ name, args }: NaiveCommand, nowMs: number): Reply {
     const [key = '', second = '', third = ''] = args;
+    if (DATABASE_COMMANDS.includes(name)) return this.#executeOnDatabases(name, args);
     const entry = this.#find(key);
     if (name === 'DIGEST') return entry === undefined ? null : digestOf(entry.value);
     if (name === 'MEMORY USAGE')
@@ -396,6 +447,46 @@ export class NaiveStore {
     const [reply, collection] = executeOnGroup(name, args, this.#find(streamKey)?.collection);
     if (collection !== undefined) this.#putCollection(streamKey, { collection });
     return reply;
+  }
+
+  /** `COPY` is modelled only as `COPY key key DB n REPLACE`. */
+  #executeOnDatabases(name: string, args: readonly string[]): Reply {
+    const [key = '', second = ''] = args;
+    if (name === 'FLUSHDB') return this.#flush();
+    if (name === 'kv.select') {
+      this.#selected = Number(key);
+      return OK;
+    }
+    if (name === 'SWAPDB') return this.#swap(Number(key), Number(second));
+    const target = Number(args[name === 'MOVE' ? 1 : 3]);
+    if (target === this.#selected) return new ErrorReply('ERR source and destination objects are the same');
+    const entry = this.#find(key);
+    if (entry === undefined || (name === 'MOVE' && this.#within(target, () => this.#find(key)) !== undefined))
+      return 0;
+    this.#within(target, () => this.#putEntry(key, entry));
+    if (name === 'MOVE') this.#delete(key);
+    return 1;
+  }
+
+  #swap(first: number, second: number): Reply {
+    const [one, other] = [first, second].map((index) => this.#databases[index]) as [
+      NaiveDatabase,
+      NaiveDatabase,
+    ];
+    if (one === other || one.entries.size + other.entries.size === 0) return OK;
+    this.#takeRevision();
+    this.#databases = this.#databases.with(first, other).with(second, one);
+    one.replacedAt = other.replacedAt = this.#revision;
+    const pair = [first, second].toSorted((a, b) => a - b);
+    for (const [at, database] of pair.entries())
+      this.changes.push({
+        revision: this.#revision,
+        kind: 'swap',
+        database,
+        other: pair[1 - at] as number,
+        ...NO_KEY,
+      });
+    return OK;
   }
 
   #executeOnType(name: string, key: string, args: readonly string[], nowMs: number): Reply {
@@ -422,7 +513,7 @@ export class NaiveStore {
 
   /** A key past its deadline is absent, whether it is deleted or not. */
   #find(key: string): Entry | undefined {
-    const entry = this.#entries.get(key);
+    const entry = this.#database.entries.get(key);
     return this.agreedVersion >= 3 && entry !== undefined && endMs(entry) <= this.nowMs ? undefined : entry;
   }
 
@@ -438,14 +529,15 @@ export class NaiveStore {
   }
 
   #entry(key: string): Entry {
-    const entry = this.#entries.get(key);
+    const entry = this.#database.entries.get(key);
     assert.ok(entry, `no key ${key}`);
     return entry;
   }
 
   /** 0 for a key that is absent. */
   #revisionOf(key: string): number {
-    return this.#find(key) === undefined ? 0 : (this.#changedAt.get(key) ?? 0);
+    const { changedAt, replacedAt } = this.#database;
+    return this.#find(key) === undefined ? 0 : Math.max(changedAt.get(key) ?? 0, replacedAt);
   }
 
   #timeLeft(key: string, nowMs: number): Reply {
@@ -456,19 +548,38 @@ export class NaiveStore {
 
   // Changing.
 
-  #mark(key: string): void {
+  #takeRevision(): void {
     if (!this.#changed) this.#revision += 1;
     this.#changed = true;
-    this.#changedAt.set(key, this.#revision);
+  }
+
+  #mark(key: string): void {
+    this.#takeRevision();
+    this.#database.changedAt.set(key, this.#revision);
   }
 
   #put(key: string, value: string, deadlineMs: number | undefined): void {
-    const previous = this.#find(key)?.value;
-    if (previous === undefined) this.#drop(key, 'expire');
+    this.#putEntry(key, { value, deadlineMs });
+  }
+
+  /** Watchers get no value of a collection. */
+  #putEntry(key: string, entry: Entry): void {
+    const present = this.#find(key);
+    if (present === undefined) this.#drop(key, 'expire');
     this.#mark(key);
-    if (previous === undefined) this.#cameAt.set(key, this.#revision);
-    this.#entries.set(key, { value, deadlineMs });
-    this.changes.push({ revision: this.#revision, kind: 'put', key, value, previous, deadlineMs });
+    if (present === undefined) this.#database.cameAt.set(key, this.#revision);
+    this.#database.entries.set(key, entry);
+    const { value, deadlineMs } = entry;
+    const previous = isCollection(entry) ? undefined : present?.value;
+    this.changes.push({
+      revision: this.#revision,
+      kind: 'put',
+      database: this.#selected,
+      key,
+      value,
+      previous,
+      deadlineMs,
+    });
   }
 
   #push(key: string, added: readonly string[]): Reply {
@@ -492,23 +603,8 @@ export class NaiveStore {
     return first;
   }
 
-  /** Watchers get no value of a collection. */
   #putCollection(key: string, content: Pick<Entry, 'elements' | 'isLarge' | 'hash' | 'collection'>): void {
-    const present = this.#find(key);
-    if (present === undefined) this.#drop(key, 'expire');
-    this.#mark(key);
-    if (present === undefined) this.#cameAt.set(key, this.#revision);
-    const deadlineMs = present?.deadlineMs;
-    this.#entries.set(key, { value: '', deadlineMs, ...content });
-    const change = {
-      revision: this.#revision,
-      kind: 'put',
-      key,
-      value: '',
-      previous: undefined,
-      deadlineMs,
-    } as const;
-    this.changes.push(change);
+    this.#putEntry(key, { value: '', deadlineMs: this.#find(key)?.deadlineMs, ...content });
   }
 
   #delete(key: string): boolean {
@@ -517,13 +613,14 @@ export class NaiveStore {
 
   /** Takes a key away that is there, or has ended. */
   #drop(key: string, kind: 'delete' | 'expire'): boolean {
-    const entry = this.#entries.get(key);
+    const entry = this.#database.entries.get(key);
     const previous = entry === undefined || isCollection(entry) ? undefined : entry.value;
-    if (!this.#entries.delete(key)) return false;
+    if (!this.#database.entries.delete(key)) return false;
     this.#mark(key);
     this.changes.push({
       revision: this.#revision,
       kind,
+      database: this.#selected,
       key,
       value: '',
       previous,
@@ -533,12 +630,11 @@ export class NaiveStore {
   }
 
   #flush(): Reply {
-    if (this.#entries.size === 0) return OK;
-    for (const key of this.#entries.keys()) this.#mark(key);
-    this.#entries.clear();
-    this.#flushedAt = this.#revision;
-    const nothing = { key: '', value: '', previous: undefined, deadlineMs: undefined };
-    this.changes.push({ revision: this.#revision, kind: 'clear', ...nothing });
+    if (this.#database.entries.size === 0) return OK;
+    for (const key of this.#database.entries.keys()) this.#mark(key);
+    this.#database.entries.clear();
+    this.#database.replacedAt = this.#revision;
+    this.changes.push({ revision: this.#revision, kind: 'clear', database: this.#selected, ...NO_KEY });
     return OK;
   }
 

@@ -1,5 +1,6 @@
 /** Every known-bad change. A bug that the simulator did not see is added here before it is mended. */
 import { CONSENSUS_MUTANTS } from './consensus.ts';
+import { DATABASE_MUTANTS } from './databases.ts';
 import { DRIVER_MUTANTS } from './driver.ts';
 import { LIVENESS_MUTANTS } from './liveness.ts';
 import { MEMBERSHIP_MUTANTS } from './membership.ts';
@@ -24,4 +25,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...SESSION_MUTANTS,
   ...STORAGE_MUTANTS,
   ...UPLOAD_MUTANTS,
+  ...DATABASE_MUTANTS,
 ];
