@@ -33,6 +33,8 @@ export interface System {
   run(load: Load, operations: number, keys: number): Promise<LoadResult>;
   /** The Redis ports of all servers, once they are ready. Absent if they speak another protocol. */
   redisPorts?(): Promise<number[]>;
+  /** The index of the leader among those ports. */
+  leader?(): Promise<number>;
   disturbances?(): Promise<Disturbances>;
   /**
    * Stops all servers and starts them again: milliseconds from the start to the first write that is

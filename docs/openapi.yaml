@@ -875,6 +875,7 @@ components:
             - put
             - delete
             - expire
+            - evict
             - clear
         key:
           type: string

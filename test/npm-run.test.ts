@@ -11,6 +11,7 @@ test('npm run refuses options without -- before a program does anything', () => 
     simulate: 'node/simulation/main.ts',
     mutants: 'node/simulation/mutants/main.ts',
     bench: 'bench/main.ts',
+    'bench:eviction': 'bench/eviction/main.ts',
     'bench:transfer': 'bench/transfer/main.ts',
   };
   for (const [script, file] of Object.entries(programs)) {

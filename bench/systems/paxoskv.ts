@@ -37,6 +37,7 @@ export function paxoskv(program = REPLICA_PROGRAM): System {
       await cluster.leader();
       return Array.from({ length: REPLICAS }, (_, index) => cluster.redisPort(index));
     },
+    leader: () => cluster.leader(),
     disturbances: () => cluster.disturbances(),
     restart: () => cluster.restart(),
     killLeader: () => cluster.killLeader(),

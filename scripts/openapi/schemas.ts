@@ -111,7 +111,7 @@ export const SCHEMAS: Properties = {
   ),
   Change: object({ revision: INTEGER, events: list(named('KeyEvent')) }),
   KeyEvent: object(
-    { type: { ...TEXT, enum: ['put', 'delete', 'expire', 'clear'] } },
+    { type: { ...TEXT, enum: ['put', 'delete', 'expire', 'evict', 'clear'] } },
     {
       ...KEY,
       ...bytes('value', orNull(TEXT)),

@@ -124,8 +124,18 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/acl/',
     'node/src/kv/commands/support/',
   ],
+  'node/src/kv/eviction': [
+    ...KV_BASICS,
+    'node/src/kv/heap/',
+    'node/src/kv/state/',
+    'type node/src/kv/work/',
+    'node/src/kv/database/',
+    'node/src/kv/wrappers/',
+    'node/src/kv/declaration/',
+  ],
   'node/src/kv/execution': [
     ...KV_BASICS,
+    'type node/src/kv/eviction/',
     'node/src/kv/keyspace/',
     'node/src/kv/work/',
     'type node/src/kv/collections/',
@@ -138,6 +148,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/commands/',
   ],
   'node/src/codec': [
+    'type node/src/kv/eviction/usage-tracker.ts',
     'type node/src/kv/keyspace/channel-message.ts',
     'node/src/paxos/',
     'node/src/errors.ts',

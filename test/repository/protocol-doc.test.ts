@@ -141,6 +141,7 @@ const MESSAGES: readonly PeerMessage[] = [
   { kind: 'behind', applied: 1 },
   { kind: 'query', id: 1, words: [] },
   { kind: 'answer', id: 1, words: [] },
+  { kind: 'usage', hints: [] },
 ];
 
 const RECORDS: readonly Exclude<LogRecord, { kind: 'entry' }>[] = [

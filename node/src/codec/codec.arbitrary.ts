@@ -137,6 +137,17 @@ export const someMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
   record({ kind: kind('preVote'), ballot: someBallot }),
   record({ kind: kind('campaignNow'), ballot: someBallot }),
   record({ kind: kind('full') }),
+  record({
+    kind: kind('usage'),
+    hints: fc.array(
+      record({
+        database: fc.nat(0xffff),
+        createSequence: uint48,
+        kind: fc.constantFrom('lru', 'lfu'),
+        mark: fc.nat(0xffff_ffff),
+      }),
+    ),
+  }),
   record({ kind: kind('behind'), applied: uint48 }),
   record({ kind: kind('logTime'), timeMs: uint48 }),
   record({

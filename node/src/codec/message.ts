@@ -27,6 +27,7 @@
  *     21 to 27            see `pubsub-message.ts`
  *     28 behind           applied 6
  *     29 query, 30 answer see `query-message.ts`
+ *     31 usage            see `usage-message.ts`
  */
 import { Corruption } from '../errors.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, sameBallot, type Slot } from '../paxos/ballot.ts';
@@ -54,6 +55,7 @@ import {
   writePubSubMessage,
 } from './pubsub-message.ts';
 import { type QueryMessage, readQueryMessage, wordsBytes, writeQueryMessage } from './query-message.ts';
+import { HINT_BYTES, readUsageMessage, type UsageMessage, writeUsageMessage } from './usage-message.ts';
 import { validateMessage } from './validate-message.ts';
 import { entryRecord } from './wal-record.ts';
 import { readSnapshotMessage, type SnapshotMessage, writeSnapshotMessage } from './snapshot-message.ts';
@@ -97,7 +99,8 @@ export type PeerMessage =
   | Behind
   | LogTimeMessage
   | PubSubMessage
-  | QueryMessage;
+  | QueryMessage
+  | UsageMessage;
 
 const KINDS: readonly Kind[] = [
   'preVote',
@@ -124,6 +127,7 @@ const KINDS: readonly Kind[] = [
   'behind',
   'query',
   'answer',
+  'usage',
 ];
 
 /** Phase 1 and what comes before it. */
@@ -208,6 +212,8 @@ function writeMessage(message: PeerMessage, writer: FrameWriter): void {
       return;
     case 'behind':
       return writer.uint48(message.applied);
+    case 'usage':
+      return writeUsageMessage(message, writer);
     case 'logTime':
       return writer.uint48(message.timeMs);
     case 'query':
@@ -299,6 +305,8 @@ function readMessage(kind: Kind | undefined, reader: FrameReader): PeerMessage {
       return { kind };
     case 'behind':
       return { kind, applied: reader.uint48() };
+    case 'usage':
+      return readUsageMessage(reader);
     case 'logTime':
       return { kind, timeMs: reader.uint48() };
     case 'query':
@@ -389,6 +397,7 @@ function readForward(reader: FrameReader): Forward {
 /** Upper bound of the encoded size; exact for everything that carries entries. */
 function sizeOf(message: PeerMessage): number {
   const fixedBytes = 1 + 2 * BALLOT_BYTES + 24;
+  if (message.kind === 'usage') return fixedBytes + message.hints.length * HINT_BYTES;
   if (message.kind === 'forward') return fixedBytes + message.bundle.length;
   if (message.kind === 'snapshotChunk') return fixedBytes + message.bytes.length;
   if ('words' in message) return fixedBytes + wordsBytes(message);

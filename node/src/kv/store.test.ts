@@ -139,8 +139,7 @@ test('of keys that end together none is seen any more, however many are left to 
     beforeFlush: () => undefined,
     put: (key, _value, previous, at) =>
       heard.push(`put ${key} at ${at} over ${previous as string | undefined}`),
-    removed: (key, _previous, at, expired) =>
-      heard.push(`${expired ? 'expired' : 'deleted'} ${key} at ${at}`),
+    removed: (key, _previous, at, reason) => heard.push(`${reason} ${key} at ${at}`),
     cleared: () => heard.push('cleared'),
     swapped: () => heard.push('swaped'),
     skipped: () => heard.push('skipped'),

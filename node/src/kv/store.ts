@@ -14,6 +14,8 @@ import { MemoryReclaimer } from './database/memory/memory-reclaimer.ts';
 import { Quota } from './database/quota.ts';
 import type { DatabaseStorage } from './database/storage.ts';
 import { type StoreHeader, StoreView } from './database/store-view.ts';
+import { Evictor } from './eviction/evictor.ts';
+import { UsageTracker } from './eviction/usage-tracker.ts';
 import { Admission } from './execution/admission.ts';
 import { AgreedCommands } from './execution/agreed-commands.ts';
 import { Executor } from './execution/executor.ts';
@@ -40,6 +42,8 @@ export class Store implements StoreScope {
   readonly reclaimer: MemoryReclaimer;
   readonly databases: Databases;
   readonly expiry: ActiveExpiry;
+  readonly evictor: Evictor;
+  readonly usage: UsageTracker;
 
   readonly #hashSeed: number;
   #isReleased = false;
@@ -56,6 +60,8 @@ export class Store implements StoreScope {
     this.units = new AtomicUnits(this, this.quota);
     this.databases = new Databases(this, hashSeed);
     this.expiry = new ActiveExpiry(this, this.databases);
+    this.evictor = new Evictor(this);
+    this.usage = new UsageTracker(this, hashSeed);
     this.reclaimer = new MemoryReclaimer(this.databases, this.changes);
     this.commands = new AgreedCommands(this.state);
     this.admission = new Admission(this.state, this.work, this.units);

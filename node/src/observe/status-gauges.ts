@@ -77,6 +77,7 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
 
 export class StatusGauges {
   readonly #evicted: Counter;
+  readonly #evictedKeys: Counter;
   readonly #plain: readonly (readonly [Gauge, (status: ReplicaStatus) => number])[];
   readonly #keysByType: Gauge;
   readonly #members: Gauge;
@@ -89,6 +90,11 @@ export class StatusGauges {
     this.#evicted = new Counter({
       name: 'paxoskv_sessions_evicted_total',
       help: 'Sessions evicted because there were too many',
+      registers,
+    });
+    this.#evictedKeys = new Counter({
+      name: 'paxoskv_keys_evicted_total',
+      help: 'Keys that an eviction policy has deleted to make room',
       registers,
     });
     this.#plain = PLAIN.map(([name, help, numberOf]) => [new Gauge({ name, help, registers }), numberOf]);
@@ -129,6 +135,8 @@ export class StatusGauges {
     for (const [type, keys] of Object.entries(status.keysByType)) this.#keysByType.set({ type }, keys);
     this.#evicted.reset();
     this.#evicted.inc(status.sessions.evicted);
+    this.#evictedKeys.reset();
+    this.#evictedKeys.inc(status.evictedKeys);
     const voters = status.members.filter((member) => member.voter).length;
     this.#members.set({ role: 'voter' }, voters);
     this.#members.set({ role: 'learner' }, status.members.length - voters);

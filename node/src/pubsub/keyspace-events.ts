@@ -75,6 +75,7 @@ export function messagesOf(effects: readonly Effect[], classes: string): Channel
     } else if (effect.kind === 'streamEvent') notify('t', effect.name, effect);
     else if (effect.kind === 'hashEvent') notify(GENERIC.has(effect.name) ? 'g' : 'h', effect.name, effect);
     else if (effect.kind === 'expired') notify('x', 'expired', effect);
+    else if (effect.kind === 'evicted') notify('e', 'evicted', effect);
     else if (effect.kind === 'fieldsExpired') {
       notify('h', 'hexpired', effect);
       notify('g', 'del', effect);

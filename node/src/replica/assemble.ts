@@ -11,6 +11,7 @@ import { ApplyLoop } from './apply/apply-loop.ts';
 import { ContentChecks } from './apply/content-checks.ts';
 import { WaitingReads } from './blocking/waiting-reads.ts';
 import { ClientService } from './client-service.ts';
+import { UsageExchange } from './eviction/usage-exchange.ts';
 import { FlowMonitor } from './flow-monitor.ts';
 import { DiskMonitor } from './health/disk-monitor.ts';
 import { Drain } from './health/drain.ts';
@@ -264,6 +265,7 @@ interface StateKeeping {
   readonly contentChecks: ContentChecks;
   readonly applyLoop: ApplyLoop;
   readonly quarantine: QuarantineMonitor;
+  readonly usageExchange: UsageExchange;
 }
 
 function buildStateKeeping(
@@ -304,6 +306,7 @@ function buildStateKeeping(
     contentChecks,
     applyLoop,
     quarantine: new QuarantineMonitor(core, admission, { copied, log, observe, step: turn.step }),
+    usageExchange: new UsageExchange({ ...parts, applier, clock }),
   };
 }
 

@@ -7,6 +7,7 @@ import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { Applier } from './apply/applier.ts';
 import type { ApplyLoop } from './apply/apply-loop.ts';
 import type { ContentChecks } from './apply/content-checks.ts';
+import type { UsageExchange } from './eviction/usage-exchange.ts';
 import type { FlowMonitor } from './flow-monitor.ts';
 import type { ClientService } from './client-service.ts';
 import type { DiskMonitor } from './health/disk-monitor.ts';
@@ -49,6 +50,7 @@ export interface LoopParts {
   readonly snapshots: SnapshotKeeper;
   readonly largeScripts: LargeScripts;
   readonly contentChecks: ContentChecks;
+  readonly usageExchange: UsageExchange;
   // Membership.
   readonly peerRegistry: PeerRegistry;
   readonly admin: ClusterAdmin;

@@ -209,6 +209,8 @@ export interface ReplicaStatus {
   readonly databases: readonly DatabaseStatus[];
   /** The number of keys that have expired since this process created or loaded its store. */
   readonly expiredKeys: number;
+  /** The keys that this process has evicted. */
+  readonly evictedKeys: number;
   readonly data: DataStatus;
   /** The memory that the cluster allows one script, and the most that this replica could allow. */
   readonly scriptMemory: { readonly budgetBytes: number; readonly affordableBytes: number };

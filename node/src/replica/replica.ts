@@ -64,6 +64,7 @@ export class Replica implements Turn {
     this.#inbox.push({ kind: 'tick', nowMs: clock.nowMs(), clockMs: Math.floor(clock.clockMs()) });
     parts.flowMonitor.tick(clock.nowMs());
     parts.timeKeeper.tick();
+    parts.usageExchange.tick();
     parts.clients.retryReads();
     parts.drain.review();
     parts.memoryAgreement.review();

@@ -16,7 +16,7 @@
  *
  * A watch sees one database. It cannot pass a swap of that database, and ends there as compacted.
  */
-import type { ChangeListener, ReportedValue } from '../kv/database/changes/change-listener.ts';
+import type { ChangeListener, RemovalReason, ReportedValue } from '../kv/database/changes/change-listener.ts';
 import type { StoreListener } from '../kv/store.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
 import type { Store } from '../kv/store.ts';
@@ -45,6 +45,8 @@ export interface HubCounts {
   /** Watches that were ended, by reason. */
   readonly ended: Readonly<Record<WatchEnd['code'], number>>;
 }
+
+const KIND_OF_REMOVAL = { deleted: 'delete', expired: 'expire', evicted: 'evict' } as const;
 
 export class WatchHub implements ChangeListener, StoreListener {
   readonly #options: WatchHubOptions;
@@ -157,11 +159,11 @@ export class WatchHub implements ChangeListener, StoreListener {
     key: string,
     previous: ReportedValue,
     revision: number,
-    expired: boolean,
+    reason: RemovalReason,
     type: ValueType,
     database: number,
   ): void {
-    const kind = expired ? 'expire' : 'delete';
+    const kind = KIND_OF_REMOVAL[reason];
     if (typeof previous === 'object')
       this.#note(kind, key, '', undefined, revision, 0, 0, 0, type, database, { value: '', previous });
     else

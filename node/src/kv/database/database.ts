@@ -13,6 +13,7 @@ import type {
 import { COPIED_BYTES } from '../limits.ts';
 import { REFUSED_TYPE } from '../refused-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { evictionPolicyOf } from '../state/eviction-settings.ts';
 import { settingOf } from '../state/settings.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
 import type { Effects } from './changes/effects.ts';
@@ -38,6 +39,7 @@ export class Database implements Keyspace {
   readonly atomicUnit: AtomicUnitLimits;
   readonly #state: ClusterState;
   readonly #work: WorkMeter;
+  readonly #scripts: SharedParts['scripts'];
   readonly #effects: Effects;
   readonly #storage: DatabaseStorage;
   readonly #writer: RecordWriter;
@@ -58,6 +60,7 @@ export class Database implements Keyspace {
     this.atomicUnit = limits;
     this.#state = shared.state;
     this.#work = shared.work;
+    this.#scripts = shared.scripts;
     this.#storage = storage;
     this.#writer = writer;
   }
@@ -68,6 +71,10 @@ export class Database implements Keyspace {
 
   get database(): number {
     return this.#storage.index;
+  }
+
+  get evictionPolicy(): string {
+    return evictionPolicyOf(this.#state.definitions, this.#storage.index);
   }
 
   chargeWork(units: number): void {
@@ -120,6 +127,10 @@ export class Database implements Keyspace {
     if (record === undefined) return 0;
     // One transaction can give a key the same revision in two databases, which a swap must not confuse.
     return Math.max(record.modifyRevision, this.#storage.replacedAt);
+  }
+
+  usageOf({ id }: KeyRecord): number | undefined {
+    return this.#scripts.isReading ? this.#storage.records.usage?.usageOf(id) : undefined;
   }
 
   pinStrings(keys: readonly string[]): PinnedStrings {

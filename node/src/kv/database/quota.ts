@@ -3,8 +3,11 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../error-replies.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { databaseQuotaBytes, evictionSettingsOf } from '../state/eviction-settings.ts';
 import { effectiveQuotaBytes } from '../state/safe-quota.ts';
 import type { Databases } from './databases.ts';
+import { evictableKeys } from './evictable-keys.ts';
+import type { DatabaseStorage } from './storage.ts';
 
 interface QuotaOwner {
   readonly state: ClusterState;
@@ -31,11 +34,52 @@ export class Quota {
     return quotaBytes === 0 ? undefined : Math.max(0, quotaBytes - this.usedBytes);
   }
 
-  /** The error for commands that may enlarge the data, or undefined while there is space. */
+  /** Whether any database has a key that its policy may evict. */
+  get canEvict(): boolean {
+    return this.#owner.databases.all.some(({ storage }) => this.#canEvictFrom(storage));
+  }
+
+  /**
+   * How much a database may grow at most under its own quota and that of the store, if eviction makes room
+   * afterwards. It is infinite if there is no quota.
+   */
+  roomAfterEviction(storage: DatabaseStorage): number {
+    const keptBytes = (each: DatabaseStorage): number => (this.#canEvictFrom(each) ? 0 : each.usedBytes);
+    const { definitions } = this.#state;
+    const allKeptBytes = this.#owner.databases.all.reduce(
+      (sum, each) => sum + keptBytes(each.storage),
+      definitions.bytes,
+    );
+    return Math.min(
+      (databaseQuotaBytes(definitions, storage.index) || Infinity) - keptBytes(storage),
+      (effectiveQuotaBytes(this.#state) || Infinity) - allKeptBytes,
+    );
+  }
+
+  /** The databases that exceed their own quota and have nothing to evict, or undefined if there are none. */
+  get fullDatabases(): ReadonlySet<number> | undefined {
+    const { databaseQuotas } = evictionSettingsOf(this.#state.definitions);
+    if (databaseQuotas.size === 0) return undefined;
+    let full: Set<number> | undefined;
+    for (const { storage } of this.#owner.databases.all) {
+      if (storage.usedBytes > (databaseQuotas.get(storage.index) ?? Infinity) && !this.#canEvictFrom(storage))
+        (full ??= new Set()).add(storage.index);
+    }
+    return full;
+  }
+
+  /**
+   * The error for commands that may enlarge any database, or undefined while there is space or eviction can
+   * make some.
+   */
   get refusal(): ErrorReply | undefined {
     const { agreedVersion, growth } = this.#state;
     if (growth.diskFull) return agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_DISK_FULL : DISK_FULL;
     const quotaBytes = effectiveQuotaBytes(this.#state);
-    return quotaBytes !== 0 && this.usedBytes > quotaBytes ? OUT_OF_MEMORY : undefined;
+    return quotaBytes !== 0 && this.usedBytes > quotaBytes && !this.canEvict ? OUT_OF_MEMORY : undefined;
+  }
+
+  #canEvictFrom(storage: DatabaseStorage): boolean {
+    return evictableKeys(this.#state.definitions, storage) > 0;
   }
 }

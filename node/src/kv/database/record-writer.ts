@@ -12,7 +12,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
 import type { AtomicUnits } from './rollback/atomic-units.ts';
 import type { ChangeFeed } from './changes/change-feed.ts';
-import type { ReportedValue } from './changes/change-listener.ts';
+import type { RemovalReason, ReportedValue } from './changes/change-listener.ts';
 import type { Effects } from './changes/effects.ts';
 import { isAbsent } from './record-expiry.ts';
 import type { SharedParts } from './shared-parts.ts';
@@ -24,7 +24,7 @@ import { type PiecesPlace, piecesPlace, storedValueOf } from './strings/string-p
 import type { RecordChange } from './rollback/database-undo.ts';
 
 /** `detached` means that the elements of the collection are gone already, or belong to another key now. */
-type Removal = 'deleted' | 'expired' | 'detached';
+type Removal = RemovalReason | 'detached';
 
 export class RecordWriter {
   readonly #state: ClusterState;
@@ -144,7 +144,7 @@ export class RecordWriter {
     const storage = this.#storage;
     const { index: database } = storage;
     const { key, type } = record;
-    const expired = removal === 'expired';
+    const reason = removal === 'detached' ? 'deleted' : removal;
     const previous = this.#previousOf(record) ?? '';
     if (removal !== 'detached') storage.releaseElements(record);
     const revision = state.takeRevision();
@@ -154,13 +154,14 @@ export class RecordWriter {
     const hash = storage.hashOf(key);
     storage.afterCommit(() => this.#deletions.add(hash, isOlder ? revision : record.createRevision));
     this.#keepForUndo(record, 'removal');
-    if (expired) storage.expiredKeys += 1;
+    if (reason === 'expired') storage.expiredKeys += 1;
     if (this.#effects.recordsKeys) {
       const expiry = isPast(record.expiresAtMs, state.timeMs) ? 'expired' : 'fieldsExpired';
-      this.#effects.add({ kind: expired ? expiry : 'removed', database, key, type });
+      const kind = ({ deleted: 'removed', expired: expiry, evicted: 'evicted' } as const)[reason];
+      this.#effects.add({ kind, database, key, type });
     }
     if (type === 'stream') state.waits.noteChange(database, key);
-    this.#changes.sink?.removed(key, previous, revision, expired, type, database);
+    this.#changes.sink?.removed(key, previous, revision, reason, type, database);
     storage.records.remove(record.id, key);
   }
 

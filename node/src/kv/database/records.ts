@@ -14,6 +14,7 @@ import { KeyIndex } from '../heap/key-index.ts';
 import type { KeyRecord, LocatedRecord, RecordHead, RecordImage } from '../heap/key-record.ts';
 import { RecordHeap } from '../heap/record-heap.ts';
 import { CreationPlaces, KeyPlaces } from '../heap/record-places.ts';
+import type { UsageMarks } from '../heap/usage-marks.ts';
 import type { StoredType, ValueType } from '../heap/value-type.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { type PiecesPlace, StringPieces } from './strings/string-pieces.ts';
@@ -46,11 +47,14 @@ export class Records {
    * overwrite keeps the number.
    */
   readonly byCreation = new IdOrder<number>(new CreationPlaces(this.heap), () => undefined);
+  /** Defined while the eviction policy of the database is LRU or LFU. */
+  usage: UsageMarks | undefined;
   readonly #index: KeyIndex;
   readonly #readPages = new Pages(this.heap, refuseChange, refuseChange, this.pageHistory);
+  /** The keys that have a deadline. */
   readonly #expiry = new ExpiryHeap(this.heap);
-  /** The number of keys with a deadline. The expiry heap also holds hashes in which only fields have one. */
-  #expiring = 0;
+  /** The hashes in which only fields have a deadline. The volatile eviction policies must not find them. */
+  readonly #fieldExpiry = new ExpiryHeap(this.heap);
   #contentBytes = 0;
   /** The highest creation sequence number so far, and its value when the newest reader was opened. */
   #newestSequence = 0;
@@ -85,7 +89,12 @@ export class Records {
 
   /** The number of keys that have a deadline. */
   get expiring(): number {
-    return this.#expiring;
+    return this.#expiry.size;
+  }
+
+  /** The keys that have a deadline, in the order in which they or their first fields are due. */
+  get byDeadline(): Pick<ExpiryHeap, 'first' | 'firstDueMs' | 'at'> {
+    return this.#expiry;
   }
 
   /** An estimate of the mean deadline, or 0 if there is none. */
@@ -100,16 +109,25 @@ export class Records {
 
   /** The memory that the indexes take. */
   get indexBytes(): number {
-    return this.heap.addressBytes + this.#index.bytes + this.byKey.bytes + this.byCreation.bytes;
+    const orderBytes = this.byKey.bytes + this.byCreation.bytes;
+    return this.heap.addressBytes + this.#index.bytes + orderBytes + (this.usage?.bytes ?? 0);
   }
 
   /** The id of the record with the earliest deadline, its own or that of a field. */
   get firstDue(): number | undefined {
-    return this.#expiry.first;
+    return this.#dueFirst.first;
   }
 
   get firstDueMs(): number | undefined {
-    return this.#expiry.firstDueMs;
+    return this.#dueFirst.firstDueMs;
+  }
+
+  get #dueFirst(): ExpiryHeap {
+    return this.#fieldExpiry.isDueBefore(this.#expiry) ? this.#fieldExpiry : this.#expiry;
+  }
+
+  #expiryOf(expiresAtMs: number): ExpiryHeap {
+    return expiresAtMs === 0 ? this.#fieldExpiry : this.#expiry;
   }
 
   /** Returns −1 if there is no such key. */
@@ -210,10 +228,8 @@ export class Records {
     this.byKey.add(key, id);
     this.byCreation.add(createSequence, id);
     this.#contentBytes += key.length + valueBytes;
-    if (expiresAtMs !== 0) {
-      this.#expiring += 1;
-      this.#expiry.place(id, expiresAtMs);
-    }
+    if (expiresAtMs !== 0) this.#expiry.place(id, expiresAtMs);
+    this.usage?.noteCreated(id);
     return id;
   }
 
@@ -257,8 +273,7 @@ export class Records {
     this.pageHistory.keepIfPinned(id);
     this.pageHistory.noteDeleted(bytes + RECORD_BYTES);
     this.#index.remove(id, this.heap.hashOf(id));
-    if (this.heap.expiresAtMsOf(id) !== 0) this.#expiring -= 1;
-    this.#expiry.remove(id);
+    this.#expiryOf(this.heap.expiresAtMsOf(id)).remove(id);
     const sequence = this.heap.createSequenceOf(id);
     this.byCreation.remove(sequence, id);
     // This comes last, because it frees the id.
@@ -305,7 +320,8 @@ export class Records {
 
   /** A deadline of 0 means none. `fieldsFromMs` is the earliest deadline among the fields of a hash. */
   setDeadline(id: number, expiresAtMs: number, fieldsFromMs: number): void {
-    this.#expiring += Number(expiresAtMs !== 0) - Number(this.heap.expiresAtMsOf(id) !== 0);
+    const before = this.#expiryOf(this.heap.expiresAtMsOf(id));
+    if (before !== this.#expiryOf(expiresAtMs)) before.remove(id);
     this.heap.setExpiresAtMs(id, expiresAtMs);
     this.#noteDue(id, expiresAtMs, fieldsFromMs);
   }
@@ -315,8 +331,8 @@ export class Records {
       expiresAtMs === 0 || fieldsFromMs === 0
         ? Math.max(expiresAtMs, fieldsFromMs)
         : Math.min(expiresAtMs, fieldsFromMs);
-    if (dueMs === 0) this.#expiry.remove(id);
-    else this.#expiry.place(id, dueMs);
+    if (dueMs === 0) this.#fieldExpiry.remove(id);
+    else this.#expiryOf(expiresAtMs).place(id, dueMs);
   }
 }
 

@@ -11,4 +11,6 @@ export interface SharedParts {
   readonly effects: Effects;
   readonly changes: ChangeFeed;
   readonly deletions: DeletionHistory;
+  /** `isReading` means that the outermost command is a read, which only this replica executes. */
+  readonly scripts: { readonly isReading: boolean };
 }

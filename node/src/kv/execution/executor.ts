@@ -4,6 +4,7 @@ import type { ErrorReply, Reply } from '../../redis/reply.ts';
 import type { Effects } from '../database/changes/effects.ts';
 import type { DatabaseStorage } from '../database/storage.ts';
 import { argumentWork, type Command, type Context, refuseArguments } from '../declaration/command.ts';
+import type { UsageTracker } from '../eviction/usage-tracker.ts';
 import { STEP_COST } from '../limits.ts';
 import { OLDER_COSTS } from '../older-limits.ts';
 import { hasBudgets, HEAP_BYTES, refuseMemory } from '../work/budgets.ts';
@@ -24,6 +25,7 @@ import { textBytes } from '../work/reply-size.ts';
 interface ExecutorScope extends StoreScope {
   readonly storage: DatabaseStorage;
   readonly effects: Effects;
+  readonly usage: UsageTracker;
 }
 
 type Begun = Reply | PausedRead | PausedWrite;
@@ -41,6 +43,7 @@ export class Executor implements NestedExecutor {
   beginBatch(slot: number, checksum: number): void {
     this.#store.scripts.beginBatch();
     this.#store.state.mixBatch(slot, checksum);
+    this.#store.state.evictionCandidates = undefined;
     this.#store.state.uploads.age(this.#store.state.timeMs);
   }
 
@@ -111,6 +114,7 @@ export class Executor implements NestedExecutor {
     const scope = (command.scope === 'keyspace' ? store.keyspace : store) as never;
     if (store.state.agreedVersion >= SINCE.chargedBytes && !isWrapper(command.code))
       store.work.charge(argumentWork(args));
+    if (store.usage.isActive) store.usage.noteCommand(command, args, context.nowMs, store.scripts.isReading);
     try {
       let reply =
         mayPause && command.walk !== undefined

@@ -33,6 +33,17 @@ export class ExpiryHeap {
     return this.#ids.length;
   }
 
+  /** Whether this heap has a record that is due before all of the other's. */
+  isDueBefore(other: ExpiryHeap): boolean {
+    if (this.size === 0) return false;
+    return other.size === 0 || other.#isDueBefore(this.#ids.get(0), this.#deadlines.get(0), 0);
+  }
+
+  /** The id at a position below `size`. Only position 0 is the same on all replicas. */
+  at(position: number): number {
+    return this.#ids.get(position);
+  }
+
   /** The mean of the records' own deadlines, from at most 100 samples, or 0 if there are none. */
   get meanDeadlineMs(): number {
     const step = Math.ceil(this.#ids.length / SAMPLES_MAX);

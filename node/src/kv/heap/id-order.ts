@@ -168,6 +168,42 @@ export class IdOrder<Place extends string | number> {
     return undefined;
   }
 
+  /** The ids at ascending positions, which must exist. All of them together cost one walk over the blocks. */
+  atEach(positions: readonly number[]): number[] {
+    let index = 0;
+    let start = 0;
+    return positions.map((position) => {
+      let block = this.#order[index] as number;
+      while (position >= start + this.#blocks.count(block)) {
+        start += this.#blocks.count(block);
+        index += 1;
+        block = this.#order[index] as number;
+      }
+      return this.#blocks.get(block, position - start);
+    });
+  }
+
+  /**
+   * An id about this far through an order that is not empty, for a fraction in [0, 1). It takes constant
+   * time, but depends on the layout of the blocks, which differs between replicas.
+   */
+  near(fraction: number): number {
+    const scaled = fraction * this.#order.length;
+    const block = this.#order[Math.floor(scaled)] as number;
+    return this.#blocks.get(block, Math.floor((scaled % 1) * this.#blocks.count(block)));
+  }
+
+  /** The id of the record that has exactly this place. */
+  find(place: Place): number | undefined {
+    const index = this.#indexAt(place);
+    if (index < 0) return undefined;
+    const block = this.#order[index] as number;
+    const position = this.#countBefore(index, place);
+    if (position === this.#blocks.count(block)) return undefined;
+    const id = this.#blocks.get(block, position);
+    return this.#places.compare(id, place) === 0 ? id : undefined;
+  }
+
   /** Opens a reader on the current order, starting at `place`. The caller must close it. */
   open(place: Place): OrderReader {
     const generation = this.#openGeneration();

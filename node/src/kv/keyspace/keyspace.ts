@@ -16,6 +16,8 @@ export interface Keyspace {
   readonly agreedVersion: number;
   /** The number of this database. */
   readonly database: number;
+  /** The value of `maxmemory-policy` that applies to this database. */
+  readonly evictionPolicy: string;
   readonly databases: DatabaseDirectory;
   readonly strings: StringStorage;
   readonly collections: CollectionStorage;
@@ -40,6 +42,11 @@ export interface Keyspace {
   peekString(key: string): string | null | KeyRecord;
   /** The revision of a key's last change, which may be a swap of its database. It is 0 for an absent key. */
   revisionOf(record: KeyRecord | undefined): number;
+  /**
+   * The seconds since the last use of a key under an LRU policy, and its counter under LFU. Replicas differ
+   * in this, so it is undefined for a command that runs as part of a write.
+   */
+  usageOf(record: KeyRecord): number | undefined;
   /** Keeps the strings of these keys as they are now, for the steps of the current command. */
   pinStrings(keys: readonly string[]): PinnedStrings;
 

@@ -16,6 +16,9 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
 import type { ScriptEnvironment } from './script-environment.ts';
 
+/** See `AtomicUnits.growthRefusals`. */
+export type GrowthRefusals = NonNullable<AtomicUnits['growthRefusals']>;
+
 export interface StoreScope {
   /** The keyspace of the selected database. */
   readonly keyspace: Keyspace;

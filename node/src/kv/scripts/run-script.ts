@@ -66,12 +66,13 @@ export function runScript(
 ): Reply {
   const { flags } = script;
   const hasNoWrites = flags?.includes('no-writes') === true;
-  const growthRefusal = flags?.includes('allow-oom') === true ? undefined : store.units.growthRefusal;
+  const refusals = flags?.includes('allow-oom') === true ? undefined : store.units.growthRefusals;
   if (flags !== undefined && !hasNoWrites) {
     if (invocation.isReadOnly) return MAY_WRITE;
+    const growthRefusal = refusals?.(store.keyspace.database);
     if (growthRefusal !== undefined) return growthRefusal;
   }
-  const client = new ScriptClient(store, context, hasNoWrites || invocation.isReadOnly, growthRefusal);
+  const client = new ScriptClient(store, context, hasNoWrites || invocation.isReadOnly, refusals);
   const outcome = withinBudget(client, script, context, (): Reply => {
     const reply = replyOfRun(script, invocation, client);
     if (!(reply instanceof ErrorReply) || store.state.agreedVersion < SINCE.wholeUnits) return reply;

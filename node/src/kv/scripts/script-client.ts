@@ -13,7 +13,7 @@ import { LONG_STRING_TOO_LONG, STRING_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX, STRING_BYTES_MAX, STEPS_PER_WORK } from '../limits.ts';
 import { OLDER_NOT_IN_SCRIPTS } from '../older-limits.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
-import type { StoreScope } from '../scope/store-scope.ts';
+import type { GrowthRefusals, StoreScope } from '../scope/store-scope.ts';
 import { commandOverheadBytes } from './command-overhead.ts';
 import { findStandIn, NOT_ALLOWED, type StandIn } from './connection-commands.ts';
 import { detached, type ScriptProtocol } from './conversions.ts';
@@ -76,11 +76,8 @@ export class ScriptClient {
   readonly store: StoreScope;
   readonly #context: Context;
   readonly #isReadOnly: boolean;
-  /**
-   * The error for commands that may enlarge the data. The first write clears it, so that the script can
-   * finish.
-   */
-  #growthRefusal: ErrorReply | undefined;
+  /** The first write clears it, so that the script can finish. */
+  #growthRefusals: GrowthRefusals | undefined;
   /** It includes the changes of the earlier commands of a transaction. */
   #paidChangesBytes: number;
 
@@ -88,7 +85,7 @@ export class ScriptClient {
     store: StoreScope,
     context: Context,
     isReadOnly: boolean,
-    growthRefusal: ErrorReply | undefined,
+    growthRefusals: GrowthRefusals | undefined,
   ) {
     this.store = store;
     this.#context = {
@@ -98,8 +95,13 @@ export class ScriptClient {
       isInScript: true,
     };
     this.#isReadOnly = isReadOnly;
-    this.#growthRefusal = growthRefusal;
+    this.#growthRefusals = growthRefusals;
     this.#paidChangesBytes = store.units.changesBytes;
+  }
+
+  /** The error for commands that may enlarge the selected database. */
+  get #growthRefusal(): ErrorReply | undefined {
+    return this.#growthRefusals?.(this.store.keyspace.database);
   }
 
   /** `words` are the name of a command and its arguments. */
@@ -201,7 +203,8 @@ export class ScriptClient {
   #execute(command: Command, args: readonly string[]): Reply {
     const { store } = this;
     const context = this.#context;
-    if (this.#growthRefusal !== undefined && command.flags.includes('write')) this.#growthRefusal = undefined;
+    if (this.#growthRefusals !== undefined && command.flags.includes('write'))
+      this.#growthRefusals = undefined;
     context.random = nextRandom(context.random);
     const bytes = store.quota.usedBytes;
     const { undoBytes } = store.units;

@@ -2,6 +2,7 @@
 import { SINCE, VERSION } from '../../paxos/cluster-version.ts';
 import { Definitions } from './definitions.ts';
 import { Digest } from './digest.ts';
+import type { EvictionCandidates } from './eviction-candidates.ts';
 import type { SessionLimits } from './session-limits.ts';
 import { Sessions } from './sessions.ts';
 import { type GrowthBounds, NO_BOUNDS } from './space-limits.ts';
@@ -14,6 +15,8 @@ export class ClusterState {
   /** The log's time: the stamp of the newest batch that has been applied or is being applied. */
   timeMs = 0;
   growth: GrowthBounds = NO_BOUNDS;
+  /** Defined from `kv.evict` to the end of its batch. */
+  evictionCandidates: EvictionCandidates | undefined;
   /** Covers everything that has been applied so far. */
   readonly digest = new Digest();
   /** The digest as it was before the newest batch. */

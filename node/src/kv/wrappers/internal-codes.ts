@@ -20,6 +20,8 @@ export const INTERNAL = {
   check: 222,
   /** The safe quota, which the leader proposes: see `state/safe-quota.ts`. */
   safeQuota: 226,
+  /** The leader proposes this command to have keys evicted: see `state/eviction-candidates.ts`. */
+  evict: 227,
   /** Large requests, which travel in pieces: see `state/uploads.ts`. */
   beginUpload: 230,
   uploadPiece: 231,

@@ -171,6 +171,7 @@ export class Applier {
     this.#batchNumber = state.batchNumber;
     this.#stampMs = state.stampMs;
     store.state.timeMs = state.stampMs;
+    store.evictor.evictedKeys = previous.evictor.evictedKeys;
     store.scripts.onLog = previous.scripts.onLog;
     store.scripts.host = previous.scripts.host;
     store.state.definitions.replace(previous.state.definitions);
@@ -265,6 +266,7 @@ export class Applier {
     this.#position = 1;
     let commands = 0;
     while (batch.nextBundle()) commands += yield* this.#applyBundle(slot, batch);
+    this.#store.usage.review(this.#stampMs);
     // Set the epoch last. Writes submitted to this leadership before the caller sees `opened` would be
     // submitted twice.
     this.#epoch = tag;
@@ -320,6 +322,7 @@ export class Applier {
           if (reply instanceof PausedRead) pending?.settleInSteps(index, reply);
           else pending?.settle(index, reply);
           this.#store.effects.release();
+          if (!isRead && this.#store.evictor.isDue) yield* this.#evict(batch, pending, answered);
         }
         this.#hasCommand = false;
         this.#position += 1;
@@ -330,6 +333,16 @@ export class Applier {
       throw error;
     }
     return index;
+  }
+
+  /** Makes room after the batch's current command. The requests from `index` on have no reply yet. */
+  *#evict(batch: BatchReader, pending: PendingBundle | undefined, index: number): Generator<undefined, void> {
+    const { evictor, effects } = this.#store;
+    const steps = evictor.evictInSteps(batch.code, batch.args);
+    while (steps.next().done !== true) {
+      effects.release();
+      if (this.#isTurnOver?.() === true) yield* this.#pause(pending, index);
+    }
   }
 
   #nextCommand(batch: BatchReader): boolean {

@@ -15,7 +15,7 @@ export function dataStatus({ state, quota }: Store): DataStatus {
 
 export function keyCounts(
   store: Store,
-): Pick<ReplicaStatus, 'keys' | 'keysByType' | 'expiringKeys' | 'expiredKeys' | 'databases'> {
+): Pick<ReplicaStatus, 'keys' | 'keysByType' | 'expiringKeys' | 'expiredKeys' | 'evictedKeys' | 'databases'> {
   const keysByType: Record<string, number> = {};
   const databases: DatabaseStatus[] = [];
   let expiringKeys = 0;
@@ -35,5 +35,6 @@ export function keyCounts(
       bytes: usedBytes,
     });
   }
-  return { keys: store.databases.size, keysByType, expiringKeys, expiredKeys, databases };
+  const { evictedKeys } = store.evictor;
+  return { keys: store.databases.size, keysByType, expiringKeys, expiredKeys, evictedKeys, databases };
 }

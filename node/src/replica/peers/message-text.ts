@@ -47,6 +47,8 @@ export function messageText(message: PeerMessage, nameOf: (id: number) => string
     case 'query':
     case 'answer':
       return `${message.kind} ${message.id}, ${wordsBytes(message)} bytes`;
+    case 'usage':
+      return `usage of ${message.hints.length} keys`;
     case 'logTime':
       return `the time of the log is ${message.timeMs}`;
     case 'readIndexRequest':

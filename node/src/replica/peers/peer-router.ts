@@ -12,6 +12,7 @@ import type { Paxos } from '../../paxos/paxos.ts';
 import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { ApplyLoop } from '../apply/apply-loop.ts';
+import type { UsageExchange } from '../eviction/usage-exchange.ts';
 import type { FlowMonitor } from '../flow-monitor.ts';
 import type { DiskMonitor } from '../health/disk-monitor.ts';
 import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
@@ -54,6 +55,7 @@ export interface PeerRouterOptions {
   readonly timeKeeper: TimeKeeper;
   readonly flowMonitor: FlowMonitor;
   readonly staleReads: StaleReads;
+  readonly usageExchange: UsageExchange;
 }
 
 type Loop = Pick<Replica, 'receive' | 'wake' | 'retire' | 'chosenDurable'>;
@@ -135,6 +137,8 @@ export class PeerRouter {
       parts.disk.notePeerFull(peer);
     } else if (message.kind === 'behind') {
       parts.flowMonitor.noteBehind(peer, message.applied);
+    } else if (message.kind === 'usage') {
+      parts.usageExchange.receive(message.hints);
     } else if (message.kind === 'logTime') {
       parts.timeKeeper.receiveTime(peer, message.timeMs);
     } else {

@@ -18,6 +18,8 @@ import {
 } from '../replica-api.ts';
 import { Handovers } from '../blocking/handovers.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
+import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
+import { EvictionProposer } from '../eviction/eviction-proposer.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 
 export const SELF = 0x3f9a00c1d2e4;
@@ -147,6 +149,23 @@ export class StoreReplica implements ReplicaApi {
     if (this.#answersLater) setImmediate(() => sink.settle(token, outcome));
     else sink.settle(token, outcome);
     this.store.effects.release();
+    this.#evict();
+  }
+
+  /** Does what an idle leader does after a write. */
+  #evict(): void {
+    const { store, nowMs } = this;
+    store.usage.review(nowMs);
+    while (store.evictor.isDue) {
+      const { code, args } = new EvictionProposer({ store, applied: 0 }).commandFor(
+        1,
+        [],
+        0,
+        nowMs,
+      ) as QueuedCommand;
+      store.executor.execute(code, args, { nowMs, random: 0 });
+      for (const _ of store.evictor.evictInSteps(code, args)) store.effects.release();
+    }
   }
 
   #execute(code: number, args: readonly string[], sink: ReplySink | undefined, token: number): Outcome {

@@ -14,8 +14,9 @@ import type { Leader } from '../../paxos/leader.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { AppliedBatch, Applier } from '../apply/applier.ts';
-import { SpaceLimitProposer } from './space-limit-proposer.ts';
+import { leaderBundle, SpaceLimitProposer } from './space-limit-proposer.ts';
 import { ExpiryPace } from '../apply/expiry-pace.ts';
+import { EvictionProposer } from '../eviction/eviction-proposer.ts';
 import { type Bundle, ForwardedWrites } from './forwarded-writes.ts';
 import {
   BATCH_BYTES_MAX,
@@ -86,6 +87,7 @@ export class Proposer {
   readonly #spaceLimits: SpaceLimitProposer;
   readonly #eagerBytes: number;
   #expiryPace = new ExpiryPace();
+  #eviction: EvictionProposer;
   #diskFull = false;
   /** The leadership whose first batch has been proposed here. */
   #openedLeadership: Leader | undefined;
@@ -108,6 +110,7 @@ export class Proposer {
     this.#outbox = outbox;
     this.#options = options;
     this.#spaceLimits = new SpaceLimitProposer(options.dataQuotaBytes);
+    this.#eviction = new EvictionProposer(applier);
     this.#eagerBytes = options.batchEagerBytes ?? BATCH_EAGER_BYTES;
   }
 
@@ -159,6 +162,7 @@ export class Proposer {
       this.#spaceLimits.begin();
       this.#options.memoryAgreement.begin();
       this.#expiryPace = new ExpiryPace();
+      this.#eviction = new EvictionProposer(this.#applier);
       this.#proposedAtMs.clear();
       // The first batch of a leadership carries no commands. It opens the ballot for the writes of all
       // replicas, holds reads back until it is chosen, and expires the keys that became due while there was
@@ -210,7 +214,8 @@ export class Proposer {
         return true;
       if (this.#options.memoryAgreement.isDue) return true;
       // Wait for the applier, because a chosen batch may already delete the same keys.
-      return this.#applier.applied === this.#core.chosen && this.#expiryIsDue(leadership);
+      if (this.#applier.applied !== this.#core.chosen) return false;
+      return this.#expiryIsDue(leadership) || this.#applier.store.evictor.isDue;
     }
     if (inFlight >= BATCHES_IN_FLIGHT_MAX) return false;
     return this.#forwardedWrites.bytes + this.#pendingWrites.unsubmittedBytes >= this.#eagerBytes;
@@ -230,6 +235,11 @@ export class Proposer {
     const limits = changesLimits ? [this.#spaceLimitsBundle(leadership)] : [];
     const { memoryAgreement } = this.#options;
     if (this.#batchNumber > 1 && memoryAgreement.isDue) limits.push(memoryAgreement.bundle());
+    const eviction =
+      this.#batchNumber > 1
+        ? this.#eviction.commandFor(leadership.last + 1, bundles, work, this.#stampMs)
+        : undefined;
+    if (eviction !== undefined) limits.push(leaderBundle([eviction]));
     const value = encodeBatch(header, limits.length > 0 ? [...limits, ...bundles] : bundles);
     this.#proposedAtMs.set(leadership.last + 1, this.#options.clock.nowMs());
     step({ kind: 'propose', value, urgent });

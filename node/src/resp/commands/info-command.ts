@@ -258,7 +258,7 @@ function statsFields(
     acl_access_denied_db: diagnostics.denials.counts.database,
     acl_access_denied_key: diagnostics.denials.counts.key,
     acl_access_denied_channel: diagnostics.denials.counts.channel,
-    evicted_keys: 0,
+    evicted_keys: status.evictedKeys,
     total_eviction_exceeded_time: 0,
     current_eviction_exceeded_time: 0,
     total_forks: 0,

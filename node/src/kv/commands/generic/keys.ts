@@ -46,8 +46,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'TOUCH key ...',
-    summary: 'Count the keys that exist',
-    difference: 'Keys have no access time',
+    summary: 'Mark keys as used, and count those that exist',
     group: 'generic',
     code: 37,
     since: 1,

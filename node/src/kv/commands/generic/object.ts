@@ -37,13 +37,13 @@ export const OBJECT_COMMANDS: readonly Command[] = [
       {
         syntax: 'IDLETIME key',
         summary: 'Return the time since the last access',
-        difference: 'Always 0',
+        difference: 'Always 0 without an LRU policy, and in transactions and scripts that may write',
         keys: [keyAt(2, 'RO')],
       },
       {
         syntax: 'FREQ key',
         summary: 'Return how often a key is used',
-        difference: 'Refused, as by Redis without LFU eviction',
+        difference: 'Refused in transactions and scripts that may write',
         keys: [keyAt(2, 'RO')],
       },
     ],
@@ -54,17 +54,25 @@ export const OBJECT_COMMANDS: readonly Command[] = [
 const SUBCOMMANDS = new Map([
   ['encoding', inspection(encodingOf)],
   ['refcount', inspection(() => 1)],
-  ['idletime', inspection(() => 0)],
-  ['freq', inspection(() => NO_FREQUENCY)],
+  ['idletime', inspection(idleSecondsOf)],
+  ['freq', inspection(frequencyOf)],
   ['help', handler(0, 0, () => HELP)],
 ]);
 
 /** The longest string that Redis allocates together with its object. */
 const EMBEDDED_BYTES_MAX = 44;
 
+const SWITCHING_NOTE =
+  'Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.';
 const NO_FREQUENCY = new ErrorReply(
-  'ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when ' +
-    'switching between policies at runtime LRU and LFU data will take some time to adjust.',
+  `ERR An LFU maxmemory policy is not selected, access frequency not tracked. ${SWITCHING_NOTE}`,
+);
+const NO_IDLE_TIME = new ErrorReply(
+  `ERR An LFU maxmemory policy is selected, idle time not tracked. ${SWITCHING_NOTE}`,
+);
+const FREQUENCY_IS_LOCAL = new ErrorReply(
+  'ERR OBJECT FREQ cannot be part of a transaction or of a script that may write, because replicas count ' +
+    'uses separately: send it by itself',
 );
 
 const HELP = [
@@ -91,6 +99,15 @@ function inspection(inspect: (keyspace: Keyspace, record: KeyRecord) => Reply): 
     const record = keyspace.find(key);
     return record === undefined ? null : inspect(keyspace, record);
   });
+}
+
+function idleSecondsOf(keyspace: Keyspace, record: KeyRecord): Reply {
+  return keyspace.evictionPolicy.endsWith('-lfu') ? NO_IDLE_TIME : (keyspace.usageOf(record) ?? 0);
+}
+
+function frequencyOf(keyspace: Keyspace, record: KeyRecord): Reply {
+  if (!keyspace.evictionPolicy.endsWith('-lfu')) return NO_FREQUENCY;
+  return keyspace.usageOf(record) ?? FREQUENCY_IS_LOCAL;
 }
 
 function encodingOf(keyspace: Keyspace, record: KeyRecord): Reply {

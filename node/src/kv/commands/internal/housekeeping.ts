@@ -3,6 +3,7 @@ import { OK } from '../../../redis/reply.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { storeCommand } from '../../scope/store-scope.ts';
+import { EvictionCandidates } from '../../state/eviction-candidates.ts';
 import { setSafeQuota } from '../../state/safe-quota.ts';
 import { setScriptMemory } from '../../state/script-memory.ts';
 import { decodeGrowth } from '../../state/space-limits.ts';
@@ -48,6 +49,18 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     flags: ['write'],
     run(store, args) {
       setSafeQuota(store.state, args);
+      return OK;
+    },
+  }),
+  storeCommand({
+    syntax: 'kv.evict revision candidates',
+    summary: 'Offer keys for eviction during this batch',
+    group: 'internal',
+    code: INTERNAL.evict,
+    since: 4,
+    flags: ['write'],
+    run({ state }, [revision, candidates]) {
+      state.evictionCandidates = new EvictionCandidates(revision, candidates);
       return OK;
     },
   }),

@@ -19,6 +19,8 @@ export interface LongValue {
 
 export type ReportedValue = string | LongValue;
 
+export type RemovalReason = 'deleted' | 'expired' | 'evicted';
+
 /** The memory that a listener needs to keep the values of one change. */
 export function reportedBytes(value: ReportedValue, previous: ReportedValue | undefined): number {
   const valueBytes = typeof value === 'string' ? value.length : 0;
@@ -43,12 +45,12 @@ export interface ChangeSink {
     type: ValueType,
     database: number,
   ): void;
-  /** A key was deleted, or has expired; `previous` is the value that it had. */
+  /** A key was deleted or evicted, or has expired; `previous` is the value that it had. */
   removed(
     key: string,
     previous: ReportedValue,
     revision: number,
-    expired: boolean,
+    reason: RemovalReason,
     type: ValueType,
     database: number,
   ): void;

@@ -10,7 +10,7 @@ import type { EffectSink } from '../../keyspace/keyspace.ts';
 
 export interface KeyChange {
   /** `fieldsExpired` means that a hash was deleted because its last fields have expired. */
-  readonly kind: 'created' | 'changed' | 'removed' | 'expired' | 'fieldsExpired';
+  readonly kind: 'created' | 'changed' | 'removed' | 'expired' | 'fieldsExpired' | 'evicted';
   readonly database: number;
   readonly key: string;
   readonly type: ValueType;

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { OUT_OF_MEMORY } from '../../error-replies.ts';
 import type { AtomicUnitLimits } from '../../keyspace/keyspace.ts';
 import { agreedScriptMemory } from '../../state/script-memory.ts';
 import type { Quota } from '../quota.ts';
@@ -11,8 +12,12 @@ import { UndoJournal } from './undo-journal.ts';
 import { WORK_BUDGET_SETTING } from '../../limits.ts';
 import { settingOf } from '../../state/settings.ts';
 
+/** Returns the error for commands that may enlarge that database, or undefined if it has space. */
+type GrowthRefusals = (database: number) => ErrorReply | undefined;
+
 interface OpenTransaction {
   readonly mayGrow: boolean;
+  readonly fullDatabases: ReadonlySet<number> | undefined;
   hasFailedScript: boolean;
   heldBytes: number;
 }
@@ -96,10 +101,24 @@ export class AtomicUnits implements AtomicUnitLimits {
     return this.#transaction?.mayGrow === true ? undefined : this.#quota.refusal;
   }
 
+  /** Like `growthRefusal` with the quotas of databases, as of now. It is undefined if all have space. */
+  get growthRefusals(): GrowthRefusals | undefined {
+    const refusal = this.growthRefusal;
+    if (refusal !== undefined) return () => refusal;
+    const { fullDatabases } = this.#transaction ?? this.#quota;
+    return fullDatabases && ((database) => (fullDatabases.has(database) ? OUT_OF_MEMORY : undefined));
+  }
+
   /** Runs the commands of a transaction, and rolls all their changes back if they return an error. */
   runTransaction(commands: () => Reply[] | ErrorReply): Reply[] | ErrorReply {
     const { definitions } = this.#shared.state;
-    const transaction = { mayGrow: this.growthRefusal === undefined, hasFailedScript: false, heldBytes: 0 };
+    const mayGrow = this.growthRefusal === undefined;
+    const transaction = {
+      mayGrow,
+      fullDatabases: this.#quota.fullDatabases,
+      hasFailedScript: false,
+      heldBytes: 0,
+    };
     this.#transaction = transaction;
     definitions.beginTransaction();
     const result = this.#withJournal(commands, isFailure);

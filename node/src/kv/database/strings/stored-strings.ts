@@ -204,7 +204,7 @@ export class StoredStrings implements StringStorage {
     if (length <= previousLength) return;
     this.#requireAffordable(length);
     const growth = length - previousLength;
-    if (growth > UNCHECKED_GROWTH_BYTES && growth > (this.#quota.roomBytes ?? growth))
+    if (growth > UNCHECKED_GROWTH_BYTES && growth > this.#quota.roomAfterEviction(this.#storage))
       throw new RefusedCommand(OUT_OF_MEMORY);
   }
 

@@ -1,0 +1,97 @@
+/** The limits that eviction keeps the data under, and the databases that have to make room for each. */
+import type { Databases, NumberedDatabase } from '../database/databases.ts';
+import { evictableKeys } from '../database/evictable-keys.ts';
+import type { Quota } from '../database/quota.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { type EvictionPolicy, evictionPolicyOf, evictionSettingsOf } from '../state/eviction-settings.ts';
+import { configuredQuotaBytes, loggedSafeQuota } from '../state/safe-quota.ts';
+
+export interface EvictionScope {
+  readonly state: ClusterState;
+  readonly databases: Databases;
+  readonly quota: Quota;
+}
+
+/** The quota of one database, or that of the whole store. */
+export interface EvictionLimit {
+  readonly bytes: number;
+  readonly database: NumberedDatabase | undefined;
+}
+
+/** Databases that have the same policy and keys that it may evict. Their keys compete with each other. */
+export interface EvictionGroup {
+  readonly policy: EvictionPolicy;
+  readonly databases: NumberedDatabase[];
+}
+
+/**
+ * Eviction starts at this share of the safe quota. The rest is for the time in which a large excess is
+ * reduced, or in which the leader's candidates are on their way.
+ */
+const SAFE_QUOTA_SHARE = 0.95;
+
+const NO_LIMITS: readonly EvictionLimit[] = [];
+
+/**
+ * Returns the limits that `growthBytes` more would exceed, as far as eviction can help. The quotas of
+ * databases come first, because what they free also counts for the whole store.
+ */
+export function exceededLimits(store: EvictionScope, growthBytes = 0): readonly EvictionLimit[] {
+  const { state, databases, quota } = store;
+  const { mayEvict, databaseQuotas } = evictionSettingsOf(state.definitions);
+  if (!mayEvict) return NO_LIMITS;
+  const limits: EvictionLimit[] = [];
+  for (const database of databases.all) {
+    const { storage } = database;
+    const bytes = databaseQuotas.get(storage.index) ?? Infinity;
+    if (storage.usedBytes + growthBytes > bytes && evictableKeys(state.definitions, storage) > 0)
+      limits.push({ bytes, database });
+  }
+  const bytes = Math.min(
+    configuredQuotaBytes(state) || Infinity,
+    Math.floor(safeBytes(state) * SAFE_QUOTA_SHARE),
+  );
+  const whole = { bytes, database: undefined };
+  if (excessBytes(store, whole) + growthBytes > 0 && quota.canEvict) limits.push(whole);
+  return limits;
+}
+
+/**
+ * It is negative while there is room. The pieces of a large request count from their arrival, so that room is
+ * made gradually and before the request runs.
+ */
+export function excessBytes({ state, quota }: EvictionScope, { bytes, database }: EvictionLimit): number {
+  return (database?.storage.usedBytes ?? quota.usedBytes + state.uploads.receivedBytes) - bytes;
+}
+
+/** Whether the data is larger than the smallest member can hold. Eviction must not be put off then. */
+export function isOverSafeQuota({ state, quota }: EvictionScope): boolean {
+  return quota.usedBytes > safeBytes(state);
+}
+
+export function groupsUnder({ state, databases }: EvictionScope, limit: EvictionLimit): EvictionGroup[] {
+  const groups: EvictionGroup[] = [];
+  for (const database of limit.database === undefined ? databases.all : [limit.database]) {
+    if (evictableKeys(state.definitions, database.storage) === 0) continue;
+    const policy = evictionPolicyOf(state.definitions, database.storage.index);
+    const group = groups.find((each) => each.policy === policy);
+    if (group === undefined) groups.push({ policy, databases: [database] });
+    else group.databases.push(database);
+  }
+  return groups;
+}
+
+export function usedBytesOf({ databases }: EvictionGroup): number {
+  return databases.reduce((sum, { storage }) => sum + storage.usedBytes, 0);
+}
+
+/** Estimates how many keys of the group hold that many bytes. The result is at least 1. */
+export function keysFor(group: EvictionGroup, bytes: number): number {
+  const keys = group.databases.reduce((sum, { storage }) => sum + storage.records.size, 0);
+  return Math.max(1, Math.ceil((bytes * keys) / usedBytesOf(group)));
+}
+
+function safeBytes(state: ClusterState): number {
+  const safe = loggedSafeQuota(state);
+  return safe?.isEnforced === true ? safe.bytes : Infinity;
+}

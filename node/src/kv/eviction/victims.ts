@@ -1,0 +1,107 @@
+/**
+ * Chooses the keys to evict from replicated state alone, so that all replicas choose the same ones. Record
+ * ids, the hash table and the layout of the indexes differ between replicas, and must not affect the choice.
+ */
+import type { NumberedDatabase } from '../database/databases.ts';
+import { isVolatile } from '../database/evictable-keys.ts';
+import type { EvictionCandidates } from '../state/eviction-candidates.ts';
+import type { EvictionGroup } from './eviction-limits.ts';
+import type { RandomNumbers } from './random-numbers.ts';
+
+export interface Victim {
+  readonly database: NumberedDatabase;
+  readonly id: number;
+}
+
+/** Returns the next victim, if there is one. The caller evicts it before it asks again. */
+export type VictimSource = () => Victim | undefined;
+
+/** A sample for a volatile policy grows by at most this factor to make up for keys without a deadline. */
+const VOLATILE_SAMPLE_FACTOR_MAX = 8;
+
+/** Takes the leader's candidates that still exist, are unchanged, and may be evicted under the policy. */
+export function fromCandidates(group: EvictionGroup, candidates: EvictionCandidates): VictimSource {
+  const { policy, databases } = group;
+  const reader = databases.map(({ storage }) => storage.index).join();
+  const needsDeadline = isVolatile(policy);
+  return () => {
+    for (let next = candidates.next(reader); next !== undefined; next = candidates.next(reader)) {
+      const index = next.database;
+      const database = databases.find(({ storage }) => storage.index === index);
+      if (database === undefined) continue;
+      const { byCreation, heap } = database.storage.records;
+      const id = byCreation.find(next.createSequence);
+      if (id === undefined || heap.modifyRevisionOf(id) > candidates.revision) continue;
+      if (!needsDeadline || heap.expiresAtMsOf(id) !== 0) return { database, id };
+    }
+    return undefined;
+  };
+}
+
+/** Takes the keys that are due first. Among equals, the database with the lower number goes first. */
+export function byDeadline({ databases }: EvictionGroup): VictimSource {
+  return () => {
+    let victim: Victim | undefined;
+    let firstMs = Infinity;
+    for (const database of databases) {
+      const { first, firstDueMs = Infinity } = database.storage.records.byDeadline;
+      if (first === undefined || firstDueMs >= firstMs) continue;
+      victim = { database, id: first };
+      firstMs = firstDueMs;
+    }
+    return victim;
+  };
+}
+
+/** Takes up to `count` random keys. */
+export function atRandom(group: EvictionGroup, count: number, random: RandomNumbers): VictimSource {
+  const sample = sampleOf(group, count, random);
+  // The sample is in creation order, and the caller may stop early.
+  const start = Math.floor(random.next() * sample.length);
+  return sourceOf(group, [...sample.slice(start), ...sample.slice(0, start)]);
+}
+
+/** Takes the up to `count` least recently modified keys of a sample that is `samples` times as large. */
+export function byModification(
+  group: EvictionGroup,
+  count: number,
+  samples: number,
+  random: RandomNumbers,
+): VictimSource {
+  const ranked = sampleOf(group, count * samples, random)
+    .map(({ database, id }) => ({
+      database,
+      id,
+      revision: database.storage.records.heap.modifyRevisionOf(id),
+    }))
+    .toSorted((one, other) => one.revision - other.revision);
+  return sourceOf(group, ranked.slice(0, count));
+}
+
+/** Only the sample of a volatile policy can be empty, if few keys have a deadline. */
+function sourceOf(group: EvictionGroup, victims: readonly Victim[]): VictimSource {
+  if (victims.length === 0) return byDeadline(group);
+  let next = 0;
+  return () => victims[next++];
+}
+
+/** Returns about `count` distinct evictable keys, drawn by their positions in creation order. */
+function sampleOf({ policy, databases }: EvictionGroup, count: number, random: RandomNumbers): Victim[] {
+  const needsDeadline = isVolatile(policy);
+  const keys = databases.reduce((sum, { storage }) => sum + storage.records.size, 0);
+  const expiring = databases.reduce((sum, { storage }) => sum + storage.records.expiring, 0);
+  const factor = needsDeadline ? Math.min(VOLATILE_SAMPLE_FACTOR_MAX, keys / expiring) : 1;
+  const positions = random.positions(keys, Math.ceil(count * factor));
+  const sample: Victim[] = [];
+  let start = 0;
+  for (const database of databases) {
+    const { byCreation, heap, size } = database.storage.records;
+    const own: number[] = [];
+    for (const position of positions)
+      if (position >= start && position < start + size) own.push(position - start);
+    for (const id of byCreation.atEach(own))
+      if (!needsDeadline || heap.expiresAtMsOf(id) !== 0) sample.push({ database, id });
+    start += size;
+  }
+  return sample;
+}
