@@ -13,7 +13,8 @@ if ARGV[2] == 'fails' then error('failed', 0) end
 if ARGV[2] == 'runs away' then string.rep('x', 2 ^ 29) end
 if ARGV[2] == 'is large' then string.rep('x', 40 * 2 ^ 20) end
 if ARGV[2] == 'takes long' then table.insert({}, -2 ^ 31 + 2, 0) end
-if ARGV[2] == 'waits' then while os.clock() < 0.0001 do length = server.call('MEMORY', 'USAGE', 'l' .. KEYS[1]) end end
+if ARGV[2] == 'waits' then local stop = os.clock() + 0.0001
+repeat length = server.call('MEMORY', 'USAGE', 'l' .. KEYS[1]) until os.clock() >= stop end
 return {count, length}`;
 export const SCRIPT_SHA = hash('sha1', SCRIPT);
 export const SCRIPT_ENDINGS = ['returns', 'waits', 'fails', 'runs away', 'is large', 'takes long'];
