@@ -22,6 +22,8 @@ export interface Context {
   readonly permissions?: Permissions | undefined;
   /** Whether a script called the command. */
   readonly isInScript?: boolean;
+  /** The name of the command as a script has written it, for MONITOR. */
+  spelling?: string;
 }
 
 /** Checks the calls of a script, which the server cannot check in advance from the arguments. */

@@ -126,11 +126,11 @@ export class Executor implements NestedExecutor {
           return this.#pause(command, args, reply);
         reply = this.#finish(reply, refusal);
       }
-      this.#noteExecuted(command, args, reply);
+      this.#noteExecuted(command, args, reply, undefined, context.spelling);
       return reply;
     } catch (error) {
       if (!(error instanceof RefusedCommand)) throw error;
-      this.#noteExecuted(command, args, error.reply);
+      this.#noteExecuted(command, args, error.reply, undefined, context.spelling);
       return error.reply;
     }
   }
@@ -207,7 +207,13 @@ export class Executor implements NestedExecutor {
   }
 
   /** `index` is the database of the command, unless that is still selected. */
-  #noteExecuted(command: Command, args: readonly string[], reply: Reply, index?: number): void {
+  #noteExecuted(
+    command: Command,
+    args: readonly string[],
+    reply: Reply,
+    index?: number,
+    spelling?: string,
+  ): void {
     const { effects, units } = this.#store;
     if (!effects.recordsKeys) return;
     // Notifications need only the replies of writes. Those of a script's reads may point into large values.
@@ -215,7 +221,7 @@ export class Executor implements NestedExecutor {
     // The arguments and replies of other commands are in memory anyway.
     const bytes = units.isInScript ? textBytes(args) + args.length * HEAP_BYTES.text + textBytes(kept) : 0;
     const database = index ?? this.#store.storage.index;
-    effects.add({ kind: 'command', database, code: command.code, args, reply: kept }, bytes);
+    effects.add({ kind: 'command', database, code: command.code, spelling, args, reply: kept }, bytes);
   }
 
   #endWrite(reply: Reply): Reply {

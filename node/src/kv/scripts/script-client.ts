@@ -93,6 +93,7 @@ export class ScriptClient {
       random: context.random,
       permissions: context.permissions,
       isInScript: true,
+      spelling: '',
     };
     this.#isReadOnly = isReadOnly;
     this.#growthRefusals = growthRefusals;
@@ -121,6 +122,8 @@ export class ScriptClient {
     const { callable, args, bytes } = request;
     if (callable === undefined) return UNKNOWN;
     const { command, answer } = callable;
+    // Only a string can be the name of a command.
+    this.#context.spelling = detached(words[0] as string);
     return (
       this.#refuse(callable, args) ??
       refuseSize(command, args, bytes, this.store.state.agreedVersion) ??

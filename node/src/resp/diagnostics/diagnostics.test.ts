@@ -23,7 +23,8 @@ const WITH_PASSWORDS = [
   'auth somebody secret',
   'hello 2 auth somebody secret',
   'hello secret',
-  'config set requirepass secret',
+  // With a second parameter it is refused. Otherwise it would disconnect the monitor, which has no password.
+  'config set requirepass secret timeout 0',
   'acl setuser somebody >secret',
   'aut secret',
 ];
@@ -71,13 +72,13 @@ test('MONITOR shows each command in one line until RESET', async (context) => {
   await monitor.ask('ping\r\n', '+PONG\r\n');
 });
 
-test('MONITOR shows the commands of a script, even those that fail', async (context) => {
+test('MONITOR shows the commands of a script as it spells them, even those that fail', async (context) => {
   const { client, monitor } = await connected(context);
   await monitor.ask('monitor\r\n', '+OK\r\n');
-  const script = "redis.call('set', 'a', '1') redis.pcall('incrby', 'a', 'x') redis.pcall('lpop', 'a')";
+  const script = "redis.call('SET', 'a', '1') redis.pcall('IncrBy', 'a', 'x') redis.pcall('lpop', 'a')";
   await client.ask(request('EVAL', script, '0'), '$-1\r\n');
   const shown = await monitor.expectMatch(/lua\] "lpop" "a"/i);
-  assert.match(shown, /lua\] "set" "a" "1"\r\n.*lua\] "incrby" "a" "x"\r\n/i);
+  assert.match(shown, /lua\] "SET" "a" "1"\r\n.*lua\] "IncrBy" "a" "x"\r\n/);
 });
 
 test('a monitor that does not read is disconnected, and others are served', async (context) => {

@@ -69,7 +69,7 @@ export class Monitors {
       if (effect.kind !== 'command' || runsScript(effect.code)) continue;
       const { name } = knownCommand(effect.code);
       if (name.includes('.')) continue;
-      this.#send(`${effect.database} lua`, [name.toLowerCase(), ...effect.args]);
+      this.#send(`${effect.database} lua`, [effect.spelling ?? name.toLowerCase(), ...effect.args]);
     }
   }
 

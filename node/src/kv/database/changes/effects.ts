@@ -21,6 +21,8 @@ export interface ExecutedCommand {
   readonly kind: 'command';
   readonly database: number;
   readonly code: number;
+  /** The name as a script has written it. It is undefined outside of scripts. */
+  readonly spelling: string | undefined;
   readonly args: readonly string[];
   /** It is null for a read. */
   readonly reply: Reply;
