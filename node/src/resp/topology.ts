@@ -1,6 +1,10 @@
 /**
- * The cluster as Redis clients see it: one shard that owns every slot, with the leader as its master and the
- * other members as its replicas. Members appear with their announced host and cluster port, on either port.
+ * The members of the cluster as the Redis port and the cluster port describe them.
+ *
+ * `CLUSTER` replies and redirections show one shard that owns every slot, with the leader as its master and
+ * the other members as its replicas, each at its announced host and cluster port. In `INFO`, every replica
+ * calls itself the master, and its `slaveN` lines give the Redis ports of the members that it is connected
+ * to. The Sentinel port shares only the node ids: it chooses its master in `sentinel/named-master.ts`.
  */
 import { replicaText } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
@@ -29,7 +33,7 @@ export function leaderOf(status: ReplicaStatus): PeerStatus | undefined {
 
 /** Whether clients may be sent to this member, which is the case unless it is known to be down. */
 export function isHealthy(status: ReplicaStatus, member: PeerStatus): boolean {
-  // Only a leader has links to all members, so only a leader knows which are down.
+  // Only the leader's links count: a member that a follower cannot reach may still be serving clients.
   return member.connected || member.id === status.id || status.role !== 'leader';
 }
 
