@@ -82,6 +82,23 @@ suite('SharedSecrets', () => {
     assert.deepEqual(missing, ['the Secret bought lacks the key ca.crt']);
   });
 
+  test('reports a missing or incomplete Secret of the Sentinel port, and does not generate it', async () => {
+    const { apiVersion, kind } = SECRET;
+    const metadata = { ...AUTH, name: 'watchers' };
+    for (const [data, expected] of [
+      [undefined, ['the Secret watchers does not exist']],
+      [{ note: encoded('mine') }, ['the Secret watchers lacks the key password']],
+      [{ password: encoded('mine') }, []],
+    ] as const) {
+      const { server, access } = started();
+      if (data !== undefined) server.create(SECRET, { apiVersion, kind, metadata, data } as never);
+      const { missing, password } = await access(clusterOf({ sentinel: { secretName: 'watchers' } }));
+      assert.deepEqual(missing, expected);
+      assert.notEqual(password, 'mine');
+      assert.equal(server.list(SECRET, 'shop').length, data === undefined ? 2 : 3);
+    }
+  });
+
   test('does not use a generated value if another process created the Secret without the key', async () => {
     const { server, access } = started();
     const { apiVersion, kind } = SECRET;
