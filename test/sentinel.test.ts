@@ -4,69 +4,77 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { createSentinel } from 'redis';
 import { NO_CREDENTIALS } from '../node/src/process/options/credential-options.ts';
+import { SETTLE_MS } from '../node/src/sentinel/limits.ts';
 import { eventually, inTime } from '../node/src/testing/eventually.ts';
 import { Authority, withoutOpenssl } from '../node/src/tls/testing/certificates.ts';
 import { poll } from './testing/poll.ts';
 import { RealCluster } from './testing/real-cluster.ts';
-import { RespConnection, valueOf } from './testing/resp-connection.ts';
+import { namedBy } from './testing/sentinel.ts';
 
 const host = '127.0.0.1';
 const name = 'orders';
 
-/** The index of the replica that a Sentinel names, or -1. */
-async function namedBy(cluster: RealCluster, index: number): Promise<number> {
-  const connection = await RespConnection.open(cluster.sentinelPort(index));
-  const reply = valueOf((await connection.ask('SENTINEL', 'get-master-addr-by-name', name)) ?? '');
-  connection.close();
-  return cluster.addresses.findIndex(({ redisPort }) => Array.isArray(reply) && reply[1] === `${redisPort}`);
-}
-
 test('ioredis and node-redis find the cluster, and go on after the named replica is killed', async (t) => {
   const cluster = await RealCluster.start(t, 3, { sentinel: { masterName: name } });
   for (const index of cluster.indexes)
-    await poll(`Sentinel ${index} names a master`, async () => (await namedBy(cluster, index)) >= 0);
+    await poll(`Sentinel ${index} names a master`, async () => (await namedBy(cluster, index, name)) >= 0);
+  // Until then, a Sentinel would follow the transfer below. No reply shows when that time is over.
+  await pause(SETTLE_MS);
   const asked = await cluster.leader();
-  const named = await namedBy(cluster, asked);
+  const named = await namedBy(cluster, asked, name);
   // The clients know one Sentinel, normally that of the victim, and have to discover the others.
   const sentinels = [{ host, port: cluster.sentinelPort(asked) }];
   const io = new Redis({ name, sentinels, maxRetriesPerRequest: null });
+  // Without a pause between its attempts, it is likely to be asking for the address when the switch happens.
+  const detecting = new Redis({
+    name,
+    sentinels,
+    maxRetriesPerRequest: null,
+    failoverDetector: true,
+    retryStrategy: () => 0,
+  });
+  const isDetecting = new Promise((resolve) => detecting.once('failoverSubscribed', resolve));
   const node = createSentinel({ name, sentinelRootNodes: sentinels });
   const witness = (named + 1) % 3;
   const subscriber = new Redis({ host, port: cluster.sentinelPort(witness) });
   // The clients report each connection that the kill breaks.
-  for (const client of [io, node, subscriber]) client.on('error', () => {});
+  for (const client of [io, detecting, node, subscriber]) client.on('error', () => {});
   const switches: string[] = [];
   subscriber.on('pmessage', (_pattern, _channel, message) => switches.push(message));
   try {
     await subscriber.psubscribe('+switch-*');
     await node.connect();
+    await inTime('the failover detector subscribes', isDetecting);
     assert.equal(await io.incr('count'), 1);
     assert.equal(await node.incr('count'), 2);
     assert.equal(io.stream.remotePort, cluster.address(named).redisPort);
 
     await fetch(`http://${host}:${cluster.address(asked).adminPort}/v1/transfer`, { method: 'POST' });
     await poll('another replica leads', async () => (await cluster.leader()) !== asked);
-    assert.equal(await namedBy(cluster, asked), named);
-    const witnessed = await namedBy(cluster, witness);
+    assert.equal(await namedBy(cluster, asked, name), named);
+    const witnessed = await namedBy(cluster, witness, name);
 
     await cluster.kill(named);
     assert.equal(await inTime('ioredis reconnects', io.get('count')), '2');
+    assert.equal(await inTime('ioredis with its failover detector reconnects', detecting.get('count')), '2');
     await poll('node-redis reconnects', () => node.get('count').then(Boolean, () => false));
     assert.equal(await io.incr('count'), 3);
     assert.equal(await node.incr('count'), 4);
     // If the first election had two winners in turn, the witness may have named a survivor all along.
     if (witnessed !== named) return;
     const message = await eventually('the switch is published', () => switches[0]);
-    const [from, to] = [named, await namedBy(cluster, witness)].map(
+    const [from, to] = [named, await namedBy(cluster, witness, name)].map(
       (index) => cluster.address(index).redisPort,
     );
     assert.notEqual(to, from);
     assert.equal(message, `${name} ${host} ${from} ${host} ${to}`);
   } finally {
     io.disconnect();
+    detecting.disconnect();
     subscriber.disconnect();
     await node.destroy();
   }

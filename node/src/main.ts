@@ -509,6 +509,7 @@ function makeClientServers(
       masterName: sentinel.masterName,
       masterAddress: sentinel.masterAddress,
       portOffset: sentinel.announcedPort - options.addresses.redisPort,
+      sentinels: sentinel.addresses,
       listenPort: sentinel.port,
       passwords: access.sentinelPasswords,
     });

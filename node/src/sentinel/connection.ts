@@ -5,7 +5,12 @@ import { CLOSE_TIMEOUT_MS, UNAUTHENTICATED_ARGUMENTS_MAX, UNAUTHENTICATED_MS_MAX
 import type { ClientReply } from '../resp/wire/client-reply.ts';
 import { encodePush, encodeReply } from '../resp/wire/encoder.ts';
 import { RequestParser } from '../resp/wire/parser.ts';
-import { REQUEST_BYTES_MAX, REQUESTS_PER_TURN, UNSENT_BYTES_MAX } from './limits.ts';
+import {
+  FAILOVER_DETECTOR_DELAY_MS,
+  REQUEST_BYTES_MAX,
+  REQUESTS_PER_TURN,
+  UNSENT_BYTES_MAX,
+} from './limits.ts';
 import type { SentinelEvent } from './named-master.ts';
 import type { Session } from './session.ts';
 
@@ -44,15 +49,25 @@ export class SentinelConnection {
     socket.on('close', () => clearTimeout(this.#timer));
   }
 
+  /**
+   * ioredis closes for good if its failover detector receives a switch while it is asking for the address,
+   * which it does repeatedly once its master has died. With the delay, it finds the new master first and
+   * closes this connection. A client whose master hangs is not asking, and still gets the message.
+   */
   publish(event: SentinelEvent): void {
-    if (!this.#socket.writable) return;
-    for (const push of this.session.subscriptions.pushesFor(event))
-      this.#socket.write(encodePush(push, this.session.protocol), 'latin1');
-    if (this.#socket.writableLength > UNSENT_BYTES_MAX) this.destroy();
+    if (!this.session.isFailoverDetector) this.#push(event);
+    else setTimeout(() => this.#push(event), FAILOVER_DETECTOR_DELAY_MS).unref();
   }
 
   destroy(): void {
     this.#socket.destroy();
+  }
+
+  #push(event: SentinelEvent): void {
+    if (!this.#socket.writable) return;
+    for (const push of this.session.subscriptions.pushesFor(event))
+      this.#socket.write(encodePush(push, this.session.protocol), 'latin1');
+    if (this.#socket.writableLength > UNSENT_BYTES_MAX) this.destroy();
   }
 
   readonly #work = (): void => {

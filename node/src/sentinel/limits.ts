@@ -18,4 +18,11 @@ export const CHANNEL_BYTES_MAX = 64;
 
 /** A replica is down after it has been unhealthy this long, so a short interruption moves no client. */
 export const DOWN_AFTER_MS = 1_000;
+/**
+ * An election can have two winners within milliseconds. For this long after naming a leader, a Sentinel
+ * follows a change of leader, so that all Sentinels settle on the same replica.
+ */
+export const SETTLE_MS = 1_000;
 export const REVIEW_INTERVAL_MS = 100;
+/** This is longer than the 2 s that ioredis waits at most between two attempts to reconnect. */
+export const FAILOVER_DETECTOR_DELAY_MS = 3_000;

@@ -45,11 +45,25 @@ test('the first healthy leader is named, and nothing before', () => {
   assert.equal(nextMaster(undefined, viewOf({ leader: 2 }), 0)?.host, 'kv2');
 });
 
+test('of two leaders in quick succession, the second is named', () => {
+  const events = story([
+    [0, { leader: 2 }],
+    [100, {}],
+    [200, { leader: 3 }],
+    [1_100, { leader: 3 }],
+    [1_200, { leader: 2 }],
+  ]);
+  assert.deepEqual(
+    events.filter((event) => event.includes('+switch-master')),
+    ['200 +switch-master m kv2 6379 kv3 6379'],
+  );
+});
+
 test('neither a new leader nor short interruptions cause a switch', () => {
   const cut = { leader: 3, connected: [3] };
   assert.deepEqual(
     story([
-      [0, { leader: 2 }],
+      [-1_000, { leader: 2 }],
       [100, cut],
       [1_000, cut],
       [1_050, { leader: 3 }],
@@ -68,7 +82,7 @@ test('a replica that is disconnected, removed or itself unready is replaced by t
   ] as const) {
     assert.deepEqual(
       story([
-        [0, { leader: old }],
+        [-1_000, { leader: old }],
         [100, later],
         [1_099, later],
         [1_100, later],
@@ -86,7 +100,7 @@ test('a replica that is disconnected, removed or itself unready is replaced by t
 test('without a leader, the master is down until it returns or a leader replaces it', () => {
   const alone = { ready: false, connected: [] };
   const outage = [
-    [0, { leader: 2 }],
+    [-1_000, { leader: 2 }],
     [100, alone],
     [2_000, alone],
     [3_000, alone],

@@ -6,7 +6,7 @@
  */
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
-import { DOWN_AFTER_MS } from './limits.ts';
+import { DOWN_AFTER_MS, SETTLE_MS } from './limits.ts';
 
 export interface Endpoint {
   readonly host: string;
@@ -20,6 +20,7 @@ export type ClusterView = Pick<ReplicaStatus, 'id' | 'leader' | 'ready'> & {
 export interface NamedMaster extends Endpoint {
   /** Undefined for an address that leads to all replicas. */
   readonly id: ReplicaId | undefined;
+  readonly namedAtMs: number;
   /** Undefined while the replica is healthy. */
   readonly unhealthySinceMs: number | undefined;
   /** The replica has been unhealthy for `DOWN_AFTER_MS`, and no healthy leader can replace it. */
@@ -33,7 +34,7 @@ export interface SentinelEvent {
 
 /** The master for an address that leads to all replicas. It is never switched. */
 export function fixedMaster({ host, port }: Endpoint): NamedMaster {
-  return { host, port, id: undefined, unhealthySinceMs: undefined, isDown: false };
+  return { host, port, id: undefined, namedAtMs: 0, unhealthySinceMs: undefined, isDown: false };
 }
 
 /** Returns the master to name, or undefined until a leader has been seen. `nowMs` is monotonic. */
@@ -42,22 +43,28 @@ export function nextMaster(
   view: ClusterView,
   nowMs: number,
 ): NamedMaster | undefined {
-  if (named === undefined) return healthyMember(view, view.leader);
+  const leader = healthyMember(view, view.leader, nowMs);
+  if (named === undefined) return leader;
   if (named.id === undefined) return named;
-  const same = healthyMember(view, named.id);
+  if (leader !== undefined && leader.id !== named.id && nowMs - named.namedAtMs < SETTLE_MS) return leader;
+  const same = healthyMember(view, named.id, named.namedAtMs);
   if (same !== undefined) return same;
   const unhealthySinceMs = named.unhealthySinceMs ?? nowMs;
   if (nowMs - unhealthySinceMs < DOWN_AFTER_MS) return { ...named, unhealthySinceMs };
-  return healthyMember(view, view.leader) ?? { ...named, unhealthySinceMs, isDown: true };
+  return leader ?? { ...named, unhealthySinceMs, isDown: true };
 }
 
 /** A replica knows whether it is ready itself. Of the others, it knows only whether they are connected. */
-function healthyMember(view: ClusterView, id: ReplicaId | undefined): NamedMaster | undefined {
+function healthyMember(
+  view: ClusterView,
+  id: ReplicaId | undefined,
+  namedAtMs: number,
+): NamedMaster | undefined {
   const member = view.members.find((each) => each.id === id);
   if (member === undefined || member.addresses.redisPort === 0) return undefined;
   if (!(id === view.id ? view.ready : member.connected)) return undefined;
   const { host, redisPort } = member.addresses;
-  return { host, port: redisPort, id, unhealthySinceMs: undefined, isDown: false };
+  return { host, port: redisPort, id, namedAtMs, unhealthySinceMs: undefined, isDown: false };
 }
 
 /** The messages that tell subscribers of a change, in the formats of Redis Sentinel. */

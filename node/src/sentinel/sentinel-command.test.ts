@@ -5,9 +5,10 @@ import { sentinelReply } from './sentinel-command.ts';
 
 /** Asks replica 1 while the replica with this id is named and down. */
 function askWhileDown(id: number, subcommand: string): unknown {
-  const master = { id, host: 'kv', port: 6379, unhealthySinceMs: 0, isDown: true };
+  const master = { id, host: 'kv', port: 6379, namedAtMs: 0, unhealthySinceMs: 0, isDown: true };
   const view = { id: 1, leader: undefined, ready: false, members: [] };
-  const reply = sentinelReply({ name: 'm', portOffset: 0, voters: 3, master, view }, [subcommand, 'm']);
+  const state = { name: 'm', portOffset: 0, sentinels: undefined, voters: 3, master, view };
+  const reply = sentinelReply(state, [subcommand, 'm']);
   return reply instanceof ErrorReply ? reply.message.split(' ')[0] : reply;
 }
 

@@ -5,13 +5,15 @@ import { ErrorReply, mapOf, NULL_ARRAY, type Reply, Status } from '../redis/repl
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../release.ts';
 import { nodeId } from '../resp/topology.ts';
 import { DOWN_AFTER_MS } from './limits.ts';
-import type { ClusterView, NamedMaster } from './named-master.ts';
+import type { ClusterView, Endpoint, NamedMaster } from './named-master.ts';
 
 /** What this Sentinel knows at one moment. */
 export interface SentinelState {
   readonly name: string;
   /** The port at which clients reach this Sentinel, minus the one at which they reach its Redis port. */
   readonly portOffset: number;
+  /** The addresses to list as Sentinels instead of those of the members. */
+  readonly sentinels: readonly Endpoint[] | undefined;
   readonly master: NamedMaster | undefined;
   readonly view: ClusterView;
   readonly voters: number;
@@ -106,9 +108,8 @@ function isUp(master: NamedMaster | undefined): master is NamedMaster {
 }
 
 /**
- * Like Redis, it names a master that is down until another replaces it: ioredis closes for good if a switch
- * arrives while it is still looking for an address. The exception is this replica itself, which may be cut
- * off from the others while it still accepts connections.
+ * Like Redis, it names a master that is down until another replaces it. The exception is this replica itself,
+ * which may be cut off from the others while it still accepts connections.
  */
 function masterAddress({ master, view }: SentinelState): Reply {
   if (master === undefined || (master.isDown && master.id === view.id)) return NO_MASTER;
@@ -132,9 +133,14 @@ function entry({ name, view, voters }: SentinelState, master: NamedMaster): Repl
 
 /**
  * The configuration does not store Sentinel ports, so each is derived from the member's Redis port. Behind a
- * fixed address, clients may be unable to reach single members, and none is listed.
+ * fixed address, clients may be unable to reach single members, so only configured addresses are listed.
  */
-function otherSentinels({ master, view, portOffset }: SentinelState): Reply {
+function otherSentinels({ master, view, portOffset, sentinels }: SentinelState): Reply {
+  if (sentinels !== undefined) {
+    return sentinels.map(({ host, port }) =>
+      mapOf({ name: `${host}:${port}`, ip: host, port: String(port), runid: '', flags: 'sentinel' }),
+    );
+  }
   if (master !== undefined && master.id === undefined) return [];
   return view.members.flatMap(({ id, addresses: { host, redisPort }, connected }) => {
     const port = redisPort + portOffset;

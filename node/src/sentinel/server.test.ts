@@ -28,6 +28,7 @@ async function serve(
     masterName: 'm',
     masterAddress: undefined,
     portOffset: 20_000,
+    sentinels: undefined,
     listenHost: '127.0.0.1',
     listenPort,
     passwords: undefined,
@@ -81,6 +82,36 @@ test('without a leader it answers with an error, unless it has a fixed address',
   assert.match(await exchange(await serve(t, {}, false), ask, 'SENTINEL MASTERS'), /^-IDONTKNOW .* \*0$/);
   const fixed = await serve(t, { masterAddress: { host: 'all', port: 7 } }, false);
   assert.equal(await exchange(fixed, ask, 'SENTINEL SENTINELS m'), '*2 $3 all $1 7 *0');
+});
+
+test('configured addresses are listed instead of the members', async (t) => {
+  const sentinels = [{ host: 'all', port: 8 }];
+  for (const masterAddress of [undefined, { host: 'all', port: 7 }]) {
+    const port = await serve(t, { masterAddress, sentinels });
+    const reply = await exchange(port, 'SENTINEL SENTINELS m');
+    assert.match(reply, /^\*1 .* ip \$3 all \$4 port \$1 8 .* flags \$8 sentinel$/);
+  }
+});
+
+test('the failover detector of ioredis learns of a switch later than other subscribers', async (t) => {
+  let status = { id: 1, leader: 2, ready: true, members: MEMBERS };
+  const port = await serve(t, { replica: { status: () => status as unknown as ReplicaStatus } });
+  const subscribe = async (library: string): Promise<RawClient> => {
+    const client = await RawClient.open(port);
+    t.after(() => client.close());
+    await client.ask(`CLIENT SETINFO LIB-NAME ${library}\r\n`, '+OK\r\n');
+    await client.ask(
+      'SUBSCRIBE +switch-master\r\n',
+      '*3\r\n$9\r\nsubscribe\r\n$14\r\n+switch-master\r\n:1\r\n',
+    );
+    return client;
+  };
+  const [detector, other] = [await subscribe('ioredis'), await subscribe('jedis')];
+  status = { ...status, leader: 1, members: MEMBERS.slice(0, 1) };
+  const message = '*3\r\n$7\r\nmessage\r\n$14\r\n+switch-master\r\n$19\r\nm kv2 6379 kv1 6379\r\n';
+  await other.ask('', message);
+  await detector.ask('PING\r\n', '*2\r\n$4\r\npong\r\n$0\r\n\r\n');
+  await detector.ask('', message);
 });
 
 test('a long pipeline is answered completely', async (t) => {

@@ -21,6 +21,8 @@ export interface SentinelServerOptions {
   readonly masterAddress: Endpoint | undefined;
   /** See `SentinelState`. */
   readonly portOffset: number;
+  /** See `SentinelState`. */
+  readonly sentinels: readonly Endpoint[] | undefined;
   readonly listenHost: string;
   readonly listenPort: number;
   readonly passwords: SecretFile | undefined;
@@ -93,10 +95,11 @@ export class SentinelServer {
   }
 
   #nextState(named: SentinelState['master']): SentinelState {
-    const { replica, masterName, portOffset } = this.#options;
+    const { replica, masterName, portOffset, sentinels } = this.#options;
     const view = replica.status();
     const voters = view.members.filter((member) => member.voter).length;
-    return { name: masterName, portOffset, view, voters, master: nextMaster(named, view, performance.now()) };
+    const master = nextMaster(named, view, performance.now());
+    return { name: masterName, portOffset, sentinels, view, voters, master };
   }
 
   #review(): void {

@@ -55,6 +55,8 @@ export class Session {
   readonly subscriptions = new Subscriptions();
   protocol: Protocol = 2;
   name = '';
+  /** The `LIB-NAME` that the client has given with `CLIENT SETINFO`. */
+  library = '';
   /** The password that the client has given. */
   secret: Secret | undefined;
   hasQuit = false;
@@ -70,6 +72,11 @@ export class Session {
   /** In RESP2, a subscriber could not tell most replies from messages. */
   get isRestricted(): boolean {
     return this.protocol === 2 && this.subscriptions.count > 0;
+  }
+
+  /** Whether this is a connection that ioredis opens for its option `failoverDetector`. */
+  get isFailoverDetector(): boolean {
+    return this.library.startsWith('ioredis') && this.subscriptions.isOnly('+switch-master');
   }
 
   execute(given: string, args: readonly string[]): ClientReply {
@@ -131,9 +138,8 @@ function client(session: Session, [given = '', ...args]: readonly string[]): Cli
       return ifArity(0, () => (session.name === '' ? null : session.name));
     case 'setname':
       return ifArity(1, () => setName(session, args[0] ?? ''));
-    // Libraries send their name and version when they connect. No command of this port shows them.
     case 'setinfo':
-      return ifArity(2, () => OK);
+      return ifArity(2, () => setInfo(session, args));
     default:
       return new ErrorReply(
         `ERR unknown subcommand '${quotable(given)}'. The Sentinel port has CLIENT ID, GETNAME, SETNAME and SETINFO.`,
@@ -145,6 +151,12 @@ function setName(session: Session, name: string): ClientReply {
   const refused = refuseName('Client names', name);
   if (refused === undefined) session.name = name;
   return refused ?? OK;
+}
+
+/** Libraries send their name and version when they connect. No command of this port shows them. */
+function setInfo(session: Session, [attribute = '', value = '']: readonly string[]): ClientReply {
+  if (attribute.toLowerCase() === 'lib-name') session.library = value;
+  return OK;
 }
 
 function quit(session: Session): ClientReply {

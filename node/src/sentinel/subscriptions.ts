@@ -19,6 +19,10 @@ export class Subscriptions {
     return this.#names[''].size + this.#names.p.size;
   }
 
+  isOnly(channel: string): boolean {
+    return this.count === 1 && this.#names[''].has(channel);
+  }
+
   add(kind: Kind, names: readonly string[]): Confirmations | ErrorReply {
     const held = this.#names[kind];
     const added = new Set(names.filter((name) => !held.has(name)));

@@ -2,8 +2,8 @@
 import type { ServiceSettings } from '../resource/spec/service.ts';
 import { podSelector, ROLE_LABEL } from './labels.ts';
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';
-import { CLIENT_PORTS, type PortName, servicePorts } from './ports.ts';
-import { sentinelPorts } from './sentinel.ts';
+import { CLIENT_PORTS, type ServicePort, servicePorts } from './ports.ts';
+import { secondSentinelPorts, sentinelPorts } from './sentinel.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
 interface ServiceTarget {
@@ -12,21 +12,24 @@ interface ServiceTarget {
   readonly purpose: string;
   /** Of the selected pods; undefined: all. */
   readonly role?: string | undefined;
-  readonly ports?: readonly PortName[];
+  readonly ports?: readonly ServicePort[];
 }
 
 export function clientService(input: DesiredStateInput): OwnedObject {
-  const ports = [...CLIENT_PORTS, ...sentinelPorts(input.spec)];
+  const ports = [
+    ...servicePorts([...CLIENT_PORTS, ...sentinelPorts(input.spec)]),
+    ...secondSentinelPorts(input.spec),
+  ];
   return serviceFor(input, { name: input.metadata.name, purpose: 'clients', ports }, input.spec.service);
 }
 
 export function serviceFor(
   input: DesiredStateInput,
-  { name, purpose, role, ports = CLIENT_PORTS }: ServiceTarget,
+  { name, purpose, role, ports = servicePorts(CLIENT_PORTS) }: ServiceTarget,
   settings: ServiceSettings,
 ): OwnedObject {
   const { labels, annotations, nodePorts = {}, external: _, ...asInKubernetes } = settings;
-  const fixed: Partial<Record<PortName, number>> = nodePorts;
+  const fixed: Partial<Record<string, number>> = nodePorts;
   return {
     apiVersion: 'v1',
     kind: 'Service',
@@ -40,9 +43,7 @@ export function serviceFor(
         ...podSelector(input.metadata.name),
         ...(role === undefined ? {} : { [ROLE_LABEL]: role }),
       },
-      ports: servicePorts(ports).map((port) =>
-        port.name in fixed ? { ...port, nodePort: fixed[port.name] } : port,
-      ),
+      ports: ports.map((port) => (port.name in fixed ? { ...port, nodePort: fixed[port.name] } : port)),
     },
   };
 }

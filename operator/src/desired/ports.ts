@@ -11,8 +11,15 @@ export const PEER_PORTS: readonly PortName[] = ['peer', 'admin'];
 /** Without the optional Sentinel port. */
 export const ALL_PORTS: readonly PortName[] = ['redis', 'peer', 'http', 'admin', 'cluster'];
 
+export interface ServicePort {
+  readonly name: string;
+  readonly port: number;
+  readonly targetPort: PortName;
+  readonly protocol: string;
+}
+
 /** For a Service. */
-export function servicePorts(names: readonly PortName[]) {
+export function servicePorts(names: readonly PortName[]): ServicePort[] {
   return names.map((name) => ({ name, port: PORTS[name], targetPort: name, protocol: 'TCP' }));
 }
 

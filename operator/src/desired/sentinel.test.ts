@@ -20,17 +20,28 @@ test('spec.sentinel opens the port on the pods, the Service and the network poli
     '--sentinel-port=26379',
     '--sentinel-master-name=mymaster',
     '--sentinel-master-address=demo.shop.svc:6379',
+    '--sentinel-addresses=demo.shop.svc:26379,demo.shop.svc:26380',
   ]);
   const port = { name: 'sentinel', protocol: 'TCP' };
   assert.deepEqual(podOf(spec).containers[0].ports.at(-1), { ...port, containerPort: 26_379 });
   const input = inputExample(spec);
-  assert.deepEqual(specOf(clientService(input)).ports.at(-1), {
-    ...port,
-    port: 26_379,
-    targetPort: 'sentinel',
-  });
+  assert.deepEqual(specOf(clientService(input)).ports.slice(-2), [
+    { ...port, port: 26_379, targetPort: 'sentinel' },
+    { ...port, name: 'sentinel-2', port: 26_380, targetPort: 'sentinel' },
+  ]);
   const { from, ports } = specOf(networkPolicy(input)).ingress[1];
   assert.deepEqual([from, ports.at(-1).port], [[{ podSelector: {} }], 26_379]);
+});
+
+test('an external address is listed as a Sentinel only if its ports are known', () => {
+  const external = { host: '2001:db8::1' };
+  assert.equal(
+    optionsOf({ sentinel: {}, service: { type: 'LoadBalancer', external } }).at(-1),
+    '--sentinel-addresses=[2001:db8::1]:26379,[2001:db8::1]:26380',
+  );
+  const service = { type: 'NodePort', external, nodePorts: { redis: 30_001, cluster: 30_002 } };
+  const objects = desiredObjects(inputExample({ sentinel: {}, service }));
+  assert.doesNotMatch(JSON.stringify(objects), /sentinel-addresses|26380/);
 });
 
 test('the replicas get the master name, the password and the external address', () => {

@@ -3,10 +3,26 @@ import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { externalAddress, hostAndPort } from './external-addresses.ts';
 import { serviceHost } from './names.ts';
-import { PORTS, type PortName } from './ports.ts';
+import { PORTS, type PortName, type ServicePort, servicePorts } from './ports.ts';
+
+/** Redisson refuses to start unless it reaches Sentinels at two addresses, so the Service has two ports. */
+const SECOND_PORT = 26_380;
 
 export function sentinelPorts(spec: PaxosClusterSpec): PortName[] {
   return spec.sentinel === undefined ? [] : ['sentinel'];
+}
+
+/** The additional port of the Service for clients, which also leads to the Sentinel port of the pods. */
+export function secondSentinelPorts(spec: PaxosClusterSpec): ServicePort[] {
+  if (!listsSentinels(spec)) return [];
+  return servicePorts(['sentinel']).map((port) => ({ ...port, name: 'sentinel-2', port: SECOND_PORT }));
+}
+
+/** Behind node ports or a port map, the operator does not know at which ports clients reach the Service. */
+function listsSentinels({ sentinel, service }: PaxosClusterSpec): boolean {
+  if (sentinel === undefined) return false;
+  const external = externalAddress(service);
+  return external === undefined || (service.type === 'LoadBalancer' && external.redisPort === PORTS.redis);
 }
 
 /** The replicas name the Service as the master, so clients never have to switch. */
@@ -16,9 +32,11 @@ export function sentinelOptions({ metadata, spec }: DesiredStateInput): string[]
     host: serviceHost(metadata.name, metadata.namespace),
     redisPort: PORTS.redis,
   };
+  const addresses = [PORTS.sentinel, SECOND_PORT].map((port) => hostAndPort(host, port));
   return [
     `--sentinel-port=${PORTS.sentinel}`,
     `--sentinel-master-name=${spec.sentinel.masterName}`,
     `--sentinel-master-address=${hostAndPort(host, redisPort)}`,
+    ...(listsSentinels(spec) ? [`--sentinel-addresses=${addresses.join(',')}`] : []),
   ];
 }

@@ -220,6 +220,12 @@ test('the Sentinel port is off by default, and its other options need it', () =>
     host: 'a',
     port: 2,
   });
+  assert.deepEqual(parse(...on, '--sentinel-addresses=kv,[::1]:2').sentinel?.addresses, [
+    { host: 'kv', port: 26_379 },
+    { host: '::1', port: 2 },
+  ]);
+  for (const given of ['kv,', 'kv:0', '0.0.0.0'])
+    refuses([...on, `--sentinel-addresses=${given}`], /--sentinel-addresses/);
   refuses(['--dir=d', '--sentinel-password-file=f'], /--sentinel-port.*must be given/);
   refuses(['--dir=d', '--sentinel-port=6379'], /must differ from --redis-port/);
   refuses([...on, '--sentinel-master-name=a b'], /--sentinel-master-name/);

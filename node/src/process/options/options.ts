@@ -23,6 +23,8 @@ export interface SentinelOptions extends SentinelChoice {
   readonly announcedPort: number;
   /** An address that leads to all replicas, to be named instead of one of them. */
   readonly masterAddress: Endpoint | undefined;
+  /** The addresses to list as Sentinels instead of those of the members. */
+  readonly addresses: readonly Endpoint[] | undefined;
 }
 
 export interface Options extends TracesSettings {
@@ -89,6 +91,11 @@ const SENTINEL_ADDRESS_SPECS: readonly OptionSpec[] = [
     name: 'sentinel-master-address',
     value: 'ADDRESS',
     help: 'HOST[:REDISPORT] to give Sentinel clients instead of the address of a replica',
+  },
+  {
+    name: 'sentinel-addresses',
+    value: 'LIST',
+    help: 'HOST[:PORT],... to list as the Sentinels instead of the replicas',
   },
   { name: 'announce-sentinel-port', value: 'PORT', help: 'port to announce instead of --sentinel-port' },
 ];
@@ -274,8 +281,10 @@ function announcedPorts(line: CommandLine, ports: Ports): Ports {
 
 function parseEndpoint(line: CommandLine, name: string, defaultPort: number): Endpoint | undefined {
   const text = line.text(name);
-  if (text === undefined) return undefined;
-  const option = `--${name}`;
+  return text === undefined ? undefined : endpointOf(`--${name}`, text, defaultPort);
+}
+
+function endpointOf(option: string, text: string, defaultPort: number): Endpoint {
   const [, bracketed, plain, port] = HOST_AND_PORT.exec(text) ?? [];
   const host = bracketed ?? plain;
   if (host === undefined) throw new InvalidInput(option, text, 'must be HOST or HOST:PORT');
@@ -296,9 +305,12 @@ function parseSentinel(
   if (taken !== undefined)
     throw new InvalidInput('--sentinel-port', choice.port, `must differ from --${taken}`);
   const isAnnounced = line.text('announce-sentinel-port') !== undefined;
+  const announcedPort = isAnnounced ? line.integer('announce-sentinel-port', 1, 65_535) : choice.port;
+  const listed = line.text('sentinel-addresses')?.split(',');
   return Object.freeze({
     ...choice,
-    announcedPort: isAnnounced ? line.integer('announce-sentinel-port', 1, 65_535) : choice.port,
+    announcedPort,
+    addresses: listed?.map((each) => endpointOf('--sentinel-addresses', each, announcedPort)),
     masterAddress:
       parseEndpoint(line, 'sentinel-master-address', redisPort) ??
       (balancer === undefined ? undefined : { host: balancer, port: redisPort }),
