@@ -1,12 +1,13 @@
 /** Creates the first cluster. */
 import assert from 'node:assert/strict';
+import { valueOf } from '../testing/resp-connection.ts';
 import { story } from './testing/story.ts';
 import { conditionOf } from './testing/cluster.ts';
 
 story(
   'a cluster of three replicas starts and serves Redis clients, and its status is correct',
   async (world) => {
-    const cluster = await world.createCluster(3);
+    const cluster = await world.createCluster(3, { sentinel: { secretName: 'demo-auth' } });
     const { status } = await cluster.read();
 
     const replicas = await cluster.replicas();
@@ -35,6 +36,19 @@ story(
     for (const service of [`${cluster.name}-leader`, cluster.host(0), cluster.host(1), cluster.host(2)]) {
       assert.equal(await load.command(['GET', 'greeting'], service), '$5\r\nhello\r\n', `through ${service}`);
     }
+
+    const master = `demo.${world.namespace.name}.svc`;
+    for (const port of [26_379, 26_380]) {
+      const named = await load.command(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster'], 'demo', port);
+      assert.deepEqual(valueOf(named ?? ''), [master, '6379'], `at port ${port}`);
+    }
+    assert.match(
+      (await load.command(['SENTINEL', 'SENTINELS', 'mymaster'], 'demo', 26_379)) ?? '',
+      /\b26380\b/,
+    );
+    assert.equal(await load.command(['GET', 'greeting'], master), '$5\r\nhello\r\n');
+    world.log(`both Sentinel ports name ${master}`);
+
     await load.progress(300);
     world.log(await load.assertNothingLost());
     await world.namespace.must('get', 'secret', status?.binding?.name ?? 'none');

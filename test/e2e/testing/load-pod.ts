@@ -53,8 +53,8 @@ const longestGap: number[] = [];
 let registerCalls = 0;
 const state = { stopped: false };
 
-async function open(host: string): Promise<RespConnection | undefined> {
-  const opening = RespConnection.open(REDIS_PORT, host);
+async function open(host: string, port = REDIS_PORT): Promise<RespConnection | undefined> {
+  const opening = RespConnection.open(port, host);
   const late = new AbortController();
   const opened = await Promise.race([
     opening.catch(() => undefined),
@@ -240,8 +240,8 @@ function progress(): LoadProgress {
   return { ...counts, longestGapMs: Math.round(Math.max(0, ...gaps)) };
 }
 
-async function command(host: string, words: string[]): Promise<RawReply | null> {
-  const connection = await open(host);
+async function command(host: string, port: number, words: string[]): Promise<RawReply | null> {
+  const connection = await open(host, port);
   if (connection === undefined) return null;
   const answer = await ask(connection, ...words);
   connection.close();
@@ -253,7 +253,8 @@ const server = createServer((request, response) => {
   const answer = async (): Promise<unknown> => {
     if (url.pathname === '/result') return await result(url.searchParams.getAll('through'));
     if (url.pathname === '/ask') {
-      return await command(url.searchParams.get('host') ?? service, url.searchParams.getAll('word'));
+      const port = Number(url.searchParams.get('port') ?? REDIS_PORT);
+      return await command(url.searchParams.get('host') ?? service, port, url.searchParams.getAll('word'));
     }
     if (url.pathname === '/mark') longestGap.fill(0);
     return progress();

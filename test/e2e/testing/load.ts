@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { whyNotLinearizable } from '../../testing/linearizability.ts';
 import type { Cluster } from './cluster.ts';
 import type { Namespace } from './kube.ts';
-import { CONTROL_PORT, type LoadProgress, type LoadResult } from './load-protocol.ts';
+import { CONTROL_PORT, type LoadProgress, type LoadResult, REDIS_PORT } from './load-protocol.ts';
 import { startProgramPod } from './program-pod.ts';
 import { until } from './waiting.ts';
 
@@ -67,8 +67,12 @@ export class Load {
   }
 
   /** One command, asked in the client's pod with the cluster's password; null: no answer came. */
-  async command(words: readonly string[], host = this.#cluster.name): Promise<string | null> {
-    const query = new URLSearchParams({ host });
+  async command(
+    words: readonly string[],
+    host = this.#cluster.name,
+    port = REDIS_PORT,
+  ): Promise<string | null> {
+    const query = new URLSearchParams({ host, port: String(port) });
     for (const word of words) query.append('word', word);
     return await this.#namespace.askPod(this.#pod, CONTROL_PORT, `/ask?${query.toString()}`);
   }
