@@ -15,6 +15,7 @@ var address = "127.0.0.1:" + os.Getenv("REDIS_PORT")
 var applications = map[string]func() (request, error){
 	"asynq":     startAsynq,
 	"redsync":   startRedsync,
+	"sentinel":  startSentinelClient,
 	"watermill": startWatermill,
 }
 
