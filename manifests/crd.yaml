@@ -2901,7 +2901,7 @@ spec:
                   type: object
                   properties:
                     dataQuota:
-                      description: The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster refuses writes and still accepts deletes. At most a third of storage.size. The memory limit sets a quota, too, and the lower one applies.
+                      description: The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster evicts keys where a policy allows that, and otherwise refuses writes and still accepts deletes. At most a third of storage.size. The memory limit sets a quota, too, and the lower one applies. While the field is set, CONFIG SET cannot change maxmemory.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -2915,6 +2915,82 @@ spec:
                       default: false
                   default:
                     leaseReads: false
+                databases:
+                  description: The numbered databases, their quotas and their eviction policies. A change restarts no pod. CONFIG SET cannot change what is set here. It needs an image of release 0.3.0 or later.
+                  type: object
+                  properties:
+                    count:
+                      description: The number of databases. A new cluster has 16. Removing the field keeps the present number.
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 1024
+                    evictionPolicy:
+                      description: Which keys are deleted when a quota is reached, in the databases without a policy of their own. With noeviction, the default, writes are refused instead.
+                      type: string
+                      enum:
+                        - noeviction
+                        - allkeys-lru
+                        - allkeys-lfu
+                        - allkeys-lrm
+                        - allkeys-random
+                        - volatile-lru
+                        - volatile-lfu
+                        - volatile-lrm
+                        - volatile-random
+                        - volatile-ttl
+                    evictionSamples:
+                      description: How many keys are compared to choose one for eviction. The default is 5.
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 64
+                    overrides:
+                      description: The databases that have a quota or a policy of their own.
+                      type: array
+                      maxItems: 1024
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - index
+                      items:
+                        description: The settings of one database.
+                        type: object
+                        required:
+                          - index
+                        properties:
+                          index:
+                            description: Its number, as in SELECT.
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 1023
+                          quota:
+                            description: The limit for its keys and values. The data quota of the cluster applies as well.
+                            type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: isQuantity(self) && quantity(self).compareTo(quantity('0')) >= 0
+                                message: must be a quantity, such as 10Gi
+                              - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''1Ki'')) >= 0'
+                                message: 'must be at least 1Ki: for no quota, omit the field'
+                          evictionPolicy:
+                            description: Which of its keys are deleted when a quota is reached.
+                            type: string
+                            enum:
+                              - noeviction
+                              - allkeys-lru
+                              - allkeys-lfu
+                              - allkeys-lrm
+                              - allkeys-random
+                              - volatile-lru
+                              - volatile-lfu
+                              - volatile-lrm
+                              - volatile-random
+                              - volatile-ttl
+                  x-kubernetes-validations:
+                    - rule: '!has(self.count) || !has(self.overrides) || self.overrides.all(each, each.index < self.count)'
+                      message: must name only databases below count, since they are numbered from 0
+                      fieldPath: .overrides
                 backup:
                   description: Scheduled backups and an archive of the log, to restore any moment since the oldest backup. A change restarts no replica. The files outlive this field and the cluster.
                   type: object
@@ -3505,6 +3581,19 @@ spec:
                   description: 'The data quota in effect: engine.dataQuota, or what the memory of the smallest member allows.'
                   type: string
                   maxLength: 32
+                settings:
+                  description: Whether spec.databases is in effect.
+                  type: object
+                  required:
+                    - ready
+                  properties:
+                    ready:
+                      description: Whether the cluster has all these settings.
+                      type: boolean
+                    message:
+                      description: Why it does not have them.
+                      type: string
+                      maxLength: 1024
                 users:
                   description: The users that the operator manages.
                   type: array

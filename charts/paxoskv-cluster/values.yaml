@@ -120,10 +120,12 @@ pod:
 podTemplate: null
 # The replicas' settings. A change restarts the pods one at a time.
 engine:
-  # -- The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster refuses writes and still accepts deletes. At most a third of storage.size. The memory limit sets a quota, too, and the lower one applies.
+  # -- The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster evicts keys where a policy allows that, and otherwise refuses writes and still accepts deletes. At most a third of storage.size. The memory limit sets a quota, too, and the lower one applies. While the field is set, CONFIG SET cannot change maxmemory.
   dataQuota: null
   # -- Whether the leader answers reads by a lease. This is faster, but reads can be stale if a clock runs wrong by a fifth or a machine freezes.
   leaseReads: false
+# -- The numbered databases, their quotas and their eviction policies. A change restarts no pod. CONFIG SET cannot change what is set here. It needs an image of release 0.3.0 or later. With count, evictionPolicy, evictionSamples, overrides.
+databases: null
 # -- Scheduled backups and an archive of the log, to restore any moment since the oldest backup. A change restarts no replica. The files outlive this field and the cluster. With destination, schedule, keep, keepDays, resources.
 backup: null
 # -- The data that a new cluster starts with, by default none. It has no effect once the cluster has data. With recovery.

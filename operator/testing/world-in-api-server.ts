@@ -33,6 +33,8 @@ interface SetFields {
 
 export class WorldInApiServer {
   readonly world: World;
+  /** What the operator has last sent. The model has no data, so all its replicas share them. */
+  managedSettings: Readonly<Record<string, string>> = {};
   readonly #server: FakeApiServer;
   readonly #namespace: string;
   /** A network of this machine's own, so that each pod has the ports that pods have. */
@@ -231,11 +233,19 @@ export class WorldInApiServer {
       return answer(response, 401, { detail: 'no' });
     }
     if (request.method === 'GET') {
-      return answer(response, 200, statusOf(report));
+      const managedSettings = Object.entries(this.managedSettings).map(([key, value]) => ({
+        name: key,
+        value,
+      }));
+      return answer(response, 200, { ...statusOf(report), managedSettings });
     }
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);
     const text = Buffer.concat(chunks).toString();
+    if (request.url === '/v1/settings/managed') {
+      this.managedSettings = (JSON.parse(text) as { settings: Record<string, string> }).settings;
+      return answer(response, 200, { settings: [] });
+    }
     try {
       administer(
         this.world,

@@ -4,6 +4,7 @@ import { ARCHIVE, ARCHIVE_LIST } from '../commands/archive.ts';
 import { BACKUP } from '../commands/backup.ts';
 import { BOOTSTRAP } from '../commands/bootstrap.ts';
 import { COMPLETION } from '../commands/completion.ts';
+import { CONFIG_GET, CONFIG_SET, CONFIG_UNSET } from '../commands/config.ts';
 import { EXPORT } from '../commands/export.ts';
 import { HEAL } from '../commands/heal.ts';
 import { IMPORT } from '../commands/import.ts';
@@ -40,6 +41,9 @@ export const COMMANDS: readonly Command[] = [
   HEAL,
   TRANSFER,
   BOOTSTRAP,
+  CONFIG_GET,
+  CONFIG_SET,
+  CONFIG_UNSET,
   LOG_LEVEL,
   SNAPSHOT,
   BACKUP,

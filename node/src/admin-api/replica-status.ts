@@ -55,6 +55,8 @@ export interface ReplicaStatus {
   readonly keys: number;
   /** The data quota in effect, or 0 if there is none. Releases before 0.3.0 do not report this. */
   readonly dataQuotaBytes?: number;
+  /** The settings that the operator manages, by name. They are absent before cluster version 4. */
+  readonly managedSettings?: Readonly<Record<string, string>>;
   readonly digest: { readonly slot: number; readonly value: string };
   /**
    * True if the replica's votes are limited because its data directory is a copy. Releases before 0.3.0 do
@@ -106,6 +108,9 @@ export function parseReplicaStatus(response: unknown): ReplicaStatus {
     revision: fields.number('revision'),
     keys: fields.number('keys'),
     ...(fields.has('dataQuotaBytes') ? { dataQuotaBytes: fields.number('dataQuotaBytes') } : {}),
+    ...(fields.has('managedSettings')
+      ? { managedSettings: parseSettings(fields.objects('managedSettings')) }
+      : {}),
     ...(fields.has('quarantined') ? { quarantined: fields.boolean('quarantined') } : {}),
     digest: parseDigest(fields.object('digest')),
     ...(fields.has('contents') ? { contents: parseDigest(fields.object('contents')) } : {}),
@@ -117,6 +122,10 @@ export function parseReplicaStatus(response: unknown): ReplicaStatus {
     removed: fields.texts('removed', REPLICA_ID),
     changeUnderWay: fields.booleanOrNull('changeUnderWay'),
   };
+}
+
+function parseSettings(settings: readonly ResponseFields[]): Record<string, string> {
+  return Object.fromEntries(settings.map((each) => [each.text('name'), each.text('value')]));
 }
 
 function parseDigest(fields: ResponseFields): ReplicaStatus['digest'] {

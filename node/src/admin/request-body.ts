@@ -1,6 +1,7 @@
 /** What operators send: JSON records, each field checked by name. */
 import { InvalidInput } from '../errors.ts';
 import { DEFAULT_USER, USERS_MAX } from '../kv/acl/users.ts';
+import { findSetting, settingName, UNSET } from '../kv/state/settings.ts';
 import { isLevel, type Level, LEVELS } from '../logging/level.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Addresses, Member } from '../paxos/configuration.ts';
@@ -90,6 +91,41 @@ export function parseUsers(body: Uint8Array): Map<string, string> {
     byName.set(name, rules);
   }
   return byName;
+}
+
+/** `{"settings": {"maxmemory": "1gb", "db1-maxmemory": null}, "force": false}`. Null means the default. */
+export function parseSettingChanges(body: Uint8Array): { settings: Map<string, string>; force: boolean } {
+  const { settings, force = false } = parseRecord(body, ['settings', 'force']);
+  if (typeof force !== 'boolean') throw new InvalidInput('force', force, 'must be true or false');
+  return { settings: settingsIn(settings), force };
+}
+
+/** `{"settings": {"maxmemory-policy": "allkeys-lru"}}` */
+export function parseManagedSettings(body: Uint8Array): Map<string, string> {
+  const settings = settingsIn(parseRecord(body, ['settings'])['settings']);
+  for (const [name, value] of settings)
+    if (value === UNSET) throw new InvalidInput(name, value, 'must be left out to be no longer managed');
+  return settings;
+}
+
+/** Returns the values in the form in which they are stored. */
+function settingsIn(value: unknown): Map<string, string> {
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    throw new InvalidInput('settings', value, 'must be a record');
+  const settings = new Map<string, string>();
+  for (const [given, text] of Object.entries(value)) {
+    const name = settingName(given);
+    const setting = findSetting(name);
+    if (setting === undefined)
+      throw new InvalidInput('the name', given, 'must be that of a setting, which paxosctl config get lists');
+    if (text !== null && typeof text !== 'string')
+      throw new InvalidInput(name, text, 'must be a string or null');
+    const parsed = text === null ? UNSET : setting.parse(text);
+    if (typeof parsed !== 'string')
+      throw new InvalidInput(name, text, parsed.rule.replace(/^argument\S* /, ''));
+    settings.set(name, parsed);
+  }
+  return settings;
 }
 
 /** As it stands in paths and fields: twelve hexadecimal digits. */

@@ -26,6 +26,7 @@ import { type Exposition, MetricsPage } from './metrics-page.ts';
 import { type AdjustableLog, addLogLevelRoute } from './log-level-route.ts';
 import { addLogEntriesRoute } from './log-entries-route.ts';
 import { addLogRoute, type ReadableLog } from './log-route.ts';
+import { addSettingsRoutes } from './settings-routes.ts';
 import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
 import { addMemberRoutes } from './member-routes.ts';
 import { livenessAnswer, readinessAnswer, statusRecord } from './status.ts';
@@ -96,6 +97,7 @@ export class AdminServer {
         addRoutes(routes, options);
         addLogEntriesRoute(routes, options.log, options.console.replica);
         addUsersRoute(routes, options.console.replica, observer);
+        addSettingsRoutes(routes, options.console.replica, observer);
       }),
       {
         secure: tls === undefined ? undefined : { tls, callers: 'operators' },

@@ -38,6 +38,10 @@ export function statusRecord(status: ReplicaStatus, release: string): Record<str
     keys: status.keys,
     dataBytes: status.data.bytes,
     dataQuotaBytes: status.data.quotaBytes,
+    managedSettings:
+      status.data.managedSettings === undefined
+        ? null
+        : Array.from(status.data.managedSettings, ([name, value]) => ({ name, value })),
     digest: status.digest,
     quarantined: status.quarantined === true,
     contents:

@@ -58,6 +58,7 @@ export type NoticeName =
   | 'request-refused'
   | 'script-budget-too-large'
   | 'safe-quota-not-enforced'
+  | 'data-quota-overridden'
   | 'memory-low'
   | 'backup-aborted'
   | 'script-log'

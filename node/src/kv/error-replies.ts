@@ -55,3 +55,7 @@ export const NO_SUCH_DATABASE = new ErrorReply('ERR DB index is out of range');
 export function unknownSubcommand(name: string, given: string): ErrorReply {
   return new ErrorReply(`ERR unknown subcommand '${quotable(given)}'. Try ${name} HELP.`);
 }
+
+export function configSetFailed(name: string, rule: string): ErrorReply {
+  return new ErrorReply(`ERR CONFIG SET failed (possibly related to argument '${quotable(name)}') - ${rule}`);
+}

@@ -47,6 +47,7 @@ export const LINE_LEVELS = {
   'request-refused': 'info',
   'script-budget-too-large': 'warn',
   'safe-quota-not-enforced': 'warn',
+  'data-quota-overridden': 'warn',
   'memory-low': 'warn',
   'backup-aborted': 'warn',
   'script-log': 'info',

@@ -148,6 +148,8 @@ export interface DataStatus {
   readonly configuredQuotaBytes: number;
   /** The data size that the smallest member can hold, or 0 until the cluster has agreed on it. */
   readonly safeQuotaBytes: number;
+  /** The values of the settings that the operator manages. Undefined before cluster version 4. */
+  readonly managedSettings: ReadonlyMap<string, string> | undefined;
   /** True while the leader's disk is full. Commands that would grow the data are then refused. */
   readonly diskFull: boolean;
 }

@@ -37,6 +37,7 @@ import {
 import { dropMisroutedReports } from './drop-misrouted-reports.ts';
 import { isFollowerKnown } from './follower-labels.ts';
 import { LiveArchive } from './live-archive.ts';
+import { applySettings } from './managed-settings.ts';
 import { applyUsers } from './managed-users.ts';
 import { missingMonitor } from './optional-kinds.ts';
 import type { ObjectWriter } from './object-writer.ts';
@@ -296,6 +297,22 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
         this.recordEvent({ type: 'Warning', reason: 'UserNotReady', message: `${name}: ${message}` });
     }
     return users.length === 0 ? rest : { ...rest, users };
+  }
+
+  async applySettings(status: RecordedStatus): Promise<RecordedStatus> {
+    const { objects, credentials, observed } = await this.#lastObservation();
+    const { spec } = this.#clusterOf(objects);
+    const report = observed.reports.get(status.leader ?? '');
+    if (report === undefined || spec.paused || spec.hibernated === true || observed.deleting) return status;
+    const { settings: before, ...rest } = status;
+    const settings = await applySettings(spec, report.managedSettings, async (wanted) => {
+      const leader = this.#endpoint(status.leader ?? '', objects, credentials);
+      if (leader === undefined) throw new ReplicaFailure('not-leader', 'the cluster has no leader');
+      await this.#dependencies.replicas.setSettings(leader, wanted);
+    });
+    if (settings?.message !== undefined && settings.message !== before?.message)
+      this.recordEvent({ type: 'Warning', reason: 'SettingsNotReady', message: settings.message });
+    return settings === undefined ? rest : { ...rest, settings };
   }
 
   async requestBackup(status: RecordedStatus): Promise<void> {

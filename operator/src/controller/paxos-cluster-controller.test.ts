@@ -147,6 +147,15 @@ suite('PaxosClusterController', () => {
     });
   });
 
+  test('gives the leader the settings of the databases, and leaves the pods as they are', async () => {
+    const { generation } = server.get(STATEFUL_SET, NAME).metadata;
+    change({ databases: { overrides: [{ index: 1, quota: '1Mi', evictionPolicy: 'allkeys-lru' }] } });
+    await eventually('the settings are ready', () => status().settings?.ready === true);
+    const settings = { 'db1-maxmemory': '1048576', 'db1-maxmemory-policy': 'allkeys-lru' };
+    assert.deepEqual(machine.managedSettings, settings);
+    assert.equal(server.get(STATEFUL_SET, NAME).metadata.generation, generation);
+  });
+
   test('writes nothing at rest', async () => {
     let writes = -1;
     await eventually('two looks without a write', async () => {

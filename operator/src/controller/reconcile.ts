@@ -25,6 +25,8 @@ export interface ClusterWriter {
   applyObjects(decision: Decision & { readonly podCount: number }): Promise<readonly ApplyRefusal[]>;
   /** Gives the leader the users of the spec, and returns the status with what became of them. */
   applyUsers(status: RecordedStatus): Promise<RecordedStatus>;
+  /** Gives the leader the settings of the spec, and returns the status with what became of them. */
+  applySettings?(status: RecordedStatus): Promise<RecordedStatus>;
   /** Passes an open request for a backup on to the archiver. */
   requestBackup?(status: RecordedStatus): Promise<void>;
   /** Fails if the cluster has another resourceVersion by now. */
@@ -58,9 +60,10 @@ export async function reconcileCluster(
   const actions = decision.actions.filter((action) => !isHeldBack(action, refusals, observed, status));
   // Before the actions, which may restart the leader.
   const withUsers = await writer.applyUsers(status);
+  const withSettings = (await writer.applySettings?.(withUsers)) ?? withUsers;
   const { done, refused, failure } = await carryOut(actions, reader, writer);
   const outcome = withRefusals(
-    withBudget(withUsers, refused),
+    withBudget(withSettings, refused),
     failure === undefined ? refusals : [...refusals, failure.refusal],
     observed,
   );

@@ -4,6 +4,7 @@
  */
 import type { Halt } from '../../../node/src/admin-api/halt.ts';
 import type { ArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
+import type { SettingsStatus } from '../resource/status/settings.ts';
 import type { UserStatus } from '../resource/status/users.ts';
 import type { Condition as ResourceCondition, ConditionType } from '../resource/status/conditions.ts';
 import type { BackupStatus, RestoreStatus } from '../resource/status/backup.ts';
@@ -134,6 +135,8 @@ export interface ReplicaReport {
   readonly applied?: number;
   /** The data quota in effect, or 0 if there is none. */
   readonly dataQuotaBytes?: number;
+  /** By name. Absent until all members support them. */
+  readonly managedSettings?: Readonly<Record<string, string>>;
   /** Set if the replica has stopped because it cannot apply an entry of the log. */
   readonly halt?: Halt;
   readonly ready: boolean;
@@ -213,6 +216,8 @@ export interface RecordedStatus {
   readonly conditions: readonly RecordedCondition[];
   /** Absent without any. The plan leaves them to the controller. */
   readonly users?: readonly UserStatus[];
+  /** The plan leaves this to the controller, too. */
+  readonly settings?: SettingsStatus;
   readonly backup?: BackupStatus;
   readonly restore?: RestoreStatus;
 }

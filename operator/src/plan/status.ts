@@ -37,6 +37,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     readyReplicas: pods.filter(({ ready }) => ready).length,
     updatedReplicas: updated.length,
     ...(dataQuota === undefined ? {} : { dataQuota }),
+    ...(status.settings === undefined ? {} : { settings: status.settings }),
     ...(status.users === undefined ? {} : { users: status.users }),
     ...(backup === undefined ? {} : { backup }),
     ...(restore === undefined ? {} : { restore }),

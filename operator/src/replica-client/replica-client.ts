@@ -227,6 +227,14 @@ export class ReplicaClient {
     return new Map(answer.objects('refused').map((user) => [user.text('name'), user.text('detail')]));
   }
 
+  /**
+   * Replaces all managed settings.
+   * @throws {ReplicaFailure | MayNotAct}
+   */
+  async setSettings(endpoint: ReplicaEndpoint, settings: Readonly<Record<string, string>>): Promise<void> {
+    await this.#change(endpoint, 'PUT', '/v1/settings/managed', { settings });
+  }
+
   close(): void {
     for (const poller of this.#pollers.values()) poller.stop();
     this.#http.close();

@@ -159,7 +159,7 @@ function quotaReached({ here, leader }: ClusterView): Finding[] {
         ? `The data quota is used up (${share}). The cluster refuses writes that add data; reads and deletes still work.`
         : `${share} of the data quota is used.`,
       advice:
-        'Delete keys, or restart the replicas with more memory, and with a larger --data-quota if one is set.',
+        'Delete keys, or restart the replicas with more memory, and raise maxmemory or --data-quota if one is set.',
       document: 'memory.md',
     },
   ];

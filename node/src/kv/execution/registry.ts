@@ -10,7 +10,8 @@ import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
 import { HOUSEKEEPING_COMMANDS } from '../commands/internal/housekeeping.ts';
 import { KEY_REVISION_COMMANDS } from '../commands/internal/http-keys.ts';
 import { SCRIPT_SUBCOMMANDS } from '../commands/scripting/scripts.ts';
-import { SERVER_COMMANDS } from '../commands/internal/server.ts';
+import { MEMORY_USAGE } from '../commands/internal/memory-usage.ts';
+import { SETTINGS_COMMANDS } from '../commands/internal/settings.ts';
 import { SESSION_COMMANDS } from '../commands/internal/sessions.ts';
 import { TXN_COMMANDS } from '../commands/internal/txn.ts';
 import { UPLOAD_COMMANDS } from '../commands/internal/uploads.ts';
@@ -32,7 +33,8 @@ const BY_CODE = indexByCode([
   ...HOUSEKEEPING_COMMANDS,
   ...ELEMENT_PAGE_COMMANDS,
   ...SESSION_COMMANDS,
-  ...SERVER_COMMANDS,
+  ...SETTINGS_COMMANDS,
+  MEMORY_USAGE,
   ...Object.values(SCRIPT_SUBCOMMANDS),
   ...Object.values(FUNCTION_SUBCOMMANDS),
   ...TXN_COMMANDS,

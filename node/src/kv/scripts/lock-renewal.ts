@@ -5,11 +5,11 @@
  */
 import type { Command } from '../declaration/command.ts';
 import { asKeyword } from '../declaration/keyword.ts';
-import type { Keyspace } from '../keyspace/keyspace.ts';
+import type { StoreScope } from '../scope/store-scope.ts';
 
 const TTL_OPTIONS: ReadonlySet<string> = new Set(['EX', 'PX', 'EXAT', 'PXAT']);
 
-export function isLockRenewal(keyspace: Keyspace, command: Command, args: readonly string[]): boolean {
+export function isLockRenewal({ keyspace }: StoreScope, command: Command, args: readonly string[]): boolean {
   if (command.name !== 'SET') return false;
   const [key = '', value = '', ...options] = args;
   if (!options.some((option) => TTL_OPTIONS.has(asKeyword(option)))) return false;

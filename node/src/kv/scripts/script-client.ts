@@ -197,10 +197,10 @@ export class ScriptClient {
   }
 
   #refuseGrowth(command: Command, args: readonly string[]): ErrorReply | undefined {
-    const { state, keyspace } = this.store;
+    const { state } = this.store;
     if (this.#growthRefusal === undefined || state.agreedVersion < SINCE.drainWhenFull)
       return this.#growthRefusal;
-    return command.onlyMoves || isLockRenewal(keyspace, command, args) ? undefined : this.#growthRefusal;
+    return command.onlyMoves || isLockRenewal(this.store, command, args) ? undefined : this.#growthRefusal;
   }
 
   #execute(command: Command, args: readonly string[]): Reply {

@@ -27,6 +27,7 @@ export const SAMPLES_SETTING = 'maxmemory-samples';
 
 export const POLICY_DEFAULT: EvictionPolicy = 'noeviction';
 export const SAMPLES_DEFAULT = 5;
+/** As in Redis. It bounds the work of one eviction. */
 export const SAMPLES_MAX = 64;
 
 /** The settings that a database can have for itself, under the name `db<N>-<setting>`. */

@@ -107,6 +107,23 @@ export function findSetting(name: string): Setting | undefined {
   return own === undefined ? SETTINGS.get(name) : DATABASE_SETTINGS[own.setting];
 }
 
+/** The settings of the table, and those that single databases have. */
+export function settingNamesOf(definitions: ReadonlyDefinitions): string[] {
+  const stored = [...definitions.all('setting').keys()];
+  return [...SETTINGS.keys(), ...stored.filter((name) => parseDatabaseSettingName(name) !== undefined)];
+}
+
+const OLDER_VALUES: ReadonlyMap<string, string> = new Map([
+  [DATABASES_SETTING, '1'],
+  [IDLE_TIMEOUT_SETTING, '0'],
+  [POLICY_SETTING, POLICY_DEFAULT],
+]);
+
+/** The only value that a parameter had in the releases before it became a setting. */
+export function olderValueOf(name: string): string | undefined {
+  return OLDER_VALUES.get(name);
+}
+
 /** Names of older versions of Redis. */
 export const SETTING_ALIASES: ReadonlyMap<string, string> = new Map([
   ['lua-time-limit', 'busy-reply-threshold'],

@@ -36,6 +36,8 @@ export const INTERNAL = {
   inDatabase: 240,
   readInDatabase: 241,
   select: 242,
+  /** Settings that change through the admin port: see `commands/internal/settings.ts`. */
+  settings: 514,
   /** Users: see `acl/logged-requests.ts` and `commands/internal/users.ts`. */
   asUser: 640,
   readAsUser: 641,

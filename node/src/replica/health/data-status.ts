@@ -1,6 +1,8 @@
 /** Reports the size of the data and the limits on its growth. */
+import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
 import { configuredQuotaBytes, effectiveQuotaBytes, loggedSafeQuota } from '../../kv/state/safe-quota.ts';
 import type { Store } from '../../kv/store.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import type { DatabaseStatus, DataStatus, ReplicaStatus } from '../replica-api.ts';
 
 export function dataStatus({ state, quota }: Store): DataStatus {
@@ -9,6 +11,8 @@ export function dataStatus({ state, quota }: Store): DataStatus {
     quotaBytes: effectiveQuotaBytes(state),
     configuredQuotaBytes: configuredQuotaBytes(state),
     safeQuotaBytes: loggedSafeQuota(state)?.bytes ?? 0,
+    managedSettings:
+      state.agreedVersion < SINCE.evictionSettings ? undefined : managedSettingsOf(state.definitions),
     diskFull: state.growth.diskFull,
   };
 }

@@ -18,9 +18,11 @@ import {
   SCRIPT_BUDGET_BYTES_EXEMPT,
   SCRIPT_BUDGET_BYTES_MAX,
 } from '../../kv/scripts/limits.ts';
+import { evictionSettingsOf, QUOTA_SETTING } from '../../kv/state/eviction-settings.ts';
+import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
 import { encodeSafeQuota, loggedSafeQuota, type SafeQuota } from '../../kv/state/safe-quota.ts';
 import { loggedScriptMemory } from '../../kv/state/script-memory.ts';
-import { ENFORCE_MEMORY_SETTING, settingOf } from '../../kv/state/settings.ts';
+import { ENFORCE_MEMORY_SETTING, settingOf, UNSET } from '../../kv/state/settings.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
@@ -59,6 +61,7 @@ export class MemoryAgreement {
   #proposedQuota: SafeQuota | undefined;
   #reportedBytes: number | undefined;
   #reportedQuota: SafeQuota | undefined;
+  #reportedFlagBytes: number | undefined;
 
   constructor(core: Pick<Paxos, 'configurations'>, options: MemoryAgreementOptions) {
     this.#core = core;
@@ -104,10 +107,29 @@ export class MemoryAgreement {
     return leaderBundle(commands);
   }
 
-  /** Warns once about each agreed limit that does not protect this replica. */
+  /** Warns once about each agreed limit that does not protect this replica, or has no effect. */
   review(): void {
     this.#reviewBudget();
     this.#reviewQuota();
+    this.#reviewQuotaFlag();
+  }
+
+  /** Somebody who restarts the replicas with another flag must learn why nothing changes. */
+  #reviewQuotaFlag(): void {
+    const { definitions, growth } = this.#options.applier.store.state;
+    const { quotaBytes = growth.quotaBytes } = evictionSettingsOf(definitions);
+    // The operator changes the flag and the setting together, but the flag arrives later.
+    const isOverridden =
+      growth.quotaBytes !== 0 &&
+      quotaBytes !== growth.quotaBytes &&
+      !managedSettingsOf(definitions).has(QUOTA_SETTING);
+    const reportedBytes = this.#reportedFlagBytes;
+    this.#reportedFlagBytes = isOverridden ? growth.quotaBytes : undefined;
+    if (!isOverridden || reportedBytes === growth.quotaBytes) return;
+    const text =
+      `--data-quota of ${growth.quotaBytes} bytes has no effect, because maxmemory was set to ${quotaBytes}. ` +
+      `To return to the flag, run CONFIG SET ${QUOTA_SETTING} ${UNSET}`;
+    this.#options.observe({ kind: 'notice', name: 'data-quota-overridden', text });
   }
 
   #reviewBudget(): void {

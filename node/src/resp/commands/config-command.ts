@@ -3,22 +3,29 @@
  * clients and tools look at. To set one of these to its present value succeeds, for tools that insist on a
  * value.
  */
-import { CONFIGURE } from '../../kv/commands/internal/server.ts';
-import { parseDatabaseSettingName, QUOTA_SETTING } from '../../kv/state/eviction-settings.ts';
-import { OLDER_RELEASE, SINCE } from '../../paxos/cluster-version.ts';
+import { CONFIGURE } from '../../kv/commands/internal/settings.ts';
+import type { ReadonlyDefinitions } from '../../kv/state/definitions.ts';
+import {
+  evictionPolicyOf,
+  parseDatabaseSettingName,
+  POLICY_SETTING,
+  QUOTA_SETTING,
+} from '../../kv/state/eviction-settings.ts';
+import { OLDER_RELEASE, SINCE, VERSION } from '../../paxos/cluster-version.ts';
 import {
   findSetting,
+  olderValueOf,
+  settingNamesOf,
   SETTING_ALIASES,
   settingName,
   settingOf,
-  SETTINGS,
   UNSET,
 } from '../../kv/state/settings.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../pubsub/limits.ts';
 import { Glob } from '../../redis/glob.ts';
 import { SPARSE_BYTES_MAX } from '../../kv/commands/hyperloglog/registers.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
-import { quotable } from '../../kv/error-replies.ts';
+import { configSetFailed, quotable } from '../../kv/error-replies.ts';
 import { type Command, wrongArity } from '../../kv/declaration/command.ts';
 import { ErrorReply, MapReply, OK } from '../../redis/reply.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
@@ -47,7 +54,7 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
     subcommand({
       syntax: 'SET (directive value) ...',
       summary: 'Change settings for the whole cluster. Other parameters accept only their present value',
-      run: ({ server }, args) => refuseChanges(server, args) ?? OK,
+      run: (caller, args) => refuseChanges(caller, args) ?? OK,
       delegate,
     }),
     subcommand({
@@ -70,11 +77,9 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
   ],
 });
 
-function parameters(server: ServerContext): ReadonlyMap<string, string> {
+function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
   const { definitions } = server.replica;
-  const databaseSettings = [...definitions.all('setting').keys()].filter(
-    (name) => parseDatabaseSettingName(name) !== undefined,
-  );
+  const { version, data } = server.topology.status();
   return new Map([
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
@@ -96,14 +101,21 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['slaveof', ''],
     // Streams are trimmed in blocks of a fixed number of entries, regardless of their size in bytes.
     ['stream-node-max-bytes', '0'],
-    ...[...SETTINGS.keys(), ...SETTING_ALIASES.keys(), ...databaseSettings].map(
-      (name) => [name, settingOf(definitions, settingName(name))] as const,
+    ...[...settingNamesOf(definitions), ...SETTING_ALIASES.keys()].map(
+      (name) => [name, shownValue(definitions, settingName(name), version ?? VERSION)] as const,
     ),
-    [QUOTA_SETTING, String(server.topology.status().data.quotaBytes)],
+    [QUOTA_SETTING, String(data.quotaBytes)],
+    // Programs check this to learn whether their own keys can be evicted.
+    [POLICY_SETTING, evictionPolicyOf(definitions, client.database)],
   ]);
 }
 
-function get({ server }: Caller, args: readonly string[]): ClientReply {
+function shownValue(definitions: ReadonlyDefinitions, name: string, version: number): string {
+  const isAgreed = (findSetting(name)?.since ?? 0) <= version;
+  return (isAgreed ? undefined : olderValueOf(name)) ?? settingOf(definitions, name);
+}
+
+function get(caller: Caller, args: readonly string[]): ClientReply {
   const globs: Glob[] = [];
   for (const pattern of args.slice(1)) {
     if (pattern.length > PATTERN_BYTES_MAX) {
@@ -111,22 +123,30 @@ function get({ server }: Caller, args: readonly string[]): ClientReply {
     }
     globs.push(new Glob(pattern.toLowerCase()));
   }
-  return new MapReply([...parameters(server)].filter(([name]) => globs.some((glob) => glob.matches(name))));
+  const { definitions } = caller.server.replica;
+  // A wildcard matches only the settings that databases have, since there may be thousands of others.
+  const named = args
+    .slice(1)
+    .map(settingName)
+    .filter((name) => parseDatabaseSettingName(name) !== undefined)
+    .map((name) => [name, settingOf(definitions, name)] as const);
+  const all = new Map([...parameters(caller), ...named]);
+  return new MapReply([...all].filter(([name]) => globs.some((glob) => glob.matches(name))));
 }
 
 /** A valid CONFIG SET that names a setting goes through the log. */
 function delegate(caller: Caller, args: readonly string[]): Command | undefined {
   if (setsPassword(caller, args)) return knownCommand(INTERNAL.setUser);
-  const { server } = caller;
-  if (refuseChanges(server, args) !== undefined) return undefined;
-  const { replica } = server;
-  // Until the upgrade completes, every setting has its initial value, so setting that value needs no write.
+  if (refuseChanges(caller, args) !== undefined) return undefined;
+  const { replica } = caller.server;
+  // Until the upgrade completes, a new setting has a fixed value, and setting that needs no write.
   const version = replica.status().version ?? 0;
   const isNeeded = changesOf(args).some(([given, value]) => {
     const name = settingName(given);
     const setting = findSetting(name);
     if (setting === undefined) return false;
-    return setting.since <= version || (name !== QUOTA_SETTING && setting.parse(value) !== setting.initial);
+    if (setting.since <= version) return true;
+    return name !== QUOTA_SETTING && setting.parse(value) !== (olderValueOf(name) ?? setting.initial);
   });
   return isNeeded ? CONFIGURE : undefined;
 }
@@ -143,31 +163,32 @@ function changesOf(args: readonly string[]): (readonly [name: string, value: str
   return Array.from({ length: reader.remaining / 2 }, () => [reader.next(), reader.next()]);
 }
 
-function refuseChanges(server: ServerContext, args: readonly string[]): ErrorReply | undefined {
+function refuseChanges(caller: Caller, args: readonly string[]): ErrorReply | undefined {
   if (args.length % 2 === 0) return wrongArity('config|set');
-  const present = parameters(server);
+  const present = parameters(caller);
   const seen = new Set<string>();
   for (const [given, value] of changesOf(args)) {
     const name = settingName(given);
-    if (name === REQUIREPASS && server.passwords === undefined && present.get(name) !== value) {
-      return failed(given, 'set it by itself and outside of MULTI, or use ACL SETUSER default');
+    if (name === REQUIREPASS && caller.server.passwords === undefined && present.get(name) !== value) {
+      return configSetFailed(given, 'set it by itself and outside of MULTI, or use ACL SETUSER default');
     }
     if (!present.has(name) && findSetting(name) === undefined) {
       return new ErrorReply(
         `ERR Unknown option or number of arguments for CONFIG SET - '${quotable(given)}'`,
       );
     }
-    if (seen.has(name)) return failed(given, 'duplicate parameter');
+    if (seen.has(name)) return configSetFailed(given, 'duplicate parameter');
     seen.add(name);
   }
   for (const [given, value] of changesOf(args)) {
     const name = settingName(given);
     const parsed = findSetting(name)?.parse(value);
-    if (typeof parsed === 'object') return failed(given, parsed.rule);
+    if (typeof parsed === 'object') return configSetFailed(given, parsed.rule);
     if (parsed === undefined && present.get(name) !== value.toLowerCase()) {
-      return failed(given, "can't set immutable config");
+      return configSetFailed(given, "can't set immutable config");
     }
-    if (name === QUOTA_SETTING && !maySetQuota(server, parsed)) return failed(given, OLDER_RELEASE);
+    if (name === QUOTA_SETTING && !maySetQuota(caller.server, parsed))
+      return configSetFailed(given, OLDER_RELEASE);
   }
   return undefined;
 }
@@ -176,8 +197,4 @@ function refuseChanges(server: ServerContext, args: readonly string[]): ErrorRep
 function maySetQuota(server: ServerContext, value: string | undefined): boolean {
   const { version, data } = server.topology.status();
   return (version ?? 0) >= SINCE.evictionSettings || value === UNSET || value === String(data.quotaBytes);
-}
-
-function failed(name: string, rule: string): ErrorReply {
-  return new ErrorReply(`ERR CONFIG SET failed (possibly related to argument '${quotable(name)}') - ${rule}`);
 }

@@ -1,6 +1,11 @@
 /** INFO: those of Redis's fields that have a meaning here, and PaxosKV's own under `# PaxosKV`. */
 import { totalmem } from 'node:os';
 import { countFunctions } from '../../kv/scripts/libraries.ts';
+import {
+  databaseQuotaBytes,
+  evictionPolicyOf,
+  evictionSettingsOf,
+} from '../../kv/state/eviction-settings.ts';
 import { ballotText, replicaText } from '../../paxos/ballot.ts';
 import type { PeerStatus, ReplicaDetails, ReplicaStatus } from '../../replica/replica-api.ts';
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
@@ -12,7 +17,12 @@ import { connectionCommand } from './connection-command.ts';
 import { processMemory } from './process-memory.ts';
 
 type Fields = Record<string, string | number>;
-type Section = (server: ServerContext, status: ReplicaStatus, details: ReplicaDetails) => Fields;
+type Section = (
+  server: ServerContext,
+  status: ReplicaStatus,
+  details: ReplicaDetails,
+  database: number,
+) => Fields;
 
 /** The memory that is in use when the program has been loaded, before it reads any data. */
 const STARTUP_BYTES = processMemory().usedBytes;
@@ -51,7 +61,7 @@ export const INFO_COMMAND = connectionCommand({
   run: info,
 });
 
-function info({ server }: Caller, args: readonly string[]): ClientReply {
+function info({ server, client }: Caller, args: readonly string[]): ClientReply {
   const wanted = new Set(args.map((name) => name.toLowerCase()));
   const all = wanted.has('all') || wanted.has('everything');
   const usual = args.length === 0 || wanted.has('default');
@@ -60,7 +70,7 @@ function info({ server }: Caller, args: readonly string[]): ClientReply {
   const parts: string[] = [];
   for (const [name, section] of Object.entries(SECTIONS)) {
     if (!all && !(usual && !LONG_SECTIONS.includes(name)) && !wanted.has(name.toLowerCase())) continue;
-    const lines = Object.entries(section(server, status, details)).map(
+    const lines = Object.entries(section(server, status, details, client.database)).map(
       ([field, value]) => `${field}:${value}\r\n`,
     );
     parts.push(`# ${name}\r\n${lines.join('')}`);
@@ -119,7 +129,12 @@ function clientsFields(server: ServerContext, _status: ReplicaStatus, details: R
   };
 }
 
-function memoryFields(server: ServerContext, status: ReplicaStatus, details: ReplicaDetails): Fields {
+function memoryFields(
+  server: ServerContext,
+  status: ReplicaStatus,
+  details: ReplicaDetails,
+  database: number,
+): Fields {
   const { usedBytes: used, peakBytes, residentBytes } = processMemory();
   const { definitions } = server.replica;
   const scriptBytes = definitions.bytesOf('script') + definitions.bytesOf('evaluated');
@@ -162,7 +177,11 @@ function memoryFields(server: ServerContext, status: ReplicaStatus, details: Rep
     used_memory_vm_eval: 0,
     used_memory_vm_functions: 0,
     used_memory_vm_total: 0,
-    maxmemory_policy: 'noeviction',
+    // Programs check this to learn whether their own keys can be evicted.
+    maxmemory_policy: evictionPolicyOf(definitions, database),
+    maxmemory_policy_global: evictionSettingsOf(definitions).policy,
+    db_maxmemory: databaseQuotaBytes(definitions, database),
+    db_used_memory: status.databases.find(({ index }) => index === database)?.bytes ?? 0,
     mem_allocator: 'v8',
     active_defrag_running: 0,
   };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CONFIGURE } from '../../kv/commands/internal/server.ts';
+import { CONFIGURE } from '../../kv/commands/internal/settings.ts';
 import { versionNeeded } from '../../kv/execution/version-needed.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 import { RawClient } from '../testing/raw-client.ts';

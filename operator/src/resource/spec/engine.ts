@@ -6,7 +6,7 @@ const QUOTA_MIN = '1Mi';
 export const ENGINE = record("The replicas' settings. A change restarts the pods one at a time.", {
   dataQuota: optional(
     quantity(
-      'The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster refuses writes and still accepts deletes. At most a third of storage.size. The memory limit sets a quota, too, and the lower one applies.',
+      'The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster evicts keys where a policy allows that, and otherwise refuses writes and still accepts deletes. At most a third of storage.size. The memory limit sets a quota, too, and the lower one applies. While the field is set, CONFIG SET cannot change maxmemory.',
       {
         rules: [
           atLeast(

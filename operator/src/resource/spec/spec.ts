@@ -12,6 +12,7 @@ import {
 import { parseQuantity } from '../quantity.ts';
 import { AUTH } from './auth.ts';
 import { BACKUP, BOOTSTRAP } from './backup.ts';
+import { DATABASES } from './databases.ts';
 import { ENGINE } from './engine.ts';
 import { IMAGE_FIELDS } from './image.ts';
 import { INHERITED_METADATA } from './inherited-metadata.ts';
@@ -96,6 +97,7 @@ export const SPEC = record(
     pod: section(POD),
     podTemplate: optional(POD_TEMPLATE),
     engine: section(ENGINE),
+    databases: optional(DATABASES),
     backup: optional(BACKUP),
     bootstrap: optional(BOOTSTRAP),
   },

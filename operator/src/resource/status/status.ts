@@ -13,6 +13,7 @@ import {
 } from '../schema/description.ts';
 import { BACKUP_STATUS, RESTORE_STATUS } from './backup.ts';
 import { CONDITION, type Condition } from './conditions.ts';
+import { SETTINGS_STATUS } from './settings.ts';
 import { USER_STATUSES } from './users.ts';
 
 const CONDITIONS_MAX = 32;
@@ -100,6 +101,7 @@ export const STATUS = record(
         charactersMax: 32,
       }),
     ),
+    settings: optional(SETTINGS_STATUS),
     users: optional(USER_STATUSES),
     backup: optional(BACKUP_STATUS),
     restore: optional(RESTORE_STATUS),

@@ -61,6 +61,12 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
       },
     },
   },
+  {
+    what: 'a cache beside a queue',
+    spec: {
+      databases: { count: 2, overrides: [{ index: 1, quota: '256Mi', evictionPolicy: 'allkeys-lru' }] },
+    },
+  },
   { what: 'a Sentinel port', spec: { sentinel: { masterName: 'orders_1', secretName: 'sentinel' } } },
   { what: 'one replica', spec: { replicas: 1 } },
   {

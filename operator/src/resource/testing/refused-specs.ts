@@ -529,6 +529,18 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     must: 'must be at most a third of storage.size',
   },
   {
+    what: 'a policy that Redis does not have',
+    spec: { databases: { evictionPolicy: 'lru' } },
+    path: 'spec.databases.evictionPolicy',
+    must: 'must be noeviction or allkeys-lru',
+  },
+  {
+    what: 'a quota for a database that does not exist',
+    spec: { databases: { count: 2, overrides: [{ index: 2, quota: '1Mi' }] } },
+    path: 'spec.databases.overrides',
+    must: 'must name only databases below count',
+  },
+  {
     what: 'a lease in words',
     spec: { engine: { leaseReads: 'on' } },
     path: 'spec.engine.leaseReads',

@@ -1,0 +1,100 @@
+/** `paxosctl config get`, `set` and `unset`: the settings of the cluster. */
+import type { HttpRequest } from '../../src/admin-api/http-client.ts';
+import { ResponseFields } from '../../src/admin-api/response-fields.ts';
+import type { OptionSpec } from '../../src/cli/command-line.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { refused } from '../../src/cli/failure.ts';
+import { InvalidInput } from '../../src/errors.ts';
+import { settingName } from '../../src/kv/state/settings.ts';
+import { Glob } from '../../src/redis/glob.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { sendToLeader } from '../client/admin-call.ts';
+
+type SettingRow = Readonly<Record<'name' | 'value' | 'source', string>>;
+
+const COLUMNS = [{ field: 'name' }, { field: 'value' }, { field: 'source' }];
+const FORCE: OptionSpec = {
+  name: 'force',
+  help: 'also change a managed setting; a running operator restores it',
+};
+
+export const CONFIG_GET: Command = {
+  name: 'config get',
+  operands: [{ name: 'PATTERN', optional: true }],
+  summary: 'Show the settings of the cluster, and where each value comes from',
+  notes:
+    'SOURCE: default, flag (--data-quota), set (CONFIG SET or paxosctl) or managed (the PaxosCluster). ' +
+    'The settings of a database are listed only if it has its own.',
+  examples: ["'*maxmemory*'"],
+  options: [],
+  async run(invocation: Invocation): Promise<ExitCode> {
+    const [pattern = '*'] = invocation.operands;
+    const glob = new Glob(settingName(pattern));
+    const rows = (await ask(invocation, { method: 'GET' })).filter(({ name }) => glob.matches(name));
+    if (rows.length === 0)
+      throw refused(`no setting matches ${pattern}`, 'paxosctl config get lists them all');
+    invocation.output.rows(rows, COLUMNS);
+    return EXIT.ok;
+  },
+};
+
+export const CONFIG_SET: Command = {
+  name: 'config set',
+  operands: [{ name: 'NAME' }, { name: 'VALUE', variadic: true }],
+  summary: 'Change settings of the cluster, as CONFIG SET does',
+  notes:
+    'Further pairs of a name and a value may follow, and all take effect together. Sizes have the units of ' +
+    'Redis, such as 512mb. See docs/settings.md.',
+  examples: ['databases 32', 'db1-maxmemory 256mb db1-maxmemory-policy allkeys-lru'],
+  options: [FORCE],
+  async run(invocation: Invocation): Promise<ExitCode> {
+    const { operands } = invocation;
+    if (operands.length % 2 === 1)
+      throw new InvalidInput('NAME', operands.at(-1), 'must be followed by a value');
+    const changes = operands.flatMap((name, index) =>
+      index % 2 === 0 ? [[name, operands[index + 1] as string] as const] : [],
+    );
+    return await change(invocation, changes);
+  },
+};
+
+export const CONFIG_UNSET: Command = {
+  name: 'config unset',
+  operands: [{ name: 'NAME', variadic: true }],
+  summary: 'Return settings to their defaults',
+  notes: 'Then maxmemory follows --data-quota again, and a database follows maxmemory-policy.',
+  options: [FORCE],
+  run: (invocation) =>
+    change(
+      invocation,
+      invocation.operands.map((name) => [name, null]),
+    ),
+};
+
+async function change(
+  invocation: Invocation,
+  changes: readonly (readonly [name: string, value: string | null])[],
+): Promise<ExitCode> {
+  const body = JSON.stringify({ settings: Object.fromEntries(changes), force: invocation.line.has('force') });
+  const all = await ask(invocation, {
+    method: 'POST',
+    headers: { 'Content-Type': 'application/json' },
+    body,
+  });
+  const rows = changes.map(([given]) => {
+    const name = settingName(given);
+    return all.find((row) => row.name === name) ?? { name, value: '', source: 'default' };
+  });
+  invocation.output.rows(rows, COLUMNS);
+  return EXIT.ok;
+}
+
+async function ask(
+  { connections, signal }: Invocation,
+  request: Omit<HttpRequest, 'path'>,
+): Promise<SettingRow[]> {
+  const { body } = await sendToLeader(connections, { ...request, path: '/v1/settings', signal });
+  return new ResponseFields(body)
+    .objects('settings')
+    .map((each) => ({ name: each.text('name'), value: each.text('value'), source: each.text('source') }));
+}

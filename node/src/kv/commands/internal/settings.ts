@@ -1,0 +1,134 @@
+/** The commands that change the settings of the cluster: for `CONFIG SET`, and for the admin port. */
+import { type ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
+import { ArgumentReader } from '../../declaration/argument-reader.ts';
+import type { Command } from '../../declaration/command.ts';
+import { configSetFailed } from '../../error-replies.ts';
+import { DATABASES_DEFAULT, DATABASES_SETTING } from '../../limits.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import { QUOTA_SETTING } from '../../state/eviction-settings.ts';
+import { managedSettingsOf, setManagedNames } from '../../state/managed-settings.ts';
+import { effectiveQuotaBytes } from '../../state/safe-quota.ts';
+import { findSetting, olderValueOf, settingName, UNSET } from '../../state/settings.ts';
+import { INTERNAL } from '../../wrappers/internal-codes.ts';
+
+/**
+ * `set` is like `CONFIG SET`. `force` also changes managed settings, which are then no longer managed.
+ * `manage` replaces all managed settings.
+ */
+export type SettingsMode = 'set' | 'force' | 'manage';
+
+/** The new values by name. `UNSET` removes a value. */
+type Changes = Map<string, string>;
+
+const MANAGED = 'it is managed by a PaxosCluster: change it there, or use paxosctl config set --force';
+
+export const CONFIGURE: Command = storeCommand({
+  syntax: 'kv.config.set SET (parameter value) ...',
+  summary: 'Change settings of the cluster',
+  group: 'internal',
+  code: 512,
+  since: 3,
+  flags: ['write'],
+  versionOfArguments: versionOfSettings,
+  run: (store, args) => set(store, changesIn(store, args, false)),
+});
+
+export const SETTINGS_COMMANDS: readonly Command[] = [
+  CONFIGURE,
+  storeCommand({
+    syntax: 'kv.settings mode [parameter value] ...',
+    summary: 'Change settings on behalf of an administrator',
+    group: 'internal',
+    code: INTERNAL.settings,
+    since: 4,
+    flags: ['write'],
+    run(store, args) {
+      const changes = changesIn(store, args, true);
+      if (args[0] === 'manage') return manage(store, changes);
+      return args[0] === 'force' ? force(store, changes) : set(store, changes);
+    },
+  }),
+];
+
+/** The server has validated the arguments. Parameters that are not cluster-wide settings are ignored. */
+function changesIn({ state }: StoreScope, args: readonly string[], mayUnsetAny: boolean): Changes {
+  const changes: Changes = new Map();
+  for (const [name, text] of pairsIn(args)) {
+    const setting = findSetting(name);
+    // An older replica may have logged the name as a parameter that it cannot change.
+    if (setting === undefined || setting.since > state.agreedVersion) continue;
+    const value = mayUnsetAny && text === UNSET ? UNSET : setting.parse(text);
+    if (typeof value === 'string') changes.set(name, value);
+  }
+  return changes;
+}
+
+function* pairsIn(args: readonly string[]): Iterable<readonly [name: string, text: string]> {
+  for (const reader = new ArgumentReader(args, 1); reader.remaining >= 2;)
+    yield [settingName(reader.next()), reader.next()];
+}
+
+/** A managed setting accepts its present value, for programs that insist on one. */
+function set(store: StoreScope, changes: Changes): Reply {
+  const managed = managedSettingsOf(store.state.definitions);
+  for (const [name, value] of changes) {
+    if (!managed.has(name)) continue;
+    const isQuotaInEffect = name === QUOTA_SETTING && value === String(effectiveQuotaBytes(store.state));
+    if (value !== managed.get(name) && !isQuotaInEffect) return configSetFailed(name, MANAGED);
+    changes.delete(name);
+  }
+  return apply(store, changes, [...managed.keys()]);
+}
+
+function force(store: StoreScope, changes: Changes): Reply {
+  const managed = [...managedSettingsOf(store.state.definitions).keys()];
+  return apply(
+    store,
+    changes,
+    managed.filter((name) => !changes.has(name)),
+  );
+}
+
+/** A setting that is no longer managed returns to its default, except that no database disappears. */
+function manage(store: StoreScope, changes: Changes): Reply {
+  const managed = [...changes.keys()];
+  for (const name of managedSettingsOf(store.state.definitions).keys())
+    if (!changes.has(name) && name !== DATABASES_SETTING) changes.set(name, UNSET);
+  return apply(store, changes, managed);
+}
+
+function apply(store: StoreScope, changes: Changes, managed: readonly string[]): Reply {
+  const refusal = refuseFewerDatabases(store, changes.get(DATABASES_SETTING));
+  if (refusal !== undefined) return refusal;
+  const { definitions } = store.state;
+  for (const [name, value] of changes) {
+    if (value === UNSET) definitions.delete('setting', name);
+    else definitions.set('setting', name, value);
+  }
+  setManagedNames(definitions, managed);
+  return OK;
+}
+
+/** No client could reach the keys of a database above the new number, or delete them. */
+function refuseFewerDatabases({ databases }: StoreScope, value: string | undefined): ErrorReply | undefined {
+  if (value === undefined) return undefined;
+  const highest = databases.all.findLast(({ keyspace }) => keyspace.size > 0)?.keyspace.database ?? 0;
+  if ((value === UNSET ? DATABASES_DEFAULT : Number(value)) > highest) return undefined;
+  return configSetFailed(
+    DATABASES_SETTING,
+    `database ${highest} has keys: flush it first, or keep at least ${highest + 1} databases`,
+  );
+}
+
+/**
+ * Older releases accept the fixed value of a parameter beside other settings, and that must keep working
+ * during an upgrade. Only the server knows the present `maxmemory`, so it refuses any other.
+ */
+function versionOfSettings(args: readonly string[]): number {
+  let version = 0;
+  for (const [name, text] of pairsIn(args)) {
+    if (name === QUOTA_SETTING || text.toLowerCase() === olderValueOf(name)) continue;
+    version = Math.max(version, findSetting(name)?.since ?? 0);
+  }
+  return version;
+}

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { applySettings } from './managed-settings.ts';
+
+const ENGINE = { leaseReads: false, dataQuota: '1Gi' };
+
+async function sentFor(...[spec, reported]: [Parameters<typeof applySettings>[0], Record<string, string>?]) {
+  let sent: unknown;
+  const status = await applySettings(spec, reported, (settings) => {
+    sent = settings;
+    return Promise.resolve();
+  });
+  return { sent, status };
+}
+
+test('the settings are sent only if the leader has others', async () => {
+  const overrides = [
+    { index: 0, evictionPolicy: 'noeviction' },
+    { index: 1, quota: '1k' },
+  ] as const;
+  const databases = { count: 4, evictionPolicy: 'allkeys-lfu', evictionSamples: 9, overrides } as const;
+  const settings = {
+    'db1-maxmemory': '1000',
+    'db0-maxmemory-policy': 'noeviction',
+    databases: '4',
+    maxmemory: '1073741824',
+    'maxmemory-policy': 'allkeys-lfu',
+    'maxmemory-samples': '9',
+  };
+  const spec = { engine: ENGINE, databases };
+  assert.deepEqual(await sentFor(spec, {}), { sent: settings, status: { ready: true } });
+  assert.deepEqual(await sentFor(spec, settings), { sent: undefined, status: { ready: true } });
+  assert.deepEqual(await sentFor({ engine: { leaseReads: false } }, settings), {
+    sent: {},
+    status: undefined,
+  });
+});
+
+test('older replicas get nothing, and the status says so only if the flag does not suffice', async () => {
+  assert.deepEqual(await sentFor({ engine: ENGINE }), { sent: undefined, status: undefined });
+  const { sent, status } = await sentFor({ engine: ENGINE, databases: { count: 4 } });
+  assert.equal(sent, undefined);
+  assert.match(status?.message ?? '', /when all members run release 0\.3\.0/);
+});

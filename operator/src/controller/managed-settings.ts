@@ -1,0 +1,57 @@
+/**
+ * Brings the settings of the spec into the cluster. The leader reports the managed settings that it has, so
+ * nothing is sent while they match, and those of a restored backup are replaced as well.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { ReplicaFailure } from '../replica-client/replica-client.ts';
+import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import { wholeUnits } from '../resource/quantity.ts';
+import { SETTINGS_MESSAGE_CHARACTERS_MAX, type SettingsStatus } from '../resource/status/settings.ts';
+
+type Spec = Pick<PaxosCluster['spec'], 'databases' | 'engine'>;
+type Settings = Readonly<Record<string, string>>;
+
+const OLDER_RELEASE = 'spec.databases takes effect when all members run release 0.3.0 or later';
+
+/** Returns the values by their names in `CONFIG SET`, in the form in which the replicas report them. */
+export function managedSettingsOf({ databases = {}, engine }: Spec): Settings {
+  const entries = [
+    ['maxmemory', bytesOf(engine.dataQuota)],
+    ['databases', databases.count],
+    ['maxmemory-policy', databases.evictionPolicy],
+    ['maxmemory-samples', databases.evictionSamples],
+    ...(databases.overrides ?? []).flatMap(({ index, quota, evictionPolicy }) => [
+      [`db${index}-maxmemory`, bytesOf(quota)] as const,
+      [`db${index}-maxmemory-policy`, evictionPolicy] as const,
+    ]),
+  ] as const;
+  return Object.fromEntries(
+    entries.flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]])),
+  );
+}
+
+/**
+ * `reported` is undefined until all members support managed settings. Until then, `engine.dataQuota` takes
+ * effect through the flag alone. Returns undefined if the status has nothing to say.
+ */
+export async function applySettings(
+  spec: Spec,
+  reported: Settings | undefined,
+  send: (settings: Settings) => Promise<void>,
+): Promise<SettingsStatus | undefined> {
+  const isAsked = spec.databases !== undefined;
+  if (reported === undefined) return isAsked ? { ready: false, message: OLDER_RELEASE } : undefined;
+  const wanted = managedSettingsOf(spec);
+  try {
+    if (!isDeepStrictEqual(wanted, reported)) await send(wanted);
+    return isAsked ? { ready: true } : undefined;
+  } catch (error) {
+    if (!(error instanceof ReplicaFailure)) throw error;
+    const message = `the settings could not be changed: ${error.message}`;
+    return { ready: false, message: message.slice(0, SETTINGS_MESSAGE_CHARACTERS_MAX) };
+  }
+}
+
+function bytesOf(quantity: string | undefined): bigint | undefined {
+  return quantity === undefined ? undefined : wholeUnits(quantity);
+}

@@ -1,0 +1,79 @@
+/** The numbered databases, with their quotas and eviction policies. */
+import {
+  atLeast,
+  choice,
+  integer,
+  list,
+  optional,
+  quantity,
+  record,
+  required,
+} from '../schema/description.ts';
+
+/** The replicas have the same limits and policies. The operator's image does not contain their code. */
+const DATABASES_MAX = 1_024;
+const SAMPLES_MAX = 64;
+const POLICIES = [
+  'noeviction',
+  'allkeys-lru',
+  'allkeys-lfu',
+  'allkeys-lrm',
+  'allkeys-random',
+  'volatile-lru',
+  'volatile-lfu',
+  'volatile-lrm',
+  'volatile-random',
+  'volatile-ttl',
+] as const;
+
+const QUOTA_MIN = '1Ki';
+
+const DATABASE = record('The settings of one database.', {
+  index: required(integer('Its number, as in SELECT.', { min: 0, max: DATABASES_MAX - 1 })),
+  quota: optional(
+    quantity('The limit for its keys and values. The data quota of the cluster applies as well.', {
+      rules: [atLeast(QUOTA_MIN, `must be at least ${QUOTA_MIN}: for no quota, omit the field`)],
+    }),
+  ),
+  evictionPolicy: optional(choice('Which of its keys are deleted when a quota is reached.', POLICIES)),
+});
+
+export const DATABASES = record(
+  'The numbered databases, their quotas and their eviction policies. A change restarts no pod. CONFIG SET cannot change what is set here. It needs an image of release 0.3.0 or later.',
+  {
+    count: optional(
+      integer('The number of databases. A new cluster has 16. Removing the field keeps the present number.', {
+        min: 1,
+        max: DATABASES_MAX,
+      }),
+    ),
+    evictionPolicy: optional(
+      choice(
+        'Which keys are deleted when a quota is reached, in the databases without a policy of their own. With noeviction, the default, writes are refused instead.',
+        POLICIES,
+      ),
+    ),
+    evictionSamples: optional(
+      integer('How many keys are compared to choose one for eviction. The default is 5.', {
+        min: 1,
+        max: SAMPLES_MAX,
+      }),
+    ),
+    overrides: optional(
+      list('The databases that have a quota or a policy of their own.', DATABASE, {
+        itemsMax: DATABASES_MAX,
+        keys: ['index'],
+      }),
+    ),
+  },
+  {
+    rules: [
+      {
+        cel: '!has(self.count) || !has(self.overrides) || self.overrides.all(each, each.index < self.count)',
+        holds: ({ count = DATABASES_MAX, overrides = [] }) => overrides.every(({ index }) => index < count),
+        must: 'must name only databases below count, since they are numbered from 0',
+        field: 'overrides',
+      },
+    ],
+  },
+);

@@ -1,0 +1,11 @@
+/** Whether the cluster has the settings of the spec. */
+import { boolean, optional, record, required, text, type ValueOf } from '../schema/description.ts';
+
+export const SETTINGS_MESSAGE_CHARACTERS_MAX = 1_024;
+
+export const SETTINGS_STATUS = record('Whether spec.databases is in effect.', {
+  ready: required(boolean('Whether the cluster has all these settings.')),
+  message: optional(text('Why it does not have them.', { charactersMax: SETTINGS_MESSAGE_CHARACTERS_MAX })),
+});
+
+export type SettingsStatus = ValueOf<typeof SETTINGS_STATUS>;
