@@ -7,6 +7,7 @@ import { SINCE } from '../src/paxos/cluster-version.ts';
 import { drawFaultOptions, type FaultCounts } from './faults/fault-options.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { History } from './checkers/history.ts';
+import { hasEvictionSettings } from './clients/eviction-calls.ts';
 import { Listeners } from './clients/listeners.ts';
 import { LivenessChecker } from './checkers/liveness-checker.ts';
 import { Network } from './network/network.ts';
@@ -93,6 +94,7 @@ export interface RunResult {
   readonly replayed: number;
   readonly sessionsGone: number;
   readonly checked: number;
+  readonly evictions: number;
   readonly watched: WatchCounts;
   /** Messages, counted for each subscriber. */
   readonly deliveries: number;
@@ -135,7 +137,7 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
   time.runUntil(time.now + STEADY_MS);
   within(time, SPREAD_MS_MAX, 20, () => notRecovered(cluster, history));
   cluster.checkHeld(1);
-  const isUnbounded = cluster.options.dataQuotaBytes === undefined;
+  const isUnbounded = cluster.options.dataQuotaBytes === undefined && !hasEvictionSettings(history);
   const lastWrites = new LivenessChecker(cluster.members, time, history, requestCounts, isUnbounded);
   within(time, LAST_WRITES_MS_MAX, 50, () => lastWrites.fault);
   within(time, DEADLINES_MS_MAX, 50, () => endlessKey(cluster.members));
@@ -170,6 +172,7 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
     replayed: history.replayed,
     sessionsGone: history.sessionsGone,
     checked: checker.checked,
+    evictions: checker.eviction?.evictions ?? 0,
     watched: watchers.counts,
     deliveries: listeners.deliveries,
     slots: cluster.chosen.last,

@@ -35,6 +35,7 @@ export class Totals {
       'message delivered': result.deliveries,
       'stale read': result.stale,
       'transaction rolled back': result.rolledBack,
+      'key evicted': result.evictions,
       'reply repeated': result.replayed,
       'session missing': result.sessionsGone,
       slot: result.slots,

@@ -11,6 +11,8 @@ import { BALLOT_NONE, compareBallots, type Slot } from '../../src/paxos/ballot.t
 import { SINCE, VERSION } from '../../src/paxos/cluster-version.ts';
 import { Failure } from '../../src/replica/replica-api.ts';
 import type { ChosenLog } from './agreement-checker.ts';
+import { hasEvictionSettings } from '../clients/eviction-calls.ts';
+import { EvictionChecker } from './eviction-checker.ts';
 import { Violation } from './violation.ts';
 import type { History, Operation } from './history.ts';
 import { type NaiveChange, NaiveStore } from '../model/naive-store.ts';
@@ -31,6 +33,8 @@ export class ReplyChecker {
   readonly #chosen: ChosenLog;
   readonly #store: NaiveStore;
   readonly #limits: Limits;
+  /** Defined in runs whose clients have changed a setting of eviction. */
+  readonly eviction: EvictionChecker | undefined;
   /** By process and number of the request. Those refused before they got a number for good are apart. */
   readonly #byRequest = new Map<string, Operation>();
   readonly #refused = new Map<string, Operation[]>();
@@ -52,6 +56,7 @@ export class ReplyChecker {
     this.#limits = limits;
     this.#store = new NaiveStore(limits.sessionLimits);
     this.#chosen = chosen;
+    this.eviction = hasEvictionSettings(history) ? new EvictionChecker(this.#store, limits) : undefined;
     for (const operation of history.operations) {
       if (operation.path === 'log') this.#noteRequest(operation);
       else if (operation.outcome !== undefined && !(operation.outcome instanceof Failure)) {
@@ -76,12 +81,14 @@ export class ReplyChecker {
     for (let slot = 1; slot <= this.#chosen.last; slot += 1) {
       this.#store.agreedVersion = this.#chosen.configurations.chosenBy(slot)?.version ?? VERSION;
       const bytes = this.#chosen.batch(slot);
+      this.eviction?.beginSlot(slot, bytes);
       if (bytes !== undefined) this.#checkBatch(slot, bytes);
       this.#requireExplained();
       for (const read of this.#readsAt.get(slot) ?? []) this.#checkRead(slot, read);
       this.#revisions.push(this.#store.revision);
     }
     this.#requireExplained();
+    this.eviction?.checkEnd();
     for (const [request, operation] of this.#byRequest) this.#checkFate(request, operation);
   }
 
@@ -109,6 +116,7 @@ export class ReplyChecker {
     this.#store.uploads.beginBatch(this.#stampMs);
     if (batch.header.expire)
       this.#store.expireDue(this.#stampMs, this.#limits.expireKeysMax, () => this.#explainReads());
+    let position = 0;
     while (batch.nextBundle()) {
       for (let request = batch.firstRequest; batch.nextCommand(); request += 1) {
         this.#explainReads();
@@ -118,6 +126,8 @@ export class ReplyChecker {
         const reply = this.#store.execute(code, args, this.#stampMs);
         // What a leader has agreed on is nobody's request.
         if (process !== 0) this.#checkReply(slot, `${process}/${request}`, { code, args }, reply);
+        position += 1;
+        this.eviction?.afterCommand(position, () => this.#explainReads());
       }
     }
   }

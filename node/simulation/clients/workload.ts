@@ -19,6 +19,7 @@ import { type Call, SessionClient } from './session-client.ts';
 import type { Time } from '../cluster/time.ts';
 import { uploadCall, type UploadConnection } from './uploaded-call.ts';
 import { withoutDatabase } from '../../src/kv/wrappers/in-database.ts';
+import { drawEvictionSetting } from './eviction-calls.ts';
 import { DatabaseCalls } from './database-calls.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
 import {
@@ -34,6 +35,8 @@ export interface WorkloadOptions {
   readonly keys: number;
   /** The databases that clients use, once the cluster version allows it. */
   readonly databases: readonly number[];
+  /** Share of the writes that change a setting of eviction. */
+  readonly settingShare: number;
   /** Mean pause of a client between its answers and its next calls. */
   readonly thinkMeanMs: number;
   /** Calls that a client makes at once, at most. */
@@ -64,6 +67,7 @@ export function drawWorkloadOptions(random: Random, endMs: number, answersMin: n
     largeShare: random.pick([0, 0, 0.02]),
     uploadShare: random.pick([0, 0, 0.1, 0.3]),
     databases: random.fork('databases').pick([[0], [0, 1], [0, 1, 15]]),
+    settingShare: random.fork('eviction').pick([0, 0.04]),
     endMs,
     answersMin,
   };
@@ -340,6 +344,10 @@ export class Client implements ReplySink {
   }
 
   #drawChange(): Call {
+    const { settingShare, databases } = this.#options;
+    const hasEviction = (this.#machine?.replica?.core.configurations.version ?? 0) >= SINCE.evictionSettings;
+    if (settingShare > 0 && hasEviction && this.#random.chance(settingShare))
+      return drawEvictionSetting(this.#random, databases);
     if (this.#random.chance(0.08)) return { code: CODES.publish, args: [CHANNEL, this.#value()] };
     if (!this.#random.chance(this.#options.sessionShare)) return this.#drawWrite();
     return this.#session.draw(() => (this.#random.chance(0.1) ? this.#drawRead(false) : this.#drawWrite()));

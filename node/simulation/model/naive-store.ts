@@ -16,6 +16,7 @@ import { BIT_COMMANDS, combineBits, digestOf, executeOnBits } from './naive-bits
 import { executeOnGroup, GROUP_COMMANDS, keyOfGroupCommand } from './naive-groups.ts';
 import { SET_PAYLOADS, STRING_PAYLOADS } from './naive-payloads.ts';
 import { executeOnHash, HASH_COMMANDS, hashBytes, type NaiveHash, withoutExpired } from './naive-hashes.ts';
+import { NaiveEviction } from './naive-eviction.ts';
 import { NaiveScripts } from './naive-scripts.ts';
 import { BEGIN_UPLOAD_CODE, DROP_UPLOAD_CODE, NaiveUploads } from './naive-uploads.ts';
 import { NaiveSessions } from './naive-sessions.ts';
@@ -67,7 +68,7 @@ export interface NaiveCommand {
 /** One change of one key, as watchers hear of it; a flush or a swap is one change of all. */
 export interface NaiveChange {
   readonly revision: number;
-  readonly kind: 'put' | 'delete' | 'expire' | 'clear' | 'swap';
+  readonly kind: 'put' | 'delete' | 'expire' | 'evict' | 'clear' | 'swap';
   readonly database: number;
   /** The other database of a swap. Each of the two has a change, and that of the lower one comes first. */
   readonly other?: number;
@@ -113,6 +114,8 @@ const NAMES = new Map([
   [481, 'RESTORE'],
   [221, 'kv.scriptmemory'],
   [226, 'kv.safequota'],
+  [227, 'kv.evict'],
+  [512, 'kv.config.set'],
   [576, 'EVAL'],
   [577, 'EVALSHA'],
   [584, 'kv.script.flush'],
@@ -156,6 +159,7 @@ export class NaiveStore {
   #selected = 0;
   readonly scripts = new NaiveScripts();
   readonly uploads = new NaiveUploads();
+  readonly eviction = new NaiveEviction();
   readonly #sessions: NaiveSessions;
   /** Everything that ever changed, in order. */
   readonly changes: NaiveChange[] = [];
@@ -172,6 +176,8 @@ export class NaiveStore {
   #diskFull = false;
   /** The present transaction began when there was room. */
   #mayGrow = false;
+  /** The databases that were full when the present transaction began. */
+  #fullAtStart: readonly number[] | undefined;
   /** Whether the present command has changed anything, and so taken a revision. */
   #changed = false;
 
@@ -244,19 +250,73 @@ export class NaiveStore {
   }
 
   #refuseGrowth(commands: readonly NaiveCommand[]): Reply | undefined {
-    if (this.#mayGrow || !commands.some(({ name }) => GROWING.has(name))) return undefined;
+    const refusal = commands.some(({ name }) => GROWING.has(name)) ? this.#lackOfSpace() : undefined;
+    if (refusal !== undefined) return refusal;
+    const full = this.#fullAtStart ?? this.#fullDatabases();
+    let selected = this.#selected;
+    for (const { name, args } of commands) {
+      if (name === 'kv.select') selected = Number(args[0]);
+      const target = name === 'MOVE' ? Number(args[1]) : name === 'COPY' ? Number(args[3]) : selected;
+      if ((name === 'MOVE' || GROWING.has(name)) && full.includes(target)) return OUT_OF_MEMORY;
+    }
+    return undefined;
+  }
+
+  /** The refusal for all databases. */
+  #lackOfSpace(): Reply | undefined {
+    if (this.#mayGrow) return undefined;
     if (this.#diskFull) return this.agreedVersion < 3 ? OLDER_DISK_FULL : DISK_FULL;
-    return this.bytes > Math.min(this.#quotaBytes || Infinity, this.#safeQuotaBytes)
-      ? OUT_OF_MEMORY
-      : undefined;
+    const isOver = this.bytes > Math.min(this.#quotaBytes || Infinity, this.#safeQuotaBytes);
+    return isOver && !this.#databases.some((_, index) => this.#canEvict(index)) ? OUT_OF_MEMORY : undefined;
+  }
+
+  #fullDatabases(): number[] {
+    return [...this.#databases.keys()].filter(
+      (index) => this.#isOverOwnQuota(index) && !this.#canEvict(index),
+    );
+  }
+
+  #isOverOwnQuota(database: number): boolean {
+    const quotaBytes = this.eviction.quotaOf(database);
+    return quotaBytes < Infinity && this.#bytesOf(this.#databases[database] as NaiveDatabase) > quotaBytes;
+  }
+
+  #canEvict(database: number): boolean {
+    const { entries } = this.#databases[database] as NaiveDatabase;
+    return entries
+      .values()
+      .some(({ deadlineMs }) => this.eviction.allows(database, deadlineMs !== undefined));
+  }
+
+  /** The databases that have keys to evict and a reason to do so. */
+  get crowdedDatabases(): number[] {
+    const limitBytes = Math.min(this.#quotaBytes || Infinity, Math.floor(this.#safeQuotaBytes * 0.95));
+    const isOver = this.bytes + this.uploads.bytes > limitBytes;
+    return [...this.#databases.keys()].filter(
+      (index) => (isOver || this.#isOverOwnQuota(index)) && this.#canEvict(index),
+    );
+  }
+
+  /** Returns whether the key had a deadline. It must exist, and the eviction takes a revision of its own. */
+  evict(database: number, key: string): boolean {
+    this.#changed = false;
+    return this.#within(database, () => {
+      const { deadlineMs } = this.#entry(key);
+      this.#drop(key, 'evict');
+      return deadlineMs !== undefined;
+    });
   }
 
   /** What the quota is compared with. */
   get bytes(): number {
-    let { bytes } = this.scripts;
+    const definitionBytes = this.scripts.bytes + this.eviction.bytes;
+    return this.#databases.reduce((sum, database) => sum + this.#bytesOf(database), definitionBytes);
+  }
+
+  #bytesOf({ entries }: NaiveDatabase): number {
     const keyBytes = this.agreedVersion < 3 ? OLDER_KEY_BYTES : KEY_BYTES;
-    for (const { entries } of this.#databases)
-      for (const [key, entry] of entries) bytes += key.length + valueBytes(entry) + keyBytes;
+    let bytes = 0;
+    for (const [key, entry] of entries) bytes += key.length + valueBytes(entry) + keyBytes;
     return bytes;
   }
 
@@ -297,16 +357,18 @@ export class NaiveStore {
 
   #wholeOrNothing(commands: readonly NaiveCommand[], nowMs: number): Reply {
     const putBack = this.#saveState();
-    const lack = (): Reply | undefined => this.#refuseGrowth([{ name: 'SET', args: [] }]);
-    this.#mayGrow = lack() === undefined;
+    this.#mayGrow = this.#lackOfSpace() === undefined;
+    this.#fullAtStart = this.#fullDatabases();
     const replies: Reply[] = [];
     for (const command of commands) {
       replies.push(this.#execute(command, nowMs));
       if (isCausedByLimit(replies.at(-1))) break;
     }
     const last = replies.at(-1);
-    const refusal = last instanceof ErrorReply && /^(OOM|MISCONF) /.test(last.message) ? lack() : undefined;
+    const lacksSpace = last instanceof ErrorReply && /^(OOM|MISCONF) /.test(last.message);
+    const refusal = lacksSpace ? (this.#lackOfSpace() ?? OUT_OF_MEMORY) : undefined;
     this.#mayGrow = false;
+    this.#fullAtStart = undefined;
     if (!isCausedByLimit(last)) return replies;
     putBack();
     const rule = last.message.includes('bit offset') ? ' (a value has at most 268435456 bytes)' : '';
@@ -435,6 +497,8 @@ export class NaiveStore {
 
   #executeNewer({ name, args }: NaiveCommand, nowMs: number): Reply {
     const [key = '', second = '', third = ''] = args;
+    if (name === 'kv.evict') return OK;
+    if (name === 'kv.config.set') return this.eviction.configure(args);
     if (DATABASE_COMMANDS.includes(name)) return this.#executeOnDatabases(name, args);
     const entry = this.#find(key);
     if (name === 'DIGEST') return entry === undefined ? null : digestOf(entry.value);
@@ -612,7 +676,7 @@ export class NaiveStore {
   }
 
   /** Takes a key away that is there, or has ended. */
-  #drop(key: string, kind: 'delete' | 'expire'): boolean {
+  #drop(key: string, kind: 'delete' | 'expire' | 'evict'): boolean {
     const entry = this.#database.entries.get(key);
     const previous = entry === undefined || isCollection(entry) ? undefined : entry.value;
     if (!this.#database.entries.delete(key)) return false;

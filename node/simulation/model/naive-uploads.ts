@@ -23,6 +23,10 @@ export class NaiveUploads {
   /** The uploads that began in the previous batch. Its stamp is where their time starts. */
   readonly #new = new Set<Upload>();
 
+  get bytes(): number {
+    return this.#uploads.reduce((sum, { text }) => sum + text.length, 0);
+  }
+
   /** Time is counted one batch late, and by at most a second for each batch. */
   beginBatch(stampMs: number): void {
     const [previous = 0, earlier = 0] = this.#stamps;

@@ -135,8 +135,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'quota does not look into transactions',
     file: 'src/kv/execution/admission.ts',
-    replace: 'growsData(knownCommand(code), args, this.#state.agreedVersion) ? refusal : undefined',
-    by: 'knownCommand(code).grows ? refusal : undefined',
+    replace: 'growsData(knownCommand(code), args, agreedVersion)',
+    by: 'knownCommand(code).grows',
     why: 'a transaction grows the data beyond the quota, and where it was refused at a replica it is not',
   },
   {

@@ -2,6 +2,7 @@
 import { CONSENSUS_MUTANTS } from './consensus.ts';
 import { DATABASE_MUTANTS } from './databases.ts';
 import { DRIVER_MUTANTS } from './driver.ts';
+import { EVICTION_MUTANTS } from './eviction.ts';
 import { LIVENESS_MUTANTS } from './liveness.ts';
 import { MEMBERSHIP_MUTANTS } from './membership.ts';
 import { MESSAGE_MUTANTS } from './messages.ts';
@@ -25,5 +26,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...SESSION_MUTANTS,
   ...STORAGE_MUTANTS,
   ...UPLOAD_MUTANTS,
+  ...EVICTION_MUTANTS,
   ...DATABASE_MUTANTS,
 ];

@@ -3,7 +3,8 @@ import type { ErrorReply } from '../../redis/reply.ts';
 import { refuseLogged } from '../acl/logged-requests.ts';
 import { usersOf } from '../acl/users.ts';
 import type { AtomicUnits } from '../database/rollback/atomic-units.ts';
-import type { AdmissionChecks, GrowthRefusals } from '../scope/store-scope.ts';
+import { OUT_OF_MEMORY } from '../error-replies.ts';
+import type { AdmissionChecks } from '../scope/store-scope.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { databaseCountOf } from '../state/settings.ts';
 import { grownDatabases } from './grown-databases.ts';
@@ -32,22 +33,12 @@ export class Admission implements AdmissionChecks {
   }
 
   refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined {
-    const refusals = this.#units.growthRefusals;
-    if (refusals === undefined) return undefined;
-    const refusal = this.#units.growthRefusal;
-    if (refusal === undefined) return this.#refuseInDatabases(refusals, code, args);
-    return growsData(knownCommand(code), args, this.#state.agreedVersion) ? refusal : undefined;
-  }
-
-  #refuseInDatabases(
-    refusals: GrowthRefusals,
-    code: number,
-    args: readonly string[],
-  ): ErrorReply | undefined {
-    for (const database of grownDatabases({ code, args }, databaseCountOf(this.#state.definitions))) {
-      const refusal = refusals(database);
-      if (refusal !== undefined) return refusal;
-    }
-    return undefined;
+    const { agreedVersion, definitions } = this.#state;
+    const { growthRefusal, fullDatabases } = this.#units;
+    if (growthRefusal !== undefined && growsData(knownCommand(code), args, agreedVersion))
+      return growthRefusal;
+    if (fullDatabases === undefined) return undefined;
+    const grown = grownDatabases({ code, args }, databaseCountOf(definitions));
+    return grown.some((database) => fullDatabases.has(database)) ? OUT_OF_MEMORY : undefined;
   }
 }

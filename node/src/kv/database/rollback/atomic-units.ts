@@ -101,11 +101,16 @@ export class AtomicUnits implements AtomicUnitLimits {
     return this.#transaction?.mayGrow === true ? undefined : this.#quota.refusal;
   }
 
-  /** Like `growthRefusal` with the quotas of databases, as of now. It is undefined if all have space. */
+  /** Like `Quota.fullDatabases`, but within a transaction as of its start. */
+  get fullDatabases(): ReadonlySet<number> | undefined {
+    return (this.#transaction ?? this.#quota).fullDatabases;
+  }
+
+  /** Fixes `growthRefusal` and `fullDatabases` for a script. It is undefined if all databases have space. */
   get growthRefusals(): GrowthRefusals | undefined {
     const refusal = this.growthRefusal;
     if (refusal !== undefined) return () => refusal;
-    const { fullDatabases } = this.#transaction ?? this.#quota;
+    const { fullDatabases } = this;
     return fullDatabases && ((database) => (fullDatabases.has(database) ? OUT_OF_MEMORY : undefined));
   }
 

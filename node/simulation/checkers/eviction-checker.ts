@@ -1,0 +1,106 @@
+/**
+ * Checks every eviction against the naive store, and applies it there. The naive store cannot know which key
+ * a sample yields, so a real store applies the same log, and shows which keys went after which command.
+ */
+import type { ChangeListener } from '../../src/kv/database/changes/change-listener.ts';
+import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
+import { BALLOT_NONE, type Slot } from '../../src/paxos/ballot.ts';
+import { NOOP } from '../../src/paxos/entry.ts';
+import { Applier } from '../../src/replica/apply/applier.ts';
+import type { NaiveStore } from '../model/naive-store.ts';
+import { Violation } from './violation.ts';
+
+interface Eviction {
+  readonly database: number;
+  readonly key: string;
+}
+
+export class EvictionChecker {
+  evictions = 0;
+  readonly #model: NaiveStore;
+  readonly #applier: Applier;
+  /** By revision. */
+  readonly #evicted = new Map<number, Eviction>();
+  /** The revision before each write of the current slot, by its position. */
+  readonly #revisions = new Map<number, number>();
+
+  constructor(
+    model: NaiveStore,
+    limits: { readonly sessionLimits?: SessionLimits; readonly expireKeysMax?: number },
+  ) {
+    this.#model = model;
+    const { sessionLimits, expireKeysMax } = limits;
+    this.#applier = new Applier(0, () => undefined, { sessionLimits, expireKeysMax });
+    this.#applier.store.changes.setListener(evictionListener(this.#evicted));
+    this.#applier.gate = {
+      admits: ({ position }, { state }) => this.#revisions.set(position, state.revision).size > 0,
+      finished: () => true,
+    };
+  }
+
+  /** Must be called for each slot, before the naive store executes it. */
+  beginSlot(slot: Slot, bytes: Uint8Array | undefined): void {
+    this.#revisions.clear();
+    this.#applier.store.state.agreedVersion = this.#model.agreedVersion;
+    this.#applier.apply({
+      slot,
+      ballot: BALLOT_NONE,
+      value: bytes === undefined ? NOOP : { kind: 'commands', bytes },
+    });
+  }
+
+  /** Follows what the real store did after the command at this position, which counts from 1. */
+  afterCommand(position: number, afterEach: () => void): void {
+    const model = this.#model;
+    if (!this.#revisions.has(position)) return;
+    const next = this.#revisions.entries().find(([later]) => later > position);
+    const endRevision = next?.[1] ?? this.#applier.store.state.revision;
+    while (model.revision < endRevision) {
+      afterEach();
+      const crowded = model.crowdedDatabases;
+      const eviction = this.#evicted.get(model.revision + 1);
+      if (eviction !== undefined) this.#evict(eviction, crowded);
+      else if (model.expireDue(model.nowMs, 1) === 0)
+        throw new Violation(
+          `Replies: revision ${model.revision + 1} is neither a write, an expiry nor an eviction`,
+        );
+    }
+    // Only LRU and LFU wait for the leader.
+    const waiting = model.crowdedDatabases;
+    if (waiting.length > 0 && !waiting.some((database) => /-l[rf]u$/.test(model.eviction.policyOf(database))))
+      throw new Violation(`EvictionMakesRoom: database ${waiting[0]} is over a limit after a write`);
+  }
+
+  /** Called when the cluster is at rest. */
+  checkEnd(): void {
+    const [database] = this.#model.crowdedDatabases;
+    if (database !== undefined)
+      throw new Violation(`EvictionMakesRoom: database ${database} stays over a limit`);
+  }
+
+  #evict({ database, key }: Eviction, crowded: readonly number[]): void {
+    const { eviction } = this.#model;
+    const name = `key ${key} of database ${database}`;
+    if (!eviction.allows(database, this.#model.evict(database, key)))
+      throw new Violation(`EvictionIsChosen: ${name} was evicted under ${eviction.policyOf(database)}`);
+    if (!crowded.includes(database))
+      throw new Violation(`EvictionIsNeeded: ${name} was evicted although there was room`);
+    this.evictions += 1;
+  }
+}
+
+function evictionListener(evicted: Map<number, Eviction>): ChangeListener {
+  const ignore = (): void => undefined;
+  return {
+    revisionBytesMax: Infinity,
+    forgottenThrough: Infinity,
+    put: ignore,
+    cleared: ignore,
+    swapped: ignore,
+    skipped: ignore,
+    beforeFlush: ignore,
+    removed(key, _previous, revision, reason, _type, database) {
+      if (reason === 'evicted') evicted.set(revision, { database, key });
+    },
+  };
+}

@@ -1,0 +1,25 @@
+/** The settings with which clients turn databases into caches, and back, in the middle of a run. */
+import { EVICTION_POLICIES } from '../../src/kv/state/eviction-settings.ts';
+import type { History } from '../checkers/history.ts';
+import type { Random } from '../random.ts';
+import type { Call } from './session-client.ts';
+
+const CONFIG_SET_CODE = 512;
+
+/** None, or room for a few keys. */
+const QUOTAS = ['0', '0', '500', '1200'];
+
+export function drawEvictionSetting(random: Random, databases: readonly number[]): Call {
+  const database = `db${random.pick(databases)}`;
+  const policy = random.chance(0.25) ? 'noeviction' : random.pick(EVICTION_POLICIES);
+  const setting = random.pick([
+    ['maxmemory-policy', policy],
+    [`${database}-maxmemory-policy`, policy],
+    [`${database}-maxmemory`, random.pick(QUOTAS)],
+  ]);
+  return { code: CONFIG_SET_CODE, args: ['SET', ...setting] };
+}
+
+export function hasEvictionSettings({ operations }: History): boolean {
+  return operations.some(({ code }) => code === CONFIG_SET_CODE);
+}
