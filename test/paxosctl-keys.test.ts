@@ -1,6 +1,7 @@
 /** Commands of `paxosctl` for many keys, and for keys with unusual names, against a real process. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { execute } from './testing/keys-of-all-types.ts';
 import { jsonOf, paxosctlAt, type RunOptions, type Said, succeeds } from './testing/paxosctl.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 
@@ -73,4 +74,34 @@ test('paxosctl del --prefix counts first, deletes only when told to, and takes a
   assert.equal((await cluster.status(0))?.keys, 0);
   assert.equal((await run(['del', 'a', '--yes'])).code, 2);
   assert.equal((await run(['del', 'a', '--prefix', '--yes', '--if-revision', '1'])).code, 2);
+});
+
+test('--db chooses the database of keys, listings and watches, and status counts the keys of each', async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const run = runner(cluster);
+  const out = async (line: string): Promise<string> => (await succeeds(() => run(line.split(' ')))).out;
+  await put(cluster, 'a', 'zero');
+  await out('put a two --db 2');
+  await put(cluster, 'b&db=2', 'two');
+  await execute(cluster, ['RPUSH list x y', 'MOVE list 2']);
+  assert.equal(await out('get a --db 2'), 'two');
+  assert.equal(await out('get list --db 2'), 'x\ny\n');
+  assert.equal(await out('watch a --db 2 --from 1 --limit 1'), '2 put "a" "two"\n');
+  const status = await run(['status']);
+  assert.match(status.out + status.error, /^Keys: 1 in database 0, 3 in database 2$/m);
+  assert.partialDeepStrictEqual(JSON.parse(await out('status --output json')), [
+    {
+      keys: 4,
+      databases: [
+        { db: 0, keys: 1 },
+        { db: 2, keys: 3 },
+      ],
+    },
+  ]);
+  await out('del b --db 2');
+  assert.equal(await out('del a --prefix --yes --db 2'), 'deleted 1 keys\n');
+  assert.deepEqual([await out('list'), await out('list --db 2')], ['a\n', 'list\n']);
+  assert.equal((await run(['get', 'a', '--db', 'one'])).code, 2);
+  const { code, error } = await run(['get', 'a', '--db', '16']);
+  assert.match(`${code} ${error}`, /^4 .*db must be less than the number of databases/);
 });

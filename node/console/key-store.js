@@ -26,6 +26,8 @@ export class KeyStore {
   wants = null;
   /** How far the clock of the replica is ahead of the browser's. */
   aheadMs = 0;
+  /** The database of all requests. */
+  database = 0;
 
   /**
    * A page of keys that begin with `prefix`, from behind the key `after` on.
@@ -99,7 +101,8 @@ export class KeyStore {
    */
   async #ask(address, request = {}, alsoGood = []) {
     const headers = Object.assign(authorization(this.wants), request.headers);
-    const response = await fetch(address, { ...request, headers, cache: 'no-store' });
+    const suffix = this.database === 0 ? '' : `${address.includes('?') ? '&' : '?'}db=${this.database}`;
+    const response = await fetch(address + suffix, { ...request, headers, cache: 'no-store' });
     if (response.ok || alsoGood.includes(response.status)) return response;
     const text = await problemText(response);
     throw response.status === 401 ? new Unauthorized(text) : new Error(text);

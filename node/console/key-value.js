@@ -28,13 +28,21 @@ export class KeyValue {
 
   /** @param {string} key one byte per character @param {readonly string[]} [cursors] see `collectionView` */
   async open(key, cursors = []) {
+    const { database } = this.#store;
     try {
       const value = await this.#store.value(key, this.#surroundings.isStale(), cursors.at(-1));
+      if (database !== this.#store.database) return;
       const isCollection = value !== undefined && 'elements' in value;
       this.#show(key, isCollection ? this.#collection(key, value, cursors) : this.#string(key, value));
     } catch (error) {
       this.#surroundings.failed(error);
     }
+  }
+
+  /** Must be called when the database changes, because the buttons would act on the new one. */
+  close() {
+    this.element.replaceChildren();
+    this.element.hidden = true;
   }
 
   /** @param {string} key @param {Value | undefined} value */

@@ -1,10 +1,10 @@
-/** Lists keys by prefix, page by page. Sends no request before the user does. */
+/** Lists the keys of a database by prefix, page by page. Sends no request before the user does. */
 import { byId, make, setHidden, setText } from './elements.js';
 import { keyText } from './byte-text.js';
 import { TYPE_NAMES } from './collection-view.js';
 import { bytesOf, KeyStore, Unauthorized } from './key-store.js';
 import { KeyValue } from './key-value.js';
-import { grouped } from './numbers.js';
+import { grouped, size } from './numbers.js';
 import { forget, secretOf } from './session.js';
 import { signInForm } from './sign-in.js';
 
@@ -21,6 +21,8 @@ export class Keys {
     autocomplete: 'off',
     name: 'prefix',
   });
+  #database = input({ type: 'number', name: 'db', min: '0', value: '0', required: '' });
+  #sizes = make('p.databases');
   #stale = input({ type: 'checkbox', name: 'stale' });
   #note = make('small');
   #list = make('ul.key-list');
@@ -46,6 +48,7 @@ export class Keys {
     this.#form = make(
       'form.row',
       { role: 'search' },
+      make('label.database', {}, make('span', {}, 'Database'), this.#database),
       make('label', {}, make('span', {}, 'Keys that begin with'), this.#prefix),
       make('label.check', {}, this.#stale, 'as this replica has them (stale)'),
       make('button.main', { type: 'submit' }, 'Show'),
@@ -53,6 +56,7 @@ export class Keys {
     );
     byId('keys').append(
       make('h2', { id: 'keys-title' }, 'Keys', this.#note),
+      this.#sizes,
       this.#sign,
       this.#form,
       this.#said,
@@ -65,22 +69,34 @@ export class Keys {
     );
     this.#form.addEventListener('submit', (event) => {
       event.preventDefault();
+      this.#selectDatabase();
       this.#trail = [];
       this.#after = '';
       void this.#load();
     });
-    this.#exact.addEventListener('click', () => void this.#value.open(bytesOf(this.#prefix.value)));
+    this.#database.addEventListener('input', () => this.#selectDatabase());
+    this.#exact.addEventListener('click', () => {
+      if (!this.#database.reportValidity()) return;
+      this.#selectDatabase();
+      void this.#value.open(bytesOf(this.#prefix.value));
+    });
     this.#next.addEventListener('click', () => this.#forward());
     this.#back.addEventListener('click', () => this.#backward());
     this.#turn(undefined);
   }
 
   /** @param {FeedMessage} frame */
-  show({ atMs, keys: { open, wants, writes } }) {
+  show({ atMs, keys: { open, wants, writes }, databases = [] }) {
     this.#store.wants = wants;
     this.#store.aheadMs = atMs - Date.now();
     this.#value.writes = writes;
     setHidden(this.#form, !open);
+    const sizes = databases.map(({ db, keys, bytes }) => `Database ${db}: ${grouped(keys)} (${size(bytes)})`);
+    setText(this.#sizes, sizes.join(' · '));
+    setHidden(
+      this.#sizes,
+      databases.every(({ db }) => db === 0),
+    );
     setText(
       this.#note,
       open
@@ -89,6 +105,19 @@ export class Keys {
           : 'read-only'
         : 'not here: clients of this cluster must show a certificate, which this port does not ask for',
     );
+  }
+
+  /** Adopts the number in the field, and removes what is shown of the previous database. */
+  #selectDatabase() {
+    const database = this.#database.valueAsNumber;
+    if (!this.#database.validity.valid || database === this.#store.database) return;
+    this.#store.database = database;
+    this.#trail = [];
+    this.#after = '';
+    this.#list.replaceChildren();
+    this.#value.close();
+    setText(this.#said, '');
+    this.#turn(undefined);
   }
 
   #forward() {
@@ -104,10 +133,11 @@ export class Keys {
   }
 
   async #load() {
-    const { wants } = this.#store;
+    const { wants, database } = this.#store;
     if (wants !== null && secretOf(wants) === undefined) return this.#signIn(false);
     try {
       const page = await this.#store.page(bytesOf(this.#prefix.value), this.#after, this.#stale.checked);
+      if (database !== this.#store.database) return;
       this.#list.replaceChildren(...page.keys.map((key) => this.#row(key)));
       const count = page.keys.length === 0 ? 'No such keys' : `${grouped(page.keys.length)} shown`;
       setText(this.#said, `${count}, at revision ${grouped(page.revision)}`);

@@ -73,6 +73,34 @@ export const data: PanelRow = {
       width: 6,
     }),
     graph({
+      title: 'Keys by database',
+      shows: 'Number of keys in each numbered database of each cluster.',
+      normal: 'Each application has keys only in the databases that it is configured for.',
+      ifNot: 'Keys in an unexpected database: `paxosctl list --db N` shows their names.',
+      queries: [
+        {
+          expression: max(ofClusters('paxoskv_database_keys'), `${PER_CLUSTER}, db`),
+          legend: `db {{db}} {{${CLUSTER_LABEL}}}`,
+        },
+      ],
+      unit: units.count,
+      width: 12,
+    }),
+    graph({
+      title: 'Data size by database',
+      shows: 'Size of the keys and values in each numbered database of each cluster, as the quota counts it.',
+      normal: 'Follows what the applications store.',
+      ifNot: 'One database grows without end: `redis-cli -n N --bigkeys` finds its largest keys.',
+      queries: [
+        {
+          expression: max(ofClusters('paxoskv_database_bytes'), `${PER_CLUSTER}, db`),
+          legend: `db {{db}} {{${CLUSTER_LABEL}}}`,
+        },
+      ],
+      unit: units.bytes,
+      width: 12,
+    }),
+    graph({
       title: 'Keys by type',
       shows:
         'Number of keys of each type in each cluster. Bitmaps and HyperLogLogs are strings, geo indexes are sorted sets (zset).',

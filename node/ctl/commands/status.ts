@@ -38,7 +38,8 @@ export const STATUS: Command = {
   notes:
     'Starts at --endpoints and finds the other members from there. Exits with 1 if there is no leader.\n' +
     'ROLE: "learner" has no vote. "deposed" has not noticed yet that another replica leads. "lost" means that a replica with another disk answers at this address. "halted" cannot apply an entry of the log.\n' +
-    'LAG: slots behind the leader. VERSION: the feature level that the cluster has agreed on.',
+    'LAG: slots behind the leader. VERSION: the feature level that the cluster has agreed on.\n' +
+    'If a database other than 0 has keys, a last line counts the keys of each.',
   options: [{ name: 'watch', help: 'refresh every second until Ctrl-C' }],
   async run(invocation: Invocation): Promise<ExitCode> {
     if (!invocation.line.has('watch')) return await showOnce(invocation, '');
@@ -63,6 +64,8 @@ async function showOnce({ connections, output, signal }: Invocation, before: str
   if (before !== '' && !output.json) output.streams.out(before);
   output.rows(rowsOf(found), COLUMNS);
   output.note(votersText(found));
+  const databases = databasesText(found);
+  if (databases !== undefined) output.note(databases);
   const progress = found.reached.map(({ status }) => ({ ...status, name: status.id }));
   const advice = haltAdvice(progress, found.unreached.length);
   if (advice !== undefined) output.note(advice);
@@ -78,6 +81,13 @@ function votersText({ members, reached }: Survey): string {
   if (voters.length === 0) return NO_CLUSTER;
   const quorum = Math.floor(voters.length / 2) + 1;
   return `${present.length} of ${voters.length} voters reachable (quorum: ${quorum})${halted === 0 ? '' : `, ${halted} halted`}`;
+}
+
+/** Returns the leader's keys by database, unless only database 0 has any. */
+function databasesText({ leader }: Survey): string | undefined {
+  const databases = leader?.status.databases ?? [];
+  if (databases.every(({ db }) => db === 0)) return undefined;
+  return `Keys: ${databases.map(({ db, keys }) => `${keys} in database ${db}`).join(', ')}`;
 }
 
 export function rowsOf(found: Survey): Row[] {
@@ -107,6 +117,7 @@ function reachedRow(found: Survey, { endpoint, status }: Reached): Row {
     voter: found.members.find((member) => member.id === id)?.voter ?? false,
     revision,
     keys,
+    databases: status.databases ?? null,
     digest,
     uptimeMs: Math.round(status.uptimeMs),
     ...(status.halt === undefined ? {} : { halt: status.halt }),

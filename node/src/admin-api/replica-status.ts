@@ -30,6 +30,13 @@ export interface MemberStatus {
   readonly roundTripMs: number | undefined;
 }
 
+export interface DatabaseSize {
+  readonly db: number;
+  readonly keys: number;
+  /** The size of its keys and values, as the quota counts it. */
+  readonly bytes: number;
+}
+
 export interface ReplicaStatus {
   readonly release: string;
   /** The feature level that the cluster has agreed on, or undefined until the replica has a configuration. */
@@ -53,6 +60,8 @@ export interface ReplicaStatus {
   readonly durable: number;
   readonly revision: number;
   readonly keys: number;
+  /** The databases that have keys, in ascending order. Releases before 0.3.0 do not report this. */
+  readonly databases?: readonly DatabaseSize[];
   /** The data quota in effect, or 0 if there is none. Releases before 0.3.0 do not report this. */
   readonly dataQuotaBytes?: number;
   /** The settings that the operator manages, by name. They are absent before cluster version 4. */
@@ -107,6 +116,7 @@ export function parseReplicaStatus(response: unknown): ReplicaStatus {
     durable: fields.number('durable'),
     revision: fields.number('revision'),
     keys: fields.number('keys'),
+    ...(fields.has('databases') ? { databases: fields.objects('databases').map(parseDatabase) } : {}),
     ...(fields.has('dataQuotaBytes') ? { dataQuotaBytes: fields.number('dataQuotaBytes') } : {}),
     ...(fields.has('managedSettings')
       ? { managedSettings: parseSettings(fields.objects('managedSettings')) }
@@ -126,6 +136,10 @@ export function parseReplicaStatus(response: unknown): ReplicaStatus {
 
 function parseSettings(settings: readonly ResponseFields[]): Record<string, string> {
   return Object.fromEntries(settings.map((each) => [each.text('name'), each.text('value')]));
+}
+
+function parseDatabase(fields: ResponseFields): DatabaseSize {
+  return { db: fields.number('db'), keys: fields.number('keys'), bytes: fields.number('bytes') };
 }
 
 function parseDigest(fields: ResponseFields): ReplicaStatus['digest'] {

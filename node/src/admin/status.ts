@@ -36,6 +36,7 @@ export function statusRecord(status: ReplicaStatus, release: string): Record<str
     durable: status.durable,
     revision: status.revision,
     keys: status.keys,
+    databases: status.databases.map(({ index, keys, bytes }) => ({ db: index, keys, bytes })),
     dataBytes: status.data.bytes,
     dataQuotaBytes: status.data.quotaBytes,
     managedSettings:

@@ -62,6 +62,23 @@ async function scrape(metrics: ReplicaMetrics): Promise<ReadonlyMap<string, numb
   return samples;
 }
 
+test('keys and bytes are reported by database, until a database other than 0 is empty', async () => {
+  let databases = [{ index: 3, keys: 2, bytes: 500, expiringKeys: 0, meanDeadlineMs: () => 0 }];
+  const metrics = newMetrics({ status: () => ({ ...replica.status(), databases }) });
+  const scraped = async (): Promise<string[]> =>
+    [...(await scrape(metrics))]
+      .map((sample) => sample.join(' '))
+      .filter((line) => line.startsWith('paxoskv_database_'));
+  assert.deepEqual(await scraped(), [
+    'paxoskv_database_keys{db="0"} 0',
+    'paxoskv_database_keys{db="3"} 2',
+    'paxoskv_database_bytes{db="0"} 0',
+    'paxoskv_database_bytes{db="3"} 500',
+  ]);
+  databases = [];
+  assert.deepEqual(await scraped(), ['paxoskv_database_keys{db="0"} 0', 'paxoskv_database_bytes{db="0"} 0']);
+});
+
 test('the exposition is well-formed and shows the status', async () => {
   const samples = await scrape(newMetrics());
   assert.equal(samples.get('paxoskv_has_leader'), 1);

@@ -80,6 +80,8 @@ export class StatusGauges {
   readonly #evictedKeys: Counter;
   readonly #plain: readonly (readonly [Gauge, (status: ReplicaStatus) => number])[];
   readonly #keysByType: Gauge;
+  readonly #databaseKeys: Gauge;
+  readonly #databaseBytes: Gauge;
   readonly #members: Gauge;
   readonly #memberInfo: Gauge;
   readonly #connected: Gauge;
@@ -102,6 +104,18 @@ export class StatusGauges {
       name: 'paxoskv_keys_by_type',
       help: 'Keys in the store, by type (string, list, set, zset, hash, stream)',
       labelNames: ['type'],
+      registers,
+    });
+    this.#databaseKeys = new Gauge({
+      name: 'paxoskv_database_keys',
+      help: 'Keys in database 0, and in each other database that has any',
+      labelNames: ['db'],
+      registers,
+    });
+    this.#databaseBytes = new Gauge({
+      name: 'paxoskv_database_bytes',
+      help: 'The part of paxoskv_data_bytes that the keys of this database take',
+      labelNames: ['db'],
       registers,
     });
     this.#members = new Gauge({
@@ -133,6 +147,7 @@ export class StatusGauges {
   collect(status: ReplicaStatus): void {
     for (const [gauge, numberOf] of this.#plain) gauge.set(numberOf(status));
     for (const [type, keys] of Object.entries(status.keysByType)) this.#keysByType.set({ type }, keys);
+    this.#collectDatabases(status);
     this.#evicted.reset();
     this.#evicted.inc(status.sessions.evicted);
     this.#evictedKeys.reset();
@@ -151,6 +166,18 @@ export class StatusGauges {
       if (member.id === status.id) continue;
       this.#connected.set({ peer }, Number(member.connected));
       if (member.lagSlots !== undefined) this.#lag.set({ peer }, member.lagSlots);
+    }
+  }
+
+  /** Database 0 is always reported, so that the metrics exist in an empty cluster. */
+  #collectDatabases({ databases }: ReplicaStatus): void {
+    for (const gauge of [this.#databaseKeys, this.#databaseBytes]) {
+      gauge.reset();
+      gauge.set({ db: 0 }, 0);
+    }
+    for (const { index, keys, bytes } of databases) {
+      this.#databaseKeys.set({ db: index }, keys);
+      this.#databaseBytes.set({ db: index }, bytes);
     }
   }
 }

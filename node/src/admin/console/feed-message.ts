@@ -2,6 +2,7 @@
  * What the page receives each second. Only what it shows: a message of the largest cluster stays below 128
  * KiB.
  */
+import type { DatabaseSize } from '../../admin-api/replica-status.ts';
 import type { ClusterView, ReplicaView } from './cluster-view.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { Finding } from './finding.ts';
@@ -11,6 +12,7 @@ import type { RecentEvent } from './recent-events.ts';
 
 /** Of all replicas together. */
 const EVENTS_SHOWN_MAX = 60;
+const DATABASES_SHOWN_MAX = 64;
 
 export interface ShownEvent extends RecentEvent {
   /** The id of the replica that the event happened at. */
@@ -18,7 +20,7 @@ export interface ShownEvent extends RecentEvent {
 }
 
 /** Without what the page does not show. */
-export type ShownStatus = Omit<ConsoleStatus, 'members' | 'removed' | 'recentEvents'>;
+export type ShownStatus = Omit<ConsoleStatus, 'members' | 'removed' | 'recentEvents' | 'databases'>;
 
 export type ShownReplica = Omit<ReplicaView, 'status'> & {
   readonly report: ShownStatus | undefined;
@@ -37,6 +39,8 @@ export interface FeedMessage extends Pick<ClusterView, 'votersAnswering' | 'vote
   /** Newest first. */
   readonly happenings: readonly ShownEvent[];
   readonly keys: KeyTerms;
+  /** The first databases that have keys at the replica that serves the page. Absent before release 0.3.0. */
+  readonly databases?: readonly DatabaseSize[];
 }
 
 export function feedMessageOf(view: ClusterView, keys: KeyTerms, atMs: number): FeedMessage {
@@ -60,6 +64,7 @@ export function feedMessageOf(view: ClusterView, keys: KeyTerms, atMs: number): 
       .toSorted((a, b) => b.atMs - a.atMs)
       .slice(0, EVENTS_SHOWN_MAX),
     keys,
+    databases: (here.databases ?? []).slice(0, DATABASES_SHOWN_MAX),
   };
 }
 
@@ -67,6 +72,7 @@ function shown({
   members: _members,
   removed: _removed,
   recentEvents: _events,
+  databases: _databases,
   ...status
 }: ConsoleStatus): ShownStatus {
   return status;
