@@ -74,6 +74,12 @@ test('with a password and TLS', async (t) => {
     assert.doesNotMatch(calls, /PLANTED/);
   });
 
+  await t.test('cli selects the database of --db, or sends nothing', async () => {
+    succeeded(await kubectl.run('cli demo --db 2 SET n 40'));
+    assert.equal(succeeded(await kubectl.run('cli demo EXISTS n')).out, '0\n');
+    assertFails(await kubectl.run('cli demo --db 16 FLUSHDB'), 4, /refused database 16/);
+  });
+
   await t.test('cli logs in as a user of the spec', async () => {
     succeeded(await kubectl.run('cli demo ACL SETUSER app on >of-the-app +@all'));
     kubectl.secret('demo-user-app', 'password', 'of-the-app');
@@ -114,6 +120,10 @@ test('with a password and TLS', async (t) => {
         ['subscribe news\r', /2\) "news"/],
         ['\u0003', /again/],
         ['incr n\r', /\(integer\) 2/],
+        ['select 2\r', /demo\[2\]> /],
+        ['subscribe sport\r', /2\) "sport"/],
+        ['\u0003', /again, in database 2/],
+        ['incr n\r', /\(integer\) 41/],
       ];
       for (const [typed, answer] of dialogue) {
         terminal.input.write(typed);

@@ -12,7 +12,7 @@ const HELP = 'Tab completes commands, "help COMMAND" describes one, Ctrl-C inter
 
 export async function prompt(
   name: string,
-  connect: () => Promise<RedisSession>,
+  connect: (database?: number) => Promise<RedisSession>,
   output: Output,
 ): Promise<void> {
   let session = await connect();
@@ -23,7 +23,7 @@ export async function prompt(
     input: process.stdin,
     output: process.stderr,
     historySize: HISTORY_LINES,
-    prompt: `${name}> `,
+    prompt: promptText(name, session),
     completer: (typed: string) => [completions(commands, typed), typed],
   });
   const state = { isBusy: false, isClosed: false };
@@ -43,19 +43,23 @@ export async function prompt(
         // The rest of a pasted transaction would run outside of it.
         if (session.inTransaction)
           throw new CommandFailure(EXIT.unreachable, 'the transaction was discarded');
-        session = await connect();
+        session = await connect(session.database);
         output.note(
-          `Connected to ${session.pod} again. WATCH, AUTH and other settings of the connection are reset.`,
+          `Connected to ${session.pod} again, in database ${session.database}. WATCH, AUTH and other settings of the connection are reset.`,
         );
       }
       state.isBusy = false;
-      lines.setPrompt(`${name}${session.inTransaction ? '(TX)' : ''}> `);
+      lines.setPrompt(promptText(name, session));
       if (!state.isClosed) lines.prompt();
     }
   } finally {
     lines.close();
     session.close();
   }
+}
+
+function promptText(name: string, { database, inTransaction }: RedisSession): string {
+  return `${name}${database === 0 ? '' : `[${database}]`}${inTransaction ? '(TX)' : ''}> `;
 }
 
 /** False if the connection has ended. */

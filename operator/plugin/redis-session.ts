@@ -9,6 +9,7 @@ import { PORTS } from '../src/desired/ports.ts';
 import { connectToPod, noAnswer, type Route } from './pod-socket.ts';
 import { type Reply, ReplyReader } from './reply-reader.ts';
 import { json, raw, readable } from './reply-text.ts';
+import { SelectedDatabase } from './selected-database.ts';
 
 /** One character per byte. */
 export type Words = readonly string[];
@@ -34,6 +35,7 @@ export class RedisSession {
   readonly pod: string;
   readonly #socket: Socket;
   readonly #reader: ReplyReader;
+  readonly #database = new SelectedDatabase();
   inTransaction = false;
 
   private constructor(pod: string, socket: Socket) {
@@ -59,6 +61,19 @@ export class RedisSession {
     );
   }
 
+  get database(): number {
+    return this.#database.index;
+  }
+
+  /** Chooses the database of a new connection, and closes it if that fails. Throws `CommandFailure`. */
+  async select(database: number): Promise<void> {
+    if (database === this.database) return;
+    const reply = await this.ask(['SELECT', String(database)]);
+    if (reply.type !== 'error') return;
+    this.close();
+    throw refused(`${this.pod} refused database ${database}: ${reply.text}`, 'choose another with --db');
+  }
+
   get isOpen(): boolean {
     return this.#socket.writable && this.#socket.readable;
   }
@@ -71,7 +86,9 @@ export class RedisSession {
         `the connection to ${this.pod} has ended: the command was not sent`,
       );
     this.#socket.write(encodeCommands([words]), 'latin1');
-    return await this.#next();
+    const reply = await this.#next();
+    this.#database.note(words, reply);
+    return reply;
   }
 
   /** Prints all replies, and returns the errors in them. A subscription ends only with the connection. */

@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { EXIT } from '../../../node/src/cli/exit-code.ts';
 import { CommandFailure } from '../../../node/src/cli/failure.ts';
 import { InvalidInput } from '../../../node/src/errors.ts';
+import { DATABASES_MAX } from '../../../node/src/kv/limits.ts';
 import { authSecretName, PASSWORD_KEY } from '../../src/desired/auth-secret.ts';
 import { userSecretName } from '../../src/desired/names.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
@@ -28,15 +29,21 @@ export const CLI: Command = {
   examples: ['demo', 'demo SET greeting hello', 'demo < commands.txt'],
   options: [
     { name: 'pod', value: 'POD', help: 'connect to this pod (default: the leader, or any that answers)' },
+    { name: 'db', value: 'N', help: 'the database', fallback: '0' },
     { name: 'redis-user', value: 'NAME', help: 'log in as this user of spec.users' },
     { name: 'tls-cert-file', value: 'FILE', help: 'client certificate, if the cluster requires one' },
     { name: 'tls-key-file', value: 'FILE', help: 'its private key' },
   ],
   async run(invocation) {
-    const { kubectl, name, operands, output } = invocation;
+    const { kubectl, name, operands, line, output } = invocation;
+    const first = line.integer('db', 0, DATABASES_MAX - 1);
     const cluster = await readAwakeCluster(kubectl, name);
     const [tls, login] = await Promise.all([tlsOf(invocation, cluster), loginOf(invocation, cluster)]);
-    const connect = (): Promise<RedisSession> => openSession(invocation, { kubectl, cluster, tls }, login);
+    const connect = async (database = first): Promise<RedisSession> => {
+      const opened = await openSession(invocation, { kubectl, cluster, tls }, login);
+      await opened.select(database);
+      return opened;
+    };
     if (operands.length === 0 && process.stdin.isTTY) {
       await prompt(name, connect, output);
       return EXIT.ok;

@@ -171,7 +171,8 @@ export class WatchRoute {
    * Starts a watch. A watch from "now" starts with a linearizable read, so that it begins after every change
    * that was acknowledged before the request arrived. A watch from a revision that this replica has applied
    * starts locally. A watch from a later revision also needs the read, because either this replica lags or
-   * the cluster has never reached that revision. The same holds for a database that this replica does not know.
+   * the cluster has never reached that revision. The same holds for a database that this replica does not
+   * know.
    */
   #begin(
     login: ClientLogin,
