@@ -8,6 +8,7 @@ import { drawFaultOptions, type FaultCounts } from './faults/fault-options.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { History } from './checkers/history.ts';
 import { hasEvictionSettings } from './clients/eviction-calls.ts';
+import { ChangingSubscribers } from './clients/changing-subscribers.ts';
 import { Listeners } from './clients/listeners.ts';
 import { LivenessChecker } from './checkers/liveness-checker.ts';
 import { Network } from './network/network.ts';
@@ -132,11 +133,12 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
   watchers.start();
   const listeners = new Listeners(random.fork('listeners'), () => cluster.servers, time);
   listeners.runUntil(startMs + LOAD_END_MS);
+  const subscribers = new ChangingSubscribers(random.fork('subscribers'), () => cluster.servers, time);
+  subscribers.runUntil(startMs + LOAD_END_MS);
   runLoad(time, history, startMs + LOAD_END_MS);
-  within(time, RECOVERY_MS_MAX, 500, () => notRecovered(cluster, history));
-  time.runUntil(time.now + STEADY_MS);
-  within(time, SPREAD_MS_MAX, 20, () => notRecovered(cluster, history));
-  cluster.checkHeld(1);
+  awaitRecovery(cluster, time, history);
+  subscribers.publishLast(cluster.members, history, requestCounts);
+  within(time, LAST_WRITES_MS_MAX, 50, () => subscribers.fault);
   const isUnbounded = cluster.options.dataQuotaBytes === undefined && !hasEvictionSettings(history);
   const lastWrites = new LivenessChecker(cluster.members, time, history, requestCounts, isUnbounded);
   within(time, LAST_WRITES_MS_MAX, 50, () => lastWrites.fault);
@@ -178,6 +180,13 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
     slots: cluster.chosen.last,
     virtualMs: time.now - startMs,
   };
+}
+
+function awaitRecovery(cluster: Cluster, time: Time, history: History): void {
+  within(time, RECOVERY_MS_MAX, 500, () => notRecovered(cluster, history));
+  time.runUntil(time.now + STEADY_MS);
+  within(time, SPREAD_MS_MAX, 20, () => notRecovered(cluster, history));
+  cluster.checkHeld(1);
 }
 
 /** Checks the data of the replicas and everything that clients have seen. */

@@ -88,6 +88,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/kv/commands': [
     ...KV_COMMAND_IMPORTS,
     'node/src/kv/commands/internal/exec.ts',
+    'node/src/kv/commands/pubsub/publish.ts',
     'node/src/kv/commands/scripting/scripts.ts',
   ],
   'node/src/kv/scope': [
@@ -107,6 +108,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/declaration/',
     'node/src/kv/scope/',
     'node/src/kv/commands/support/random-choice.ts',
+    'node/src/kv/wrappers/internal-codes.ts',
     'node/src/lua/',
     'node:crypto',
   ],
@@ -117,6 +119,11 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/declaration/',
     'node/src/kv/commands/client-commands.ts',
     'node/src/lua/budget.ts',
+  ],
+  'node/src/kv/commands/pubsub': [
+    ...KV_STORE_COMMAND_IMPORTS,
+    'node/src/kv/commands/support/',
+    'node/src/liveness/progress-counter.ts',
   ],
   'node/src/kv/commands/scripting': KV_STORE_COMMAND_IMPORTS,
   'node/src/kv/commands/internal': [

@@ -1,12 +1,14 @@
 /** The one script of the simulator's load, and what it must do, written down a second time without Lua. */
 import { hash } from 'node:crypto';
 import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
+import { NaiveSubscribers } from './naive-subscribers.ts';
 
 /**
- * Its second argument says how it ends, after its writes. `table.insert` is charged billions of steps before
- * it begins, so the script exceeds any budget without spending the time.
+ * Its second argument says how it ends after its writes, or that it only publishes. `table.insert` is charged
+ * billions of steps before it begins, so the script exceeds any budget without spending the time.
  */
-export const SCRIPT = `local count = redis.call('INCRBY', 'n' .. KEYS[1], 1)
+export const SCRIPT = `if ARGV[2] == 'publishes' then return {redis.call('PUBLISH', KEYS[1], ''), redis.call('SPUBLISH', KEYS[1], '')} end
+local count = redis.call('INCRBY', 'n' .. KEYS[1], 1)
 local length = redis.call('RPUSH', 'l' .. KEYS[1], ARGV[1])
 redis.call('DEL', KEYS[1])
 if ARGV[2] == 'fails' then error('failed', 0) end
@@ -17,7 +19,15 @@ if ARGV[2] == 'waits' then local stop = os.clock() + 0.0001
 repeat length = server.call('MEMORY', 'USAGE', 'l' .. KEYS[1]) until os.clock() >= stop end
 return {count, length}`;
 export const SCRIPT_SHA = hash('sha1', SCRIPT);
-export const SCRIPT_ENDINGS = ['returns', 'waits', 'fails', 'runs away', 'is large', 'takes long'];
+export const SCRIPT_ENDINGS = [
+  'returns',
+  'publishes',
+  'waits',
+  'fails',
+  'runs away',
+  'is large',
+  'takes long',
+];
 
 const DEFINITION_BYTES = 96;
 const MIB = 2 ** 20;
@@ -26,6 +36,7 @@ const STEPS_MIN = 1_000_000;
 
 export class NaiveScripts {
   isStored = false;
+  readonly subscribers = new NaiveSubscribers();
   /** The memory budget that the log has set for version 4. */
   budgetBytes = 32 * MIB;
   #batchHasRunaway = false;
@@ -38,6 +49,11 @@ export class NaiveScripts {
 
   beginBatch(): void {
     this.#batchHasRunaway = false;
+  }
+
+  setBudget(bytes: number): Reply {
+    this.budgetBytes = bytes;
+    return OK;
   }
 
   flush(): Reply {
@@ -54,16 +70,17 @@ export class NaiveScripts {
   ): Reply {
     this.isStored ||= script === SCRIPT;
     if (!this.isStored) return new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
+    if (ending === 'publishes') return this.subscribers.receivers(key);
     const refusal = refuseGrowth();
-    if (refusal instanceof ErrorReply) return errorAt(1, refusal.message);
+    if (refusal instanceof ErrorReply) return errorAt(2, refusal.message);
     const excess = version < 4 ? this.#olderExcess(ending) : this.#excess(ending, nowMs);
     if (excess !== undefined) return new ErrorReply(excess);
     const replies = [call('INCRBY', `n${key}`, '1'), call('RPUSH', `l${key}`, value)];
     call('DEL', key);
     if (ending === 'waits' && version < 4)
-      return errorAt(8, "ERR user_script:8: Script attempted to access nonexistent global variable 'os'");
+      return errorAt(9, "ERR user_script:9: Script attempted to access nonexistent global variable 'os'");
     if (ending === 'waits') return replies.with(1, call('MEMORY USAGE', `l${key}`));
-    return ending === 'fails' ? errorAt(4, 'ERR failed') : replies;
+    return ending === 'fails' ? errorAt(5, 'ERR failed') : replies;
   }
 
   #excess(ending: string | undefined, nowMs: number): string | undefined {

@@ -116,6 +116,7 @@ const NAMES = new Map([
   [226, 'kv.safequota'],
   [227, 'kv.evict'],
   [512, 'kv.config.set'],
+  [250, 'kv.subscribers'],
   [576, 'EVAL'],
   [577, 'EVALSHA'],
   [584, 'kv.script.flush'],
@@ -458,6 +459,7 @@ export class NaiveStore {
         for (const database of this.#databases.keys()) this.#within(database, () => this.#flush());
         return OK;
       case 'PUBLISH':
+      case 'kv.nop':
         return 0;
       case 'RPUSH':
         return this.#push(key, args.slice(1));
@@ -478,11 +480,10 @@ export class NaiveStore {
         );
       case 'kv.script.flush':
         return this.scripts.flush();
-      case 'kv.nop':
-        return 0;
+      case 'kv.subscribers':
+        return this.scripts.subscribers.update(args);
       case 'kv.scriptmemory':
-        this.scripts.budgetBytes = Number(key);
-        return OK;
+        return this.scripts.setBudget(Number(key));
       case 'kv.safequota':
         this.#safeQuotaBytes = second === '1' ? Number(key) : Infinity;
         return OK;

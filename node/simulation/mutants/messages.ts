@@ -38,6 +38,20 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     why: 'some subscribers have it from the first leader',
   },
   {
+    name: 'subscriber counts not logged for a script',
+    file: 'src/replica/writes/subscriber-count-proposer.ts',
+    replace: 'else differences.set(name, proposed);',
+    by: '',
+    why: 'scripts keep the counts that the first script of the leadership saw',
+  },
+  {
+    name: 'subscribers of a dead replica kept in the log',
+    file: 'src/replica/writes/subscriber-count-proposer.ts',
+    replace: '[...logged.names(kind), ...this.#live.names(kind)]',
+    by: 'this.#live.names(kind)',
+    why: 'a new leader leaves the names that have lost their last subscriber',
+  },
+  {
     name: 'cache kept across a snapshot of a peer',
     file: 'src/pubsub/broker.ts',
     replace: 'this.tracking.invalidateAll();',

@@ -61,6 +61,8 @@ export const SINCE = {
   newerScriptGlobals: 4,
   /** Scripts may call blocking commands, which return at once, and `MEMORY USAGE` and a few others. */
   moreScriptCommands: 4,
+  /** Subscriber counts are in the log, so `PUBLISH` and `PUBSUB` in a script can return them. */
+  subscriberCounts: 4,
   /** The data size that the smallest member can hold is in the log, and acts as a quota. */
   safeQuota: 4,
   /** `kv.check` makes all replicas compute a digest of their data at its slot. */

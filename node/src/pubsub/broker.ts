@@ -45,12 +45,14 @@ export class Broker {
     this.redirects = new Redirects(this.subscriptions, this.exchange, peers);
     store.state.definitions.onChange('setting', () => this.#review());
     store.effects.listener = this.#takeEffects;
+    store.scripts.liveSubscribers = this.subscriptions;
   }
 
   /** Called when a snapshot has replaced the store. The slots that it covers are never applied here. */
   attach(store: Store): void {
     this.#store = store;
     store.effects.listener = this.#takeEffects;
+    store.scripts.liveSubscribers = this.subscriptions;
     this.#review();
     this.tracking.invalidateAll();
     this.missedMessages();

@@ -1,8 +1,9 @@
 /** Tracks the subscriptions of this replica's clients, and the subscriber counts of its peers. */
 import type { SubscriptionKind } from '../codec/pubsub-message.ts';
-import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
+import { matchesChannel } from '../kv/commands/pubsub/channel-patterns.ts';
+import type { ChannelMessage, TopicKind } from '../kv/keyspace/channel-message.ts';
+import type { SubscriberCounts } from '../kv/state/subscriber-counts.ts';
 import { Glob } from '../redis/glob.ts';
-import { MATCH_STEPS_MAX } from '../kv/limits.ts';
 
 /** These methods are called from within the replica, and must not re-enter it. */
 export interface Subscriber {
@@ -23,7 +24,9 @@ interface Topic {
 
 const NONE: ReadonlySet<Subscriber> = new Set();
 
-export class Subscriptions {
+export class Subscriptions implements SubscriberCounts {
+  /** Called after the count of a name in the whole cluster has changed by `change`. */
+  onCountChange: ((kind: TopicKind, name: string, change: number) => void) | undefined;
   /** Subscriptions of this replica's clients. */
   readonly localCounts: Record<SubscriptionKind, number> = { channel: 0, pattern: 0, shard: 0, redirect: 0 };
   readonly #topics: Readonly<Record<SubscriptionKind, Map<string, Topic>>> = {
@@ -37,18 +40,19 @@ export class Subscriptions {
   add(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
     (this.#topic(kind, name).local ??= new Set()).add(subscriber);
     this.localCounts[kind] += 1;
+    this.#changed(kind, name, 1);
   }
 
   /** The subscriber must have this subscription. */
   remove(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
     this.#topic(kind, name).local?.delete(subscriber);
     this.localCounts[kind] -= 1;
-    this.#forgetIfUnused(kind, name);
+    this.#changed(kind, name, -1);
   }
 
   changeRemote(kind: SubscriptionKind, name: string, change: number): void {
     this.#topic(kind, name).remote += change;
-    this.#forgetIfUnused(kind, name);
+    this.#changed(kind, name, change);
   }
 
   local(kind: SubscriptionKind, name: string): ReadonlySet<Subscriber> {
@@ -80,7 +84,7 @@ export class Subscriptions {
     if (isSharded) return this.count('shard', channel);
     let count = this.count('channel', channel);
     for (const topic of this.#topics.pattern.values()) {
-      if (matches(topic.glob as Glob, channel)) count += countOf(topic);
+      if (matchesChannel(topic.glob as Glob, channel)) count += countOf(topic);
     }
     return count;
   }
@@ -92,7 +96,7 @@ export class Subscriptions {
     for (const subscriber of direct) subscriber.receive(message, undefined);
     if (message.isSharded || this.localCounts.pattern === 0) return count;
     for (const [pattern, { local, glob }] of this.#topics.pattern) {
-      if (local === undefined || !matches(glob as Glob, message.channel)) continue;
+      if (local === undefined || !matchesChannel(glob as Glob, message.channel)) continue;
       count += local.size;
       for (const subscriber of local) subscriber.receive(message, pattern);
     }
@@ -108,17 +112,12 @@ export class Subscriptions {
     return topic;
   }
 
-  #forgetIfUnused(kind: SubscriptionKind, name: string): void {
+  #changed(kind: SubscriptionKind, name: string, change: number): void {
     if (this.count(kind, name) === 0) this.#topics[kind].delete(name);
+    if (kind !== 'redirect') this.onCountChange?.(kind, name, change);
   }
 }
 
 function countOf(topic: Topic | undefined): number {
   return topic === undefined ? 0 : topic.remote + (topic.local?.size ?? 0);
-}
-
-/** A comparison that exceeds the step limit counts as a mismatch. */
-export function matches(glob: Glob, channel: string): boolean {
-  glob.stepsMax = glob.steps + MATCH_STEPS_MAX;
-  return glob.matches(channel) && !glob.isSpent;
 }

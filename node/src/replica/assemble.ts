@@ -224,6 +224,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
       observe,
       time: timeKeeper,
       memoryAgreement,
+      subscriptions: relay.broker.subscriptions,
       pacer: flow.pacer,
       batchEagerBytes: options.batchEagerBytes,
       dataQuotaBytes: options.dataQuotaBytes,

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.redisson.Redisson;
@@ -13,6 +15,7 @@ import org.redisson.api.RBloomFilter;
 import org.redisson.api.RDelayedQueue;
 import org.redisson.api.RMapCache;
 import org.redisson.api.RedissonClient;
+import org.redisson.api.map.event.EntryExpiredListener;
 import org.redisson.config.Config;
 
 /** Redisson with large objects and its default settings: java RedissonAtScale.java CASE SIZE. */
@@ -29,6 +32,7 @@ public class RedissonAtScale {
       switch (arguments[0]) {
         case "RBloomFilter" -> bloomFilter(redisson, size);
         case "RMapCache" -> mapCache(redisson, size);
+        case "EntryExpiredListener" -> expiryEvents(redisson, size);
         case "RDelayedQueue" -> delayedQueue(redisson, size);
         default -> throw new IllegalArgumentException("there is no case " + arguments[0]);
       }
@@ -68,6 +72,19 @@ public class RedissonAtScale {
     Map<String, String> found = cache.readAllMap();
     check(found.equals(lasting), "the cache has " + found.size() + " entries, not " + lasting.size());
     check(cache.delete() && cache.isEmpty(), "the cache was not deleted");
+  }
+
+  /** The script that removes expired entries stops announcing them as soon as PUBLISH returns 0. */
+  private static void expiryEvents(RedissonClient redisson, int entries) throws InterruptedException {
+    RMapCache<String, String> cache = redisson.getMapCache("tokens");
+    Set<String> expired = ConcurrentHashMap.newKeySet();
+    CountDownLatch missing = new CountDownLatch(entries);
+    cache.addListener((EntryExpiredListener<String, String>) event -> {
+      if (expired.add(event.getKey())) missing.countDown();
+    });
+    for (int number = 0; number < entries; number++) cache.put("token " + number, "user", 1, TimeUnit.SECONDS);
+    boolean isComplete = missing.await(60, TimeUnit.SECONDS);
+    check(isComplete, "only " + expired.size() + " of " + entries + " expiry events arrived");
   }
 
   @SuppressWarnings("deprecation")

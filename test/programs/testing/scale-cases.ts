@@ -43,5 +43,6 @@ export const SCALE_CASES: readonly ScaleCase[] = [
   { ...CACHEOPS, name: 'save', size: 20_000 },
   { ...REDISSON, name: 'RBloomFilter', size: 1_000_000, quickSize: 5_000 },
   { ...REDISSON, name: 'RMapCache', size: 100_000 },
+  { ...REDISSON, name: 'EntryExpiredListener', size: 50 },
   { ...REDISSON, name: 'RDelayedQueue', size: 20_000 },
 ];

@@ -13,6 +13,7 @@ import { SCRIPT_SUBCOMMANDS } from '../commands/scripting/scripts.ts';
 import { MEMORY_USAGE } from '../commands/internal/memory-usage.ts';
 import { SETTINGS_COMMANDS } from '../commands/internal/settings.ts';
 import { SESSION_COMMANDS } from '../commands/internal/sessions.ts';
+import { SUBSCRIBER_COMMANDS } from '../commands/pubsub/count-subscribers.ts';
 import { TXN_COMMANDS } from '../commands/internal/txn.ts';
 import { UPLOAD_COMMANDS } from '../commands/internal/uploads.ts';
 import { USER_COMMANDS } from '../commands/internal/users.ts';
@@ -37,6 +38,7 @@ const BY_CODE = indexByCode([
   MEMORY_USAGE,
   ...Object.values(SCRIPT_SUBCOMMANDS),
   ...Object.values(FUNCTION_SUBCOMMANDS),
+  ...SUBSCRIBER_COMMANDS,
   ...TXN_COMMANDS,
   ...USER_COMMANDS,
   ...asUserCommands(knownCommand),

@@ -5,3 +5,7 @@ export interface ChannelMessage {
   readonly channel: string;
   readonly payload: string;
 }
+
+/** What a client can subscribe to. The log and snapshots store these names, so they must not change. */
+export const TOPIC_KINDS = ['channel', 'pattern', 'shard'] as const;
+export type TopicKind = (typeof TOPIC_KINDS)[number];

@@ -59,6 +59,11 @@ const SUBCOMMANDS: ReadonlyMap<string, StandIn> = new Map([
     'CLUSTER KEYSLOT',
     standIn('CLUSTER KEYSLOT key', SINCE.moreScriptCommands, ([, key]) => keySlot(key as string)),
   ],
+  pubsub('CHANNELS', '[pattern ...]'),
+  pubsub('SHARDCHANNELS', '[pattern ...]'),
+  pubsub('NUMSUB', '[channel ...]'),
+  pubsub('SHARDNUMSUB', '[channel ...]'),
+  pubsub('NUMPAT'),
 ]);
 
 /** Replaces the `SELECT` of older versions, which knows only database 0. */
@@ -83,6 +88,12 @@ function standIn(syntax: string, since: number, answer?: Answer): StandIn {
     run: () => NOT_ALLOWED,
   });
   return { command: declared, answer };
+}
+
+function pubsub(subcommand: string, ...parameters: string[]): [string, StandIn] {
+  const name = `PUBSUB ${subcommand}`;
+  const answer: Answer = (args, execute) => execute(INTERNAL.pubsub, args);
+  return [name, standIn([name, ...parameters].join(' '), SINCE.subscriberCounts, answer)];
 }
 
 function ping(args: readonly string[]): Reply {

@@ -105,13 +105,19 @@ describe('the commands that a script may call', () => {
   it('include CLUSTER KEYSLOT, but nothing that describes one replica', () => {
     const caller = new Caller();
     assert.equal(inScript(caller, 'CLUSTER KEYSLOT x{a}'), 15_495);
-    for (const line of ['MEMORY', 'MEMORY STATS', 'CLUSTER NODES', 'PUBSUB NUMPAT', 'WAIT 0 0'])
+    for (const line of ['MEMORY', 'MEMORY STATS', 'CLUSTER NODES', 'PUBSUB HELP', 'WAIT 0 0'])
       assert.match(messageOf(inScript(caller, line)), /not allowed from script/, line);
   });
 
   it('include none of these in version 3', () => {
     const caller = new Caller();
-    for (const line of [...BLOCKING, 'MEMORY USAGE k', 'MEMORY PURGE', 'CLUSTER KEYSLOT k']) {
+    for (const line of [
+      ...BLOCKING,
+      'MEMORY USAGE k',
+      'MEMORY PURGE',
+      'CLUSTER KEYSLOT k',
+      'PUBSUB NUMPAT',
+    ]) {
       caller.store.state.agreedVersion = 4;
       assert.doesNotMatch(messageOf(inScript(caller, line)), /not allowed/, line);
       caller.store.state.agreedVersion = 3;

@@ -6,6 +6,7 @@ import type { EvictionCandidates } from './eviction-candidates.ts';
 import type { SessionLimits } from './session-limits.ts';
 import { Sessions } from './sessions.ts';
 import { type GrowthBounds, NO_BOUNDS } from './space-limits.ts';
+import { LoggedSubscriberCounts } from './subscriber-counts.ts';
 import { Uploads } from './uploads.ts';
 import { Waits } from './waits.ts';
 
@@ -22,6 +23,7 @@ export class ClusterState {
   /** The digest as it was before the newest batch. */
   readonly digestBeforeBatch = new Digest();
   readonly definitions = new Definitions(this.digest);
+  readonly subscribers = new LoggedSubscriberCounts(this.definitions);
   readonly sessions: Sessions;
   readonly waits = new Waits();
   readonly uploads = new Uploads();

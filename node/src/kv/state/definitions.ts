@@ -1,14 +1,23 @@
 /**
  * The cluster's data other than keys: scripts, function libraries, users and settings, each a named text.
- * Only logged commands change them. They take no revision, and FLUSHALL does not delete them.
+ * Only logged commands change them. They take no revision, and FLUSHALL does not delete them. The counts of
+ * `subscriber-counts.ts` are stored in the same way.
  */
+import { TOPIC_KINDS } from '../keyspace/channel-message.ts';
 import type { Digest } from './digest.ts';
 
 /**
  * Snapshots store these names, so they must not change. `SCRIPT LOAD` adds a `script`, and `EVAL` an
  * `evaluated`.
  */
-export const DEFINITION_KINDS = ['script', 'library', 'user', 'setting', 'evaluated'] as const;
+export const DEFINITION_KINDS = [
+  'script',
+  'library',
+  'user',
+  'setting',
+  'evaluated',
+  ...TOPIC_KINDS,
+] as const;
 
 export type DefinitionKind = (typeof DEFINITION_KINDS)[number];
 
@@ -47,6 +56,9 @@ export class Definitions {
     user: new Table(),
     setting: new Table(),
     evaluated: new Table(),
+    channel: new Table(),
+    pattern: new Table(),
+    shard: new Table(),
   };
   readonly #digest: Digest;
   #bytes = 0;
@@ -194,5 +206,7 @@ export class Definitions {
 
 function bytesOf(kind: DefinitionKind, name: string, text: string | undefined): number {
   if (text === undefined || (kind === 'setting' && name.startsWith(LIMIT_PREFIX))) return 0;
+  // Subscriptions count towards the memory of clients, and must not use up the data quota.
+  if ((TOPIC_KINDS as readonly string[]).includes(kind)) return 0;
   return ENTRY_BYTES + name.length + text.length;
 }

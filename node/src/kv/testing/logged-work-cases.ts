@@ -30,6 +30,8 @@ export const LOGGED_WORDS: Readonly<Record<string, readonly string[]>> = {
   $REDIS_COMPRESSED: [sealed(`\xf5${compressed('ab', 1900)}`.repeat(2))],
   $REDIS_EMPTY: [sealed('\xf5\0'.repeat(5000))],
   $PATTERNS: numbered(200, (index) => [`~prefix${index}:*`]),
+  $SUBSCRIBERS: numbered(500, (index) => ['channel', `c${index}`, '1', 'pattern', `*[a-c]${index}`, '2']),
+  $PUBLISHER: ["return redis.call('PUBLISH', ARGV[1], 'message')"],
   $TAGS: [`=${numbered(2000, (index) => [String(index)]).join(',')}|`],
 };
 
@@ -68,6 +70,9 @@ export const LOGGED_REQUESTS: readonly string[] = requests(`
   kv.as user - #EXISTS $NAMES; kv.as user - #SET $KEY $A; kv.as.read user - #EVALSHA_RO $SHA 0
   kv.as user - #EVAL $READER 1 hash:many; kv.as user - #kv.exec 0 0 500*(#SET,2,new,v)
   kv.user.manage absent ''; kv.acl.deluser DELUSER user $NAMES
+
+  kv.subscribers $SUBSCRIBERS; kv.subscribers shard $A 1; EVAL $PUBLISHER 0 c1; EVAL $PUBLISHER 0 $KEY
+  kv.pubsub CHANNELS *1; kv.pubsub SHARDCHANNELS *1; kv.pubsub NUMSUB $NAMES $A; kv.pubsub NUMPAT
 
   kv.function.delete DELETE large; kv.function.flush FLUSH; kv.script.flush FLUSH; kv.nop; kv.check
   kv.settings manage 200*(maxmemory-samples,5); kv.settings manage

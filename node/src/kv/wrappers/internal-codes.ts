@@ -38,6 +38,9 @@ export const INTERNAL = {
   select: 242,
   /** Settings that change through the admin port: see `commands/internal/settings.ts`. */
   settings: 514,
+  /** The subscriber counts that the leader proposes, and `PUBSUB` in a script: see `commands/pubsub`. */
+  subscribers: 250,
+  pubsub: 610,
   /** Users: see `acl/logged-requests.ts` and `commands/internal/users.ts`. */
   asUser: 640,
   readAsUser: 641,

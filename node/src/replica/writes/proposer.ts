@@ -13,8 +13,10 @@ import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../../paxos/
 import type { Leader } from '../../paxos/leader.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
+import type { Subscriptions } from '../../pubsub/subscriptions.ts';
 import type { AppliedBatch, Applier } from '../apply/applier.ts';
 import { leaderBundle, SpaceLimitProposer } from './space-limit-proposer.ts';
+import { SubscriberCountProposer } from './subscriber-count-proposer.ts';
 import { ExpiryPace } from '../apply/expiry-pace.ts';
 import { EvictionProposer } from '../eviction/eviction-proposer.ts';
 import { type Bundle, ForwardedWrites } from './forwarded-writes.ts';
@@ -43,6 +45,7 @@ export type TraceHook = (core: Pick<Paxos, 'window' | 'durableThrough' | 'chosen
 export interface ProposerOptions extends ProposalOptions {
   readonly time: TimeKeeper;
   readonly memoryAgreement: MemoryAgreement;
+  readonly subscriptions: Subscriptions;
   readonly pacer: Pick<Pacer, 'mayPropose'>;
 }
 
@@ -85,6 +88,9 @@ export class Proposer {
   readonly #options: ProposerOptions;
   readonly #forwardedWrites = new ForwardedWrites();
   readonly #spaceLimits: SpaceLimitProposer;
+  readonly #subscriberCounts: SubscriberCountProposer;
+  /** The batches that must be proposed next: further subscriber counts, and the writes behind them. */
+  #prepared: BatchContents[] = [];
   readonly #eagerBytes: number;
   #expiryPace = new ExpiryPace();
   #eviction: EvictionProposer;
@@ -111,6 +117,7 @@ export class Proposer {
     this.#options = options;
     this.#spaceLimits = new SpaceLimitProposer(options.dataQuotaBytes);
     this.#eviction = new EvictionProposer(applier);
+    this.#subscriberCounts = new SubscriberCountProposer(options.subscriptions);
     this.#eagerBytes = options.batchEagerBytes ?? BATCH_EAGER_BYTES;
   }
 
@@ -161,6 +168,7 @@ export class Proposer {
       this.#forwardedWrites.begin(leadership.ballot);
       this.#spaceLimits.begin();
       this.#options.memoryAgreement.begin();
+      this.#dropPrepared();
       this.#expiryPace = new ExpiryPace();
       this.#eviction = new EvictionProposer(this.#applier);
       this.#proposedAtMs.clear();
@@ -173,7 +181,31 @@ export class Proposer {
     if (!mayWrite || !sameBallot(this.#applier.epoch, leadership.ballot)) return;
     if (!this.#options.pacer.mayPropose(this.#options.clock.nowMs())) return;
     while (this.#mayProposeMore(leadership))
-      this.#proposeBatch(leadership, this.#collectBatch(leadership), step);
+      this.#proposeBatch(leadership, this.#prepared.shift() ?? this.#nextBatch(leadership), step);
+  }
+
+  /** Usually a few subscriber counts share the batch of the script that needs them, and take no slot. */
+  #nextBatch(leadership: Leader): BatchContents {
+    const batch = this.#collectBatch(leadership);
+    if (this.#core.configurations.version < SINCE.subscriberCounts) return batch;
+    const counts = this.#subscriberCounts.bundlesBefore(batch.bundles, this.#applier.store.state.subscribers);
+    const [first] = counts;
+    if (first === undefined) return batch;
+    if (counts.length === 1 && first.length <= this.#eagerBytes)
+      return { ...batch, bundles: [first, ...batch.bundles] };
+    const alone = (bundle: Uint8Array): BatchContents => ({
+      bundles: [bundle],
+      work: 0,
+      urgent: false,
+    });
+    this.#prepared = [...counts.slice(1).map(alone), batch];
+    return alone(first);
+  }
+
+  /** The writes in these batches count as submitted, so their replicas submit them to the next leadership. */
+  #dropPrepared(): void {
+    this.#prepared.length = 0;
+    this.#subscriberCounts.reset();
   }
 
   /**
@@ -209,6 +241,7 @@ export class Proposer {
   #mayProposeMore(leadership: Leader): boolean {
     if (!leadership.roomToPropose) return false;
     const inFlight = leadership.last - this.#core.chosen;
+    if (this.#prepared.length > 0) return inFlight < BATCHES_IN_FLIGHT_MAX;
     if (inFlight === 0) {
       if (this.#forwardedWrites.bytes > 0 || this.#pendingWrites.hasUnsubmitted || this.#spaceLimitsAreDue())
         return true;
@@ -272,6 +305,7 @@ export class Proposer {
   }
 
   #forward(): void {
+    this.#dropPrepared();
     const leader = this.#core.leader;
     const ballot = this.#core.promised;
     if (leader === undefined || !sameBallot(this.#applier.epoch, ballot)) return;

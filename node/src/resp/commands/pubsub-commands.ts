@@ -3,11 +3,9 @@
  * can hold it.
  */
 import { PATTERN_TOO_LONG } from '../../kv/commands/support/scan-options.ts';
-import { quotable } from '../../kv/error-replies.ts';
+import { matchesChannel, tooManyPatterns } from '../../kv/commands/pubsub/channel-patterns.ts';
 import { Glob } from '../../redis/glob.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
-import { ErrorReply } from '../../redis/reply.ts';
-import { matches } from '../../pubsub/subscriptions.ts';
 import { Confirmations } from '../wire/client-reply.ts';
 import { subscriberOf } from '../client/client-subscriber.ts';
 import type { ChannelKind } from '../client/push-modes.ts';
@@ -125,13 +123,12 @@ function channelQueries(prefix: '' | 'SHARD', kind: ChannelKind, what: string): 
       syntax: `${prefix}CHANNELS [pattern]`,
       summary: `Return the ${what} that have subscribers in the cluster`,
       run: ({ server }, [name, pattern = '*', ...rest]) => {
-        if (rest.length > 0)
-          return new ErrorReply(
-            `ERR unknown subcommand or wrong number of arguments for '${quotable(name)}'. Try PUBSUB HELP.`,
-          );
+        if (rest.length > 0) return tooManyPatterns(name);
         if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
         const glob = new Glob(pattern);
-        return server.replica.broker.subscriptions.names(kind).filter((channel) => matches(glob, channel));
+        return server.replica.broker.subscriptions
+          .names(kind)
+          .filter((channel) => matchesChannel(glob, channel));
       },
     }),
     subcommand({

@@ -1,42 +1,41 @@
 /**
  * `PUBLISH` as a command of the log, which it is in a transaction, in a script, or after an unanswered write
- * of its connection. Each replica delivers the message to its own subscribers. They are not part of the
- * replicated state, so the reply in the log is always 0.
+ * of its connection. Each replica delivers the message to its own subscribers. A script gets the number of
+ * receivers from the replicated counts. Otherwise the reply in the log is 0, which the connection replaces.
  */
+import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
-import type { Command } from '../../declaration/command.ts';
-import { command } from '../../declaration/declaration.ts';
+import type { Command, Context } from '../../declaration/command.ts';
 import type { ChannelMessage } from '../../keyspace/channel-message.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { COPIED_BYTES } from '../../limits.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import { countReceivers } from './count-subscribers.ts';
 
 const PUBLISH = 608;
 const SPUBLISH = 609;
 
 export const PUBLISH_COMMANDS: readonly Command[] = [
-  command({
+  storeCommand({
     syntax: 'PUBLISH channel message',
     summary: 'Publish a message to a channel',
-    difference: 'Returns 0 in a script',
     group: 'pubsub',
     code: PUBLISH,
     since: 3,
     flags: ['pubsub', 'loading', 'stale', 'fast', 'may_replicate'],
     isLogged: true,
     channels: ([channel]) => [channel],
-    run: (keyspace, args) => publish(keyspace, messageOf(PUBLISH, args)),
+    run: (store, args, context) => publish(store, context, messageOf(PUBLISH, args)),
   }),
-  command({
+  storeCommand({
     syntax: 'SPUBLISH shardchannel message',
     summary: 'Publish a message to a shard channel',
-    difference: 'Returns 0 in a script',
     group: 'pubsub',
     code: SPUBLISH,
     since: 3,
     flags: ['pubsub', 'loading', 'stale', 'fast', 'may_replicate'],
     isLogged: true,
     channels: ([channel]) => [channel],
-    run: (keyspace, args) => publish(keyspace, messageOf(SPUBLISH, args)),
+    run: (store, args, context) => publish(store, context, messageOf(SPUBLISH, args)),
   }),
 ];
 
@@ -50,8 +49,11 @@ export function messageOf(code: number, args: readonly string[]): ChannelMessage
   return { isSharded: code === SPUBLISH, channel: reader.next(), payload: reader.next() };
 }
 
-function publish(keyspace: Keyspace, message: ChannelMessage): number {
+function publish(store: StoreScope, { isInScript }: Context, message: ChannelMessage): number {
+  const { keyspace } = store;
+  const isCounted = isInScript === true && keyspace.agreedVersion >= SINCE.subscriberCounts;
+  const receivers = isCounted ? countReceivers(store, message) : 0;
   keyspace.chargeWork((message.channel.length + message.payload.length) / COPIED_BYTES);
   keyspace.effects.addMessage(message);
-  return 0;
+  return receivers;
 }

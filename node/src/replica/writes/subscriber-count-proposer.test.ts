@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { BatchReader, encodeBatch } from '../../codec/command-batch.ts';
+import { Caller } from '../../kv/testing/caller.ts';
+import { encodeAsUser } from '../../kv/wrappers/as-user-command.ts';
+import { inDatabase } from '../../kv/wrappers/in-database.ts';
+import { INTERNAL, SCRIPT_CODES } from '../../kv/wrappers/internal-codes.ts';
+import { encodeTransaction, type QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
+import { BALLOT_NONE } from '../../paxos/ballot.ts';
+import { Subscriptions } from '../../pubsub/subscriptions.ts';
+import { leaderBundle } from './space-limit-proposer.ts';
+import { SubscriberCountProposer } from './subscriber-count-proposer.ts';
+
+const SET = { code: 2, args: ['key', 'value'] };
+const SCRIPT = { code: SCRIPT_CODES.evalSha, args: ['sha', '0'] };
+
+class Leader {
+  readonly live = new Subscriptions();
+  readonly proposer = new SubscriberCountProposer(this.live);
+  readonly caller = new Caller();
+
+  /** Applies what must precede the command, and returns the arguments of each bundle. */
+  propose(command: QueuedCommand): string[] {
+    const { state, executor } = this.caller.store;
+    const bundles = this.proposer.bundlesBefore([leaderBundle([SET, command])], state.subscribers);
+    const header = { tag: BALLOT_NONE, stampMs: 0, number: 1, expire: false };
+    const reader = new BatchReader(encodeBatch(header, bundles).bytes);
+    const logged: string[] = [];
+    while (reader.nextBundle() && reader.nextCommand()) {
+      executor.execute(reader.code, reader.args, this.caller);
+      logged.push(reader.args.join(' '));
+    }
+    return logged;
+  }
+}
+
+function transaction(...commands: QueuedCommand[]): QueuedCommand {
+  return { code: INTERNAL.exec, args: encodeTransaction([], 0, commands) };
+}
+
+function asUser({ code, args }: QueuedCommand): QueuedCommand {
+  return { code: INTERNAL.asUser, args: encodeAsUser({ user: 'user', proof: '-' }, code, args) };
+}
+
+function inSecondDatabase({ code, args }: QueuedCommand): QueuedCommand {
+  return inDatabase(1, 'write', code, args);
+}
+
+function uploaded({ code }: QueuedCommand): QueuedCommand {
+  return { code: INTERNAL.runUpload, args: ['id', String(code)] };
+}
+
+test('counts are logged only in front of a script, however it is wrapped', () => {
+  const leader = new Leader();
+  const wrappers = [(command: QueuedCommand) => command, transaction, asUser, inSecondDatabase, uploaded];
+  for (const [index, wrap] of [...wrappers, (each: QueuedCommand) => asUser(transaction(each))].entries()) {
+    leader.live.changeRemote('channel', 'news', 1);
+    assert.deepEqual(leader.propose(wrap(SET)), []);
+    assert.deepEqual(leader.propose(wrap(SCRIPT)), [`channel news ${index + 1}`]);
+    assert.deepEqual(leader.propose(wrap(SCRIPT)), []);
+  }
+});
+
+test('changes that cancel out between two scripts, and redirections of tracking, are not logged', () => {
+  const leader = new Leader();
+  leader.live.changeRemote('shard', 'kept', 2);
+  assert.deepEqual(leader.propose(SCRIPT), ['shard kept 2']);
+  for (const change of [1, -1]) leader.live.changeRemote('channel', 'lock', change);
+  for (const change of [-2, 1, 1]) leader.live.changeRemote('shard', 'kept', change);
+  leader.live.changeRemote('redirect', '7', 1);
+  assert.deepEqual(leader.propose(SCRIPT), []);
+});
+
+test('a new leadership corrects what is in the log, and removes names before it adds any', () => {
+  const leader = new Leader();
+  leader.live.changeRemote('pattern', 'gone*', 1);
+  leader.live.changeRemote('channel', 'same', 1);
+  leader.propose(SCRIPT);
+  leader.proposer.reset();
+  leader.live.changeRemote('channel', 'new', 3);
+  leader.live.changeRemote('pattern', 'gone*', -1);
+  assert.deepEqual(leader.propose(SCRIPT), ['pattern gone* 0 channel new 3']);
+  assert.deepEqual(leader.caller.store.state.definitions.image(), [
+    ['channel', 'same', '1'],
+    ['channel', 'new', '3'],
+  ]);
+});
+
+test('many counts are divided into bundles of a bounded size', () => {
+  const leader = new Leader();
+  for (let index = 0; index < 20_000; index += 1) leader.live.changeRemote('channel', `room:${index}`, 1);
+  assert.ok(leader.propose(SCRIPT).every((args) => args.length < 100_000));
+  assert.equal(leader.caller.store.state.subscribers.nameCount('channel'), 20_000);
+});

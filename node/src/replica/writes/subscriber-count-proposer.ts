@@ -1,0 +1,132 @@
+/**
+ * Logs the subscriber counts that scripts see (`kv/state/subscriber-counts.ts`). In front of a batch that may
+ * run a script, the leader logs every count that differs from the log's (invariant ScriptsCountSubscribers).
+ * Nothing is logged at other times, so subscribing needs no quorum and no disk space, and a subscription that
+ * begins and ends between two scripts leaves no trace.
+ *
+ * The counts are totals for the cluster, as the leader's broker knows them. It drops those of a peer whose
+ * link goes down, so a replica that has died or restarted needs no special treatment here.
+ */
+import { BatchReader, checkBundle, encodeBatch } from '../../codec/command-batch.ts';
+import { TOPIC_KINDS, type TopicKind } from '../../kv/keyspace/channel-message.ts';
+import type { SubscriberCounts } from '../../kv/state/subscriber-counts.ts';
+import { INTERNAL, runsScript } from '../../kv/wrappers/internal-codes.ts';
+import { isWrapper, wrappedCommands } from '../../kv/wrappers/wrapped-commands.ts';
+import { BALLOT_NONE } from '../../paxos/ballot.ts';
+import { FRAME_LIST_BYTES } from '../../pubsub/limits.ts';
+import type { Subscriptions } from '../../pubsub/subscriptions.ts';
+import { leaderBundle } from './space-limit-proposer.ts';
+
+/** The approximate size of a change in a bundle, without its name. It limits a bundle to 4,096 changes. */
+const CHANGE_BYTES = 64;
+
+const NOTHING: readonly Uint8Array[] = [];
+const ANY_HEADER = { tag: BALLOT_NONE, stampMs: 0, number: 0, expire: false };
+
+/** The names whose live count differs from the last one proposed, each with that proposed count. */
+type Differences = Readonly<Record<TopicKind, Map<string, number>>>;
+
+type Change = readonly [kind: TopicKind, name: string, count: string];
+
+export class SubscriberCountProposer {
+  readonly #live: Subscriptions;
+  /** Undefined until the first script of a leadership, so that a cluster without scripts tracks nothing. */
+  #differences: Differences | undefined;
+
+  constructor(live: Subscriptions) {
+    this.#live = live;
+    live.onCountChange = (kind, name, change) => this.#noteChange(kind, name, change);
+  }
+
+  /** Forgets what has been proposed. Call it when a leadership begins or ends. */
+  reset(): void {
+    this.#differences = undefined;
+  }
+
+  /**
+   * Returns the bundles that must precede `bundles` in the log. The caller must propose all of them in order,
+   * or lose its leadership. `logged` is the state of a leader that has applied its first batch.
+   */
+  bundlesBefore(bundles: readonly Uint8Array[], logged: SubscriberCounts): readonly Uint8Array[] {
+    if (!this.#mayDiffer(logged) || !bundles.some(bundleMayRunScript)) return NOTHING;
+    const differences = this.#differences ?? this.#compareWith(logged);
+    this.#differences = noDifferences();
+    const removals: Change[] = [];
+    const others: Change[] = [];
+    for (const kind of TOPIC_KINDS) {
+      for (const name of differences[kind].keys()) {
+        const count = this.#live.count(kind, name);
+        (count === 0 ? removals : others).push([kind, name, String(count)]);
+      }
+    }
+    // Removals come first, so that the state never holds more names than the cluster has had at one time.
+    return bundlesOf([...removals, ...others]);
+  }
+
+  #mayDiffer(logged: SubscriberCounts): boolean {
+    for (const kind of TOPIC_KINDS) {
+      if ((this.#differences?.[kind].size ?? this.#live.nameCount(kind) + logged.nameCount(kind)) > 0)
+        return true;
+    }
+    return false;
+  }
+
+  #compareWith(logged: SubscriberCounts): Differences {
+    const differences = noDifferences();
+    for (const kind of TOPIC_KINDS) {
+      for (const name of [...logged.names(kind), ...this.#live.names(kind)]) {
+        const count = logged.count(kind, name);
+        if (count !== this.#live.count(kind, name)) differences[kind].set(name, count);
+      }
+    }
+    return differences;
+  }
+
+  #noteChange(kind: TopicKind, name: string, change: number): void {
+    const differences = this.#differences?.[kind];
+    if (differences === undefined) return;
+    const count = this.#live.count(kind, name);
+    const proposed = differences.get(name) ?? count - change;
+    if (proposed === count) differences.delete(name);
+    else differences.set(name, proposed);
+  }
+}
+
+function noDifferences(): Differences {
+  return { channel: new Map(), pattern: new Map(), shard: new Map() };
+}
+
+function bundlesOf(changes: readonly Change[]): Uint8Array[] {
+  const bundles: Uint8Array[] = [];
+  let args: string[] = [];
+  let bytes = 0;
+  for (const [index, change] of changes.entries()) {
+    args.push(...change);
+    bytes += CHANGE_BYTES + change[1].length;
+    if (bytes < FRAME_LIST_BYTES && index < changes.length - 1) continue;
+    bundles.push(leaderBundle([{ code: INTERNAL.subscribers, args }]));
+    args = [];
+    bytes = 0;
+  }
+  return bundles;
+}
+
+/** The codes decide for most bundles. Only one with a wrapper, such as a transaction, must be decoded. */
+function bundleMayRunScript(bundle: Uint8Array): boolean {
+  if (checkBundle(bundle, (code) => Number(runsScript(code) || hasInnerCommand(code))) === 0) return false;
+  const reader = new BatchReader(encodeBatch(ANY_HEADER, [bundle]).bytes);
+  reader.nextBundle();
+  while (reader.nextCommand()) if (mayRunScript(reader.code, reader.args)) return true;
+  return false;
+}
+
+function hasInnerCommand(code: number): boolean {
+  return isWrapper(code) || code === INTERNAL.runUpload;
+}
+
+function mayRunScript(code: number, args: readonly string[]): boolean {
+  // The arguments of an uploaded request are in earlier slots, so only its code is known.
+  if (code === INTERNAL.runUpload) return runsScript(Number(args[1])) || isWrapper(Number(args[1]));
+  for (const inner of wrappedCommands(code, args)) if (mayRunScript(inner.code, inner.args)) return true;
+  return runsScript(code);
+}
