@@ -57,10 +57,17 @@ const COLLECTIONS = ['HSET hash field', 'RPUSH list', 'SADD set', 'ZADD zset 1',
   (line) => [...line.split(' '), 'long'.repeat(500)],
 );
 
+/** Writes the collections to database 0, and through a swap to database 3. */
+const COLLECTION_WRITES = [...COLLECTIONS, ['SELECT', '7'], ...COLLECTIONS, ['SWAPDB', '7', '3']];
+
 async function dumpCollections(cluster: RealCluster, writes: readonly string[][] = []): Promise<string> {
   const connection = await RespConnection.open(cluster.address(0).redisPort);
   await connection.pipeline(writes);
-  const payloads = await connection.pipeline(COLLECTIONS.map(([, key = '']) => ['DUMP', key]));
+  const payloads = [];
+  for (const database of ['0', '3']) {
+    await connection.ask('SELECT', database);
+    payloads.push(...(await connection.pipeline(COLLECTIONS.map(([, key = '']) => ['DUMP', key]))));
+  }
   connection.close();
   assert.ok(payloads.every((payload) => payload?.includes('longlong')));
   return payloads.join();
@@ -90,7 +97,7 @@ test('a backup, restored, is a new cluster with the same data, in which every re
   const cluster = await RealCluster.start(t);
   const directory = temporaryDirectory(t, 'paxosctl');
   await writeKeys(cluster, 5);
-  const collections = await dumpCollections(cluster, COLLECTIONS);
+  const collections = await dumpCollections(cluster, COLLECTION_WRITES);
   const file = path.join(directory, 'backup');
   succeeded(await paxosctlAt(cluster, [0], ['backup', file]));
   // After the backup: this is not in it.
@@ -164,10 +171,12 @@ test('a damaged or short backup is refused, and no directory is made of it', asy
 test('recover makes a new cluster of what is left of one without a quorum, and leaves the survivors alone', async (t) => {
   const cluster = await RealCluster.start(t);
   await writeKeys(cluster, 5);
+  const collections = await dumpCollections(cluster, COLLECTION_WRITES);
+  succeeded(await paxosctlAt(cluster, cluster.indexes, ['put', 'last', 'the last value']));
   const leader = await cluster.leader();
   const survivor = (leader + 1) % 3;
   const status = await cluster.status(survivor);
-  await allOnDisk(cluster, 'value:4');
+  await allOnDisk(cluster, 'the last value');
   const running = await paxosctl(['recover', '--dir', cluster.directoryOf(survivor)]);
   assert.equal(running.code, 4);
   assert.match(running.error, /is in use by another process[^]*first stop all replicas of the old cluster/);
@@ -207,6 +216,7 @@ test('recover makes a new cluster of what is left of one without a quorum, and l
 
   const recovered = await RealCluster.start(t, 1, { directory: data, portBase });
   await assertKeys(recovered, 5);
+  assert.equal(await dumpCollections(recovered), collections);
   await assertNoRevisionComesAgain(recovered, done.revision ?? 0);
   await writeKeys(recovered, 6);
   assert.equal((await recovered.status(0))?.cluster, done.newCluster);

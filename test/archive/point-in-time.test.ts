@@ -142,18 +142,29 @@ test('random moments are restored with every key, after kills of leaders and of 
   assert.deepEqual(lasting((await observe(restored, 0))[1]), lasting(keys));
 });
 
-test('a value that passed through the log in pieces is restored from the log and from a backup', async (t) => {
+test('a large value and another database are restored from the log and from a backup', async (t) => {
   const cluster = await RealCluster.start(t, 1);
   const archive = archiveDirectory();
   const archiver = await RunningArchiver.start(t, cluster, ['--to', archive, '--keep', '1000']);
   await archiver.caughtUp();
   const value = randomBytes(12 * 2 ** 20).toString('latin1');
   assert.equal(await send(cluster, 0, [['SET', 'large', value]]), 'OK');
+  await send(cluster, 0, [
+    ['SELECT', '2'],
+    ['SET', 'job', 'queued'],
+  ]);
   const timeMs = Date.now() + 1;
   await eventually('that moment has passed', () => Date.now() > timeMs + 100);
-  await send(cluster, 0, [['SET', 'later', '1']]);
+  await send(cluster, 0, [['SWAPDB', '2', '5']]);
   await archiver.caughtUp();
   const { name } = (await archiver.backUp('after')).backups.at(-1) ?? assert.fail();
   for (const target of [{ timeMs }, { backup: name }])
     assert.ok((await replyAt(destinationAt(archive), target, 'GET', 'large')) === value);
+  const jobs =
+    "local jobs = {} for _, db in ipairs({2, 5}) do redis.call('select', db) jobs[#jobs + 1] = redis.call('get', 'job') end return jobs";
+  assert.deepEqual(await replyAt(destinationAt(archive), { timeMs }, 'EVAL_RO', jobs, '0'), ['queued', null]);
+  assert.deepEqual(await replyAt(destinationAt(archive), { backup: name }, 'EVAL_RO', jobs, '0'), [
+    null,
+    'queued',
+  ]);
 });

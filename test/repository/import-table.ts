@@ -107,6 +107,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/work/',
     'node/src/kv/declaration/',
     'node/src/kv/scope/',
+    'node/src/kv/keyspace/',
+    'node/src/kv/wrappers/internal-codes.ts',
     'node/src/kv/commands/support/random-choice.ts',
     'node/src/kv/wrappers/internal-codes.ts',
     'node/src/lua/',
@@ -118,6 +120,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/wrappers/',
     'node/src/kv/declaration/',
     'node/src/kv/commands/client-commands.ts',
+    'node/src/kv/commands/generic/copies.ts',
     'node/src/lua/budget.ts',
   ],
   'node/src/kv/commands/pubsub': [
@@ -141,6 +144,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/declaration/',
   ],
   'node/src/kv/execution': [
+    'node/src/kv/state/settings.ts',
     ...KV_BASICS,
     'type node/src/kv/eviction/',
     'node/src/kv/keyspace/',
@@ -167,6 +171,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/kv/',
     'type node/src/redis/',
     'node/src/kv/collections/',
+    'node/src/kv/limits.ts',
     'node/src/kv/state/definitions.ts',
     'node/src/kv/store-restorer.ts',
     'node/src/kv/heap/key-record.ts',

@@ -44,7 +44,9 @@ export class DatabaseCalls {
       : call('COPY', name, name, 'DB', this.#index(), 'REPLACE');
   }
 
-  /** Returns the commands of a transaction, sometimes with a `SELECT` or one of the writes above among them. */
+  /**
+   * Returns the commands of a transaction, sometimes with a `SELECT` or one of the writes above among them.
+   */
   vary(commands: readonly Call[], key: string): Call[] {
     if (!this.#isEnabled) return [...commands];
     return commands.flatMap((command) => {

@@ -203,8 +203,8 @@ export class NaiveStore {
   }
 
   /**
-   * Every key of database 0 with its value, deadline (undefined for none) and the revision of its last change, in key
-   * order.
+   * Every key of database 0 with its value, deadline (undefined for none) and the revision of its last
+   * change, in key order.
    */
   contents(): { key: string; value: string; deadlineMs: number | undefined; revision: number }[] {
     const keys = [...this.#database.entries.keys()].toSorted(compareBytes);

@@ -19,7 +19,7 @@ export const DATABASE_MUTANTS: readonly Mutant[] = [
   {
     name: 'journal covers one database',
     file: 'src/kv/database/databases.ts',
-    replace: 'this.#journal?.cover(database.storage);',
+    replace: 'if (this.#journal !== undefined) this.#cover(database.storage, this.#journal);',
     by: '',
     why: 'a rollback leaves the changes in other databases',
   },

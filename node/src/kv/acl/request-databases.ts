@@ -1,21 +1,18 @@
 /** Which databases a request uses, for the ACL rule `db=`. */
 import { destinationOfCopy } from '../commands/generic/copies.ts';
 import { categoriesOf, fullName, keysOfCommand } from './catalog.ts';
-import type { Request } from './selector.ts';
 
 /** Stands for every database. No list of databases includes it. */
 const ALL = -1;
 
 /** A malformed index yields a number that is either denied, or refused when the command is executed. */
-export function databasesOf({ name, args, prefix, database = 0 }: Request): readonly number[] {
+export function databasesOf(name: string, args: readonly string[], database: number): readonly number[] {
   if (name === 'flushall') return [ALL];
   if (name === 'select' || name === 'swapdb') return args.map(Number);
   if (name === 'move') return [database, Number(args[1])];
   if (name === 'copy') return [database, destinationOfCopy(args) ?? database];
   const usesKeys =
-    prefix !== undefined ||
-    categoriesOf(fullName(name, args)).includes('keyspace') ||
-    keysOfCommand(name, args).length > 0;
+    categoriesOf(fullName(name, args)).includes('keyspace') || keysOfCommand(name, args).length > 0;
   return usesKeys ? [database] : [];
 }
 

@@ -72,8 +72,8 @@ export function newUser(): UserRecord {
 }
 
 /**
- * Returns a copy of the user with all rules applied, or the error of the first that is wrong. The commands and
- * rules of later cluster versions are unknown.
+ * Returns a copy of the user with all rules applied, or the error of the first that is wrong. The commands
+ * and rules of later cluster versions are unknown.
  */
 export function withRules(
   before: UserRecord,

@@ -90,9 +90,11 @@ export class Selector {
     return this.#channels.some((glob) => matches(glob, channel, spend));
   }
 
-  #deniedDatabase(request: Request): number | undefined {
+  #deniedDatabase({ name, args, prefix, database = 0 }: Request): number | undefined {
     const allowed = this.#record.databases;
-    return allowed === undefined ? undefined : databasesOf(request).find((each) => !allowed.includes(each));
+    if (allowed === undefined) return undefined;
+    const used = prefix === undefined ? databasesOf(name, args, database) : [database];
+    return used.find((each) => !allowed.includes(each));
   }
 
   #allowsKey(key: string, needed: string, spend: Spend | undefined): boolean {

@@ -39,9 +39,9 @@ export class ActiveExpiry {
   }
 
   /**
-   * Deletes the keys and hash fields whose deadline is at or before the stamp, ordered by deadline, database and key,
-   * up to the equivalent of `keysMax` keys. Each key takes a revision, and so do the fields of one hash
-   * together. Returns the number of keys and fields that were deleted.
+   * Deletes the keys and hash fields whose deadline is at or before the stamp, ordered by deadline, database
+   * and key, up to the equivalent of `keysMax` keys. Each key takes a revision, and so do the fields of one
+   * hash together. Returns the number of keys and fields that were deleted.
    */
   expireDue(stampMs: number, keysMax: number): number {
     const steps = this.expireInSteps(stampMs, keysMax);

@@ -11,7 +11,6 @@ import type { OrderReader } from '../heap/id-order.ts';
 import { imageOf, type RecordImage } from '../heap/key-record.ts';
 import { UNMETERED } from '../work/element-meter.ts';
 import type { Records } from './records.ts';
-import type { DatabaseStorage } from './storage.ts';
 
 /**
  * Copies are kept in many small maps, because one large map blocks the event loop whenever it doubles (0.1 s
@@ -36,11 +35,18 @@ export type RecordSource = Pick<DatabaseView, 'next' | 'entriesOf'>;
 
 export type DatabaseContent = RecordSource & Pick<DatabaseView, 'header'>;
 
+/** The part of `DatabaseStorage` that a view uses. */
+interface ViewedStorage extends Pick<DatabaseHeader, 'index' | 'replacedAt'> {
+  readonly records: Records;
+  readonly openViews: DatabaseView[];
+  readonly closedViews: DatabaseView[];
+}
+
 export class DatabaseView {
   readonly header: DatabaseHeader;
   /** The store's revision when the view was opened. */
   readonly revision: number;
-  readonly #storage: DatabaseStorage;
+  readonly #storage: ViewedStorage;
   readonly #records: Records;
   readonly #reader: OrderReader;
   /** Maps the id of each record that has changed since to the id of its copy. */
@@ -53,7 +59,7 @@ export class DatabaseView {
   #isRead = false;
   #isClosed = false;
 
-  constructor(storage: DatabaseStorage, revision: number) {
+  constructor(storage: ViewedStorage, revision: number) {
     const { index, records, replacedAt } = storage;
     this.header = { index, keys: records.size, replacedAt };
     this.revision = revision;

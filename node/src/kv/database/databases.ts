@@ -38,6 +38,8 @@ export class Databases implements DatabaseDirectory {
   #all: readonly NumberedDatabase[] = [];
   #selected: NumberedDatabase;
   #journal: UndoJournal | undefined;
+  /** The databases that the journal covers. */
+  readonly #covered: DatabaseStorage[] = [];
 
   constructor(owner: DatabaseOwner, hashSeed: number) {
     this.#owner = owner;
@@ -83,7 +85,7 @@ export class Databases implements DatabaseDirectory {
   /** Returns a database. Its changes become part of the current transaction or script. */
   open(index: number): NumberedDatabase {
     const database = this.#byIndex.get(index) ?? this.#create(index);
-    this.#journal?.cover(database.storage);
+    if (this.#journal !== undefined) this.#cover(database.storage, this.#journal);
     return database;
   }
 
@@ -110,12 +112,20 @@ export class Databases implements DatabaseDirectory {
   /** Records all changes in the journal, until `endJournal`. */
   beginJournal(journal: UndoJournal): void {
     this.#journal = journal;
-    journal.cover(this.#selected.storage);
+    this.#cover(this.#selected.storage, journal);
   }
 
   endJournal(): void {
-    this.#journal?.detach();
+    for (const storage of this.#covered) storage.useJournal(undefined);
+    this.#covered.length = 0;
     this.#journal = undefined;
+  }
+
+  #cover(storage: DatabaseStorage, journal: UndoJournal): void {
+    if (storage.journal === journal) return;
+    storage.useJournal(journal);
+    journal.cover(storage);
+    this.#covered.push(storage);
   }
 
   swap(firstIndex: number, secondIndex: number): void {

@@ -5,13 +5,15 @@ import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../error-replies.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { databaseQuotaBytes, evictionSettingsOf } from '../state/eviction-settings.ts';
 import { effectiveQuotaBytes } from '../state/safe-quota.ts';
-import type { Databases } from './databases.ts';
 import { evictableKeys } from './evictable-keys.ts';
 import type { DatabaseStorage } from './storage.ts';
 
 interface QuotaOwner {
   readonly state: ClusterState;
-  readonly databases: Databases;
+  readonly databases: {
+    readonly usedBytes: number;
+    readonly all: readonly { readonly storage: DatabaseStorage }[];
+  };
 }
 
 export class Quota {

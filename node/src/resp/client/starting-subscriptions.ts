@@ -1,7 +1,7 @@
 /**
  * The subscriptions of one port that have been requested and wait for the replica to catch up. Some clients,
- * such as go-redis, do not wait for the confirmation before they publish on another connection. Redis executes
- * the two requests in the order of their arrival, so here the message waits for the subscription.
+ * such as go-redis, do not wait for the confirmation before they publish on another connection. Redis
+ * executes the two requests in the order of their arrival, so here the message waits for the subscription.
  */
 
 interface Start {

@@ -1,6 +1,6 @@
 /**
- * `SELECT`. The connection remembers the number, and names it in each later request. It needs the cluster only
- * for an index that this replica does not know, and inside a transaction.
+ * `SELECT`. The connection remembers the number, and names it in each later request. It needs the cluster
+ * only for an index that this replica does not know, and inside a transaction.
  */
 import { SELECT } from '../../kv/commands/internal/databases.ts';
 import { databaseCountOf } from '../../kv/state/settings.ts';

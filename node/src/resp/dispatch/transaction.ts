@@ -31,7 +31,10 @@ const WATCH_BYTES = 64;
 export interface Execution {
   /** Arguments of the internal command; undefined when the replica has nothing to do. */
   readonly args: string[] | undefined;
-  /** Whether the connection runs some commands itself, or changes its database. If so, later requests wait for the outcome. */
+  /**
+   * Whether the connection runs some commands itself, or changes its database. If so, later requests wait for
+   * the outcome.
+   */
   readonly local: boolean;
   /** Makes the client's reply from the outcome. */
   readonly finish: (outcome: ClientReply) => CommandResult;

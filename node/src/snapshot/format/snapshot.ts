@@ -9,7 +9,9 @@
  *
  *     header · marker · records … · elements … · marker · … · marker of database 0 · records … · deletions …
  *
- * After the header and after each marker, the kinds of the sections ascend. The end counts what came before it: chunks 6 · bytes 6 · items of all
+ * After the header and after each marker, the kinds of the sections ascend.
+ *
+ * The end counts what came before it: chunks 6 · bytes 6 · items of all
  * sections 6. Its checksum is the checksum of the whole snapshot.
  *
  * Snapshots are written and read one chunk at a time, each in a fraction of a millisecond, so that the caller

@@ -17,7 +17,10 @@ const CHANGE_BYTES = 160;
 export class DeferredChanges implements ChangeSink {
   readonly #listener: ChangeListener;
   #changes: Change[] = [];
-  /** Once the changes exceed the listener's limit, their values are dropped and only their keys remain, by database. */
+  /**
+   * Once the changes exceed the listener's limit, their values are dropped and only their keys remain, by
+   * database.
+   */
   #keys: Map<number, Set<string | undefined>> | undefined;
   #bytes = 0;
   #revision = 0;

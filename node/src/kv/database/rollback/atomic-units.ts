@@ -7,7 +7,6 @@ import type { AtomicUnitLimits } from '../../keyspace/keyspace.ts';
 import { agreedScriptMemory } from '../../state/script-memory.ts';
 import type { Quota } from '../quota.ts';
 import type { SharedParts } from '../shared-parts.ts';
-import type { Databases } from '../databases.ts';
 import { UndoJournal } from './undo-journal.ts';
 import { WORK_BUDGET_SETTING } from '../../limits.ts';
 import { settingOf } from '../../state/settings.ts';
@@ -23,7 +22,14 @@ interface OpenTransaction {
 }
 
 interface UnitOwner extends SharedParts {
-  readonly databases: Databases;
+  /** See `Databases`. */
+  readonly databases: {
+    readonly journal: UndoJournal | undefined;
+    readonly selected: { readonly storage: { readonly index: number } };
+    within<Result>(index: number, work: () => Result): Result;
+    beginJournal(journal: UndoJournal): void;
+    endJournal(): void;
+  };
 }
 
 export class AtomicUnits implements AtomicUnitLimits {

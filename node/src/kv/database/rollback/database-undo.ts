@@ -3,7 +3,6 @@ import { noteProgress } from '../../../liveness/progress-counter.ts';
 import { type KeyRecord, withValue } from '../../heap/key-record.ts';
 import type { StoredType } from '../../heap/value-type.ts';
 import type { Records } from '../records.ts';
-import type { DatabaseStorage } from '../storage.ts';
 import { textOf, type ValueCopies, type ValueCopy } from './value-copies.ts';
 
 export type RecordChange = 'value' | 'deadline' | 'removal';
@@ -19,8 +18,15 @@ interface KeptPage {
   readonly value: ValueCopy;
 }
 
+/** The part of `DatabaseStorage` that a rollback restores. */
+export interface RestoredStorage {
+  readonly records: Records;
+  expiredKeys: number;
+  replaceRecords(records: Records): void;
+}
+
 export class DatabaseUndo {
-  readonly storage: DatabaseStorage;
+  readonly #storage: RestoredStorage;
   /** The records at the start. A flush replaces them with new ones, which a rollback drops as a whole. */
   readonly records: Records;
   readonly #contentBytes: number;
@@ -33,8 +39,8 @@ export class DatabaseUndo {
   /** The previous content of each changed page, or undefined if the page is new. */
   #pages: Map<number, KeptPage | undefined> | undefined;
 
-  constructor(storage: DatabaseStorage, copies: ValueCopies) {
-    this.storage = storage;
+  constructor(storage: RestoredStorage, copies: ValueCopies) {
+    this.#storage = storage;
     this.records = storage.records;
     this.#contentBytes = storage.records.contentBytes;
     this.#expiredKeys = storage.expiredKeys;
@@ -47,7 +53,8 @@ export class DatabaseUndo {
   }
 
   undo(): void {
-    const { records, storage } = this;
+    const { records } = this;
+    const storage = this.#storage;
     const { heap } = records;
     for (const entry of this.#keys.toReversed()) {
       noteProgress();

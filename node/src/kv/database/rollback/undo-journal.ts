@@ -13,8 +13,7 @@ import type { StringPatch } from '../../keyspace/keyspace.ts';
 import type { Records } from '../records.ts';
 import type { LongStringRecord } from '../strings/long-string-record.ts';
 import { PIECE_BYTES } from '../strings/string-pieces.ts';
-import type { DatabaseStorage } from '../storage.ts';
-import { DatabaseUndo, type RecordChange } from './database-undo.ts';
+import { DatabaseUndo, type RecordChange, type RestoredStorage } from './database-undo.ts';
 import { ValueCopies } from './value-copies.ts';
 
 /** The memory that a created key takes in the journal and among the deferred changes, without its name. */
@@ -49,16 +48,9 @@ export class UndoJournal implements PageJournal {
     this.#revision = revision;
   }
 
-  /** Must be called before a database changes. Further calls for it have no effect. */
-  cover(storage: DatabaseStorage): void {
-    if (storage.journal === this) return;
-    storage.useJournal(this);
+  /** Must be called once for each database, before it changes. */
+  cover(storage: RestoredStorage): void {
     this.#databases.push(new DatabaseUndo(storage, this.#copies));
-  }
-
-  /** Stops recording. The caller must then commit or undo the changes. */
-  detach(): void {
-    for (const { storage } of this.#databases) storage.useJournal(undefined);
   }
 
   commit(): void {
