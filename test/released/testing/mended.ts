@@ -7,8 +7,15 @@ const STANDALONE =
   'a Redis that is no cluster refuses it, and clients that got an answer went on as if it were one';
 const SUPPORTED = 'it was refused, and is supported now';
 
+const DATABASES = {
+  'redis 4 SELECT 1': SUPPORTED,
+  'redis 67 DBSIZE': 'the program is in database 1 now, and has copied one of its keys to database 0',
+};
+
 export const MENDED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  '0.2.0': DATABASES,
   '0.1.0': {
+    ...DATABASES,
     'redis 128 ASKING': STANDALONE,
     'redis 154 CLIENT TRACKING ON': SUPPORTED,
     'redisCluster 154 CLIENT TRACKING ON': SUPPORTED,
