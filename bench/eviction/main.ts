@@ -18,11 +18,15 @@ import { redis } from '../systems/redis.ts';
 import { ALL_KEYS, FITTING_KEYS, measureHitRate, PLACES, ZIPF_EXPONENT } from './hit-rate.ts';
 import { measureWriteRate, WRITE_LOADS } from './write-rate.ts';
 
-const POLICIES = ['allkeys-lru', 'allkeys-lfu'];
-
 const SPECS: readonly OptionSpec[] = [
   { name: 'hits', help: 'measure only the hit rates, which takes two minutes' },
   { name: 'writes', help: 'measure only the write rates' },
+  {
+    name: 'policies',
+    value: 'LIST',
+    help: 'policies, separated by commas',
+    fallback: 'allkeys-lru,allkeys-lfu',
+  },
   { name: 'rounds', value: 'N', help: 'rounds of the write rates', fallback: '3' },
   ...HELP_OPTIONS,
 ];
@@ -33,7 +37,8 @@ const options = optionsOrExit(() => {
   const answer = line.helpOrVersion('paxoskv', 'Measures eviction: npm run bench:eviction -- [options]');
   if (answer !== undefined) return answer;
   const [hits, writes] = [line.has('hits'), line.has('writes')];
-  return { hits: hits || !writes, writes: writes || !hits, rounds: line.integer('rounds', 1, 100) };
+  const policies = line.text('policies')?.split(',') ?? [];
+  return { policies, hits: hits || !writes, writes: writes || !hits, rounds: line.integer('rounds', 1, 100) };
 });
 
 const dataFolder = path.join(import.meta.dirname, '../../data');
@@ -57,7 +62,7 @@ try {
 async function hitRates(): Promise<string> {
   await theirs.start(path.join(directory, theirs.name), 1);
   const rows = [['hit rate in %', 'PaxosKV', 'keys', 'Redis', 'keys', 'difference']];
-  for (const policy of POLICIES) {
+  for (const policy of options.policies) {
     for (const place of PLACES) {
       const rates = await Promise.all([
         measureHitRate(ours, policy, place),
@@ -73,7 +78,7 @@ async function hitRates(): Promise<string> {
 }
 
 async function writeRates(): Promise<string> {
-  const policies = ['noeviction', ...POLICIES, 'allkeys-random'];
+  const policies = ['noeviction', ...options.policies];
   const rows = [
     ['writes per second', 'no quota', ...policies.slice(1).flatMap((policy) => [policy, 'ratio'])],
   ];

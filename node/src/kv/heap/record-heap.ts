@@ -325,6 +325,11 @@ export class RecordHeap {
     slab.bytes.copy(target, position, start, start + (slab.words[word + VALUE_BYTES] as number));
   }
 
+  keyBytesOf(id: number): number {
+    const slab = this.#slabOf(id);
+    return slab.words[this.#unit * 2 + KEY_BYTES] as number;
+  }
+
   valueBytesOf(id: number): number {
     const slab = this.#slabOf(id);
     return slab.words[this.#unit * 2 + VALUE_BYTES] as number;

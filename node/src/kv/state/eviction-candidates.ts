@@ -1,5 +1,5 @@
 /**
- * The keys that the leader offers for eviction under LRU and LFU, best first. Only the leader's usage marks
+ * The keys that the leader offers for eviction under LRU and LFU. Only the leader's usage marks
  * can rank keys, so it puts a list at the front of a batch (`kv.evict`), and every replica takes its victims
  * from that list as the batch's writes need room. A list ends with its batch, so no snapshot contains one.
  */

@@ -2,7 +2,7 @@
  * Decides when the leader puts `kv.evict` at the front of a batch. The command brings the candidates that the
  * batch's writes may need under LRU and LFU, and pays for evicting what earlier writes have left over.
  */
-import { coldestKeys } from '../../kv/eviction/coldest-keys.ts';
+import { ColdKeySweep } from '../../kv/eviction/cold-key-sweep.ts';
 import { exceededLimits, excessBytes, groupsUnder } from '../../kv/eviction/eviction-limits.ts';
 import { BACKLOG_KEYS_MAX } from '../../kv/eviction/evictor.ts';
 import { RandomNumbers } from '../../kv/eviction/random-numbers.ts';
@@ -27,16 +27,14 @@ interface UnappliedBatch {
 /** It belongs to one leadership. */
 export class EvictionProposer {
   readonly #applier: Pick<Applier, 'store' | 'applied'>;
-  readonly #random: RandomNumbers;
+  readonly #sweep: ColdKeySweep;
   /** Oldest first. The size of the data does not include these batches yet. */
   readonly #unapplied: UnappliedBatch[] = [];
   #unappliedBytes = 0;
-  /** The candidates of those batches, which later ones cannot count on. */
-  readonly #taken = new Set<number>();
 
   constructor(applier: Pick<Applier, 'store' | 'applied'>) {
     this.#applier = applier;
-    this.#random = new RandomNumbers(applier.applied);
+    this.#sweep = new ColdKeySweep(new RandomNumbers(applier.applied));
   }
 
   /** Returns the command for a batch with these bundles of clients, if it needs one. See `workExpected`. */
@@ -71,10 +69,7 @@ export class EvictionProposer {
       const bytes = Math.max(0, excess) + Math.min(growthBytes, excess + this.#unappliedBytes + growthBytes);
       const groups = groupsUnder(store, limit).filter(({ policy }) => usageKindOf(policy) !== undefined);
       const share = Math.ceil(keysMax / limits.length / groups.length);
-      for (const group of groups)
-        lists.push(
-          coldestKeys(group, { bytes, keysMax: share, samples, taken: this.#taken, random: this.#random }),
-        );
+      for (const group of groups) lists.push(this.#sweep.take(group, { bytes, keysMax: share, samples }));
     }
     return lists.length === 1 ? (lists[0] as Candidate[]) : lists.flat();
   }
@@ -83,7 +78,7 @@ export class EvictionProposer {
     while ((this.#unapplied[0]?.slot ?? Infinity) <= this.#applier.applied) {
       const { growthBytes, candidates } = this.#unapplied.shift() as UnappliedBatch;
       this.#unappliedBytes -= growthBytes;
-      for (const { createSequence } of candidates) this.#taken.delete(createSequence);
+      this.#sweep.release(candidates, this.#applier.store.databases);
     }
     // The estimates have fractions, whose rounding errors would add up.
     if (this.#unapplied.length === 0) this.#unappliedBytes = 0;
