@@ -43,9 +43,10 @@ testAlerts('capacity', [
       {
         series: ofReplica(0, 'paxoskv_data_bytes'),
         well: 500 * MIB,
-        fault: { is: 860 * MIB },
-        below: { is: 850 * MIB },
+        fault: { is: 960 * MIB },
+        below: { is: 950 * MIB },
       },
+      { series: ofReplica(0, 'paxoskv_data_evictable_bytes'), well: 100 * MIB },
     ],
     labels: CLUSTER_LABELS,
     summary: 'The data of shop/demo-peers has nearly reached its quota',

@@ -30,7 +30,8 @@ export const RECORDING_RULES: readonly RecordingRule[] = [
   { record: 'paxoskv:disk_free:ratio', expr: 'paxoskv_disk_free_bytes / paxoskv_disk_size_bytes' },
   {
     record: 'paxoskv:data_quota:ratio',
-    expr: `max by (namespace, job, paxoskv_dev_cluster) (paxoskv_data_bytes / (paxoskv_data_quota_bytes > 0) ${AT_LEADER})`,
+    // A cache is meant to be full. Older releases have no metric for what can be evicted.
+    expr: `max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes - paxoskv_data_evictable_bytes or paxoskv_data_bytes) / (paxoskv_data_quota_bytes > 0) ${AT_LEADER})`,
   },
   { record: 'paxoskv:data_of_memory:ratio', expr: 'paxoskv_data_bytes / paxoskv_memory_limit_bytes' },
   // Of releases that kept the data in the heap; somebody's own rules may use it.

@@ -17,7 +17,7 @@ groups:
       - record: paxoskv:disk_free:ratio
         expr: paxoskv_disk_free_bytes / paxoskv_disk_size_bytes
       - record: paxoskv:data_quota:ratio
-        expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_data_bytes / (paxoskv_data_quota_bytes > 0) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
+        expr: max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes - paxoskv_data_evictable_bytes or paxoskv_data_bytes) / (paxoskv_data_quota_bytes > 0) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
       - record: paxoskv:data_of_memory:ratio
         expr: paxoskv_data_bytes / paxoskv_memory_limit_bytes
       - record: paxoskv:data_of_heap:ratio

@@ -52,6 +52,11 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
     'Size of the data as the quota counts it: keys, values and overhead',
     (status) => status.data.bytes,
   ],
+  [
+    'paxoskv_data_evictable_bytes',
+    'Estimated part of the data that eviction policies could delete to make room',
+    (status) => status.data.evictableBytes,
+  ],
   ['paxoskv_data_quota_bytes', 'The data quota in effect; 0 without one', (status) => status.data.quotaBytes],
   [
     'paxoskv_data_safe_quota_bytes',

@@ -142,6 +142,8 @@ export interface PeerStatus {
 export interface DataStatus {
   /** The estimated memory of keys and values. It is equal on all replicas at the same slot. */
   readonly bytes: number;
+  /** The estimated part of `bytes` that eviction could free. */
+  readonly evictableBytes: number;
   /** The quota for `bytes` that is in effect, or 0 if there is none. */
   readonly quotaBytes: number;
   /** The quota of `maxmemory` or `--data-quota`, or 0 if there is none. */

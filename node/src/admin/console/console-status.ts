@@ -10,7 +10,10 @@ import type { Latencies, Latency } from './latency-meter.ts';
 import type { RecentEvent } from './recent-events.ts';
 
 export interface ConsoleStatus extends ReplicaStatus {
-  readonly data: Pick<DataStatus, 'bytes' | 'quotaBytes' | 'diskFull'>;
+  readonly data: Pick<DataStatus, 'bytes' | 'quotaBytes' | 'diskFull'> & {
+    /** Older releases do not report it. */
+    readonly evictableBytes?: number;
+  };
   /** Undefined until the replica has measured for a second or two. */
   readonly latencies: Latencies | undefined;
   /** How long the log's present write has taken; 0 while there is none. */
@@ -45,6 +48,7 @@ export function parseConsoleStatus(answer: unknown): ConsoleStatus {
       bytes: data.number('bytes'),
       quotaBytes: data.number('quotaBytes'),
       diskFull: data.boolean('diskFull'),
+      ...(data.has('evictableBytes') ? { evictableBytes: data.number('evictableBytes') } : {}),
     },
     latencies: fields.has('latencies') ? parseLatencies(fields.object('latencies')) : undefined,
     writeUnderWayMs: fields.number('writeUnderWayMs'),

@@ -168,8 +168,8 @@ const CASES: readonly (readonly [string, World, Finding['level'], string, string
     'The data quota is used up (100 %). The cluster refuses writes that add data; reads and deletes still work.',
   ],
   [
-    'the quota is nearly used up',
-    withAsked(answer(A, { data: { bytes: 93, quotaBytes: 100, diskFull: false } })),
+    'the quota is nearly used up by keys that cannot be evicted',
+    withAsked(answer(A, { data: { bytes: 100, evictableBytes: 7, quotaBytes: 100, diskFull: false } })),
     'warning',
     'quota-nearly-used-up',
     '93 % of the data quota is used.',

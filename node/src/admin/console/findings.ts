@@ -147,7 +147,9 @@ function diskFull({ leader }: ClusterView): Finding[] {
 }
 
 function quotaReached({ here, leader }: ClusterView): Finding[] {
-  const { bytes, quotaBytes } = leader?.status?.data ?? here.data;
+  const { bytes: allBytes, evictableBytes = 0, quotaBytes } = leader?.status?.data ?? here.data;
+  // A cache is meant to be full.
+  const bytes = allBytes - evictableBytes;
   if (quotaBytes === 0 || bytes < quotaBytes * QUOTA_SHARE_NOTABLE) return [];
   const isUsedUp = bytes >= quotaBytes;
   const share = `${Math.floor((bytes / quotaBytes) * 100)} %`;

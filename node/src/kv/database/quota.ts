@@ -41,6 +41,16 @@ export class Quota {
     return this.#owner.databases.all.some(({ storage }) => this.#canEvictFrom(storage));
   }
 
+  /** An estimate of the data that eviction could free. It assumes that keys with a deadline have average size. */
+  get evictableBytes(): number {
+    let bytes = 0;
+    for (const { storage } of this.#owner.databases.all) {
+      const keys = evictableKeys(this.#state.definitions, storage);
+      if (keys > 0) bytes += Math.floor((storage.usedBytes * keys) / storage.records.size);
+    }
+    return bytes;
+  }
+
   /**
    * How much a database may grow at most under its own quota and that of the store, if eviction makes room
    * afterwards. It is infinite if there is no quota.

@@ -8,6 +8,7 @@ import type { DatabaseStatus, DataStatus, ReplicaStatus } from '../replica-api.t
 export function dataStatus({ state, quota }: Store): DataStatus {
   return {
     bytes: quota.usedBytes,
+    evictableBytes: quota.evictableBytes,
     quotaBytes: effectiveQuotaBytes(state),
     configuredQuotaBytes: configuredQuotaBytes(state),
     safeQuotaBytes: loggedSafeQuota(state)?.bytes ?? 0,
