@@ -50,6 +50,11 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     replace: '[...logged.names(kind), ...this.#live.names(kind)]',
     by: 'this.#live.names(kind)',
     why: 'a new leader leaves the names that have lost their last subscriber',
+    // The name must stay without subscribers until the end of the run.
+    seenBy: {
+      file: 'src/replica/writes/subscriber-count-proposer.test.ts',
+      name: 'a new leadership corrects what is in the log, and removes names before it adds any',
+    },
   },
   {
     name: 'cache kept across a snapshot of a peer',
