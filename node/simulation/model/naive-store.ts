@@ -480,8 +480,6 @@ export class NaiveStore {
         );
       case 'kv.script.flush':
         return this.scripts.flush();
-      case 'kv.subscribers':
-        return this.scripts.subscribers.update(args);
       case 'kv.scriptmemory':
         return this.scripts.setBudget(Number(key));
       case 'kv.safequota':
@@ -499,6 +497,7 @@ export class NaiveStore {
   #executeNewer({ name, args }: NaiveCommand, nowMs: number): Reply {
     const [key = '', second = '', third = ''] = args;
     if (name === 'kv.evict') return OK;
+    if (name === 'kv.subscribers') return this.scripts.subscribers.update(args);
     if (name === 'kv.config.set') return this.eviction.configure(args);
     if (DATABASE_COMMANDS.includes(name)) return this.#executeOnDatabases(name, args);
     const entry = this.#find(key);
