@@ -86,3 +86,20 @@ test('eviction on three replicas', async (suite) => {
     await cluster.assertSameState();
   });
 });
+
+test('a cache without maxmemory evicts at the safe quota, for values of any size', async (t) => {
+  const cluster = await RealCluster.start(t, 1, { memoryLimit: '256MiB' });
+  const { connection } = await PushClient.open(t, cluster.address(0).redisPort);
+  await connection.ask('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru');
+  // Together these take 48 MB, and the safe quota is 36 MiB.
+  const replies: unknown[] = [];
+  const [small, large] = ['v'.repeat(20_000), 'v'.repeat(4_000_000)];
+  for (let first = 0; first < 1_000; first += 100)
+    replies.push(
+      ...(await connection.pipeline(keys('small', first, first + 100).map((key) => ['SET', key, small]))),
+    );
+  for (const key of keys('large', 0, 7)) replies.push(await connection.ask('SET', key, large));
+  assert.deepEqual(new Set(replies), new Set(['+OK\r\n']));
+  assert.equal(await connection.ask('EXISTS', ...keys('large', 0, 7)), ':7\r\n');
+  assert.ok(Number((await connection.ask('DBSIZE'))?.slice(1)) < 500);
+});

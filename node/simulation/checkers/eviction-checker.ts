@@ -89,8 +89,9 @@ export class EvictionChecker {
   }
 }
 
+const ignore = (): void => undefined;
+
 function evictionListener(evicted: Map<number, Eviction>): ChangeListener {
-  const ignore = (): void => undefined;
   return {
     revisionBytesMax: Infinity,
     forgottenThrough: Infinity,

@@ -10,6 +10,13 @@ export const EVICTION_MUTANTS: readonly Mutant[] = [
     why: 'EvictionIsChosen: a cache evicts the jobs of a queue',
   },
   {
+    name: 'eviction: every database has to make room',
+    file: 'src/kv/eviction/eviction-limits.ts',
+    replace: 'if (evictableKeys(state.definitions, database.storage) === 0) continue;',
+    by: 'if (database.storage.records.size === 0) continue;',
+    why: 'EvictionIsChosen: a database with noeviction loses keys when a cache fills the store',
+  },
+  {
     name: 'eviction: victims drawn from local state',
     file: 'src/kv/eviction/evictor.ts',
     replace: 'new RandomNumbers(store.state.revision)',

@@ -1,5 +1,6 @@
 /** Implements `Keyspace` for one database: it hides expired keys, and charges the work of each operation. */
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
+import { COUNTER_INITIAL } from '../heap/usage-marks.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import type {
   AtomicUnitLimits,
@@ -130,7 +131,11 @@ export class Database implements Keyspace {
   }
 
   usageOf({ id }: KeyRecord): number | undefined {
-    return this.#scripts.isReading ? this.#storage.records.usage?.usageOf(id) : undefined;
+    if (!this.#scripts.isReading) return undefined;
+    // After a flush or a change of policy, the marks begin at the end of the batch.
+    return (
+      this.#storage.records.usage?.usageOf(id) ?? (this.evictionPolicy.endsWith('-lfu') ? COUNTER_INITIAL : 0)
+    );
   }
 
   pinStrings(keys: readonly string[]): PinnedStrings {

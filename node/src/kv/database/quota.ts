@@ -41,7 +41,7 @@ export class Quota {
     return this.#owner.databases.all.some(({ storage }) => this.#canEvictFrom(storage));
   }
 
-  /** An estimate of the data that eviction could free. It assumes that keys with a deadline have average size. */
+  /** Estimates the data that eviction could free, as if keys with a deadline had the average size. */
   get evictableBytes(): number {
     let bytes = 0;
     for (const { storage } of this.#owner.databases.all) {

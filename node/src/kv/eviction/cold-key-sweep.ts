@@ -133,7 +133,7 @@ export class ColdKeySweep {
     return true;
   }
 
-  /** Returns the coldest keys of a random sample that are not taken, the coldest and then the oldest first. */
+  /** Returns the coldest keys of a random sample that are not taken, the coldest first. */
   #coldSample({ databases }: EvictionGroup, needsDeadline: boolean, samples: number): SampledKey[] {
     const sizeOf = ({ expiring, size }: Records): number => (needsDeadline ? expiring : size);
     const keys = databases.reduce((sum, { storage }) => sum + sizeOf(storage.records), 0);

@@ -27,7 +27,7 @@ const MINUTE_MS = 60_000;
 const MINUTES_MASK = 0xff_ffff;
 const COUNTER_MAX = 255;
 /** These are the defaults of Redis, so that `OBJECT FREQ` has the same scale. */
-const COUNTER_INITIAL = 5;
+export const COUNTER_INITIAL = 5;
 const LOG_FACTOR = 10;
 
 /** Replicas estimate log time separately, so a mark may be up to this many units in the future. */

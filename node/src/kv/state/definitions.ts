@@ -148,6 +148,8 @@ export class Definitions {
    */
   derived<Value>(kind: DefinitionKind, derive: Derive<Value>): Value {
     const { derived, texts } = this.#tables[kind];
+    const known = derived.get(derive);
+    if (known !== undefined) return known as Value;
     if (!derived.has(derive)) derived.set(derive, derive(texts));
     return derived.get(derive) as Value;
   }

@@ -98,9 +98,9 @@ for (const [policy, use] of [
     cache.fill('k', 0, 1_000, TTL);
     for (let round = 0; round < 10; round += 1) {
       cache.nowMs += 200;
-      if (use === 'write') cache.fill('k', 0, 100, ' XX');
       const store = use === 'read' ? cache.store : cache.followerStore;
-      for (let key = 0; key < 100 && use !== 'write'; key += 1) cache.read(`GET k${key}`, store);
+      if (use === 'write') cache.fill('k', 0, 100, ' XX');
+      else for (let key = 0; key < 100; key += 1) cache.read(`GET k${key}`, store);
       cache.store.usage.merge(cache.followerStore.usage.takeHints(), cache.nowMs);
       cache.fill('k', 1_000 + round * 200, 1_200 + round * 200, TTL);
     }
@@ -233,6 +233,7 @@ test('OBJECT IDLETIME counts from the last use, which an inspection is not', () 
 test('OBJECT FREQ grows logarithmically, and loses 1 in each idle minute', () => {
   const cache = cacheOf(100, 'allkeys-lfu');
   cache.write('SET a 1');
+  assert.deepEqual(cache.write('FLUSHALL', 'SET a 1', 'OBJECT FREQ a'), [OK, OK, 5]);
   assert.equal(cache.read('OBJECT FREQ a'), 5);
   for (let count = 0; count < 1_000; count += 1) cache.read('GET a');
   // The manual of Redis gives 18 for a thousand hits.
