@@ -69,6 +69,7 @@ export const LOGGED_REQUESTS: readonly string[] = requests(`
   kv.acl.setuser SETUSER user on nopass +@all $PATTERNS ~[ehkn]*; kv.acl.setuser SETUSER user -get +get
   kv.as user - #EXISTS $NAMES; kv.as user - #SET $KEY $A; kv.as.read user - #EVALSHA_RO $SHA 0
   kv.as user - #EVAL $READER 1 hash:many; kv.as user - #kv.exec 0 0 500*(#SET,2,new,v)
+  kv.in 1 #SET $KEY $A; kv.in 1 #kv.exec 0 0 500*(#SET,2,new,v); kv.in.read 1 #EXISTS $NAMES; kv.select 1
   kv.user.manage absent ''; kv.acl.deluser DELUSER user $NAMES
 
   kv.subscribers $SUBSCRIBERS; kv.subscribers shard $A 1; EVAL $PUBLISHER 0 c1; EVAL $PUBLISHER 0 $KEY
