@@ -70,6 +70,16 @@ test('numbered databases', async (t) => {
     await two.client('TRACKING', 'OFF');
   });
 
+  await t.test('the cluster port keeps its keys in database 0', async () => {
+    const client = new Redis(cluster.address(await cluster.leader()).clusterPort);
+    t.after(() => client.disconnect());
+    for (const line of ['SELECT 1', 'MOVE c 1', 'COPY c c DB 1', 'SWAPDB 0 1']) {
+      const [name = '', ...args] = line.split(' ');
+      await assert.rejects(client.call(name, ...args), /is not allowed in cluster mode/);
+    }
+    client.disconnect();
+  });
+
   await t.test('a session takes the same command in another database for another request', async () => {
     const session = (await one.call('PXKV.SESSION', 'OPEN')) as string;
     const once = (client: Redis) => client.call('PXKV.ONCE', session, 1, 'INCR', 'n');

@@ -30,7 +30,7 @@ compareWith('Valkey', 'numbered databases', [
   ...['WATCH t', 'SWAPDB 2 3', 'MULTI', 'SELECT 4', 'EXEC', 'GET t'],
   script("redis.call('select', 15) return redis.call('get', 'n')"),
   script("return redis.pcall('select', 16)"),
-  ...['GET t', 'RESET', 'GET k', 'FLUSHALL', 'SELECT 15', 'DBSIZE', 'SELECT 0'],
+  ...['GET t', 'MEMORY USAGE k', 'RESET', 'GET k', 'FLUSHALL', 'SELECT 15', 'DBSIZE', 'SELECT 0'],
 ]);
 
 compareWith('Valkey', 'the ACL rule db=', [

@@ -120,7 +120,6 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/wrappers/',
     'node/src/kv/declaration/',
     'node/src/kv/commands/client-commands.ts',
-    'node/src/kv/commands/generic/copies.ts',
     'node/src/lua/budget.ts',
   ],
   'node/src/kv/commands/pubsub': [

@@ -168,7 +168,10 @@ export const KEYS_SLICE = 4096;
 /** The work of copying the longest possible string. */
 export const COPY_WORK_MAX = STRING_BYTES_MAX / COPIED_BYTES;
 
-/** The number of databases is a setting. Each database in use adds some nanoseconds to every write. */
+/** A flush creates empty indexes, and the undo journal of a script keeps the previous ones. */
+export const FLUSH_OVERHEAD_BYTES = 128 * 1024;
+
+/** The number of databases is a setting. Each one with keys takes 90 KB that the data size does not count. */
 export const DATABASES_SETTING = 'databases';
 export const DATABASES_DEFAULT = 16;
 export const DATABASES_MAX = 1024;

@@ -100,3 +100,8 @@ export function channelsOfCommand(name: string, args: readonly string[]): readon
 export function optionWithKeyPattern(name: string, args: readonly string[]): string | undefined {
   return DECLARED.get(name)?.optionWithKeyPattern?.(args);
 }
+
+/** See `Declaration.targetDatabase`. */
+export function targetDatabaseOf(name: string, args: readonly string[]): number | undefined {
+  return DECLARED.get(name)?.targetDatabase?.(args);
+}

@@ -1,6 +1,5 @@
 /** Which databases a request uses, for the ACL rule `db=`. */
-import { destinationOfCopy } from '../commands/generic/copies.ts';
-import { categoriesOf, fullName, keysOfCommand } from './catalog.ts';
+import { categoriesOf, fullName, keysOfCommand, targetDatabaseOf } from './catalog.ts';
 
 /** Stands for every database. No list of databases includes it. */
 const ALL = -1;
@@ -9,8 +8,8 @@ const ALL = -1;
 export function databasesOf(name: string, args: readonly string[], database: number): readonly number[] {
   if (name === 'flushall') return [ALL];
   if (name === 'select' || name === 'swapdb') return args.map(Number);
-  if (name === 'move') return [database, Number(args[1])];
-  if (name === 'copy') return [database, destinationOfCopy(args) ?? database];
+  const target = targetDatabaseOf(name, args);
+  if (target !== undefined) return [database, target];
   const usesKeys =
     categoriesOf(fullName(name, args)).includes('keyspace') || keysOfCommand(name, args).length > 0;
   return usesKeys ? [database] : [];

@@ -260,3 +260,44 @@ test('the number of databases can change, but not so that keys are out of reach'
   assert.equal(configure('1'), OK);
   assert.deepEqual(call(caller, 1, 'GET k'), OUT_OF_RANGE);
 });
+
+test('a transaction cannot remove its own database', () => {
+  const caller = new Caller();
+  const commands = [queued(['SELECT', '5']), { code: 512, args: ['SET', 'databases', '2'] }];
+  const replies = execute(caller, 0, { code: INTERNAL.exec, args: encodeTransaction([], 0, commands) });
+  assert.match(((replies as Reply[])[1] as ErrorReply).message, /has selected database 5/);
+});
+
+test('the memory budget of a script counts each database that it flushes', () => {
+  const roundsOf = (databases: number): number => {
+    const caller = new Caller();
+    const logged: string[] = [];
+    caller.store.scripts.onLog = (line) => logged.push(line);
+    const fill = `for db = 0, ${databases - 1} do redis.call('select', db) redis.call('set', 'k', 1) end`;
+    const reply = caller.words(
+      'EVAL',
+      `while true do ${fill} redis.call('flushall') redis.log(redis.LOG_WARNING, 'x') end`,
+      '0',
+    );
+    assert.match((reply as ErrorReply).message, /ran out of its budget of \d+ bytes/);
+    return logged.length;
+  };
+  const rounds = roundsOf(16);
+  assert.ok(rounds > 0 && rounds < roundsOf(1) / 10);
+});
+
+test('a script checks the quota of the database into which it moves or copies a key', () => {
+  const caller = new Caller();
+  caller.call('SET a 1');
+  call(caller, 1, `SET large ${'x'.repeat(2_000)}`);
+  execute(caller, 0, { code: 512, args: ['SET', 'db1-maxmemory', '1000'] });
+  const run = (database: number, words: string): Reply =>
+    execute(
+      caller,
+      database,
+      queued(['EVAL', `local r = redis.pcall(${words}) return type(r) == 'table' and r.err or r`, '0']),
+    );
+  assert.match(run(0, "'move', 'a', 1") as string, /^OOM/);
+  assert.match(run(0, "'copy', 'a', 'a', 'db', 1") as string, /^OOM/);
+  assert.deepEqual([run(1, "'copy', 'large', 'copy', 'db', 2"), run(1, "'move', 'large', 2")], [1, 1]);
+});

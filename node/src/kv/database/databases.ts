@@ -6,6 +6,7 @@
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { DatabaseDirectory, Keyspace } from '../keyspace/keyspace.ts';
+import { FLUSH_OVERHEAD_BYTES } from '../limits.ts';
 import { databaseCountOf } from '../state/settings.ts';
 import { Database } from './database.ts';
 import type { Quota } from './quota.ts';
@@ -13,7 +14,8 @@ import { RecordWriter } from './record-writer.ts';
 import type { AtomicUnits } from './rollback/atomic-units.ts';
 import type { UndoJournal } from './rollback/undo-journal.ts';
 import type { SharedParts } from './shared-parts.ts';
-import { DatabaseStorage } from './storage.ts';
+import { RecordTotals } from './records.ts';
+import { dataBytes, DatabaseStorage } from './storage.ts';
 
 export interface NumberedDatabase {
   readonly storage: DatabaseStorage;
@@ -35,6 +37,7 @@ export class Databases implements DatabaseDirectory {
   readonly #owner: DatabaseOwner;
   readonly #hashSeed: number;
   readonly #byIndex = new Map<number, NumberedDatabase>();
+  readonly #totals = new RecordTotals();
   #all: readonly NumberedDatabase[] = [];
   #selected: NumberedDatabase;
   #journal: UndoJournal | undefined;
@@ -66,15 +69,12 @@ export class Databases implements DatabaseDirectory {
 
   /** The number of keys in all databases. */
   get size(): number {
-    return this.#all.reduce((sum, { storage }) => sum + storage.records.size, 0);
+    return this.#totals.keys;
   }
 
   /** The sum of `DatabaseStorage.usedBytes`. */
   get usedBytes(): number {
-    const all = this.#all;
-    let bytes = 0;
-    for (let at = 0; at < all.length; at += 1) bytes += (all[at] as NumberedDatabase).storage.usedBytes;
-    return bytes;
+    return dataBytes(this.#totals.keys, this.#totals.contentBytes, this.#owner.state.agreedVersion);
   }
 
   /** Defined while a transaction or a script runs. */
@@ -147,8 +147,13 @@ export class Databases implements DatabaseDirectory {
 
   clear(): void {
     // Clients that cache keys are told of a flush even if there was nothing to delete.
-    for (const { storage } of this.#all)
-      if (storage.index === 0 || storage.records.size > 0) this.keyspaceOf(storage.index).clear();
+    this.keyspaceOf(0).clear();
+    for (const { storage } of this.#all) {
+      if (storage.records.size === 0) continue;
+      // The command itself accounts for one database.
+      if (this.#journal !== undefined) this.#journal.overheadBytes += FLUSH_OVERHEAD_BYTES;
+      this.keyspaceOf(storage.index).clear();
+    }
   }
 
   /** The contents stay where they are, so that open views, paused reads and the journal are not affected. */
@@ -162,7 +167,7 @@ export class Databases implements DatabaseDirectory {
 
   #create(index: number): NumberedDatabase {
     const owner = this.#owner;
-    const storage = new DatabaseStorage(owner, index, this.#hashSeed);
+    const storage = new DatabaseStorage(owner, index, this.#totals, this.#hashSeed);
     const writer = new RecordWriter(owner, storage, owner.units);
     const keyspace = new Database(owner, storage, writer, owner.quota, owner.units, this);
     const database = { storage, writer, keyspace };

@@ -29,6 +29,12 @@ const PREFETCH_KEYS_MIN = 20_000;
 
 const NONE = -1;
 
+/** The sizes of several `Records` together. */
+export class RecordTotals {
+  keys = 0;
+  contentBytes = 0;
+}
+
 export class Records {
   readonly heap = new RecordHeap();
   readonly pageHistory = new PageHistory(this.heap);
@@ -56,6 +62,7 @@ export class Records {
   /** The hashes in which only fields have a deadline. The volatile eviction policies must not find them. */
   readonly #fieldExpiry = new ExpiryHeap(this.heap);
   #contentBytes = 0;
+  #totals = new RecordTotals();
   /** The highest creation sequence number so far, and its value when the newest reader was opened. */
   #newestSequence = 0;
   #newestSequenceRead = 0;
@@ -128,6 +135,20 @@ export class Records {
 
   #expiryOf(expiresAtMs: number): ExpiryHeap {
     return expiresAtMs === 0 ? this.#fieldExpiry : this.#expiry;
+  }
+
+  /** Takes these records out of the totals that have included them so far, and adds them to others. */
+  countIn(totals: RecordTotals): void {
+    this.#totals.keys -= this.size;
+    this.#totals.contentBytes -= this.#contentBytes;
+    this.#totals = totals;
+    totals.keys += this.size;
+    totals.contentBytes += this.#contentBytes;
+  }
+
+  #grow(bytes: number): void {
+    this.#contentBytes += bytes;
+    this.#totals.contentBytes += bytes;
   }
 
   /** Returns −1 if there is no such key. */
@@ -227,7 +248,8 @@ export class Records {
     if (createSequence > this.#newestSequence) this.#newestSequence = createSequence;
     this.byKey.add(key, id);
     this.byCreation.add(createSequence, id);
-    this.#contentBytes += key.length + valueBytes;
+    this.#totals.keys += 1;
+    this.#grow(key.length + valueBytes);
     if (expiresAtMs !== 0) this.#expiry.place(id, expiresAtMs);
     this.usage?.noteCreated(id);
     return id;
@@ -235,7 +257,7 @@ export class Records {
 
   /** Accounts for a change in the size of elements that are stored outside of their collection's value. */
   addElementBytes(bytes: number): void {
-    this.#contentBytes += bytes;
+    this.#grow(bytes);
   }
 
   /** Schedules a subtree of a sequence to be freed. That happens in steps, because it may have many pages. */
@@ -269,7 +291,8 @@ export class Records {
     this.#openId = NONE;
     this.#count(this.heap.typeOf(id), -1);
     const bytes = key.length + this.heap.valueBytesOf(id);
-    this.#contentBytes -= bytes;
+    this.#totals.keys -= 1;
+    this.#grow(-bytes);
     this.pageHistory.keepIfPinned(id);
     this.pageHistory.noteDeleted(bytes + RECORD_BYTES);
     this.#index.remove(id, this.heap.hashOf(id));
@@ -309,12 +332,12 @@ export class Records {
 
   setValue(id: number, value: string): void {
     if (id === this.#openId) this.#openValue = value;
-    this.#contentBytes += value.length - this.heap.valueBytesOf(id);
+    this.#grow(value.length - this.heap.valueBytesOf(id));
     this.heap.setValue(id, value);
   }
 
   append(id: number, tail: string): void {
-    this.#contentBytes += tail.length;
+    this.#grow(tail.length);
     this.heap.append(id, tail);
   }
 

@@ -18,12 +18,17 @@ import type { DeletionHistory } from './deletion-history.ts';
 import type { DatabaseView } from './database-view.ts';
 import { qualifiedKey } from '../keyspace/qualified-key.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
-import { Records } from './records.ts';
+import { Records, RecordTotals } from './records.ts';
 import type { SharedParts } from './shared-parts.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { storedValueOf } from './strings/string-pieces.ts';
 import type { UndoJournal } from './rollback/undo-journal.ts';
 import { OLDER_RECORD_BYTES, RECORD_BYTES } from '../limits.ts';
+
+/** Estimates the memory of keys whose names and values have this size. It is the same on every replica. */
+export function dataBytes(keys: number, contentBytes: number, agreedVersion: number): number {
+  return contentBytes + keys * (agreedVersion < SINCE.smallRecords ? OLDER_RECORD_BYTES : RECORD_BYTES);
+}
 
 export class DatabaseStorage {
   /** The number of the database. `SWAPDB` exchanges the numbers of two. */
@@ -37,17 +42,20 @@ export class DatabaseStorage {
   readonly closedViews: DatabaseView[] = [];
   readonly #state: ClusterState;
   readonly #deletions: DeletionHistory;
+  readonly #totals: RecordTotals;
   readonly #hashSeed: number;
   #records: Records;
   #pages: Pages;
   #journal: UndoJournal | undefined;
 
-  constructor({ state, deletions }: SharedParts, index: number, hashSeed: number) {
+  constructor({ state, deletions }: SharedParts, index: number, totals: RecordTotals, hashSeed: number) {
+    this.#totals = totals;
     this.index = index;
     this.#deletions = deletions;
     this.#state = state;
     this.#hashSeed = hashSeed;
     this.#records = new Records(hashSeed);
+    this.#records.countIn(totals);
     this.#pages = this.#pagesOf(this.#records);
   }
 
@@ -63,8 +71,7 @@ export class DatabaseStorage {
 
   /** An estimate of the memory that the keys take. It is the same on every replica. */
   get usedBytes(): number {
-    const recordBytes = this.#state.agreedVersion < SINCE.smallRecords ? OLDER_RECORD_BYTES : RECORD_BYTES;
-    return this.#records.contentBytes + this.#records.size * recordBytes;
+    return dataBytes(this.#records.size, this.#records.contentBytes, this.#state.agreedVersion);
   }
 
   /** Defined while a transaction or a script uses this database. */
@@ -79,6 +86,8 @@ export class DatabaseStorage {
   /** Open views continue to read the previous records. */
   replaceRecords(records = new Records(this.#hashSeed)): void {
     this.#journal?.countFreed(this.#records.contentBytes + this.#records.size * RECORD_BYTES);
+    this.#records.countIn(new RecordTotals());
+    records.countIn(this.#totals);
     this.#records = records;
     this.#pages = this.#pagesOf(records);
   }

@@ -68,6 +68,7 @@ export interface Command extends Subcommand {
   readonly grows: boolean;
   readonly growsWith: ((args: readonly string[]) => boolean) | undefined;
   readonly onlyMoves: boolean;
+  readonly targetDatabase: ((args: readonly string[]) => number | undefined) | undefined;
   readonly notifications: (
     args: readonly string[],
     reply: Reply,

@@ -100,6 +100,8 @@ export interface Declaration<
    * their jobs in this way, so it is allowed over the quota.
    */
   readonly onlyMoves?: true;
+  /** The other database into which the command writes, if its arguments name one. */
+  readonly targetDatabase?: (args: readonly string[]) => number | undefined;
   /** The work that the leader assumes when it fills a batch. By default it is one unit for each key. */
   readonly expectedWork?: number;
   /** Keeps a slow read out of the log, where it would delay other clients. `walk` implies it. */
@@ -176,6 +178,7 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     execute: declaration.run,
     grows: flags.includes('denyoom'),
     growsWith: declaration.growsWith,
+    targetDatabase: declaration.targetDatabase,
     onlyMoves: declaration.onlyMoves === true,
     notifications: notificationsOf(name, declaration),
     notifiesWithoutChange: declaration.notifiesWithoutChange === true,

@@ -1,6 +1,5 @@
 /** Finds the databases that a write may enlarge, for their own quotas. */
 import { parseInteger } from '../../redis/integer.ts';
-import { destinationOfCopy } from '../commands/generic/copies.ts';
 import { decodeInDatabase, namesDatabase } from '../wrappers/in-database.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../wrappers/multi-exec.ts';
@@ -22,10 +21,10 @@ export function* grownDatabases(
   }
   if (!isWrapper(code)) {
     const command = commandByCode(code);
-    // A move does not enlarge the data as a whole.
-    if (command?.name === 'MOVE') yield Number(args[1]);
-    else if (command !== undefined && growsData(command, args))
-      yield (command.name === 'COPY' ? destinationOfCopy(args) : undefined) ?? database;
+    const target = command?.targetDatabase?.(args);
+    // A move enlarges its target, although not the data as a whole.
+    if (target !== undefined) yield target;
+    else if (command !== undefined && growsData(command, args)) yield database;
     return;
   }
   let selected = database;

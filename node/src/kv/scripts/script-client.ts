@@ -78,6 +78,8 @@ export class ScriptClient {
   readonly #isReadOnly: boolean;
   /** The first write clears it, so that the script can finish. */
   #growthRefusals: GrowthRefusals | undefined;
+  /** Whether the present call was refused with one of those errors. */
+  #lacksSpace = false;
   /** It includes the changes of the earlier commands of a transaction. */
   #paidChangesBytes: number;
 
@@ -100,19 +102,15 @@ export class ScriptClient {
     this.#paidChangesBytes = store.units.changesBytes;
   }
 
-  /** The error for commands that may enlarge the selected database. */
-  get #growthRefusal(): ErrorReply | undefined {
-    return this.#growthRefusals?.(this.store.keyspace.database);
-  }
-
   /** `words` are the name of a command and its arguments. */
   call(words: readonly LuaValue[]): Reply {
+    this.#lacksSpace = false;
     const reply = this.#answer(words);
     if (!(reply instanceof ErrorReply)) return reply;
     spendSteps(ERROR_STEPS);
     // As in Redis, a script may handle a lack of space, which can occur only before its first write.
-    if (reply === this.#growthRefusal) this.refusedGrowth = reply;
-    else if (reply.isLimit && this.store.units.rollsBackAtLimit) throw new LimitReached(reply);
+    if (!this.#lacksSpace && reply.isLimit && this.store.units.rollsBackAtLimit)
+      throw new LimitReached(reply);
     return reply;
   }
 
@@ -192,15 +190,27 @@ export class ScriptClient {
     if (denied !== undefined) return denied;
     if (this.#isReadOnly && (command.access === 'write' || command.flags.includes('may_replicate')))
       return READ_ONLY;
-    if (command.grows && command.growsWith?.(args) !== false) return this.#refuseGrowth(command, args);
+    const mayGrow =
+      (command.grows && command.growsWith?.(args) !== false) || command.targetDatabase !== undefined;
+    if (mayGrow) return this.#refuseGrowth(command, args);
     return agreedVersion < SINCE.moreScriptCommands ? command.refuseInScript?.(args) : undefined;
   }
 
   #refuseGrowth(command: Command, args: readonly string[]): ErrorReply | undefined {
-    const { state } = this.store;
-    if (this.#growthRefusal === undefined || state.agreedVersion < SINCE.drainWhenFull)
-      return this.#growthRefusal;
-    return command.onlyMoves || isLockRenewal(this.store, command, args) ? undefined : this.#growthRefusal;
+    if (this.#growthRefusals === undefined) return undefined;
+    const { state, keyspace, quota } = this.store;
+    const database = command.targetDatabase?.(args) ?? keyspace.database;
+    const refusal = this.#growthRefusals(database);
+    // A move to another database enlarges that one, although not the data as a whole.
+    if (refusal === undefined || (!command.grows && quota.fullDatabases?.has(database) !== true))
+      return undefined;
+    const isExempt =
+      state.agreedVersion >= SINCE.drainWhenFull &&
+      (command.onlyMoves || isLockRenewal(this.store, command, args));
+    if (isExempt) return undefined;
+    this.#lacksSpace = true;
+    this.refusedGrowth = refusal;
+    return refusal;
   }
 
   #execute(command: Command, args: readonly string[]): Reply {

@@ -1,6 +1,7 @@
 /** Commands about the server: replication, disk, memory. */
 import { getHeapStatistics } from 'node:v8';
 import { MEMORY_USAGE_CODE, refuseUsageOptions } from '../../kv/scripts/memory-usage.ts';
+import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { parseInteger } from '../../redis/integer.ts';
 import { NOT_AN_INTEGER } from '../../kv/error-replies.ts';
 import { Double, ErrorReply, MapReply, OK } from '../../redis/reply.ts';
@@ -148,9 +149,9 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
 ];
 
 /** Reads this replica's own data, since it is about this process. */
-function memoryUsage({ server }: Caller, args: Arguments<2>): ClientReply {
-  const [, key] = args;
-  return refuseUsageOptions(args) ?? server.replica.readStale(MEMORY_USAGE_CODE, [key]);
+function memoryUsage({ server, client }: Caller, args: Arguments<2>): ClientReply {
+  const read = inDatabase(client.database, 'read', MEMORY_USAGE_CODE, [args[1]]);
+  return refuseUsageOptions(args) ?? server.replica.readStale(read.code, read.args);
 }
 
 /** Returns the fields of Redis's `MEMORY STATS` that apply to PaxosKV. */

@@ -43,7 +43,7 @@ import { isPausedBy } from './paused-requests.ts';
 import { mustWaitForEarlier } from './program-order.ts';
 import type { PendingReply, ReplyQueue, Route } from '../connection/reply-queue.ts';
 import type { ServerContext } from '../server-context.ts';
-import { queuedSelect, selectAtOnce } from './select-command.ts';
+import { queuedSelect, refuseInClusterMode, selectAtOnce } from './select-command.ts';
 import { Transaction } from './transaction.ts';
 import { ReplyStream } from '../wire/reply-stream.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
@@ -155,8 +155,8 @@ export class Dispatcher implements ReplySink, Caller {
     }
     this.server.statistics.commandsProcessed += 1;
     if (this.server.mode === 'cluster') {
-      const redirection = this.#redirectionOf(entry, args);
-      if (redirection !== undefined) return this.#refuse(entry.name, redirection);
+      const error = refuseInClusterMode(entry, args) ?? this.#redirectionOf(entry, args);
+      if (error !== undefined) return this.#refuse(entry.name, error);
     }
     if (entry.submit !== undefined) return this.#submit(entry.name, entry.submit, args);
     const { data } = entry;
@@ -164,7 +164,7 @@ export class Dispatcher implements ReplySink, Caller {
     if (entry.transaction === 'select') return this.#select(entry, args);
     if (this.#transaction.open && !entry.unqueued) return this.#queue(entry, args);
     if (entry.isPubSub && data !== undefined) this.#publish(entry.name, data, args);
-    else if (data !== undefined) this.#execute(entry.name, data, args);
+    else if (data !== undefined) this.#execute(entry.name, data, args, this.client.database);
     else if (entry.run === undefined) this.#transact(entry, args);
     else this.#run(entry.name, entry.run, args);
     return true;
@@ -320,10 +320,10 @@ export class Dispatcher implements ReplySink, Caller {
   }
 
   /** Passes a data command to the replica. */
-  #execute(name: string, command: Command, args: readonly string[]): void {
+  #execute(name: string, command: Command, args: readonly string[], database: number): void {
     const { access, walk, waiting, watching } = command;
     const { replica } = this.access;
-    const sent = inDatabase(this.client.database, access, command.code, args);
+    const sent = inDatabase(database, access, command.code, args);
     // As in Redis, no further request is executed while the client is blocked.
     this.#awaitsOutcome = waiting !== undefined || watching?.(args) !== undefined;
     const asRead = access === 'read' && this.#replies.writes === 0;
@@ -404,7 +404,10 @@ export class Dispatcher implements ReplySink, Caller {
     });
   }
 
-  /** Passes a cluster-wide command to the replica. Returns false if the connection must answer it. */
+  /**
+   * Passes a cluster-wide command, which uses no database, to the replica. Returns false if the connection
+   * must answer it.
+   */
   #delegate(entry: CommandEntry, given: readonly string[]): boolean {
     const data = entry.delegate?.(this, given);
     if (data === undefined) return false;
@@ -415,7 +418,7 @@ export class Dispatcher implements ReplySink, Caller {
       const reply = this.#open(entry.name, 'write');
       reply.finish = this.access.beginChange(args[1] as string);
       this.#write(data.code, args, reply.token);
-    } else this.#execute(entry.name, data, args);
+    } else this.#execute(entry.name, data, args, 0);
     // Later requests that the connection answers itself may depend on this command.
     this.#awaitsOutcome = true;
     return true;

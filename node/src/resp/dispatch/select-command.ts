@@ -52,6 +52,18 @@ export function queuedSelect(
   return isSame ? entry : { ...entry, data: SELECT };
 }
 
+/** The cluster port has only database 0, so its clients must not move keys out of their own reach. */
+export function refuseInClusterMode(
+  { name, data }: CommandEntry,
+  args: readonly string[],
+): ErrorReply | undefined {
+  const usesOther =
+    name === 'swapdb' ? args.some((arg) => arg !== '0') : (data?.targetDatabase?.(args) ?? 0) > 0;
+  if (!usesOther) return undefined;
+  const what = name === 'copy' ? 'Copying to another database' : name.toUpperCase();
+  return new ErrorReply(`ERR ${what} is not allowed in cluster mode`);
+}
+
 function refuseSelect({ server }: Caller, text: string): ErrorReply | undefined {
   const index = parseInteger(text);
   return server.mode === 'cluster' && index !== undefined && index !== 0 ? IN_CLUSTER_MODE : undefined;

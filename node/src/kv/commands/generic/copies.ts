@@ -24,6 +24,7 @@ export const COPY_COMMANDS: readonly Command[] = [
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'RO access'), keyAt(2, 'OW update')],
     notifications: (args) => [['copy_to', args[1], destinationOfCopy(args)]],
+    targetDatabase: destinationOfCopy,
     scriptStepFactor: 2,
     run: copy,
   }),
@@ -40,6 +41,7 @@ export const COPY_COMMANDS: readonly Command[] = [
       ['move_from', key],
       ['move_to', key, Number(database)],
     ],
+    targetDatabase: ([, database]) => Number(database),
     run: move,
   }),
 ];
@@ -55,7 +57,7 @@ interface Transfer {
 }
 
 /** Returns the database that the arguments of a `COPY` name, if they name one. The last one counts. */
-export function destinationOfCopy(args: readonly string[]): number | undefined {
+function destinationOfCopy(args: readonly string[]): number | undefined {
   const at = args.findLastIndex((arg, index) => index >= 2 && asKeyword(arg) === 'DB');
   return at < 0 ? undefined : Number(args[at + 1]);
 }

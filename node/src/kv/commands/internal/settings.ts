@@ -113,7 +113,12 @@ function apply(store: StoreScope, changes: Changes, managed: readonly string[]):
 function refuseFewerDatabases({ databases }: StoreScope, value: string | undefined): ErrorReply | undefined {
   if (value === undefined) return undefined;
   const highest = databases.all.findLast(({ keyspace }) => keyspace.size > 0)?.keyspace.database ?? 0;
-  if ((value === UNSET ? DATABASES_DEFAULT : Number(value)) > highest) return undefined;
+  const count = value === UNSET ? DATABASES_DEFAULT : Number(value);
+  // The rest of a transaction could still write to its database.
+  const selected = databases.selected.keyspace.database;
+  if (count <= selected)
+    return configSetFailed(DATABASES_SETTING, `the transaction has selected database ${selected}`);
+  if (count > highest) return undefined;
   return configSetFailed(
     DATABASES_SETTING,
     `database ${highest} has keys: flush it first, or keep at least ${highest + 1} databases`,

@@ -3,10 +3,8 @@ import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
+import { FLUSH_OVERHEAD_BYTES } from '../../limits.ts';
 import { databaseArgument, requireDatabase } from '../support/databases.ts';
-
-/** A flush creates empty indexes, and the undo journal of a script keeps the previous ones. */
-const FLUSH_OVERHEAD_BYTES = 128 * 1024;
 
 export const DATABASE_COMMANDS: readonly Command[] = [
   command({

@@ -46,6 +46,12 @@ export class MemoryReclaimer {
     let hasViews = false;
     let capacityBytes = 0;
     for (const { storage } of all) {
+      // A database that has only been read needs nothing.
+      if (
+        storage.records.heap.capacityBytes === 0 &&
+        storage.openViews.length + storage.closedViews.length === 0
+      )
+        continue;
       hasMore = this.#reclaimIn(storage, keptBytesMax) || hasMore;
       hasViews ||= storage.openViews.length > 0;
       capacityBytes += storage.records.heap.capacityBytes;

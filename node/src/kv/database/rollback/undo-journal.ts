@@ -32,8 +32,11 @@ export class UndoJournal implements PageJournal {
   overheadBytes = 0;
   /** The store's revision at the start. A record with a higher one is already in the journal. */
   readonly #revision: number;
-  /** One entry for each database that has been used, which is typically one. */
-  readonly #databases: DatabaseUndo[] = [];
+  /**
+   * One entry for each database that has been used, by the heap that it had at first. The records that a
+   * flush creates have none, because a rollback drops them as a whole.
+   */
+  readonly #databases = new Map<RecordHeap, DatabaseUndo>();
   /** The pieces that count as copied, by the creation sequence number of their key. */
   #pieces: Map<number, Set<number>> | undefined;
   /**
@@ -50,17 +53,17 @@ export class UndoJournal implements PageJournal {
 
   /** Must be called once for each database, before it changes. */
   cover(storage: RestoredStorage): void {
-    this.#databases.push(new DatabaseUndo(storage, this.#copies));
+    this.#databases.set(storage.records.heap, new DatabaseUndo(storage, this.#copies));
   }
 
   commit(): void {
-    for (const database of this.#databases) database.commit();
+    for (const database of this.#databases.values()) database.commit();
     for (const action of this.#onCommit) action();
   }
 
   undo(): void {
     for (const action of this.#onUndo?.toReversed() ?? []) action();
-    for (const database of this.#databases) database.undo();
+    for (const database of this.#databases.values()) database.undo();
   }
 
   afterCommit(action: () => void): void {
@@ -90,7 +93,7 @@ export class UndoJournal implements PageJournal {
 
   keyCreated(records: Records, key: string): void {
     this.overheadBytes += CREATED_BYTES + key.length;
-    this.#undoOf(records.heap)?.keyCreated(key);
+    this.#databases.get(records.heap)?.keyCreated(key);
   }
 
   /** Counts data that has left the data size, but stays in memory until the commit. */
@@ -121,27 +124,21 @@ export class UndoJournal implements PageJournal {
     const isFirstChange = heap.modifyRevisionOf(id) <= this.#revision;
     if (isFirstChange) this.overheadBytes += CHANGED_BYTES + record.key.length;
     if (change === 'removal') this.overheadBytes += REMOVED_BYTES;
-    this.keptBytes += this.#undoOf(heap)?.keepRecord(record, change, isFirstChange) ?? 0;
+    this.keptBytes += this.#databases.get(heap)?.keepRecord(record, change, isFirstChange) ?? 0;
     const copiedBytes = isFirstChange ? heap.valueBytesOf(id) : 0;
     this.bytes += copiedBytes;
     return copiedBytes;
   }
 
   pageCreated(heap: RecordHeap, page: number): void {
-    this.#undoOf(heap)?.pageCreated(page);
+    this.#databases.get(heap)?.pageCreated(page);
   }
 
   forgetNewPage(heap: RecordHeap, page: number): boolean {
-    return this.#undoOf(heap)?.forgetNewPage(page) ?? true;
+    return this.#databases.get(heap)?.forgetNewPage(page) ?? true;
   }
 
   keepPage(heap: RecordHeap, page: number): void {
-    this.#undoOf(heap)?.keepPage(page);
-  }
-
-  /** Returns undefined for the records that a flush has created, because a rollback drops them as a whole. */
-  #undoOf(heap: RecordHeap): DatabaseUndo | undefined {
-    for (const database of this.#databases) if (database.records.heap === heap) return database;
-    return undefined;
+    this.#databases.get(heap)?.keepPage(page);
   }
 }
