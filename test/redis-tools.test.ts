@@ -57,10 +57,10 @@ test(
   'COMMAND has the routing tips of Redis, but does not let clients split requests',
   { skip },
   async (t) => {
-    const names = 'get ttl hgetall dbsize flushall keys ping script|load script|exists slowlog|len';
+    const names = 'get ttl hgetall touch dbsize flushall keys ping script|load script|exists slowlog|len';
     const { port } = await runServer(t, new StoreReplica());
     assert.deepEqual(await tips(port, names), await tips(await startRedis(t), names));
-    assert.deepEqual((await tips(port, 'mset mget del unlink exists touch')).flat(), []);
+    assert.deepEqual((await tips(port, 'mset mget del unlink exists')).flat(), []);
   },
 );
 

@@ -1,8 +1,9 @@
 /** What `COMMAND INFO` tells cluster clients and proxies about where to send a command. */
 
 /**
- * Full command names by their tips, which have the meaning that Redis gives them. No command has Redis's
- * `multi_shard`: `MGET`, `MSET` and `DEL` are atomic across hash slots here, unless a client splits them.
+ * Full command names by their tips, which have the meaning that Redis gives them. `MGET`, `MSET`, `DEL` and
+ * the like lack Redis's `multi_shard`: they are atomic across hash slots here, unless a client splits them.
+ * `TOUCH` keeps it, because it only marks each key as used.
  */
 const NAMES_BY_TIPS: Readonly<Record<string, string>> = {
   nondeterministic_output: `client|info client|list cluster|getkeysinslot cluster|info cluster|links
@@ -28,6 +29,7 @@ const NAMES_BY_TIPS: Readonly<Record<string, string>> = {
   'request_policy:all_shards nondeterministic_output_order': 'keys',
   'nondeterministic_output request_policy:all_shards response_policy:special':
     'function|stats info memory|doctor memory|malloc-stats memory|stats',
+  'request_policy:multi_shard response_policy:agg_sum': 'touch',
   'nondeterministic_output request_policy:special response_policy:special': 'scan',
 };
 
