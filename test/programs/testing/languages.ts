@@ -1,19 +1,19 @@
 /**
  * Installs the programs of each language at their fixed versions, apart from the dependencies of the product.
  */
-import { execFile, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { promisify } from 'node:util';
+import { CACHE, installPythonPackages, pythonOf, runIn, whenChanged } from '../../testing/installation.ts';
 
 export type Language = 'node' | 'python' | 'go' | 'ruby' | 'java';
 export type CommandLine = readonly [string, ...string[]];
 
-const CACHE = path.join(import.meta.dirname, '../../../node_modules/.cache/programs');
-const PYTHON_ENVIRONMENT = path.join(CACHE, 'python');
-export const PYTHON = path.join(PYTHON_ENVIRONMENT, 'bin/python');
-export const GO_APPLICATIONS = path.join(CACHE, 'go-applications');
-const JAVA_FOLDER = path.join(CACHE, 'java');
+const INSTALLED = path.join(CACHE, 'programs');
+const PYTHON_ENVIRONMENT = path.join(INSTALLED, 'python');
+export const PYTHON = pythonOf(PYTHON_ENVIRONMENT);
+export const GO_APPLICATIONS = path.join(INSTALLED, 'go-applications');
+const JAVA_FOLDER = path.join(INSTALLED, 'java');
 /** A class path: Java itself expands the asterisk. */
 export const JAVA_LIBRARIES = path.join(JAVA_FOLDER, '*');
 const COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
@@ -47,42 +47,22 @@ async function install(language: Language): Promise<string | undefined> {
   if (spawnSync(probe, probeArguments).status !== 0) return `${needed} is not installed`;
   const cwd = folderOf(language);
   const run = async (file: string, ...args: string[]): Promise<void> => {
-    await promisify(execFile)(file, args, { cwd });
+    await runIn(cwd, file, ...args);
   };
-  mkdirSync(CACHE, { recursive: true });
+  const read = (file: string): string => readFileSync(path.join(cwd, file), 'utf8');
+  mkdirSync(INSTALLED, { recursive: true });
   if (language === 'go') await run('go', 'build', '-buildvcs=false', '-o', GO_APPLICATIONS);
   else if (language === 'node') {
-    await whenChanged(path.join(cwd, 'package-lock.json'), path.join(cwd, 'node_modules'), () =>
+    await whenChanged(read('package-lock.json'), path.join(cwd, 'node_modules'), () =>
       run('npm', 'ci', '--prefix', cwd, '--no-audit', '--no-fund'),
     );
   } else if (language === 'python') {
-    await whenChanged(path.join(cwd, 'requirements.txt'), PYTHON_ENVIRONMENT, async () => {
-      await run('python3', '-m', 'venv', '--clear', PYTHON_ENVIRONMENT);
-      await run(
-        PYTHON,
-        '-m',
-        'pip',
-        'install',
-        '--quiet',
-        '--disable-pip-version-check',
-        '-r',
-        'requirements.txt',
-      );
-    });
+    await installPythonPackages(cwd, PYTHON_ENVIRONMENT);
   } else if (language === 'java') {
-    await whenChanged(path.join(cwd, 'pom.xml'), JAVA_FOLDER, async () => {
+    await whenChanged(read('pom.xml'), JAVA_FOLDER, async () => {
       rmSync(JAVA_FOLDER, { recursive: true, force: true });
       await run('mvn', '--batch-mode', '--quiet', COPY_DEPENDENCIES, `-DoutputDirectory=${JAVA_FOLDER}`);
     });
   }
   return undefined;
-}
-
-/** The target keeps a copy of the list of versions from which it was made. */
-async function whenChanged(list: string, target: string, make: () => Promise<void>): Promise<void> {
-  const versions = readFileSync(list, 'utf8');
-  const copy = path.join(target, '.installed');
-  if (existsSync(copy) && readFileSync(copy, 'utf8') === versions) return;
-  await make();
-  writeFileSync(copy, versions);
 }

@@ -56,6 +56,12 @@ export const PROGRAMS: readonly Program[] = [
     guarantee: withResults(queue({ lostPerKill: 1, repeatedPerKill: 0 })),
   },
   { name: 'Django', ...python('django'), guarantee: COUNTER },
+  {
+    name: 'django-redis',
+    ...python('django_redis'),
+    worker: pythonModule('rq.cli worker --config driver --quiet django'),
+    guarantee: queue({ lostPerKill: 1, repeatedPerKill: 0 }),
+  },
   { name: 'Flask-Limiter', ...python('flask_limiter'), clients: 2, guarantee: RATE_LIMIT },
   { name: 'asynq', ...go('asynq'), guarantee: queue({ lostPerKill: 0, repeatedPerKill: 2 }) },
   { name: 'redsync', ...go('redsync'), clients: 2, guarantee: LOCK },
