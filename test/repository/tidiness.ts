@@ -195,7 +195,9 @@ function faultsOfReferences(file: string, text: string): string[] {
 
 /** Tests, and what exists for their sake: contract suites, generators of values, stand-ins. */
 function isTest(file: string): boolean {
-  return /\.(?:test|contract|arbitrary)\.ts$/.test(file) || /\/(?:testing|redis-suite)\//.test(file);
+  return (
+    /\.(?:test|contract|arbitrary)\.ts$/.test(file) || /\/(?:testing|redis-suite|client-suites)\//.test(file)
+  );
 }
 
 /** Quotes, templates and comments, whichever begins first: what looks like one inside another is none. */

@@ -21,9 +21,10 @@ export async function startRedisProgram(
   context: TestContext,
   program: string,
   options: readonly string[] = [],
+  fixedPort?: number,
 ): Promise<number> {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-redis-'));
-  const port = await freePort();
+  const port = fixedPort ?? (await freePort());
   const redis = spawn(
     program,
     ['--port', String(port), '--save', '', '--dir', directory, '--bind', '127.0.0.1', ...options],

@@ -1,0 +1,82 @@
+/** The tests of redis-py, from its source distribution. */
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import {
+  CACHE,
+  installPythonPackages,
+  pip,
+  pythonOf,
+  runIn,
+  whenChanged,
+} from '../../testing/installation.ts';
+import { type Outcome, runTests, type Suite } from './suite.ts';
+
+const VERSION = '8.2.1';
+const FOLDER = path.join(import.meta.dirname, '../redis-py');
+const ENVIRONMENT = path.join(CACHE, 'client-suites/python');
+const SOURCES = path.join(CACHE, 'client-suites/redis-py');
+
+/** Tests with these marks need a cluster, modules, TLS, a Redis replica or an identity provider. */
+const OMITTED_MARKS = ['onlycluster', 'redismod', 'ssl', 'replica', 'cp_integration'];
+/** These files need such servers or Sentinel, or only use mocks of them. */
+const OMITTED_FILES = [
+  '*/test_cluster*',
+  '*/test_sentinel*',
+  '*/test_ssl.py',
+  '*/test_bloom.py',
+  '*/test_json.py',
+  '*/test_search*',
+  '*/test_timeseries.py',
+  '*/test_vsets.py',
+  '*/test_auth',
+  '*/test_http*',
+  '*/test_multidb',
+  '*/test_observability',
+  '*/test_scenario',
+  '*/maint_notifications',
+];
+
+const READONLY_TEST = 'TestRedisCommands::test_readonly_invalid_cluster_state';
+const ACCEPTS_READONLY =
+  'It expects an error from READONLY, which PaxosKV accepts on every port to allow stale reads.';
+
+export const REDIS_PY: Suite = {
+  knownFailures: {
+    [`tests/test_commands.py::${READONLY_TEST}`]: ACCEPTS_READONLY,
+    [`tests/test_asyncio/test_commands.py::${READONLY_TEST}[single]`]: ACCEPTS_READONLY,
+    [`tests/test_asyncio/test_commands.py::${READONLY_TEST}[pool]`]: ACCEPTS_READONLY,
+    'tests/test_commands.py::TestRedisCommands::test_config_set_multi_params':
+      'It expects CONFIG GET to return a maxmemory of 0. PaxosKV always has a quota, and reports the one in force.',
+    'tests/test_command_parser.py::TestCommandsParser::test_get_moveable_keys':
+      'It asks for the keys of MIGRATE, which PaxosKV does not have.',
+  },
+
+  async install() {
+    await installPythonPackages(FOLDER, ENVIRONMENT);
+    await whenChanged(VERSION, SOURCES, async () => {
+      rmSync(SOURCES, { recursive: true, force: true });
+      mkdirSync(SOURCES);
+      await pip(SOURCES, ENVIRONMENT, 'download', '--no-deps', '--no-binary=redis', `redis==${VERSION}`);
+      await runIn(SOURCES, 'tar', '--strip-components=1', '-xf', `redis-${VERSION}.tar.gz`);
+    });
+  },
+
+  async run(scratch, only) {
+    const file = path.join(scratch, 'pytest.json');
+    const args = [
+      ...'-m pytest tests -p report_outcomes -p no:cacheprovider --quiet --tb=short'.split(' '),
+      `--basetemp=${path.join(scratch, 'tmp')}`,
+      `-m=${OMITTED_MARKS.map((mark) => `not ${mark}`).join(' and ')}`,
+      ...OMITTED_FILES.map((pattern) => `--ignore-glob=${pattern}`),
+      ...(only === undefined ? [] : ['-k', only]),
+    ];
+    const env = {
+      PATH: process.env['PATH'],
+      PYTHONPATH: FOLDER,
+      PYTHONPYCACHEPREFIX: path.join(ENVIRONMENT, 'compiled'),
+      OUTCOMES_FILE: file,
+    };
+    await runTests(pythonOf(ENVIRONMENT), args, { cwd: SOURCES, env });
+    return JSON.parse(readFileSync(file, 'utf8')) as Outcome[];
+  },
+};
