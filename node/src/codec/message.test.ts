@@ -68,7 +68,7 @@ test('a truncated frame is refused, or has fewer whole entries, snapshot bytes o
       if (cut.kind === 'snapshotChunk' && message.kind === 'snapshotChunk') {
         return assert.ok(cut.bytes.length < message.bytes.length);
       }
-      if (isPubSubMessage(cut) || 'words' in cut)
+      if (isPubSubMessage(cut) || 'words' in cut || cut.kind === 'usage')
         return assert.deepEqual(encodeMessage(cut), frame.subarray(0, at % frame.length));
       const sent = values(message);
       const received = values(cut);

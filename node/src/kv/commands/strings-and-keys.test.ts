@@ -57,7 +57,7 @@ const ERRORS: readonly (readonly [line: string, message: string])[] = [
   ['EXPIRE s 10 AB', 'ERR Unsupported option AB'],
   ['RENAME nothing s', 'ERR no such key'],
   ['COPY s s', 'ERR source and destination objects are the same'],
-  ['COPY s t DB 1', 'ERR DB index is out of range'],
+  ['COPY s t DB 16', 'ERR DB index is out of range'],
   ['SCAN x', 'ERR invalid cursor'],
   ['SCAN 0 COUNT 0', 'ERR syntax error'],
   ['FLUSHALL NOW', 'ERR syntax error'],
