@@ -439,13 +439,13 @@ const STORIES: Readonly<Record<string, Story>> = {
     const session = new RedisSession(connections, new RetryingClient(connections, t.signal));
     const copy = new Copy(session, connections.timeoutMs, { splitsUnits: false, warn: assert.fail });
     t.after(() => copy.close());
-    await assert.rejects(copy.finish(await copy.takeOver(), AbortSignal.abort()), Interrupted);
+    await assert.rejects(copy.finish(await copy.takeOver(), [0], AbortSignal.abort()), Interrupted);
 
     const begun = await copy.read();
     assert.equal(begun?.isSwitching, true);
     // The last step of the other paxosctl.
     assert.equal(await call(ours, 'DEL', 'paxosctl-import:state'), 1);
-    await copy.finish(begun, t.signal);
+    await copy.finish(begun, [0], t.signal);
     await assertSameContents(ours, migration.redis);
   },
 
@@ -499,7 +499,7 @@ const STORIES: Readonly<Record<string, Story>> = {
       ['SELECT', '2'],
       ['SET', 'flushed', '2'],
     ]);
-    assert.match((await migration.begin().ended).error, /keys in database 2/);
+    assert.match((await migration.begin('--to-database', '0').ended).error, /keys in database 2/);
     const following = await migration.follow('--database', '2');
     await redis.pipeline([
       ['FLUSHDB'],

@@ -226,7 +226,7 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   });
 
   await t.test(
-    'nothing is taken from an RDB file with damage, a key over the limit, or several databases',
+    'nothing is taken from an RDB file with damage, a key over the limit, or several databases for one target',
     async () => {
       await redis.pipeline([
         ['SELECT', '3'],
@@ -238,7 +238,10 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
         ['SADD', 'b', 'zero'],
         ['SAVE'],
       ]);
-      assert.match((await run(['import', dump])).error, /keys in database 3.*\n.*--database/);
+      assert.match(
+        (await run(['import', dump, '--to-database', '1'])).error,
+        /keys in database 3.*\n.*--database/,
+      );
       assert.match((await run(['import', dump, '--database', '4'])).error, /key "k+" .* 70000 bytes/);
       writeFileSync(`${dump}.bad`, readFileSync(dump, 'latin1').replace('three', 'threw'), 'latin1');
       assert.match((await run(['import', `${dump}.bad`, '--database', '3'])).error, /checksum is wrong/);

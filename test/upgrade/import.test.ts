@@ -35,6 +35,15 @@ async function failsInPart(t: TestContext, { cluster }: MixedCluster): Promise<v
   assert.equal(await hasCheckpoint(), false);
 }
 
+async function hasOnlyDatabase0({ cluster }: MixedCluster): Promise<void> {
+  const exported = succeeded(await paxosctlAt(cluster, [0], ['export', '--prefix', 'first']));
+  assert.equal(exported.out, '{"key":"first","value":"1"}\n');
+  for (const input of ['{"db":1,"key":"a","value":"1"}', 'SELECT 1\nSET a 1']) {
+    const { error } = await paxosctlAt(cluster, [0], ['import'], { input });
+    assert.match(error, /needs database 1, but the cluster has only database 0.*\n.*complete the upgrade/);
+  }
+}
+
 test('import completes what release 0.2.0 cuts off', { skip: sourcesMissing(release) }, async (t) => {
   const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica);
   await mixed.agreesOn(release.version);
@@ -71,7 +80,10 @@ test('import completes what release 0.2.0 cuts off', { skip: sourcesMissing(rele
   await t.test(
     'a write that fails cannot be rolled back, and leaves no position',
     { skip: !existsSync(REDIS) },
-    (context) => failsInPart(context, mixed),
+    async (context) => {
+      await failsInPart(context, mixed);
+      await hasOnlyDatabase0(mixed);
+    },
   );
 });
 
@@ -84,5 +96,6 @@ test(
     await mixed.restart(0, REPLICA_PROGRAM);
     await mixed.makeLeader(0);
     await failsInPart(t, mixed);
+    await hasOnlyDatabase0(mixed);
   },
 );

@@ -1,8 +1,13 @@
 /** `paxosctl export`: writes keys, values and expiry times as JSON lines or Redis commands. */
 import { decodeBytes, type EntryJson } from '../../client/entry.ts';
-import { KeyApi } from '../../client/key-api.ts';
+import { KeyApi, PAGE_ITEMS_MAX } from '../../client/key-api.ts';
 import { InvalidInput } from '../../src/errors.ts';
 import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
+import { refused } from '../../src/cli/failure.ts';
+import type { CommandLine } from '../../src/cli/command-line.ts';
+import { DATABASES_DEFAULT } from '../../src/kv/limits.ts';
+import { ClusterDatabases, httpProbe } from '../keys/cluster-databases.ts';
+import { DATABASE, databaseOf } from '../keys/database-option.ts';
 import { CollectionReader } from '../keys/collection-reader.ts';
 import type { Command } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
@@ -28,6 +33,8 @@ interface Format {
 
 class Exporter {
   keys = 0;
+  /** The databases from which keys were exported. */
+  readonly databases = new Set<number>();
   /** The keys that changed while they were read. See `CollectionReader.isTorn`. */
   readonly torn: string[] = [];
   readonly #client: RetryingClient;
@@ -41,16 +48,24 @@ class Exporter {
     this.#write = write;
   }
 
-  async add(items: readonly EntryJson[]): Promise<void> {
+  async add(database: number, items: readonly EntryJson[]): Promise<void> {
+    // The lines of database 0 have no such field, so that releases before 0.3.0 can import them.
+    const db = database === 0 ? undefined : database;
+    if (items.length > 0) this.databases.add(database);
     for (let start = 0; start < items.length; start += CONCURRENT_READS_MAX) {
       const reads = items.slice(start, start + CONCURRENT_READS_MAX).map(async (item) => {
         if (item.type === undefined) return { item };
-        const reader = new CollectionReader(this.#client, decodeBytes(item.key, item.keyEncoding));
+        const reader = new CollectionReader(
+          this.#client,
+          decodeBytes(item.key, item.keyEncoding),
+          PAGE_ITEMS_MAX,
+          database,
+        );
         return { item, reader, first: await reader.next() };
       });
       for (const { item, reader, first } of await Promise.all(reads)) {
-        if (reader === undefined) this.#buffer += this.#format.textOf(recordOf(item));
-        else await this.#addCollection(item, reader, first);
+        if (reader === undefined) this.#buffer += this.#format.textOf({ db, ...recordOf(item) });
+        else await this.#addCollection(db, item, reader, first);
         if (reader === undefined || first !== undefined) this.keys += 1;
       }
     }
@@ -58,6 +73,7 @@ class Exporter {
   }
 
   async #addCollection(
+    db: number | undefined,
     { key, keyEncoding }: EntryJson,
     reader: CollectionReader,
     first: CollectionPage | undefined,
@@ -66,10 +82,20 @@ class Exporter {
       const { type, elements, stream, expiresAtMs } = page;
       page = await reader.next();
       const more = page === undefined ? undefined : true;
-      this.#buffer += this.#format.textOf({ key, keyEncoding, type, elements, stream, expiresAtMs, more });
+      this.#buffer += this.#format.textOf({
+        db,
+        key,
+        keyEncoding,
+        type,
+        elements,
+        stream,
+        expiresAtMs,
+        more,
+      });
       if (this.#buffer.length > BUFFER_LENGTH_MAX) await this.#flush();
     }
-    if (reader.isTorn) this.torn.push(printable({ key, keyEncoding }, 'key'));
+    if (!reader.isTorn) return;
+    this.torn.push(printable({ key, keyEncoding }, 'key') + (db === undefined ? '' : ` (database ${db})`));
   }
 
   async #flush(): Promise<void> {
@@ -83,11 +109,12 @@ export const EXPORT: Command = {
   operands: [{ name: 'FILE', optional: true, isFile: true }],
   summary: 'Write keys, values and expiry times as JSON lines or Redis commands',
   notes:
-    'Writes keys of all types to FILE or to standard output. Reads up to 1000 keys or elements at a time, so they may differ in age; for a consistent copy, use backup. Exits with 1, and names the keys, if a change between two pages may have moved elements. Scripts, functions and users are not keys: only a backup has them.\n' +
-    'JSON: {"key":…,"value":…}, with "expiresAtMs" if the key expires, and with "keyEncoding":"base64" or "valueEncoding":"base64" for bytes that are not UTF-8. A collection has "type" and "elements" as in the HTTP API, and "more":true if the next line continues it. Streams keep their groups and pending entries, but not consumers without pending entries, or pending entries that were deleted.',
+    'Writes keys of all types and all databases to FILE or to standard output. Reads up to 1000 keys or elements at a time, so they may differ in age; for a consistent copy, use backup. Exits with 1, and names the keys, if a change between two pages may have moved elements. Scripts, functions and users are not keys: only a backup has them.\n' +
+    'JSON: {"key":…,"value":…}, with "db" outside of database 0, with "expiresAtMs" if the key expires, and with "keyEncoding":"base64" or "valueEncoding":"base64" for bytes that are not UTF-8. A collection has "type" and "elements" as in the HTTP API, and "more":true if the next line continues it. Streams keep their groups and pending entries, but not consumers without pending entries, or pending entries that were deleted.',
   options: [
     { name: 'prefix', value: 'PREFIX', help: 'export only the keys with this prefix' },
     BASE64,
+    { name: DATABASE.name, value: 'N', help: 'export only this database; its keys keep the number' },
     { name: 'format', value: 'FORMAT', help: 'json, or resp for redis-cli --pipe', fallback: 'json' },
   ],
   async run({ operands: [file = STANDARD_STREAM], line, output, connections, signal }): Promise<ExitCode> {
@@ -95,13 +122,16 @@ export const EXPORT: Command = {
     checkOutputFile(file);
     const prefix = parseKey(line, line.text('prefix') ?? '');
     const client = new RetryingClient(connections, signal);
+    const chosen = await databasesToExport(line, client);
     const target = await openOutputFile(file);
     const progress = new Progress(output.streams, 'export');
     const exporter = new Exporter(client, format, (bytes) => target.write(bytes));
     try {
-      for await (const { items } of new KeyApi(client).pages(prefix, { values: true })) {
-        await exporter.add(items);
-        progress.show(undefined, `${exporter.keys} keys`);
+      for (const database of chosen) {
+        for await (const { items } of new KeyApi(client, 'query', database).pages(prefix, { values: true })) {
+          await exporter.add(database, items);
+          progress.show(undefined, `${exporter.keys} keys`);
+        }
       }
       await target.finish();
     } catch (error) {
@@ -111,15 +141,32 @@ export const EXPORT: Command = {
       progress.end();
     }
     const { keys, torn } = exporter;
+    const databases = [...exporter.databases];
+    const highest = databases.at(-1) ?? 0;
+    if (line.text('format') === 'resp' && highest >= DATABASES_DEFAULT)
+      output.warn(
+        `the Redis needs at least ${highest + 1} databases: after a SELECT that fails, redis-cli --pipe writes to the database before`,
+      );
+    const result = highest === 0 ? { file, keys } : { file, keys, databases };
+    const origin =
+      highest === 0 ? '' : ` from database${databases.length > 1 ? 's' : ''} ${databases.join(', ')}`;
     if (torn.length === 0) {
-      printSummary(output, file, { file, keys }, `exported ${keys} keys`);
+      printSummary(output, file, result, `exported ${keys} keys${origin}`);
       return EXIT.ok;
     }
-    const text = `exported ${keys} keys, but these changed while they were read, and may lack or repeat elements: ${torn.join(', ')}. Use paxosctl backup for a consistent copy`;
-    printSummary(output, file, { file, keys, changed: torn }, text);
+    const text = `exported ${keys} keys${origin}, but these changed while they were read, and may lack or repeat elements: ${torn.join(', ')}. Use paxosctl backup for a consistent copy`;
+    printSummary(output, file, { ...result, changed: torn }, text);
     return EXIT.no;
   },
 };
+
+async function databasesToExport(line: CommandLine, client: RetryingClient): Promise<number[]> {
+  const databases = new ClusterDatabases(httpProbe(client));
+  if (!line.has(DATABASE.name)) return await databases.all();
+  const database = databaseOf(line);
+  if (await databases.has(database)) return [database];
+  throw refused(`the cluster has no database ${database}`, 'CONFIG GET databases shows how many it has');
+}
 
 function recordOf({ key, keyEncoding, value, valueEncoding, expiresAtMs }: EntryJson): object {
   return { key, keyEncoding, value, valueEncoding, expiresAtMs };
@@ -129,5 +176,13 @@ function formatNamed(name: string | undefined): Format {
   if (name === 'json') return { encoding: 'utf8', textOf: (record) => `${JSON.stringify(record)}\n` };
   if (name !== 'resp') throw new InvalidInput('--format', name, 'must be json or resp');
   const commands = new KeyCommands({ replaces: true });
-  return { encoding: 'latin1', textOf: (record) => encodeCommands(commands.of(parseRecord(0, record))) };
+  let selected = 0;
+  const textOf = (record: object): string => {
+    const imported = parseRecord(0, record);
+    const { database = 0 } = imported;
+    const select = database === selected ? [] : [['SELECT', String(database)]];
+    selected = database;
+    return encodeCommands([...select, ...commands.of(imported)]);
+  };
+  return { encoding: 'latin1', textOf };
 }

@@ -6,10 +6,11 @@
 import { randomBytes } from 'node:crypto';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { executeAll } from '../redis/batch-execution.ts';
+import { commandIn, type DatabaseCommand } from '../redis/database-commands.ts';
 import { type CollectionPart, CollectionSteps, digitsOf, type Step, VARIADIC } from './collection-line.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
-import { type ImportedKey, originOf } from './import-lines.ts';
+import { identityOf, type ImportedKey, originOf } from './import-lines.ts';
 import { bytesOf } from './key-commands.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
 
@@ -23,6 +24,9 @@ const BYTES_MAX = 1024 * 1024;
 /** The TTL of a temporary key, renewed with every write. It removes the keys of an import that was killed. */
 const TEMPORARY_TTL_MS = 3_600_000;
 
+/** The cluster's clock may be ahead of ours by this much. */
+const CLOCK_SKEW_MS = 60_000;
+
 export type ImportCounts = Record<'created' | 'replaced' | 'skipped' | 'expired', number>;
 
 /** A collection under its temporary key. */
@@ -32,6 +36,10 @@ interface Draft {
   /** The most recent line of the collection. */
   imported: ImportedKey;
   writtenAtMs?: number;
+  /** Whether the temporary key existed after the last write. */
+  exists?: boolean;
+  /** The earliest deadline of a field. From then on, the temporary key may disappear by itself. */
+  fieldDeadlineMs?: number;
 }
 
 export class CollectionImporter {
@@ -40,7 +48,7 @@ export class CollectionImporter {
   readonly #counts: ImportCounts;
   /** The collection that the next line continues. */
   #open: Draft | undefined;
-  /** The collections whose commands are all queued or executed, by their final key. */
+  /** The collections whose commands are all queued or executed, by their final identity. */
   readonly #complete = new Map<string, Draft>();
   #batch: { readonly draft: Draft; readonly imported: ImportedKey; readonly words: string[] }[] = [];
   #steps = 0;
@@ -53,8 +61,8 @@ export class CollectionImporter {
   }
 
   /** Whether the next `flush` sets this key. */
-  holds(key: string): boolean {
-    return this.#complete.has(key);
+  holds(imported: ImportedKey): boolean {
+    return this.#complete.has(identityOf(imported));
   }
 
   async add(imported: ImportedKey, part: CollectionPart): Promise<void> {
@@ -67,7 +75,7 @@ export class CollectionImporter {
     draft.imported = imported;
     for (const step of draft.steps.of(part)) await this.#queue(draft, step);
     if (part.more) return;
-    this.#complete.set(imported.key, draft);
+    this.#complete.set(identityOf(imported), draft);
     this.#open = undefined;
     // This reserves room for the collection's commands in `#publish`.
     this.#steps += 4;
@@ -87,7 +95,9 @@ export class CollectionImporter {
 
   /** Deletes the remaining temporary keys. */
   async close(): Promise<void> {
-    await this.#session.close(this.#drafts.map(({ key }) => ['DEL', key]));
+    await this.#session.close(
+      this.#drafts.map(({ key, imported }) => commandIn(imported.database, ['DEL', key])),
+    );
   }
 
   get #drafts(): Draft[] {
@@ -99,6 +109,8 @@ export class CollectionImporter {
     if (this.#steps >= STEPS_MAX || this.#bytes + bytes > BYTES_MAX) await this.flush();
     this.#steps += 1;
     this.#bytes += bytes;
+    if (name === 'HPEXPIREAT')
+      draft.fieldDeadlineMs = Math.min(draft.fieldDeadlineMs ?? Infinity, Number(args[0]));
     const { imported } = draft;
     const last = this.#batch.at(-1);
     if (last?.imported === imported && last.words[0] === name && VARIADIC.has(name)) last.words.push(...args);
@@ -108,33 +120,44 @@ export class CollectionImporter {
   async #write(): Promise<void> {
     const batch = this.#batch;
     this.#batch = [];
-    for (const draft of new Set(batch.map((command) => command.draft))) {
-      batch.push({
-        draft,
-        imported: draft.imported,
-        words: ['PEXPIRE', draft.key, String(TEMPORARY_TTL_MS)],
-      });
-      draft.writtenAtMs = Date.now();
+    const drafts = [...new Set(batch.map(({ draft }) => draft))];
+    const continued = drafts.filter(({ exists }) => exists === true);
+    const writtenAtMs = Date.now();
+    const replies = await executeAll(this.#session, [
+      ...continued.map(({ key, imported }) => commandIn(imported.database, ['EXISTS', key])),
+      ...batch.map(({ imported, words }) => commandIn(imported.database, words)),
+      ...drafts.map(({ key, imported }) =>
+        commandIn(imported.database, ['PEXPIRE', key, String(TEMPORARY_TTL_MS)]),
+      ),
+    ]);
+    for (const [index, draft] of continued.entries()) checkNotLost(draft, replies[index]);
+    for (const [index, { imported }] of batch.entries())
+      checkReply(imported, replies[continued.length + index]);
+    for (const [index, draft] of drafts.entries()) {
+      const reply = replies[continued.length + batch.length + index];
+      checkReply(draft.imported, reply);
+      draft.exists = reply === 1;
+      draft.writtenAtMs = writtenAtMs;
     }
-    const replies = await executeAll(
-      this.#session,
-      batch.map(({ words }) => words),
-    );
-    for (const [index, { imported }] of batch.entries()) checkReply(imported, replies[index]);
   }
 
   async #publish(): Promise<void> {
     const drafts = [...this.#complete.values()];
-    const commands = drafts.flatMap(({ key, imported: { key: target, expiresAtMs } }) => [
-      expiresAtMs === undefined ? ['PERSIST', key] : ['PEXPIREAT', key, digitsOf(expiresAtMs)],
-      ['EXISTS', target],
-      [this.#replaces ? 'RENAME' : 'RENAMENX', key, target],
-      ['DEL', key],
-    ]);
+    const commands = drafts.flatMap(
+      ({ key, imported: { database, key: target, expiresAtMs } }): DatabaseCommand[] =>
+        [
+          expiresAtMs === undefined ? ['PERSIST', key] : ['PEXPIREAT', key, digitsOf(expiresAtMs)],
+          ['EXISTS', target],
+          [this.#replaces ? 'RENAME' : 'RENAMENX', key, target],
+          ['DEL', key],
+        ].map((words) => commandIn(database, words)),
+    );
     const replies = await executeAll(this.#session, commands);
-    for (const [index, { imported }] of drafts.entries()) {
+    for (const [index, draft] of drafts.entries()) {
+      const { imported } = draft;
       const [dated, existed, renamed] = replies.slice(4 * index, 4 * index + 3);
       checkReply(imported, dated);
+      checkNotLost(draft, dated);
       // The key has expired, or all of its fields have.
       if (renamed instanceof ErrorReply && renamed.message === 'ERR no such key') this.#counts.expired += 1;
       else {
@@ -144,6 +167,19 @@ export class CollectionImporter {
     }
     this.#complete.clear();
   }
+}
+
+/** `found` is 0 if the temporary key is absent. Going on would import only a part of the collection. */
+function checkNotLost(
+  { exists, fieldDeadlineMs = Infinity, imported }: Draft,
+  found: Reply | undefined,
+): void {
+  if (found !== 0 || exists !== true || fieldDeadlineMs <= Date.now() + CLOCK_SKEW_MS) return;
+  throw new CommandFailure(
+    EXIT.no,
+    `${originOf(imported)} can't be imported: its temporary key was evicted or deleted before it was complete`,
+    `raise the quota of database ${imported.database ?? 0}, or import with the policy noeviction`,
+  );
 }
 
 export function checkReply(imported: ImportedKey, reply: Reply | undefined): void {

@@ -11,6 +11,7 @@ import { CommandFailure } from '../../src/cli/failure.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import { badLine } from './line-fields.ts';
 import type { WarnOfLine } from './line-warnings.ts';
+import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import { readCommand } from '../redis/resp-input.ts';
 import { typingMistake } from './typing-mistakes.ts';
@@ -18,7 +19,7 @@ import { fitsArity } from '../../src/kv/declaration/command.ts';
 
 export interface FileCommand {
   readonly line: number;
-  readonly words: RedisCommand;
+  readonly words: DatabaseCommand;
 }
 
 /** These commands are allowed in addition to the data commands. */
@@ -34,10 +35,39 @@ const ALLOWED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Yields each single command, and the commands between `MULTI` and `EXEC` as a group. Throws `CommandFailure`
- * at the first invalid command.
+ * Yields each single command, and the commands between `MULTI` and `EXEC` as a group, with their databases.
+ * With a `target`, the file must stay in database 0, which stands for that one. Throws `CommandFailure` at
+ * the first invalid command.
  */
 export async function* fileTransactions(
+  chunks: AsyncIterable<Buffer>,
+  warn: WarnOfLine,
+  target?: number,
+): AsyncGenerator<FileCommand[]> {
+  let database = target ?? 0;
+  for await (const commands of groupedCommands(chunks, warn)) {
+    const placed: FileCommand[] = [];
+    for (const { line, words } of commands) {
+      if (target !== undefined && leavesDatabase0(words))
+        throw badLine(
+          line,
+          `${words[0]} concerns other databases, so the file cannot be used with --to-database`,
+        );
+      const isSelect = words[0] === 'SELECT';
+      if (isSelect) database = target ?? Number(words[1]);
+      placed.push({ line, words: commandIn(database, isSelect ? ['SELECT', String(database)] : words) });
+    }
+    yield placed;
+  }
+}
+
+function leavesDatabase0(words: RedisCommand): boolean {
+  return words[0] === 'SELECT'
+    ? words[1] !== '0'
+    : words[0] === 'FLUSHALL' || namedDatabases(words).length > 0;
+}
+
+async function* groupedCommands(
   chunks: AsyncIterable<Buffer>,
   warn: WarnOfLine,
 ): AsyncGenerator<FileCommand[]> {
@@ -114,7 +144,8 @@ function check([name = '', ...args]: RedisCommand): void {
   if (isMode || (entry.data === undefined && !ALLOWED.has(name)))
     throw invalid(`${name} is not a command about data`);
   if (!fitsArity(entry.arity, args.length)) throw invalid(`${name} does not take ${args.length} arguments`);
-  if (name === 'SELECT' && args[0] !== '0') throw invalid('PaxosKV has only database 0');
+  if (name === 'SELECT' && !/^(?:0|[1-9]\d{0,9})$/.test(args[0] ?? ''))
+    throw invalid('SELECT needs the number of a database');
   if (args.some((arg) => arg.length > BULK_BYTES_MAX))
     throw invalid(`an argument is longer than ${BULK_BYTES_MAX} bytes`);
 }

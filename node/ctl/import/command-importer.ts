@@ -8,6 +8,8 @@ import {
   UnitRefused,
 } from '../redis/batch-execution.ts';
 import { CommandBatch } from '../redis/command-batch.ts';
+import { databasesUsedBy } from '../redis/database-commands.ts';
+import { ClusterDatabases } from '../keys/cluster-databases.ts';
 import type { FileCommand } from './command-file.ts';
 import type { Invocation } from '../cli/command.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
@@ -22,14 +24,17 @@ interface FailedLine {
 }
 
 /**
- * Executes the commands and prints the result. Throws a `CommandFailure` that says how far the import got.
+ * Executes the commands and prints the result. It does not begin unless the cluster has `highestDatabase`.
+ * Throws a `CommandFailure` that says how far the import got.
  */
 export async function importCommands(
   transactions: AsyncIterable<readonly FileCommand[]>,
+  highestDatabase: number,
   policy: SplitPolicy,
   { connections, signal, output }: Invocation,
 ): Promise<void> {
   const session = new RedisSession(connections, new RetryingClient(connections, signal));
+  const databases = new ClusterDatabases((database) => session.hasDatabase(database));
   const progress = new Progress(output.streams, 'import');
   let batch = new CommandBatch();
   let lines: number[] = [];
@@ -66,8 +71,10 @@ export async function importCommands(
     progress.show(undefined, `${executed} commands`);
   };
   try {
+    await databases.require(highestDatabase);
     for await (const commands of transactions) {
       const unit = commands.map(({ words }) => words);
+      for (const database of new Set(unit.flatMap(databasesUsedBy))) await databases.require(database);
       if (!batch.hasRoomFor(unit)) await flush();
       batch.add(unit);
       for (const { line } of commands) lines.push(line);

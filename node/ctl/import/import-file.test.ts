@@ -181,7 +181,7 @@ test('a command that can not be executed is refused by line and reason', async (
     ["SET a 1 # it's one", /put a comment on a line of its own/],
     ['SADD a b // members', /"\/\/" and the words after it/],
     ['file appendonly.aof.1.base.rdb seq 1 type b\n', /manifest of an append-only directory/],
-    ['SELECT 2', /only database 0/],
+    ['SELECT two', /SELECT needs the number of a database/],
     ['PXKV.ROLLBACKONERROR', /not a command about data/],
     ['SUBSCRIBE a', /not a command about data/],
     ['SET a 1\nMULTI\nSET b 1', /line 2 .*MULTI has no EXEC/],

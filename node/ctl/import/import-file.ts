@@ -2,6 +2,7 @@
 import { BASE_FILE_WARNING } from './append-only-files.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { type FileCommand, fileTransactions } from './command-file.ts';
+import type { DatabaseChoice } from './database-choice.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
 import { type ImportedKey, importedKeys } from './import-lines.ts';
@@ -17,11 +18,11 @@ export type ImportFile =
 const START_BYTES = 16;
 const BYTE_ORDER_MARK = '\xef\xbb\xbf';
 
-/** `database` is for RDB files. Throws `CommandFailure`. */
+/** Throws `CommandFailure`. */
 export async function openImportFile(
   chunks: AsyncIterable<Buffer>,
   warn: WarnOfLine,
-  database?: number,
+  choice: DatabaseChoice = 'all',
 ): Promise<ImportFile> {
   const input = new ByteInput(chunks);
   if ((await input.peek(3)) === BYTE_ORDER_MARK) await input.read((cursor) => cursor.skip(3));
@@ -33,7 +34,7 @@ export async function openImportFile(
   if (/^(?:\xff\xfe|\xfe\xff)/.test(start) || start.slice(0, 2).includes('\0'))
     throw badLine(1, 'it is UTF-16: save it as UTF-8');
   if (RDB_HEADER.test(start)) {
-    const reader = new RdbReader(input, database);
+    const reader = new RdbReader(input, choice);
     const warnings: string[] = [];
     return {
       format: 'rdb',
@@ -53,8 +54,17 @@ export async function openImportFile(
       'the object spans several lines, but each must be on one line: jq -c . FILE | paxosctl import',
     );
   if (/^\s*(?:\{|$)/.test(start))
-    return { format: 'json', items: importedKeys(input.rest(), warn), libraries: [] };
-  return { format: 'commands', items: fileTransactions(input.rest(), warn) };
+    return { format: 'json', items: importedKeys(input.rest(), warn, choice), libraries: [] };
+  if (choice !== 'all' && choice.source !== undefined)
+    throw new CommandFailure(
+      EXIT.usage,
+      '--database needs an RDB file, JSON lines or --from: commands are executed as they are',
+      'paxosctl import --help',
+    );
+  return {
+    format: 'commands',
+    items: fileTransactions(input.rest(), warn, choice === 'all' ? undefined : choice.target),
+  };
 }
 
 async function* wholeFile(

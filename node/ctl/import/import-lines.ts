@@ -1,6 +1,7 @@
 /** Parses the JSON lines of `paxosctl import`. Errors name the line and the reason. */
 import { isUtf8 } from 'node:buffer';
 import { type CollectionPart, parseCollection } from './collection-line.ts';
+import { type DatabaseChoice, targetOf } from './database-choice.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import { badLine, LineFields } from './line-fields.ts';
 import type { WarnOfLine } from './line-warnings.ts';
@@ -8,6 +9,8 @@ import type { WarnOfLine } from './line-warnings.ts';
 export interface ImportedKey {
   /** The line number, which is absent if the key comes from Redis. */
   readonly line?: number;
+  /** The database of the cluster that gets the key. The default is 0. */
+  readonly database?: number;
   /** The key, with one byte per character. */
   readonly key: string;
   /** The value of a string, or some elements of a collection. */
@@ -22,14 +25,25 @@ const NEWLINE = 10;
 const BLANKS = Buffer.from(' \t\r');
 
 /** Describes where a key came from, for error messages. */
-export function originOf({ line, key }: Pick<ImportedKey, 'line' | 'key'>): string {
-  return line === undefined ? `key ${quoted(key)}` : `line ${line}`;
+export function originOf({
+  line,
+  database = 0,
+  key,
+}: Pick<ImportedKey, 'line' | 'database' | 'key'>): string {
+  if (line !== undefined) return `line ${line}`;
+  return database === 0 ? `key ${quoted(key)}` : `key ${quoted(key)} for database ${database}`;
+}
+
+/** Distinguishes the keys of the same name in different databases. */
+export function identityOf({ database = 0, key }: ImportedKey): string {
+  return `${database} ${key}`;
 }
 
 /** Throws `CommandFailure` at the first invalid line. */
 export async function* importedKeys(
   chunks: AsyncIterable<Buffer>,
   warn: WarnOfLine,
+  choice: DatabaseChoice,
 ): AsyncGenerator<ImportedKey> {
   let line = 0;
   /** The type and key of the collection that the next line must continue. */
@@ -39,11 +53,12 @@ export async function* importedKeys(
     if (bytes.every((byte) => BLANKS.includes(byte))) continue;
     const imported = parseLine(line, bytes, warn);
     const part = typeof imported.value === 'string' ? undefined : imported.value;
-    const name = `${part?.type} ${imported.key}`;
+    const name = `${part?.type} ${identityOf(imported)}`;
     if (open !== undefined && open !== name)
       throw badLine(line, 'it must have the key and type of the line before, which has "more"');
     open = part?.more === true ? name : undefined;
-    yield imported;
+    const database = targetOf(imported.database ?? 0, choice);
+    if (database !== undefined) yield { ...imported, database };
   }
   if (open !== undefined) throw badLine(line, 'it has "more", but no line follows: the export is incomplete');
 }
@@ -84,8 +99,11 @@ export function parseRecord(line: number, record: unknown, warn: WarnOfLine = ()
   return LineFields.read(line, record, warn, (fields) => {
     // The output of `paxosctl list` has this field, which is ignored.
     fields.get('revision');
+    const database = fields.has('db') ? fields.get('db') : 0;
+    if (typeof database !== 'number' || !Number.isSafeInteger(database) || database < 0)
+      throw fields.bad('db', 'must be the number of a database');
     const key = fields.bytes('key');
     const value = fields.has('type') ? parseCollection(fields) : fields.bytes('value');
-    return { line, key, value, expiresAtMs: fields.deadline() };
+    return { line, database, key, value, expiresAtMs: fields.deadline() };
   });
 }

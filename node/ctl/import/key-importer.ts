@@ -7,7 +7,9 @@ import { CommandBatch } from '../redis/command-batch.ts';
 import type { Invocation } from '../cli/command.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
-import type { ImportedKey } from './import-lines.ts';
+import { ClusterDatabases } from '../keys/cluster-databases.ts';
+import { commandIn } from '../redis/database-commands.ts';
+import { identityOf, type ImportedKey } from './import-lines.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import { loadCommand, setCommand } from './key-commands.ts';
 import { RedisSession } from '../redis/redis-session.ts';
@@ -25,14 +27,16 @@ export interface ImportedData {
   readonly items: AsyncIterable<ImportedKey>;
   /** The source code of the function libraries. The list is complete once all items have been read. */
   readonly libraries: readonly string[];
+  /** The highest database of the cluster that will get keys, if that is known in advance. */
+  readonly highestDatabase?: number;
   /** Reading the items may add more. */
   readonly warnings?: readonly string[];
 }
 
-/** Sets strings over HTTP, so that they need no Redis port. */
+/** Sets strings over HTTP, so that those of database 0 need no Redis port. */
 class JsonImporter {
   readonly #counts: ImportCounts;
-  readonly #api: KeyApi;
+  readonly #server: RetryingClient;
   readonly #collections: CollectionImporter;
   readonly #replaces: boolean;
   /**
@@ -44,7 +48,7 @@ class JsonImporter {
   #failure: unknown;
 
   constructor(server: RetryingClient, session: RedisSession, replaces: boolean, counts: ImportCounts) {
-    this.#api = new KeyApi(server, 'path');
+    this.#server = server;
     this.#collections = new CollectionImporter(session, replaces, counts);
     this.#counts = counts;
     this.#replaces = replaces;
@@ -52,8 +56,9 @@ class JsonImporter {
 
   /** Resolves when there is room for another key, and rejects with the first failure. */
   async add(imported: ImportedKey): Promise<void> {
-    const { key, value } = imported;
-    if (this.#collections.holds(key)) await this.#collections.flush();
+    const { value } = imported;
+    const key = identityOf(imported);
+    if (this.#collections.holds(imported)) await this.#collections.flush();
     if (typeof value !== 'string') {
       await this.#requests.get(key);
       this.#throwFailure();
@@ -94,18 +99,18 @@ class JsonImporter {
     } catch (error) {
       this.#failure ??= error;
     }
-    this.#requests.delete(imported.key);
+    this.#requests.delete(identityOf(imported));
     this.#bytes -= value.length;
   }
 
-  async #put({ line, key, expiresAtMs }: ImportedKey, value: string): Promise<void> {
+  async #put({ line, database, key, expiresAtMs }: ImportedKey, value: string): Promise<void> {
     if (hasPassed(expiresAtMs)) {
       this.#counts.expired += 1;
       return;
     }
     const options = { expiresAtMs, ifRevision: this.#replaces ? undefined : 0 };
     try {
-      const { created } = await this.#api.put(
+      const { created } = await new KeyApi(this.#server, 'path', database).put(
         Buffer.from(key, 'latin1'),
         Buffer.from(value, 'latin1'),
         options,
@@ -145,14 +150,19 @@ class RdbImporter {
   }
 
   async add(imported: ImportedKey): Promise<void> {
-    const { key, value, expiresAtMs } = imported;
+    const { database, key, value, expiresAtMs } = imported;
     // `SCAN` may return a key twice.
-    if (this.#collections.holds(key)) await this.#collections.flush();
+    if (this.#collections.holds(imported)) await this.#collections.flush();
     if (typeof value !== 'string') await this.#collections.add(imported, value);
     else if (hasPassed(expiresAtMs)) this.#counts.expired += 1;
     else {
-      const command = [...setCommand(key, value, expiresAtMs), ...(this.#replaces ? [] : ['NX'])];
-      if (!this.#batch.hasRoomFor([command])) await this.finish();
+      const command = commandIn(database, [
+        ...setCommand(key, value, expiresAtMs),
+        ...(this.#replaces ? [] : ['NX']),
+      ]);
+      // One `EXISTS` counts the keys of a batch, so they must share a database.
+      if (!this.#batch.hasRoomFor([command]) || database !== (this.#strings[0] ?? imported).database)
+        await this.finish();
       this.#batch.add([command]);
       this.#strings.push(imported);
     }
@@ -162,7 +172,7 @@ class RdbImporter {
     await this.#collections.flush();
     const strings = this.#strings;
     if (strings.length === 0) return;
-    const count = ['EXISTS', ...strings.map(({ key }) => key)];
+    const count = commandIn(strings[0]?.database, ['EXISTS', ...strings.map(({ key }) => key)]);
     const [existing, ...replies] = await executeAll(this.#session, [count, ...this.#batch.commands]);
     for (const [index, imported] of strings.entries()) checkReply(imported, replies[index]);
     this.#counts.created += strings.length - (existing as number);
@@ -178,7 +188,7 @@ class RdbImporter {
 
 /** Imports the keys and prints the result. Throws a `CommandFailure` that says how far the import got. */
 export async function importKeys(
-  { format, items, libraries, warnings = [] }: ImportedData,
+  { format, items, libraries, highestDatabase = 0, warnings = [] }: ImportedData,
   replaces: boolean,
   { connections, signal, output }: Invocation,
 ): Promise<void> {
@@ -189,14 +199,17 @@ export async function importKeys(
     format === 'json'
       ? new JsonImporter(server, session, replaces, counts)
       : new RdbImporter(session, replaces, counts);
+  const cluster = new ClusterDatabases((database) => session.hasDatabase(database));
   const progress = new Progress(output.streams, 'import');
   const summary = (): string =>
     `${counts.created} keys created, ${counts.replaced} replaced, ${counts.skipped} skipped, ${counts.expired} expired`;
   for (const warning of warnings) output.note(warning);
   const shownWarnings = warnings.length;
   try {
+    await cluster.require(highestDatabase);
     for await (const imported of items) {
       throwIfInterrupted(signal);
+      await cluster.require(imported.database ?? 0);
       await importer.add(imported);
       progress.show(undefined, summary());
     }

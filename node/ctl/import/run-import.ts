@@ -7,20 +7,17 @@ import { importCommands } from './command-importer.ts';
 import type { Invocation } from '../cli/command.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure, Interrupted, throwIfInterrupted } from '../../src/cli/failure.ts';
-import { openImportFile } from './import-file.ts';
+import { databaseChoiceOf } from './database-choice.ts';
+import { databasesUsedBy } from '../redis/database-commands.ts';
+import { TargetDatabases } from '../migration/target-databases.ts';
+import { type ImportFile, openImportFile } from './import-file.ts';
 import { importKeys } from './key-importer.ts';
 import { LineWarnings } from './line-warnings.ts';
-import { Copy } from '../migration/copy.ts';
+import { choiceOf, Copy } from '../migration/copy.ts';
 import { Follower } from '../migration/follower.ts';
 import { Reporter } from '../migration/reporter.ts';
 import { readOnce } from '../migration/single-copy.ts';
-import {
-  chosenDatabase,
-  parseSource,
-  type Source,
-  SOURCE_OPTIONS,
-  SourceConnection,
-} from '../migration/source.ts';
+import { parseSource, type Source, SOURCE_OPTIONS, SourceConnection } from '../migration/source.ts';
 import { STANDARD_STREAM } from '../../src/cli/output-file.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
@@ -66,24 +63,23 @@ function usage(message: string): CommandFailure {
 }
 
 async function importFile(file: string, replaces: boolean, invocation: Invocation): Promise<void> {
-  const database = chosenDatabase(invocation.line);
+  const choice = databaseChoiceOf(invocation.line);
   const warnings = new LineWarnings((message) => invocation.output.warn(message));
   const isReadTwice = isRegularFile(file);
-  if (isReadTwice) {
-    const { items } = await openImportFile(createReadStream(file), warnings.add, database);
-    for await (const _ of items) throwIfInterrupted(invocation.signal);
-  }
+  const highestDatabase = isReadTwice
+    ? await checkFile(await openImportFile(createReadStream(file), warnings.add, choice), invocation.signal)
+    : 0;
   const chunks = file === STANDARD_STREAM ? process.stdin : createReadStream(file);
   // A terminal or a pipe may stay silent.
   invocation.signal.addEventListener('abort', () => chunks.destroy(new Interrupted()));
   try {
-    const content = await openImportFile(chunks, isReadTwice ? () => undefined : warnings.add, database);
-    if (database !== undefined && content.format !== 'rdb')
-      throw usage('--database needs an RDB file or --from');
+    const content = await openImportFile(chunks, isReadTwice ? () => undefined : warnings.add, choice);
     const warning = appendOnlyWarning(file);
     if (warning !== undefined) invocation.output.warn(warning);
-    if (content.format !== 'commands') await importKeys(content, replaces, invocation);
-    else if (replaces) await importCommands(content.items, splitPolicy(invocation), invocation);
+    if (content.format !== 'commands')
+      await importKeys({ ...content, highestDatabase }, replaces, invocation);
+    else if (replaces)
+      await importCommands(content.items, highestDatabase, splitPolicy(invocation), invocation);
     else throw usage('--existing skip needs JSON lines or an RDB file: commands are executed as they are');
   } finally {
     chunks.destroy();
@@ -91,21 +87,36 @@ async function importFile(file: string, replaces: boolean, invocation: Invocatio
   }
 }
 
+/** Reads the whole file, which throws at its first flaw. Returns the highest database that it needs. */
+async function checkFile({ items }: ImportFile, signal: AbortSignal): Promise<number> {
+  let highest = 0;
+  for await (const item of items) {
+    throwIfInterrupted(signal);
+    const used = 'key' in item ? [item.database ?? 0] : item.flatMap(({ words }) => databasesUsedBy(words));
+    for (const database of used) highest = Math.max(highest, database);
+  }
+  return highest;
+}
+
 /** Without a source it ends the copy that the cluster has. */
 async function migrate(source: Source | undefined, invocation: Invocation): Promise<void> {
   const { line, connections, output, signal } = invocation;
   // Ctrl-C does not abort writes: what was read is stored first.
-  const copy = new Copy(
-    new RedisSession(connections, new RetryingClient(connections, new AbortController().signal)),
-    connections.timeoutMs,
-    splitPolicy(invocation),
+  const session = new RedisSession(
+    connections,
+    new RetryingClient(connections, new AbortController().signal),
   );
+  const choice = source?.choice ?? databaseChoiceOf(line);
+  const home = choice === 'all' ? 0 : choice.target;
+  const copy = new Copy(session, connections.timeoutMs, splitPolicy(invocation), home);
+  const targets = new TargetDatabases(session, (message) => output.warn(message));
   const reporter = new Reporter(output);
   const switches = line.has('switch');
   try {
+    await targets.requireExisting(home);
     const checkpoint = await (source === undefined
-      ? copy.takeOver()
-      : new Follower({ source, copy, reporter, signal, switches }).run());
+      ? copy.takeOver('if the copy was begun with --to-database, pass that option again')
+      : new Follower({ source, copy, targets, reporter, signal, switches }).run());
     if (checkpoint === undefined) {
       reporter.show(
         'stopped',
@@ -113,10 +124,12 @@ async function migrate(source: Source | undefined, invocation: Invocation): Prom
       );
       return;
     }
+    const copied = choiceOf(checkpoint);
     reporter.show('switching', 'restoring deadlines');
-    await copy.finish(checkpoint, signal);
-    const keys = await copy.keyCount();
-    reporter.show('switched', `the cluster has ${keys} keys and is ready for clients`, { keys });
+    await copy.finish(checkpoint, await targets.of(copied), signal);
+    const keys = (await targets.keyCounts(copied)).values().reduce((sum, count) => sum + count, 0);
+    const place = home === 0 ? 'the cluster' : `database ${home}`;
+    reporter.show('switched', `${place} has ${keys} keys and is ready for clients`, { keys });
   } finally {
     reporter.end();
     await copy.close();

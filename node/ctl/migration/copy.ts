@@ -16,6 +16,8 @@ import { CommandBatch } from '../redis/command-batch.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { quoted } from '../keys/json-bytes.ts';
+import type { DatabaseChoice } from '../import/database-choice.ts';
+import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
 import { releaseDeadlines } from './held-deadlines.ts';
@@ -24,9 +26,9 @@ import { START_OVER, type TranslatorState, unfollowable } from './translator.ts'
 
 /**
  * A hash: `session` is that of the paxosctl that writes; `checkpoint` is absent while the copy is no state of
- * the source.
+ * the source. It is in the target of a copy of one database, and otherwise in database 0.
  */
-const STATE_KEY = 'paxosctl-import:state';
+export const STATE_KEY = 'paxosctl-import:state';
 const DELETED = 'ERR the state of the copy is deleted';
 const TAKEN_OVER = 'ERR the copy has another session';
 const REQUIRE_SESSION = `local session = redis.call('HGET', KEYS[1], 'session')
@@ -44,9 +46,16 @@ const POLL_MS = 10;
 export interface Checkpoint {
   readonly position: Position;
   readonly translator: TranslatorState;
-  readonly database: number;
+  /** The source database. Release 0.2.0 reads and writes this field, too, and knows only numbers. */
+  readonly database: number | 'all';
+  /** The database of the cluster, for a copy of one database. The default is 0. */
+  readonly target?: number;
   /** Deadlines are being set back, so the source can't be followed any more. */
   readonly isSwitching?: true;
+}
+
+export function choiceOf({ database, target = 0 }: Checkpoint): DatabaseChoice {
+  return database === 'all' ? database : { source: database, target };
 }
 
 interface State {
@@ -60,6 +69,8 @@ export class Copy {
   readonly #session: RedisSession;
   readonly #timeoutMs: number;
   readonly #policy: SplitPolicy;
+  /** The database of `STATE_KEY`. */
+  readonly #home: number;
   #batch = new CommandBatch();
   /** By the number of commands of the batch that lead to them. */
   #checkpoints = new Map<number, Checkpoint>();
@@ -67,7 +78,8 @@ export class Copy {
   /** The batch before; the next one is filled meanwhile. */
   #writing: Promise<void> = Promise.resolve();
 
-  constructor(session: RedisSession, timeoutMs: number, policy: SplitPolicy) {
+  constructor(session: RedisSession, timeoutMs: number, policy: SplitPolicy, home = 0) {
+    this.#home = home;
     this.#policy = policy;
     this.#session = session;
     this.#timeoutMs = timeoutMs;
@@ -76,27 +88,27 @@ export class Copy {
   /** Undefined if the cluster has no copy. Throws `CommandFailure` if it has one that stays incomplete. */
   async read(): Promise<Checkpoint | undefined> {
     const state = await this.#awaitCheckpoint(() =>
-      this.#session.repeatable(['HMGET', STATE_KEY, 'session', 'checkpoint']),
+      this.#session.repeatable(this.#atHome('HMGET', STATE_KEY, 'session', 'checkpoint')),
     );
     return state?.checkpoint;
   }
 
-  async keyCount(): Promise<number> {
-    return (await this.#session.repeatable(['DBSIZE'])) as number;
-  }
-
   async begin(): Promise<void> {
     const [isFirst] = await this.#session.transaction([
-      ['HSETNX', STATE_KEY, 'session', await this.#session.id()],
+      this.#atHome('HSETNX', STATE_KEY, 'session', await this.#session.id()),
     ]);
     if (isFirst !== 1) throw refused('another paxosctl has begun a copy into this cluster');
   }
 
   /** No write of the paxosctl before can follow, but it can complete a switch that it has begun. */
-  async takeOver(): Promise<Checkpoint> {
-    const replace = ['EVAL', REPLACE_SESSION, '1', STATE_KEY, await this.#session.id()];
+  async takeOver(hintIfAbsent?: string): Promise<Checkpoint> {
+    const replace = this.#atHome('EVAL', REPLACE_SESSION, '1', STATE_KEY, await this.#session.id());
     const state = await this.#awaitCheckpoint(async () => (await this.#session.transaction([replace]))[0]);
-    if (state === undefined) throw refused('the cluster holds no unfinished copy of a Redis');
+    if (state === undefined)
+      throw refused(
+        `${this.#home === 0 ? 'the cluster' : `database ${this.#home}`} holds no unfinished copy of a Redis`,
+        hintIfAbsent,
+      );
     // An idle one may write next after the switch, and would take the deleted state for lost data.
     await this.#session.repeatable(['PXKV.SESSION', 'END', state.session]);
     this.stored = state.checkpoint;
@@ -104,7 +116,8 @@ export class Copy {
   }
 
   /** The commands are applied in one transaction. `reached` is the position after them. */
-  async add(unit: readonly RedisCommand[], reached?: Checkpoint): Promise<void> {
+  async add(writes: readonly DatabaseCommand[], reached?: Checkpoint): Promise<void> {
+    const unit = writes.flatMap((write) => [write, ...this.#removeSwappedState(write)]);
     if (!this.#batch.hasRoomFor(unit)) await this.#send();
     this.#batch.add(unit);
     if (reached !== undefined) this.#checkpoints.set(this.#batch.commands.length, reached);
@@ -116,21 +129,36 @@ export class Copy {
     await this.#writing;
   }
 
-  /** Makes the copy the cluster's own data. */
-  async finish(checkpoint: Checkpoint, signal: AbortSignal): Promise<void> {
+  /** Makes the copy the cluster's own data. `databases` are all that it may have written to. */
+  async finish(checkpoint: Checkpoint, databases: readonly number[], signal: AbortSignal): Promise<void> {
     // Else the paxosctl that began the switch may have deleted the state by now, which a write would take for
     // lost data.
     if (checkpoint.isSwitching !== true) {
       await this.add([], { ...checkpoint, isSwitching: true });
       await this.flush();
     }
-    await releaseDeadlines(this.#session, checkpoint.translator.held, signal);
-    await this.#session.repeatable(['DEL', STATE_KEY]);
+    for (const database of databases)
+      await releaseDeadlines(this.#session, database, checkpoint.translator.held, signal);
+    await this.#session.repeatable(this.#atHome('DEL', STATE_KEY));
   }
 
   async close(): Promise<void> {
     await Promise.allSettled([this.#writing]);
     await this.#session.close([]);
+  }
+
+  #atHome(...words: string[]): DatabaseCommand {
+    return commandIn(this.#home, words);
+  }
+
+  /** `SWAPDB` takes the state to the other database. The end of the transaction creates it anew. */
+  #removeSwappedState(write: RedisCommand): DatabaseCommand[] {
+    if (write[0] !== 'SWAPDB') return [];
+    const swapped = namedDatabases(write);
+    if (!swapped.includes(this.#home)) return [];
+    return swapped
+      .filter((database) => database !== this.#home)
+      .map((database) => commandIn(database, ['DEL', STATE_KEY]));
   }
 
   /** There is none while another paxosctl is between the parts of a large write. */
@@ -199,19 +227,19 @@ export class Copy {
     const checkpoint = reached === undefined ? [] : ['checkpoint', JSON.stringify(reached)];
     const id = await this.#session.id();
     const opening = [
-      ['EVAL', REQUIRE_SESSION, '1', STATE_KEY, id],
+      this.#atHome('EVAL', REQUIRE_SESSION, '1', STATE_KEY, id),
       // If a write fails and is not rolled back, it stays away, even if we die before we learn of that.
-      ['HDEL', STATE_KEY, 'checkpoint'],
+      this.#atHome('HDEL', STATE_KEY, 'checkpoint'),
     ];
-    // The session is set again because the source's FLUSHALL deletes it.
-    const closing = [['HSET', STATE_KEY, 'session', id, ...checkpoint]];
+    // The session is set again because the source's flushes and swaps remove it.
+    const closing = [this.#atHome('HSET', STATE_KEY, 'session', id, ...checkpoint)];
     const replies = await part
       .execute({ opening, closing })
       .catch(async (error: unknown): Promise<Reply[]> => {
         if (!(error instanceof CommandFailure) || error.problem !== 'REPLYNOTKEPT') throw error;
         // The reply to a large transaction was lost. It has stored its checkpoint only if every write
         // succeeded.
-        if ((await this.#session.repeatable(['HGET', STATE_KEY, 'checkpoint'])) !== checkpoint[1])
+        if ((await this.#session.repeatable(this.#atHome('HGET', STATE_KEY, 'checkpoint'))) !== checkpoint[1])
           throw error;
         return [];
       });
@@ -230,7 +258,7 @@ function failureOf(command: RedisCommand, message: string): CommandFailure {
   if (message === DELETED)
     return new CommandFailure(
       EXIT.no,
-      `a client of the cluster has deleted ${STATE_KEY}, and maybe other keys`,
+      `a client or an eviction policy of the cluster has deleted ${STATE_KEY}, and maybe other keys`,
       START_OVER,
     );
   return unfollowable(command, message);

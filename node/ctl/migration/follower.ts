@@ -6,12 +6,14 @@ import { CommandFailure, Interrupted, refused } from '../../src/cli/failure.ts';
 import { KeyCommands, loadCommand } from '../import/key-commands.ts';
 import { bytesText } from '../../src/cli/output.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
-import type { RedisCommand } from '../redis/redis-connection.ts';
-import type { Checkpoint, Copy } from './copy.ts';
+import type { DatabaseChoice } from '../import/database-choice.ts';
+import { commandIn, type DatabaseCommand, databasesUsedBy } from '../redis/database-commands.ts';
+import { type Checkpoint, choiceOf, type Copy, STATE_KEY } from './copy.ts';
 import { ReplicationLink, SILENCE_MS_MAX } from './replication-link.ts';
 import type { Reporter } from './reporter.ts';
 import { canContinue, checkSource, isFailingOver, isShard, requireMaster } from './source-checks.ts';
 import { type Source, SourceConnection, SourceLost } from './source.ts';
+import type { TargetDatabases } from './target-databases.ts';
 import { START_OVER, Translator } from './translator.ts';
 
 /**
@@ -34,6 +36,7 @@ const FAILOVER_WAITS =
 export interface FollowerParts {
   readonly source: Source;
   readonly copy: Copy;
+  readonly targets: TargetDatabases;
   readonly reporter: Reporter;
   readonly signal: AbortSignal;
   /** Ends when the source's clients have stopped writing. */
@@ -48,6 +51,7 @@ interface Sample {
 
 export class Follower {
   readonly #parts: FollowerParts;
+  #choice: DatabaseChoice;
   #translator: Translator;
   /** Those that the copy has not reached, oldest first. */
   #samples: Sample[] = [];
@@ -57,7 +61,8 @@ export class Follower {
 
   constructor(parts: FollowerParts) {
     this.#parts = parts;
-    this.#translator = new Translator(parts.source.database);
+    this.#choice = parts.source.choice;
+    this.#translator = new Translator(this.#choice);
   }
 
   /** Returns the checkpoint to switch at; undefined after Ctrl-C. Throws `CommandFailure`. */
@@ -68,6 +73,7 @@ export class Follower {
       if (switches) return await copy.takeOver();
       throw switchHasBegun();
     }
+    if (found !== undefined) this.#choice = continuedChoice(source.choice, found);
     const keys = await this.#check(found);
     if (found !== undefined) {
       const taken = await copy.takeOver();
@@ -76,7 +82,7 @@ export class Follower {
         if (switches) return taken;
         throw switchHasBegun();
       }
-      this.#translator = new Translator(source.database, taken.translator);
+      this.#translator = new Translator(this.#choice, taken.translator);
     }
     for (;;) {
       try {
@@ -99,31 +105,26 @@ export class Follower {
    * keys.
    */
   async #check(found: Checkpoint | undefined): Promise<number> {
-    const { source, copy, signal, switches } = this.#parts;
+    const { source, copy, targets, signal, switches } = this.#parts;
+    const choice = this.#choice;
     const info = await SourceConnection.with(source, signal, (connection) => connection.info());
-    const keys = checkSource(source, info);
+    const databases = checkSource({ ...source, choice }, info);
     if (isShard(info))
       throw refused(
         `${source.name} is a node of a Redis Cluster, which can't be followed`,
         'stop the writes, and copy each master with --once',
       );
     if (switches) requireMaster(source, info);
-    if (found === undefined) {
-      const existing = await copy.keyCount();
-      if (existing > 0)
-        throw refused(
-          `the cluster has ${existing} keys, and must be empty to follow a Redis`,
-          'after a switch nothing is left to do; else copy with --once, which replaces keys of the same name',
-        );
-    } else if (found.database !== (source.database ?? 0)) {
-      throw refused(`the cluster holds a copy of database ${found.database}`, 'name that database');
-    } else {
+    await targets.requireUsable(choice === 'all' ? 0 : choice.target);
+    for (const { target } of databases.toReversed()) await targets.requireUsable(target);
+    if (found === undefined) requireEmpty(await targets.keyCounts(choice));
+    else {
       // Another paxosctl may have come further meanwhile, up to the end of the switch.
       const latest = await copy.read();
       const isFollowing = latest !== undefined && latest.isSwitching !== true;
       if (isFollowing && !canContinue(info, latest.position)) throw cannotContinue(source);
     }
-    return keys;
+    return databases.reduce((sum, { keys }) => sum + keys, 0);
   }
 
   async #replicate(connection: SourceConnection, keys: number): Promise<void> {
@@ -145,7 +146,7 @@ export class Follower {
     const timer = setInterval(() => link.acknowledge(copy.stored?.position), TICK_MS);
     try {
       if (link.beginsWithSnapshot)
-        await this.#copySnapshot(link, new RdbReader(connection.input, source.database), keys);
+        await this.#copySnapshot(link, new RdbReader(connection.input, this.#choice), keys);
       await SourceConnection.with(source, signal, (observer) => this.#follow(link, observer));
     } finally {
       clearInterval(timer);
@@ -153,13 +154,15 @@ export class Follower {
   }
 
   async #copySnapshot(link: ReplicationLink, reader: RdbReader, total: number): Promise<void> {
-    const { copy, reporter } = this.#parts;
+    const { copy, targets, reporter } = this.#parts;
     const commands = new KeyCommands({ replaces: false });
     let keys = 0;
     await copy.begin();
     try {
       for await (const part of link.snapshot(reader)) {
-        for (const words of commands.of(part)) await copy.add(this.#translator.rewrite(words));
+        await targets.requireUsable(part.database ?? 0);
+        for (const words of commands.of(part))
+          await copy.add(this.#translator.rewrite(words).map((each) => commandIn(part.database, each)));
         if (typeof part.value !== 'string' && part.value.more) continue;
         keys += 1;
         if (keys % REPORTED_KEYS === 0) reporter.show('copying', `${keys} of ${total} keys`, { keys, total });
@@ -216,15 +219,37 @@ export class Follower {
     if (!(await link.hasNext(IDLE_MS))) return;
     const startMs = performance.now();
     do {
-      const translated: RedisCommand[][] = [];
+      const translated: DatabaseCommand[][] = [];
       for (const words of await link.next()) translated.push(await this.#translator.translate(words));
-      const commands = translated.flat();
+      const commands = await this.#admitted(translated.flat());
       if (commands.some(([name]) => !DELETIONS.has(name))) this.#writtenOffset = link.position.offset;
       this.#writes += commands.length;
       await copy.add(commands, this.#checkpoint(link));
     } while (performance.now() < startMs + GATHER_MS && (await link.hasNext(1)));
     await copy.flush();
     link.acknowledge(link.position);
+  }
+
+  /**
+   * Returns the commands without the flushes of databases that the cluster does not have. Throws
+   * `CommandFailure` if another command needs such a database, after storing the writes before it.
+   */
+  async #admitted(commands: readonly DatabaseCommand[]): Promise<DatabaseCommand[]> {
+    const { copy, targets } = this.#parts;
+    if (this.#choice !== 'all') return [...commands];
+    const admitted: DatabaseCommand[] = [];
+    try {
+      for (const command of commands) {
+        if (command[0] !== 'FLUSHDB')
+          for (const database of databasesUsedBy(command)) await targets.requireUsable(database);
+        else if (!(await targets.has(command.database ?? 0))) continue;
+        admitted.push(command);
+      }
+    } catch (error) {
+      await copy.flush();
+      throw error;
+    }
+    return admitted;
   }
 
   #report(link: ReplicationLink, sample: Sample, isPaused: boolean): void {
@@ -241,8 +266,33 @@ export class Follower {
   }
 
   #checkpoint({ position }: ReplicationLink): Checkpoint {
-    return { position, translator: this.#translator.state, database: this.#parts.source.database ?? 0 };
+    const choice = this.#choice;
+    const translator = this.#translator.state;
+    if (choice === 'all') return { position, translator, database: choice };
+    return { position, translator, database: choice.source ?? 0, target: choice.target };
   }
+}
+
+/** Returns the choice with which a copy continues. Throws `CommandFailure` if the user's contradicts it. */
+function continuedChoice(given: DatabaseChoice, found: Checkpoint): DatabaseChoice {
+  const stored = choiceOf(found);
+  if (stored === 'all') {
+    if (given === 'all') return given;
+    throw refused('the cluster holds a copy of all databases', 'name no database');
+  }
+  // A copy of database 0 needs no option, as in release 0.2.0, which may have begun it.
+  const choice = given === 'all' ? { source: undefined, target: 0 } : given;
+  if ((choice.source ?? 0) === stored.source) return choice;
+  throw refused(`the cluster holds a copy of database ${stored.source}`, 'name that database');
+}
+
+function requireEmpty(keyCounts: ReadonlyMap<number, number>): void {
+  if (keyCounts.size === 0) return;
+  const counts = Array.from(keyCounts, ([database, keys]) => `database ${database} has ${keys} keys`);
+  throw refused(
+    `in the cluster, ${counts.join(', ')}, and must be empty to follow a Redis`,
+    `after a switch nothing is left to do; else choose an empty database with --to-database, or copy with --once, which replaces keys of the same name. If an unfinished copy has lost ${STATE_KEY}: ${START_OVER}`,
+  );
 }
 
 function switchHasBegun(): CommandFailure {

@@ -5,6 +5,7 @@
  */
 import type { Reply } from '../../src/redis/reply.ts';
 import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
+import { commandIn } from '../redis/database-commands.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
 
 /** Deadlines before the year 2527 are stored as the years 3084 to 3642, which fields can have, too. */
@@ -64,6 +65,7 @@ export function heldDeadlineMs(deadlineMs: number): number {
 /** Any part of it may be repeated. Throws `CommandFailure`. */
 export async function releaseDeadlines(
   session: Pick<RedisSession, 'repeatable'>,
+  database: number,
   held: Held,
   signal: AbortSignal,
 ): Promise<void> {
@@ -73,14 +75,9 @@ export async function releaseDeadlines(
     for (;;) {
       throwIfInterrupted(signal);
       try {
-        const reply = await session.repeatable([
-          'EVAL',
-          script,
-          String(keys.length),
-          ...keys,
-          ...args,
-          String(items),
-        ]);
+        const reply = await session.repeatable(
+          commandIn(database, ['EVAL', script, String(keys.length), ...keys, ...args, String(items)]),
+        );
         items = Math.min(PAGE_ITEMS_MAX, Math.ceil(items * PAGE_GROWTH));
         return reply;
       } catch (error) {

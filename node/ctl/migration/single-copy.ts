@@ -5,7 +5,7 @@ import type { ImportedData } from '../import/key-importer.ts';
 import { librariesIn, RdbReader } from '../rdb/rdb-reader.ts';
 import { payloadParts } from '../rdb/values.ts';
 import { ReplicationLink } from './replication-link.ts';
-import { checkSource, isShard } from './source-checks.ts';
+import { checkSource, type CopiedDatabase, isShard } from './source-checks.ts';
 import type { Source, SourceConnection } from './source.ts';
 
 /** The source holds the payloads of a page in memory until we have read them. */
@@ -14,26 +14,52 @@ const PAGE_KEYS = 200;
 /** Throws `CommandFailure`. */
 export async function readOnce(source: Source, connection: SourceConnection): Promise<ImportedData> {
   const info = await connection.info();
-  checkSource(source, info);
+  const databases = checkSource(source, info);
+  const highestDatabase = databases.reduce((highest, { target }) => Math.max(highest, target), 0);
   const warnings = isShard(info)
     ? [`${source.name} is a node of a Redis Cluster: copy the other masters, too`]
     : [];
   const link = await ReplicationLink.open(connection);
   if (!(link instanceof ErrorReply)) {
-    const reader = new RdbReader(connection.input, source.database);
-    return { format: 'rdb', items: link.snapshot(reader), libraries: reader.libraries, warnings };
+    const reader = new RdbReader(connection.input, source.choice);
+    return {
+      format: 'rdb',
+      items: link.snapshot(reader),
+      libraries: reader.libraries,
+      highestDatabase,
+      warnings,
+    };
   }
   warnings.push(
     `${source.name} accepts no replica, so keys are read one by one: writes meanwhile may be missed`,
   );
-  if ((source.database ?? 0) !== 0) await connection.ask('SELECT', String(source.database));
   const functions = await connection.attempt(['FUNCTION', 'DUMP']);
   if (functions instanceof ErrorReply) warnings.push(`functions are not copied: ${functions.message}`);
   const libraries = typeof functions === 'string' ? librariesIn(functions) : [];
-  return { format: 'rdb', items: scannedKeys(connection), libraries, warnings };
+  const items = scannedDatabases(connection, databasesToScan(source, databases));
+  return { format: 'rdb', items, libraries, highestDatabase, warnings };
 }
 
-async function* scannedKeys(connection: SourceConnection): AsyncGenerator<ImportedKey> {
+type ScannedDatabase = Pick<CopiedDatabase, 'source' | 'target'>;
+
+/** The chosen database, or database 0, is scanned even if `INFO` omits it, as that of a proxy may. */
+function databasesToScan({ choice }: Source, listed: readonly CopiedDatabase[]): ScannedDatabase[] {
+  if (choice !== 'all') return [{ source: choice.source ?? 0, target: choice.target }];
+  return [{ source: 0, target: 0 }, ...listed.filter(({ source }) => source !== 0)];
+}
+
+/** Database 0 must come first, if at all. It needs no `SELECT`, which some sources refuse. */
+async function* scannedDatabases(
+  connection: SourceConnection,
+  databases: readonly ScannedDatabase[],
+): AsyncGenerator<ImportedKey> {
+  for (const { source, target } of databases) {
+    if (source !== 0) await connection.ask('SELECT', String(source));
+    yield* scannedKeys(connection, target);
+  }
+}
+
+async function* scannedKeys(connection: SourceConnection, database: number): AsyncGenerator<ImportedKey> {
   // Redis 6 tells only the time that is left.
   const isAbsolute = !((await connection.attempt(['PEXPIRETIME', ''])) instanceof ErrorReply);
   const expiry = isAbsolute ? 'PEXPIRETIME' : 'PTTL';
@@ -56,7 +82,11 @@ async function* scannedKeys(connection: SourceConnection): AsyncGenerator<Import
       const time = Number(await connection.replyTo(expiry));
       const isGone = typeof payload !== 'string' || time === -2;
       if (!isGone)
-        yield* payloadParts(payload, { key, expiresAtMs: time === -1 ? undefined : startMs + time });
+        yield* payloadParts(payload, {
+          database,
+          key,
+          expiresAtMs: time === -1 ? undefined : startMs + time,
+        });
     }
   } while (cursor !== '0');
 }

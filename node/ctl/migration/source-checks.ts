@@ -1,21 +1,30 @@
 /** What `INFO` of the source tells before anything is copied. */
 import { refused } from '../../src/cli/failure.ts';
-import { isCopied } from '../rdb/rdb-reader.ts';
+import { targetOf } from '../import/database-choice.ts';
 import type { Position } from './replication-link.ts';
 import type { Source } from './source.ts';
 
 type Info = ReadonlyMap<string, string>;
 
-/** Returns the number of keys to copy. Throws `CommandFailure`. */
-export function checkSource({ name, database }: Source, info: Info): number {
+export interface CopiedDatabase {
+  readonly source: number;
+  readonly target: number;
+  readonly keys: number;
+}
+
+/** Returns the databases that have keys to copy. Throws `CommandFailure`. */
+export function checkSource({ name, choice }: Source, info: Info): CopiedDatabase[] {
   if ((info.get('redis_mode') ?? info.get('server_mode')) === 'sentinel')
     throw refused(`${name} is a Sentinel`, 'name the master, which SENTINEL MASTERS shows');
-  let keys = 0;
+  const databases: CopiedDatabase[] = [];
   for (const [field, value] of info) {
-    if (/^db\d+$/.test(field) && isCopied(Number(field.slice(2)), database))
-      keys = Number(/keys=(\d+)/.exec(value)?.[1]);
+    if (!/^db\d+$/.test(field)) continue;
+    const source = Number(field.slice(2));
+    const keys = Number(/keys=(\d+)/.exec(value)?.[1]);
+    const target = keys === 0 ? undefined : targetOf(source, choice);
+    if (target !== undefined) databases.push({ source, target, keys });
   }
-  return keys;
+  return databases;
 }
 
 /** For the switch. Throws `CommandFailure`. */

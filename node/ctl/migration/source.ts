@@ -5,6 +5,7 @@ import { type CommandLine, type OptionSpec, parseInteger } from '../../src/cli/c
 import { InvalidInput } from '../../src/errors.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { type FileName, readSecret, readTls } from '../client/access-files.ts';
+import { type DatabaseChoice, databaseChoiceOf, SOURCE_DATABASE_MAX } from '../import/database-choice.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused, throwIfInterrupted } from '../../src/cli/failure.ts';
@@ -20,7 +21,6 @@ export const SOURCE_OPTIONS: readonly OptionSpec[] = [
 ];
 
 const REDIS_PORT = 6_379;
-const DATABASE_MAX = 2 ** 31 - 1;
 /** Errors of a Redis that will answer later. */
 const TRANSIENT = /^(?:LOADING|BUSY|NOMASTERLINK|MASTERDOWN|ERR max number of clients)\b/;
 const PASSWORD_HINT = 'name the user in the URL, and pass the password by --from-password-file';
@@ -33,8 +33,7 @@ export interface Source {
   readonly tls: SecureContextOptions | undefined;
   /** The arguments of `AUTH`, if any. */
   readonly login: readonly string[];
-  /** Undefined unless the user chose one. */
-  readonly database: number | undefined;
+  readonly choice: DatabaseChoice;
   readonly timeoutMs: number;
 }
 
@@ -49,10 +48,6 @@ export class SourceLost extends CommandFailure {
         : 'check the address, --from-ca-file and --from-cert-file',
     );
   }
-}
-
-export function chosenDatabase(line: CommandLine): number | undefined {
-  return line.has('database') ? line.integer('database', 0, DATABASE_MAX) : undefined;
 }
 
 /** Throws `InvalidInput`. */
@@ -87,9 +82,10 @@ export function parseSource(line: CommandLine, timeoutMs: number): Source {
     readSecret(file('from-password-file'), 'password')?.replace(/^\xef\xbb\xbf/, '') ?? decoded(url.password);
   const database =
     url.pathname.length > 1
-      ? parseInteger('--from (database)', url.pathname.slice(1), 0, DATABASE_MAX)
-      : chosenDatabase(line);
-  if (database !== (chosenDatabase(line) ?? database))
+      ? parseInteger('--from (database)', url.pathname.slice(1), 0, SOURCE_DATABASE_MAX)
+      : undefined;
+  const choice = databaseChoiceOf(line, database);
+  if (database !== undefined && choice !== 'all' && choice.source !== database)
     throw new InvalidInput('--from', shown, 'must name the same database as --database');
   const port = url.port === '' ? REDIS_PORT : Number(url.port);
   return {
@@ -99,7 +95,7 @@ export function parseSource(line: CommandLine, timeoutMs: number): Source {
     tls: isSecure ? tls : undefined,
     // As for redis-cli, a single word before the @ is the password.
     login: [decoded(url.username), password].filter((word) => word !== ''),
-    database,
+    choice,
     timeoutMs,
   };
 }

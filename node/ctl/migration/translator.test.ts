@@ -5,6 +5,7 @@ import { commandByName } from '../../src/kv/execution/registry.ts';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { Store } from '../../src/kv/store.ts';
 import { refused } from '../../src/cli/failure.ts';
+import type { DatabaseChoice } from '../import/database-choice.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import { releaseDeadlines } from './held-deadlines.ts';
 import { Translator } from './translator.ts';
@@ -22,10 +23,10 @@ async function copied(...lines: readonly string[]): Promise<(line: string) => Re
     if (reply instanceof ErrorReply) throw refused(reply.message);
     return reply;
   };
-  const translator = new Translator(undefined);
+  const translator = new Translator('all');
   for (const line of lines) for (const words of await translator.translate(line.split(' '))) execute(words);
   const session = { repeatable: (words: RedisCommand) => Promise.resolve(execute(words)) };
-  await releaseDeadlines(session, translator.state.held, new AbortController().signal);
+  await releaseDeadlines(session, 0, translator.state.held, new AbortController().signal);
   return (line) => execute(line.split(' '));
 }
 
@@ -54,7 +55,7 @@ test('the hash commands of Redis 8 become commands that a cluster of version 3 h
     'HGETDEL h FIELDS 1 taken',
   ];
   for (const line of lines) {
-    for (const [name = ''] of await new Translator(undefined).translate(line.split(' ')))
+    for (const [name = ''] of await new Translator('all').translate(line.split(' ')))
       assert.equal(commandByName(name)?.since, 3, line);
   }
   const ask = await copied(...lines);
@@ -126,5 +127,30 @@ test('an entry that Redis 8.8 ignored as a duplicate is neither added nor trims 
 
 test('a write that PaxosKV can not repeat is named', async () => {
   await assert.rejects(copied('JSON.SET doc $ 1'), /JSON.SET "doc" can't be copied/);
-  await assert.rejects(copied('SELECT 1', 'SET a 1'), /keys in database 1/);
+});
+
+/** Returns the translated commands, each after the number of its database. */
+async function translated(choice: DatabaseChoice, ...lines: readonly string[]): Promise<string[]> {
+  const translator = new Translator(choice);
+  const commands: string[] = [];
+  for (const line of lines)
+    for (const words of await translator.translate(line.split(' ')))
+      commands.push(`${words.database ?? 0}: ${words.join(' ')}`);
+  return commands;
+}
+
+test('a copy of one database changes no other database of the cluster', async () => {
+  const choice = { source: 2, target: 5 };
+  const ignored = ['SET a 1', 'FLUSHDB', 'MOVE a 1', 'SWAPDB 0 1', 'SELECT 2', 'COPY a b DB 1'];
+  assert.deepEqual(await translated(choice, ...ignored, 'COPY a b db 2', 'MOVE a 5', 'FLUSHALL'), [
+    '5: COPY a b REPLACE',
+    '5: DEL a',
+    '5: FLUSHDB',
+  ]);
+  for (const line of ['MOVE a 2', 'COPY a b DB 2', 'SWAPDB 2 3'])
+    await assert.rejects(translated(choice, line), /takes keys from a database that is not copied/);
+  await assert.rejects(
+    translated({ source: undefined, target: 5 }, 'SELECT 1', 'SET a 1'),
+    /keys in database 1/,
+  );
 });

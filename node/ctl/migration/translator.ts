@@ -1,7 +1,7 @@
 /**
- * Turns what a Redis sends to its replicas into commands for PaxosKV: of one database, with held deadlines,
- * and without the syntax of later releases. Redis sends only writes that had an effect, so their conditions
- * held and can be dropped.
+ * Turns what a Redis sends to its replicas into commands for PaxosKV: in the chosen databases, with held
+ * deadlines, and without the syntax of later releases. Redis sends only writes that had an effect, so their
+ * conditions held and can be dropped.
  */
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { isDeletionPolicy } from '../../src/kv/commands/stream/references.ts';
@@ -11,14 +11,16 @@ import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import { KeyCommands, loadCommand } from '../import/key-commands.ts';
-import { isCopied, librariesIn } from '../rdb/rdb-reader.ts';
+import { type DatabaseChoice, targetOf } from '../import/database-choice.ts';
+import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';
+import { librariesIn } from '../rdb/rdb-reader.ts';
 import { payloadParts } from '../rdb/values.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import { type Held, heldDeadlineMs } from './held-deadlines.ts';
 
 /** A paxosctl that fails may not know that another one has completed the switch. */
 export const START_OVER =
-  'unless clients write to the cluster already, empty it with FLUSHALL and copy again';
+  'unless clients write to the cluster already, empty it with FLUSHALL (for a copy of one database: that database with FLUSHDB) and copy again';
 
 type Unit = keyof typeof DEADLINE_KINDS;
 
@@ -50,13 +52,13 @@ export interface TranslatorState {
 export class Translator {
   /** Replaced, never changed. */
   state: TranslatorState;
-  readonly #database: number | undefined;
+  readonly #choice: DatabaseChoice;
 
   constructor(
-    database: number | undefined,
+    choice: DatabaseChoice,
     state: TranslatorState = { selected: 0, held: { keys: false, fields: false } },
   ) {
-    this.#database = database;
+    this.#choice = choice;
     this.state = state;
   }
 
@@ -65,19 +67,28 @@ export class Translator {
   }
 
   /** Throws `CommandFailure` if PaxosKV can't do the same. */
-  async translate(words: RedisCommand): Promise<RedisCommand[]> {
+  async translate(words: RedisCommand): Promise<DatabaseCommand[]> {
     const [name = '', key = ''] = words;
     if (name === 'SELECT') this.select(Number(key));
     if (name === 'SELECT' || IGNORED.test(name)) return [];
-    if (name === 'FLUSHALL') return [words];
-    if (name === 'FLUSHDB') return this.state.selected === (this.#database ?? 0) ? [words] : [];
     if (name === 'FUNCTION') return functionCommands(words);
-    if (name === 'MOVE' || name === 'COPY' || name === 'SWAPDB') return this.#acrossDatabases(words);
-    if (!isCopied(this.state.selected, this.#database)) return [];
-    return name === 'RESTORE' ? await this.#restore(words) : this.rewrite(words);
+    const choice = this.#choice;
+    const { selected } = this.state;
+    if (choice === 'all') {
+      if (name === 'FLUSHALL' || name === 'SWAPDB') return [words];
+    } else if (name === 'FLUSHALL' || name === 'FLUSHDB') {
+      // The other databases of the cluster do not belong to the copy.
+      const isFlushed = name === 'FLUSHALL' || selected === (choice.source ?? 0);
+      return isFlushed ? [commandIn(choice.target, ['FLUSHDB'])] : [];
+    } else if (name === 'MOVE' || name === 'COPY' || name === 'SWAPDB')
+      return this.#acrossDatabases(words).map((command) => commandIn(choice.target, command));
+    const target = targetOf(selected, choice);
+    if (target === undefined) return [];
+    const commands = name === 'RESTORE' ? await this.#restore(words) : this.rewrite(words);
+    return commands.map((command) => commandIn(target, command));
   }
 
-  /** A command about keys of the copied database. */
+  /** A command about keys of a copied database. */
   rewrite(words: RedisCommand): RedisCommand[] {
     const [name = '', key = '', second = '', third = ''] = words;
     const unit = EXPIRE_UNITS[name];
@@ -162,12 +173,13 @@ export class Translator {
     return parts.flatMap((part) => commands.of(part)).flatMap((words) => this.rewrite(words));
   }
 
+  /** For a copy of one database. */
   #acrossDatabases(words: RedisCommand): RedisCommand[] {
-    const [name, first = '', second = '', ...options] = words;
+    const [name, first = '', second = ''] = words;
     const from = name === 'SWAPDB' ? Number(first) : this.state.selected;
-    const named = indexOfWord(options, 'DB');
-    const to = name === 'COPY' ? (named < 0 ? from : Number(options[named + 1])) : Number(second);
-    const [leaves, enters] = [isCopied(from, this.#database), isCopied(to, this.#database)];
+    const to = namedDatabases(words).at(-1) ?? from;
+    const leaves = targetOf(from, this.#choice) !== undefined;
+    const enters = targetOf(to, this.#choice) !== undefined;
     if (leaves === enters) return leaves && name === 'COPY' ? [['COPY', first, second, 'REPLACE']] : [];
     if (enters || name === 'SWAPDB')
       throw unfollowable(words, 'it takes keys from a database that is not copied');

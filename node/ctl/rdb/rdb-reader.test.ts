@@ -15,7 +15,7 @@ const OF_REDIS_8_8 = atob(
 
 async function commandsOf(file: string, database?: number): Promise<string[]> {
   const commands = new KeyCommands({ replaces: false });
-  const reader = new RdbReader(new ByteInput([Buffer.from(file, 'latin1')]), database);
+  const reader = new RdbReader(new ByteInput([Buffer.from(file, 'latin1')]), { source: database, target: 0 });
   const parts = await Array.fromAsync(reader.keys());
   return parts.flatMap((part) => commands.of(part).map((words) => words.join(' ')));
 }

@@ -2,6 +2,7 @@
 import { asFailure, type ByteInput, type Cursor } from '../redis/byte-input.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
+import { type DatabaseChoice, targetOf } from '../import/database-choice.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
 import { Checksum, CRC_64_BYTES } from '../../src/redis/rdb/checksum.ts';
 import {
@@ -47,12 +48,12 @@ export class RdbReader {
   /** Such as `redis-ver`. */
   readonly properties = new Map<string, string>();
   readonly #input: ByteInput;
-  readonly #database: number | undefined;
+  readonly #choice: DatabaseChoice;
 
-  /** Without `database`, keys outside of database 0 are an error. */
-  constructor(input: ByteInput, database: number | undefined) {
+  /** The keys are read with the database that `choice` gives them in the cluster. */
+  constructor(input: ByteInput, choice: DatabaseChoice) {
     this.#input = input;
-    this.#database = database;
+    this.#choice = choice;
   }
 
   /** Reads up to the last byte of the snapshot. Throws `CommandFailure`. */
@@ -74,8 +75,9 @@ export class RdbReader {
       else if (code >= OPCODE_MIN) await this.#readOther(code);
       else {
         const key = await input.read(readString);
-        if (isCopied(database, this.#database)) yield* keyParts(input, code, { key, expiresAtMs });
-        else await skipValue(input, code, key);
+        const target = targetOf(database, this.#choice);
+        if (target === undefined) await skipValue(input, code, key);
+        else yield* keyParts(input, code, { database: target, key, expiresAtMs });
         expiresAtMs = undefined;
       }
     }
@@ -117,19 +119,6 @@ function unreadable(opcode: number): CommandFailure {
   return new CommandFailure(
     EXIT.no,
     `the RDB data has opcode ${opcode}, so it is damaged or comes from a release after Redis 8.8 or Valkey 9.1`,
-  );
-}
-
-/**
- * Whether the keys of a database are wanted. Throws `CommandFailure` rather than leave out keys without the
- * user's choice.
- */
-export function isCopied(database: number, chosen: number | undefined): boolean {
-  if (chosen !== undefined || database === 0) return database === (chosen ?? 0);
-  throw new CommandFailure(
-    EXIT.no,
-    `the source has keys in database ${database}, and PaxosKV has only one database`,
-    'choose the one to copy with --database',
   );
 }
 

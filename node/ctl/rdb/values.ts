@@ -32,7 +32,7 @@ import {
 import { decodeInBatches, decodeWhole } from './decoding.ts';
 import { streamSteps } from './stream-value.ts';
 
-type Named = Pick<ImportedKey, 'key' | 'expiresAtMs'>;
+type Named = Pick<ImportedKey, 'database' | 'key' | 'expiresAtMs'>;
 
 const MODULE = 7;
 const ARRAY = 28;
@@ -65,20 +65,21 @@ const REFUSALS: Readonly<Record<number, string>> = {
 export async function* keyParts(
   input: ByteInput,
   encoding: number,
-  { key, expiresAtMs }: Named,
+  { database = 0, key, expiresAtMs }: Named,
 ): AsyncGenerator<ImportedKey> {
   try {
     requireLength('its name', key, CREATED_KEY_BYTES_MAX);
     if (encoding === STRING_ENCODING) {
       const value = await input.read(readString);
       requireLength('its value', value, BULK_BYTES_MAX);
-      yield { key, value, expiresAtMs };
+      yield { database, key, value, expiresAtMs };
       return;
     }
     if (encoding === MODULE)
       throw unsupported(`its type ${await input.read(readModuleName)} belongs to a module`);
     const found = encodingOf(encoding);
     const part = (steps: Step[], more: boolean): ImportedKey => ({
+      database,
       key,
       value: { type: found.type, more, groups: NO_GROUPS, steps, lastSteps: [] },
       expiresAtMs,
@@ -89,7 +90,7 @@ export async function* keyParts(
     }
     yield part([], false);
   } catch (error) {
-    throw withKey(error, `${originOf({ key })} can't be imported`);
+    throw withKey(error, `${originOf({ database, key })} can't be imported`);
   }
 }
 

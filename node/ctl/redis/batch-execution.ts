@@ -11,7 +11,7 @@ import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { CommandBatch } from './command-batch.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
-import type { RedisCommand } from './redis-connection.ts';
+import { commandIn, type DatabaseCommand, withSelects } from './database-commands.ts';
 import { type RedisSession, TransactionAborted } from './redis-session.ts';
 
 /**
@@ -46,8 +46,8 @@ export interface Range {
  * version 4, skips the rest of it.
  */
 export interface Frame {
-  readonly opening: readonly RedisCommand[];
-  readonly closing: readonly RedisCommand[];
+  readonly opening: readonly DatabaseCommand[];
+  readonly closing: readonly DatabaseCommand[];
 }
 
 const NO_FRAME: Frame = { opening: [], closing: [] };
@@ -69,11 +69,11 @@ export class UnitRefused extends CommandFailure {
 
 /** A command failed in a transaction with a frame, and the cluster rolled the transaction back. */
 export class RolledBack extends CommandFailure {
-  readonly command: RedisCommand;
+  readonly command: DatabaseCommand;
   /** The position of the command in its transaction. */
   readonly index: number;
 
-  constructor(command: RedisCommand, index: number, reason: string) {
+  constructor(command: DatabaseCommand, index: number, reason: string) {
     super(EXIT.refused, reason);
     this.command = command;
     this.index = index;
@@ -116,7 +116,7 @@ export async function executeBatch(
         const index = start + executed - frame.opening.length;
         if (index > start && index < end && !batch.boundaries.has(index)) policy.warn(CUT_BY_CLUSTER);
       };
-      const run = (commands: readonly RedisCommand[]): Promise<Reply[]> =>
+      const run = (commands: readonly DatabaseCommand[]): Promise<Reply[]> =>
         executeTransaction(session, frame, [...frame.opening, ...commands, ...frame.closing], onCut).catch(
           (error: unknown) => {
             if (!(error instanceof RolledBack)) throw error;
@@ -133,7 +133,7 @@ export async function executeBatch(
         return await run(own.map(withoutReply));
       } catch (error) {
         if (!(error instanceof TransactionAborted) || inner.length > 0) throw error;
-        if (own.length === 1) return await executeAlone(session, frame, own[0] as RedisCommand);
+        if (own.length === 1) return await executeAlone(session, frame, own[0] as DatabaseCommand);
         // The scripts that drop replies have a budget of their own, which may be the cause.
         if (own.some((words) => withoutReply(words) !== words)) return await run(own);
         throw error;
@@ -164,7 +164,10 @@ export async function executeBatch(
 /**
  * Executes commands that need not share a transaction, and returns their replies. Throws `CommandFailure`.
  */
-export async function executeAll(session: RedisSession, commands: readonly RedisCommand[]): Promise<Reply[]> {
+export async function executeAll(
+  session: RedisSession,
+  commands: readonly DatabaseCommand[],
+): Promise<Reply[]> {
   const batch = new CommandBatch();
   for (const command of commands) batch.add([command]);
   const replies: Reply[][] = [];
@@ -189,8 +192,10 @@ export async function repliesTo(part: Part): Promise<Reply[]> {
   }
 }
 
-function withoutReply(words: RedisCommand): RedisCommand {
-  return RETURNS_VALUES.test(words[0] ?? '') ? ['EVAL', WITHOUT_REPLY, '0', ...words] : words;
+function withoutReply(words: DatabaseCommand): DatabaseCommand {
+  return RETURNS_VALUES.test(words[0] ?? '')
+    ? commandIn(words.database, ['EVAL', WITHOUT_REPLY, '0', ...words])
+    : words;
 }
 
 /**
@@ -200,7 +205,7 @@ function withoutReply(words: RedisCommand): RedisCommand {
 async function executeTransaction(
   session: RedisSession,
   frame: Frame,
-  commands: readonly RedisCommand[],
+  commands: readonly DatabaseCommand[],
   onCut?: (executed: number) => void,
 ): Promise<Reply[]> {
   const prefix =
@@ -226,20 +231,22 @@ async function executeTransaction(
 
 function asRollback(
   error: CommandFailure,
-  commands: readonly RedisCommand[],
+  commands: readonly DatabaseCommand[],
   prefixLength: number,
 ): RolledBack | undefined {
   const match = error instanceof TransactionAborted ? ROLLED_BACK.exec(error.reason) : null;
   if (match === null) return undefined;
-  const index = Number(match[1]) - 1 - prefixLength;
-  return new RolledBack(commands[index] as RedisCommand, index, match[2] as string);
+  const position = Number(match[1]) - 1 - prefixLength;
+  // A `SELECT` that fails counts as the command that needed it.
+  const index = withSelects(commands).positions.findIndex((each) => each >= position);
+  return new RolledBack(commands[index] as DatabaseCommand, index, match[2] as string);
 }
 
 /**
  * A command may cost more outside of a transaction than within one. Its frame takes a transaction before it
  * and another after it.
  */
-async function executeAlone(session: RedisSession, frame: Frame, command: RedisCommand): Promise<Reply[]> {
+async function executeAlone(session: RedisSession, frame: Frame, command: DatabaseCommand): Promise<Reply[]> {
   const before = await executeTransaction(session, frame, frame.opening);
   if (before.some((reply) => reply instanceof ErrorReply)) return before;
   const reply = await session.atMostOnce(command);
@@ -248,7 +255,7 @@ async function executeAlone(session: RedisSession, frame: Frame, command: RedisC
 }
 
 /** Divides a unit into parts of the usual size of a batch, or into halves if it is no larger than that. */
-function cutsWithinUnit(commands: readonly RedisCommand[], { start, end }: Range): number[] {
+function cutsWithinUnit(commands: readonly DatabaseCommand[], { start, end }: Range): number[] {
   const cuts: number[] = [];
   let part = new CommandBatch();
   for (const [offset, command] of commands.slice(start, end).entries()) {

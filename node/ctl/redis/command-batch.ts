@@ -3,7 +3,7 @@
  * commands, or the commands of a transaction or script of the source.
  */
 import { bytesOf } from '../import/key-commands.ts';
-import type { RedisCommand } from './redis-connection.ts';
+import type { DatabaseCommand } from './database-commands.ts';
 
 /**
  * With these limits, a transaction delays other clients by only milliseconds, and a session can keep its
@@ -15,14 +15,14 @@ const BYTES_MAX = 1024 * 1024;
 
 export class CommandBatch {
   /** The names of the commands are in upper case. */
-  readonly commands: RedisCommand[] = [];
+  readonly commands: DatabaseCommand[] = [];
   /** The indexes of `commands` at which one unit ends and the next begins, in ascending order. */
   readonly boundaries = new Set<number>([0]);
   #words = 0;
   #bytes = 0;
 
   /** An empty batch has room for anything. */
-  hasRoomFor(unit: readonly RedisCommand[]): boolean {
+  hasRoomFor(unit: readonly DatabaseCommand[]): boolean {
     if (this.commands.length === 0) return true;
     let [words, bytes] = [this.#words, this.#bytes];
     for (const command of unit) {
@@ -32,7 +32,7 @@ export class CommandBatch {
     return this.commands.length + unit.length <= COMMANDS_MAX && words <= WORDS_MAX && bytes <= BYTES_MAX;
   }
 
-  add(unit: readonly RedisCommand[]): void {
+  add(unit: readonly DatabaseCommand[]): void {
     for (const command of unit) {
       this.commands.push(command);
       this.#words += command.length;

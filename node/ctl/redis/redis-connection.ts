@@ -30,6 +30,8 @@ const REPLIES: ValueBuilder<Reply> = {
 };
 
 export class RedisConnection {
+  /** The selected database. The user of the connection keeps it up to date. */
+  database = 0;
   readonly #connections: Connections;
   readonly #endpoint: ClientEndpoint;
   #socket: Socket | undefined;
@@ -60,6 +62,7 @@ export class RedisConnection {
     });
     if (!isConnected) return 'no connection';
     this.#socket = socket;
+    this.database = 0;
     const reader = new RespReader(REPLIES);
     socket.on('data', (chunk: Buffer) => this.#receive(reader, chunk));
     socket.once('close', () => {

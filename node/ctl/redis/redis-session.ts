@@ -7,6 +7,8 @@ import type { ClientEndpoint } from '../client/client-endpoint.ts';
 import type { Connections } from '../client/connections.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
+import { NO_SUCH_DATABASE } from '../../src/kv/error-replies.ts';
+import { commandIn, type DatabaseCommand, withSelects } from './database-commands.ts';
 import { bytesOf } from '../import/key-commands.ts';
 import { type RedisCommand, RedisConnection, WRONG_PASSWORD } from './redis-connection.ts';
 import type { RetryingClient } from '../client/retrying-client.ts';
@@ -52,8 +54,20 @@ export class RedisSession {
   }
 
   /** Executes a command that is safe to repeat. Throws `CommandFailure` if its reply is an error. */
-  async repeatable(command: RedisCommand): Promise<Reply> {
-    return await this.#ask([command]);
+  async repeatable(command: DatabaseCommand): Promise<Reply> {
+    return await this.#ask([command], command.database);
+  }
+
+  /** Whether a database exists and accepts writes. */
+  async hasDatabase(database: number): Promise<boolean> {
+    try {
+      await this.repeatable(commandIn(database, ['DBSIZE']));
+    } catch (error) {
+      if (error instanceof CommandFailure && error.message.endsWith(NO_SUCH_DATABASE.message)) return false;
+      throw error;
+    }
+    // Reads succeed during an upgrade, too. Writes need cluster version 4, as a rollback does.
+    return database === 0 || (await this.canRollBack());
   }
 
   /**
@@ -78,23 +92,35 @@ export class RedisSession {
    * Returns the reply of each command, including errors. Calls must not overlap. Throws `CommandFailure` if
    * the transaction is refused.
    */
-  async transaction(commands: readonly RedisCommand[]): Promise<readonly Reply[]> {
+  async transaction(commands: readonly DatabaseCommand[]): Promise<readonly Reply[]> {
     // It could be too long for one string, and the cluster would refuse it anyway.
     const bytes = commands.reduce((sum, words) => sum + bytesOf(words), 0);
     if (bytes > REQUEST_BYTES_MAX)
       throw new TransactionAborted(`it has ${bytes} bytes, and the limit is ${REQUEST_BYTES_MAX}`);
     this.#sequence += 1;
     const execute = ['PXKV.ONCE', await this.id(), String(this.#sequence), 'EXEC'];
-    return (await this.#ask([['MULTI'], ...commands, execute])) as readonly Reply[];
+    const { sent, positions } = withSelects(commands);
+    const replies = (await this.#ask([['MULTI'], ...sent, execute])) as readonly Reply[];
+    if (sent.length === commands.length) return replies;
+    const failed = replies.find(
+      (reply, index) => reply instanceof ErrorReply && sent[index]?.[0] === 'SELECT',
+    );
+    if (failed instanceof ErrorReply)
+      throw new CommandFailure(
+        EXIT.unknown,
+        `SELECT failed in a transaction, so keys may have been written to another database: ${failed.message}`,
+        'check CONFIG GET databases, which has changed during the import',
+      );
+    return positions.map((position) => replies[position] as Reply);
   }
 
   /**
    * Executes a command outside of the session, as any client would, and returns its reply, which may be an
    * error. It is never sent a second time if it may have been executed. Throws `CommandFailure` then.
    */
-  async atMostOnce(command: RedisCommand): Promise<Reply> {
+  async atMostOnce(command: DatabaseCommand): Promise<Reply> {
     return await this.#client.repeat(async (endpoint) => {
-      const { connection, address, isOpen } = await this.#connectTo(endpoint);
+      const { connection, address, isOpen } = await this.#connectTo(endpoint, command.database);
       if (!isOpen) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
       const [reply] = (await connection.send([command])) ?? [];
       const message = reply instanceof ErrorReply ? reply.message : '';
@@ -113,14 +139,18 @@ export class RedisSession {
    * Sends some last commands and ends the session, if it is still connected; otherwise the cluster evicts the
    * session in time.
    */
-  async close(commands: readonly RedisCommand[]): Promise<void> {
+  async close(commands: readonly DatabaseCommand[]): Promise<void> {
     const connection = this.#current?.connection;
-    if (this.#id !== undefined) await connection?.send([...commands, ['PXKV.SESSION', 'END', this.#id]]);
+    if (this.#id !== undefined) {
+      const reset = (connection?.database ?? 0) === 0 ? [] : [['SELECT', '0']];
+      await connection?.send([...reset, ...withSelects(commands).sent, ['PXKV.SESSION', 'END', this.#id]]);
+    }
     connection?.close();
   }
 
   async #connectTo(
     endpoint: ClientEndpoint,
+    database = 0,
   ): Promise<{ connection: RedisConnection; address: string; isOpen: boolean }> {
     if (this.#current?.endpoint !== endpoint) {
       this.#current?.connection.close();
@@ -131,13 +161,25 @@ export class RedisSession {
     const reason = await connection.open();
     if (reason === WRONG_PASSWORD)
       throw new CommandFailure(EXIT.refused, `${address} refused: ${reason}`, PASSWORD_HINT);
+    if (reason === undefined && connection.database !== database) {
+      // It is not pipelined with the request, which would otherwise run in the wrong database if it fails.
+      const [reply] = (await connection.send([['SELECT', String(database)]])) ?? [];
+      if (reply === undefined) throw new CommandFailure(EXIT.unreachable, `${address} does not answer`);
+      if (reply instanceof ErrorReply)
+        throw new CommandFailure(
+          TRANSIENT.test(reply.message) ? EXIT.unreachable : EXIT.refused,
+          `${address} refused SELECT ${database}: ${reply.message}`,
+          reply.message.startsWith('NOAUTH ') ? PASSWORD_HINT : undefined,
+        );
+      connection.database = database;
+    }
     return { connection, address, isOpen: reason === undefined };
   }
 
   /** Returns the reply of the last command. */
-  async #ask(commands: readonly RedisCommand[]): Promise<Reply> {
+  async #ask(commands: readonly RedisCommand[], database = 0): Promise<Reply> {
     return await this.#client.repeat(async (endpoint) => {
-      const { connection, address } = await this.#connectTo(endpoint);
+      const { connection, address } = await this.#connectTo(endpoint, database);
       const replies = await connection.send(commands);
       if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
       const message = replies.find((reply) => reply instanceof ErrorReply)?.message;
