@@ -11,6 +11,7 @@ export interface UsageMessage {
   readonly hints: readonly UsageHint[];
 }
 
+/** The sum of the fields above. */
 export const HINT_BYTES = 13;
 
 export function writeUsageMessage({ hints }: UsageMessage, writer: FrameWriter): void {
