@@ -4,11 +4,15 @@
  */
 import type { ChangeListener } from '../../src/kv/database/changes/change-listener.ts';
 import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
+import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { BALLOT_NONE, type Slot } from '../../src/paxos/ballot.ts';
 import { NOOP } from '../../src/paxos/entry.ts';
 import { Applier } from '../../src/replica/apply/applier.ts';
 import type { NaiveStore } from '../model/naive-store.ts';
 import { Violation } from './violation.ts';
+
+/** A leader that is behind in applying may offer outdated candidates, but not for long. */
+const FUTILE_OFFERS_MAX = 100;
 
 interface Eviction {
   readonly database: number;
@@ -17,6 +21,8 @@ interface Eviction {
 
 export class EvictionChecker {
   evictions = 0;
+  /** The number of `kv.evict` commands since the last eviction that have left an excess. */
+  #futileOffers = 0;
   readonly #model: NaiveStore;
   readonly #applier: Applier;
   /** By revision. */
@@ -50,7 +56,7 @@ export class EvictionChecker {
   }
 
   /** Follows what the real store did after the command at this position, which counts from 1. */
-  afterCommand(position: number, afterEach: () => void): void {
+  afterCommand(position: number, code: number, afterEach: () => void): void {
     const model = this.#model;
     if (!this.#revisions.has(position)) return;
     const next = this.#revisions.entries().find(([later]) => later > position);
@@ -65,8 +71,13 @@ export class EvictionChecker {
           `Replies: revision ${model.revision + 1} is neither a write, an expiry nor an eviction`,
         );
     }
-    // Only LRU and LFU wait for the leader.
     const waiting = model.crowdedDatabases;
+    this.#futileOffers = waiting.length === 0 ? 0 : this.#futileOffers + Number(code === INTERNAL.evict);
+    if (this.#futileOffers > FUTILE_OFFERS_MAX)
+      throw new Violation(
+        `EvictionMakesRoom: the leader's candidates free nothing in database ${waiting[0]}`,
+      );
+    // Only LRU and LFU wait for the leader.
     if (waiting.length > 0 && !waiting.some((database) => /-l[rf]u$/.test(model.eviction.policyOf(database))))
       throw new Violation(`EvictionMakesRoom: database ${waiting[0]} is over a limit after a write`);
   }
@@ -86,6 +97,7 @@ export class EvictionChecker {
     if (!crowded.includes(database))
       throw new Violation(`EvictionIsNeeded: ${name} was evicted although there was room`);
     this.evictions += 1;
+    this.#futileOffers = 0;
   }
 }
 

@@ -127,7 +127,7 @@ export class ReplyChecker {
         // What a leader has agreed on is nobody's request.
         if (process !== 0) this.#checkReply(slot, `${process}/${request}`, { code, args }, reply);
         position += 1;
-        this.eviction?.afterCommand(position, () => this.#explainReads());
+        this.eviction?.afterCommand(position, code, () => this.#explainReads());
       }
     }
   }
