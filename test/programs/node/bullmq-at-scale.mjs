@@ -65,7 +65,7 @@ async function drainFullStore(count, processor) {
   const worker = new Worker('jobs', processor, { connection });
   let completed = 0;
   await new Promise((resolve, reject) => {
-    worker.on('error', (error) => /^OOM /.test(error.message) || reject(error));
+    worker.on('error', (error) => error.message.startsWith('OOM ') || reject(error));
     worker.on('failed', (_, error) => reject(error));
     worker.on('completed', () => (completed += 1) === count && resolve());
   });

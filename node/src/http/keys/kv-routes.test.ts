@@ -175,7 +175,10 @@ test('a time to live is checked, kept and shown', async (t) => {
 test('a mistyped or repeated parameter, and a partial PUT, are refused by name', async (t) => {
   const { url, replica } = await runHttpServer(t);
   const refusals = [
-    [await put(url('/v1/kv/k?tll=3'), 'a'), /query parameter must be one of ttl, expiresAtMs, db: it is "tll"/],
+    [
+      await put(url('/v1/kv/k?tll=3'), 'a'),
+      /query parameter must be one of ttl, expiresAtMs, db: it is "tll"/,
+    ],
     [await put(url('/v1/kv/k?ttl=3&ttl=4'), 'a'), /query parameter ttl must come only once/],
     [await fetch(url('/v1/kv/k?x=1')), /must be one of consistency/],
     [await put(url('/v1/kv/k'), 'a', { 'Content-Range': 'bytes 0-0/2' }), /Content-Range must be absent/],

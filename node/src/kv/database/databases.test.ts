@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ErrorReply, OK, type Reply } from '../../redis/reply.ts';
 import { contentDigestOf } from '../../snapshot/format/content-digest.ts';
 import { restored, snapshotChunks, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
@@ -68,7 +68,7 @@ class Model {
       assert.equal(call(caller, index, 'DBSIZE'), values.size);
       for (const [key, value] of values) {
         const found = call(caller, index, typeof value === 'string' ? `GET ${key}` : `LRANGE ${key} 0 -1`);
-        assert.ok(String(found as Value) === String(value), `${key} in database ${index}`);
+        assert.ok(JSON.stringify(found) === JSON.stringify(value), `${key} in database ${index}`);
       }
     }
   }
@@ -108,7 +108,7 @@ const step = fc.record({
     { minLength: 1, maxLength: 8 },
   ),
 });
-type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
+type Step = typeof step extends fc.Arbitrary<infer Drawn> ? Drawn : never;
 
 function perform(caller: Caller, model: Model, { database, kind, commands }: Step): void {
   if (kind === 'rollback') {
@@ -268,20 +268,22 @@ test('a transaction cannot remove its own database', () => {
   assert.match(((replies as Reply[])[1] as ErrorReply).message, /has selected database 5/);
 });
 
+/** How often a script can fill and flush this many databases. */
+function roundsOf(databases: number): number {
+  const caller = new Caller();
+  const logged: string[] = [];
+  caller.store.scripts.onLog = (line) => logged.push(line);
+  const fill = `for db = 0, ${databases - 1} do redis.call('select', db) redis.call('set', 'k', 1) end`;
+  const reply = caller.words(
+    'EVAL',
+    `while true do ${fill} redis.call('flushall') redis.log(redis.LOG_WARNING, 'x') end`,
+    '0',
+  );
+  assert.match((reply as ErrorReply).message, /ran out of its budget of \d+ bytes/);
+  return logged.length;
+}
+
 test('the memory budget of a script counts each database that it flushes', () => {
-  const roundsOf = (databases: number): number => {
-    const caller = new Caller();
-    const logged: string[] = [];
-    caller.store.scripts.onLog = (line) => logged.push(line);
-    const fill = `for db = 0, ${databases - 1} do redis.call('select', db) redis.call('set', 'k', 1) end`;
-    const reply = caller.words(
-      'EVAL',
-      `while true do ${fill} redis.call('flushall') redis.log(redis.LOG_WARNING, 'x') end`,
-      '0',
-    );
-    assert.match((reply as ErrorReply).message, /ran out of its budget of \d+ bytes/);
-    return logged.length;
-  };
   const rounds = roundsOf(16);
   assert.ok(rounds > 0 && rounds < roundsOf(1) / 10);
 });

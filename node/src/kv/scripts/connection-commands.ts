@@ -92,8 +92,11 @@ function standIn(syntax: string, since: number, answer?: Answer): StandIn {
 
 function pubsub(subcommand: string, ...parameters: string[]): [string, StandIn] {
   const name = `PUBSUB ${subcommand}`;
-  const answer: Answer = (args, execute) => execute(INTERNAL.pubsub, args);
-  return [name, standIn([name, ...parameters].join(' '), SINCE.subscriberCounts, answer)];
+  return [name, standIn([name, ...parameters].join(' '), SINCE.subscriberCounts, askPubsub)];
+}
+
+function askPubsub(args: readonly string[], execute: Execute): Reply {
+  return execute(INTERNAL.pubsub, args);
 }
 
 function ping(args: readonly string[]): Reply {

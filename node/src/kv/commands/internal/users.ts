@@ -36,8 +36,7 @@ export const USER_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['write'],
     // An older replica would ignore the restriction. Quotes within the patterns of a record are escaped.
-    versionOfArguments: ([, record]) =>
-      record?.includes('"databases":') === true ? SINCE.databases : VERSION_OLDEST,
+    versionOfArguments: ([, record]) => (record?.includes('"databases":') ? SINCE.databases : VERSION_OLDEST),
     run: manageUser,
   }),
 ];
