@@ -89,8 +89,8 @@ export class Proposer {
   readonly #forwardedWrites = new ForwardedWrites();
   readonly #spaceLimits: SpaceLimitProposer;
   readonly #subscriberCounts: SubscriberCountProposer;
-  /** The batches that must be proposed next: further subscriber counts, and the writes behind them. */
-  #prepared: BatchContents[] = [];
+  /** The batch that waits for subscriber counts to be proposed in front of it. */
+  #heldBatch: BatchContents | undefined;
   readonly #eagerBytes: number;
   #expiryPace = new ExpiryPace();
   #eviction: EvictionProposer;
@@ -133,6 +133,7 @@ export class Proposer {
 
   submit(space: LogSpace, step: (event: Event) => void): void {
     this.#diskFull = space.full;
+    this.#subscriberCounts.noteDisk(space.full);
     const leadership = this.#core.leadership;
     if (leadership === undefined) this.#forward();
     else this.#propose(leadership, !space.exhausted, step);
@@ -168,7 +169,7 @@ export class Proposer {
       this.#forwardedWrites.begin(leadership.ballot);
       this.#spaceLimits.begin();
       this.#options.memoryAgreement.begin();
-      this.#dropPrepared();
+      this.#dropHeldBatch();
       this.#expiryPace = new ExpiryPace();
       this.#eviction = new EvictionProposer(this.#applier);
       this.#proposedAtMs.clear();
@@ -181,30 +182,28 @@ export class Proposer {
     if (!mayWrite || !sameBallot(this.#applier.epoch, leadership.ballot)) return;
     if (!this.#options.pacer.mayPropose(this.#options.clock.nowMs())) return;
     while (this.#mayProposeMore(leadership))
-      this.#proposeBatch(leadership, this.#prepared.shift() ?? this.#nextBatch(leadership), step);
+      this.#proposeBatch(leadership, this.#nextBatch(leadership), step);
   }
 
   /** Usually a few subscriber counts share the batch of the script that needs them, and take no slot. */
   #nextBatch(leadership: Leader): BatchContents {
-    const batch = this.#collectBatch(leadership);
+    const counts = this.#subscriberCounts;
+    const batch = this.#heldBatch ?? this.#collectBatch(leadership);
     if (this.#core.configurations.version < SINCE.subscriberCounts) return batch;
-    const counts = this.#subscriberCounts.bundlesBefore(batch.bundles, this.#applier.store.state.subscribers);
-    const [first] = counts;
-    if (first === undefined) return batch;
-    if (counts.length === 1 && first.length <= this.#eagerBytes)
-      return { ...batch, bundles: [first, ...batch.bundles] };
-    const alone = (bundle: Uint8Array): BatchContents => ({
-      bundles: [bundle],
-      work: 0,
-      urgent: false,
-    });
-    this.#prepared = [...counts.slice(1).map(alone), batch];
-    return alone(first);
+    if (this.#heldBatch === undefined)
+      counts.prepareFor(batch.bundles, this.#applier.store.state.subscribers);
+    this.#heldBatch = undefined;
+    const bundle = counts.nextBundle();
+    if (bundle === undefined) return batch;
+    if (!counts.hasMoreBundles && bundle.length <= this.#eagerBytes)
+      return { ...batch, bundles: [bundle, ...batch.bundles] };
+    this.#heldBatch = batch;
+    return { bundles: [bundle], work: 0, urgent: false };
   }
 
-  /** The writes in these batches count as submitted, so their replicas submit them to the next leadership. */
-  #dropPrepared(): void {
-    this.#prepared.length = 0;
+  /** The writes in this batch count as submitted, so their replicas submit them to the next leadership. */
+  #dropHeldBatch(): void {
+    this.#heldBatch = undefined;
     this.#subscriberCounts.reset();
   }
 
@@ -241,7 +240,7 @@ export class Proposer {
   #mayProposeMore(leadership: Leader): boolean {
     if (!leadership.roomToPropose) return false;
     const inFlight = leadership.last - this.#core.chosen;
-    if (this.#prepared.length > 0) return inFlight < BATCHES_IN_FLIGHT_MAX;
+    if (this.#heldBatch !== undefined) return inFlight < BATCHES_IN_FLIGHT_MAX;
     if (inFlight === 0) {
       if (this.#forwardedWrites.bytes > 0 || this.#pendingWrites.hasUnsubmitted || this.#spaceLimitsAreDue())
         return true;
@@ -305,7 +304,7 @@ export class Proposer {
   }
 
   #forward(): void {
-    this.#dropPrepared();
+    this.#dropHeldBatch();
     const leader = this.#core.leader;
     const ballot = this.#core.promised;
     if (leader === undefined || !sameBallot(this.#applier.epoch, ballot)) return;

@@ -21,8 +21,15 @@ class Leader {
 
   /** Applies what must precede the command, and returns the arguments of each bundle. */
   propose(command: QueuedCommand): string[] {
-    const { state, executor } = this.caller.store;
-    const bundles = this.proposer.bundlesBefore([leaderBundle([SET, command])], state.subscribers);
+    this.proposer.prepareFor([leaderBundle([SET, command])], this.caller.store.state.subscribers);
+    return this.applyPrepared();
+  }
+
+  applyPrepared(): string[] {
+    const { executor } = this.caller.store;
+    const bundles: Uint8Array[] = [];
+    for (let next = this.proposer.nextBundle(); next !== undefined; next = this.proposer.nextBundle())
+      bundles.push(next);
     const header = { tag: BALLOT_NONE, stampMs: 0, number: 1, expire: false };
     const reader = new BatchReader(encodeBatch(header, bundles).bytes);
     const logged: string[] = [];
@@ -91,4 +98,28 @@ test('many counts are divided into bundles of a bounded size', () => {
   for (let index = 0; index < 20_000; index += 1) leader.live.changeRemote('channel', `room:${index}`, 1);
   assert.ok(leader.propose(SCRIPT).every((args) => args.length < 100_000));
   assert.equal(leader.caller.store.state.subscribers.nameCount('channel'), 20_000);
+});
+
+test('a full disk takes 64 KiB of counts in all, and the rest follows when it has space again', () => {
+  const leader = new Leader();
+  let loggedBytes = 0;
+  for (let index = 0; index < 100; index += 1) {
+    leader.proposer.noteDisk(true);
+    leader.live.changeRemote('channel', String(index).padEnd(10_000, 'x'), 1);
+    loggedBytes += leader.propose(SCRIPT).join('').length;
+  }
+  assert.ok(loggedBytes > 50_000 && loggedBytes <= 65_536, `${loggedBytes} bytes were logged`);
+  leader.proposer.noteDisk(false);
+  leader.propose(SCRIPT);
+  assert.equal(leader.caller.store.state.subscribers.nameCount('channel'), 100);
+});
+
+test('long names are left out if the disk fills up between two bundles', () => {
+  const leader = new Leader();
+  for (const name of ['a'.repeat(300_000), 'b'.repeat(300_000), 'short'])
+    leader.live.changeRemote('channel', name, 1);
+  leader.proposer.prepareFor([leaderBundle([SCRIPT])], leader.caller.store.state.subscribers);
+  assert.notEqual(leader.proposer.nextBundle(), undefined);
+  leader.proposer.noteDisk(true);
+  assert.deepEqual(leader.applyPrepared(), ['channel short 1']);
 });

@@ -19,19 +19,26 @@ import { leaderBundle } from './space-limit-proposer.ts';
 
 /** The approximate size of a change in a bundle, without its name. It limits a bundle to 4,096 changes. */
 const CHANGE_BYTES = 64;
+/** The total size of the changes that are logged while the disk is full. Its reserve is meant for deletes. */
+const FULL_DISK_BYTES_MAX = 64 * 1024;
 
-const NOTHING: readonly Uint8Array[] = [];
 const ANY_HEADER = { tag: BALLOT_NONE, stampMs: 0, number: 0, expire: false };
 
 /** The names whose live count differs from the last one proposed, each with that proposed count. */
 type Differences = Readonly<Record<TopicKind, Map<string, number>>>;
 
-type Change = readonly [kind: TopicKind, name: string, count: string];
+type Topic = readonly [kind: TopicKind, name: string];
 
 export class SubscriberCountProposer {
   readonly #live: Subscriptions;
   /** Undefined until the first script of a leadership, so that a cluster without scripts tracks nothing. */
   #differences: Differences | undefined;
+  /** The topics that `nextBundle` has yet to take, in reverse order. */
+  #due: Topic[] = [];
+  /** How much more may be logged. It is finite only while the disk is full. */
+  #bytesLeft = Number.POSITIVE_INFINITY;
+  /** Whether a change has been left out for lack of space. No further ones are then prepared. */
+  #isOutOfSpace = false;
 
   constructor(live: Subscriptions) {
     this.#live = live;
@@ -41,26 +48,53 @@ export class SubscriberCountProposer {
   /** Forgets what has been proposed. Call it when a leadership begins or ends. */
   reset(): void {
     this.#differences = undefined;
+    this.#due.length = 0;
+  }
+
+  noteDisk(isFull: boolean): void {
+    this.#bytesLeft = isFull ? Math.min(this.#bytesLeft, FULL_DISK_BYTES_MAX) : Number.POSITIVE_INFINITY;
+    this.#isOutOfSpace &&= isFull;
   }
 
   /**
-   * Returns the bundles that must precede `bundles` in the log. The caller must propose all of them in order,
-   * or lose its leadership. `logged` is the state of a leader that has applied its first batch.
+   * Determines the counts that must precede `bundles` in the log, which `nextBundle` then returns. `logged` is
+   * the state of a leader that has applied its first batch.
    */
-  bundlesBefore(bundles: readonly Uint8Array[], logged: SubscriberCounts): readonly Uint8Array[] {
-    if (!this.#mayDiffer(logged) || !bundles.some(bundleMayRunScript)) return NOTHING;
-    const differences = this.#differences ?? this.#compareWith(logged);
-    this.#differences = noDifferences();
-    const removals: Change[] = [];
-    const others: Change[] = [];
+  prepareFor(bundles: readonly Uint8Array[], logged: SubscriberCounts): void {
+    if (this.#isOutOfSpace || !this.#mayDiffer(logged) || !bundles.some(bundleMayRunScript)) return;
+    this.#differences ??= this.#compareWith(logged);
+    const removals: Topic[] = [];
+    const others: Topic[] = [];
     for (const kind of TOPIC_KINDS) {
-      for (const name of differences[kind].keys()) {
-        const count = this.#live.count(kind, name);
-        (count === 0 ? removals : others).push([kind, name, String(count)]);
+      for (const name of this.#differences[kind].keys())
+        (this.#live.count(kind, name) === 0 ? removals : others).push([kind, name]);
+    }
+    // Removals come first, so that the state does not hold the old names and the new ones at the same time.
+    this.#due = [...removals, ...others].toReversed();
+  }
+
+  get hasMoreBundles(): boolean {
+    return this.#due.length > 0;
+  }
+
+  /**
+   * Returns the next bundle of prepared counts, which the caller must propose, or lose its leadership. The disk
+   * may fill up between two bundles. A change that does not fit then stays pending until it has space again.
+   */
+  nextBundle(): Uint8Array | undefined {
+    if (!this.hasMoreBundles) return undefined;
+    const args: string[] = [];
+    for (let bundleBytes = 0; bundleBytes < FRAME_LIST_BYTES && this.hasMoreBundles;) {
+      const [kind, name] = this.#due.pop() as Topic;
+      const bytes = CHANGE_BYTES + name.length;
+      if (bytes > this.#bytesLeft) this.#isOutOfSpace = true;
+      else if (this.#differences?.[kind].delete(name) === true) {
+        args.push(kind, name, String(this.#live.count(kind, name)));
+        bundleBytes += bytes;
+        this.#bytesLeft -= bytes;
       }
     }
-    // Removals come first, so that the state never holds more names than the cluster has had at one time.
-    return bundlesOf([...removals, ...others]);
+    return args.length === 0 ? undefined : leaderBundle([{ code: INTERNAL.subscribers, args }]);
   }
 
   #mayDiffer(logged: SubscriberCounts): boolean {
@@ -72,7 +106,7 @@ export class SubscriberCountProposer {
   }
 
   #compareWith(logged: SubscriberCounts): Differences {
-    const differences = noDifferences();
+    const differences: Differences = { channel: new Map(), pattern: new Map(), shard: new Map() };
     for (const kind of TOPIC_KINDS) {
       for (const name of [...logged.names(kind), ...this.#live.names(kind)]) {
         const count = logged.count(kind, name);
@@ -90,25 +124,6 @@ export class SubscriberCountProposer {
     if (proposed === count) differences.delete(name);
     else differences.set(name, proposed);
   }
-}
-
-function noDifferences(): Differences {
-  return { channel: new Map(), pattern: new Map(), shard: new Map() };
-}
-
-function bundlesOf(changes: readonly Change[]): Uint8Array[] {
-  const bundles: Uint8Array[] = [];
-  let args: string[] = [];
-  let bytes = 0;
-  for (const [index, change] of changes.entries()) {
-    args.push(...change);
-    bytes += CHANGE_BYTES + change[1].length;
-    if (bytes < FRAME_LIST_BYTES && index < changes.length - 1) continue;
-    bundles.push(leaderBundle([{ code: INTERNAL.subscribers, args }]));
-    args = [];
-    bytes = 0;
-  }
-  return bundles;
 }
 
 /** The codes decide for most bundles. Only one with a wrapper, such as a transaction, must be decoded. */
