@@ -75,6 +75,7 @@ export class Executor implements NestedExecutor {
       if (uploaded !== undefined) return this.begin(Number(args[1]), uploaded, context);
     }
     state.beginChange();
+    scripts.patternReceivers = undefined;
     // A session checks the growth of its command itself, once it knows that the request is not a repetition.
     const growthRefusal = code === INTERNAL.once ? undefined : admission.refuseGrowth(code, args);
     const reply =

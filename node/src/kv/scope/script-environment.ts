@@ -3,6 +3,7 @@
  */
 import type { FootprintListener } from '../../lua/budget.ts';
 import { SCRIPT_BUDGET_BYTES_MAX } from '../scripts/limits.ts';
+import type { PatternReceivers } from '../scripts/pattern-receivers.ts';
 import type { SubscriberCounts } from '../state/subscriber-counts.ts';
 
 /** The process in which a store runs its scripts. It never affects the result of an entry of the log. */
@@ -25,6 +26,8 @@ export class ScriptEnvironment {
   isReading = true;
   /** The subscribers as this replica knows them now. Only reads may use them. */
   liveSubscribers: SubscriberCounts | undefined;
+  /** It belongs to the current script or transaction. The executor clears it before each write. */
+  patternReceivers: PatternReceivers | undefined;
   /** See `scripts/runaways.ts`. It is set only until the end of the current command. */
   unrecordedRunaway: { readonly name: string; readonly steps: number } | undefined;
   /** The read-only scripts that this replica has throttled: see `scripts/runaways.ts`. */

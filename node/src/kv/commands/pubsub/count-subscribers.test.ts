@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
+import { OK, type Reply } from '../../../redis/reply.ts';
 import { restored, snapshotOf } from '../../../snapshot/format/testing/store-snapshots.ts';
 import { Caller } from '../../testing/caller.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -49,9 +49,28 @@ test('only a script outside of the log sees the live counts of its replica', () 
   assert.equal(caller.words('EVALSHA_RO', sha, '0', 'PUBSUB', 'NUMPAT'), 2);
 });
 
-test('patterns that are expensive to match end a script at its budget', () => {
-  const caller = callerWith(`pattern *${'a'.repeat(1000)}b 1`).setWorkBudget(1_000_000);
-  const reply = inScript(caller, `PUBLISH ${'a'.repeat(10_000)} hello`);
-  assert.ok(reply instanceof ErrorReply);
-  assert.match(reply.message, /ran out of its budget/);
+function callerWithUserPatterns(): Caller {
+  return callerWith(Array.from({ length: 1000 }, (_, index) => `pattern app:*:user${index} 2`).join(' '));
+}
+
+test('a script may publish thousands of messages on one channel, and each is counted exactly', () => {
+  const script = "local n = 0 for i = 1, 2000 do n = n + redis.call('PUBLISH', ARGV[1], 'm') end return n";
+  assert.equal(callerWithUserPatterns().words('EVAL', script, '0', 'app:room:user17'), 4000);
+});
+
+test('beyond the limit for matching, each pattern counts as one receiver until the script ends', () => {
+  const script = `local counts = {}
+    for i = 1, 2000 do counts[i] = redis.call('PUBLISH', 'app:' .. i .. ':user17', 'm') end
+    return counts`;
+  const caller = callerWithUserPatterns();
+  const counts = caller.words('EVAL', script, '0') as number[];
+  assert.deepEqual([counts[0], counts[30], counts.at(-1), Math.min(...counts)], [2, 2, 1000, 2]);
+  // Only the first run has compiled the patterns.
+  assert.deepEqual(caller.words('EVAL', script, '0'), counts);
+});
+
+test('patterns that are expensive to match do not exhaust a small budget', () => {
+  const counts = `channel ${'a'.repeat(10_000)} 5 pattern x* 7 pattern *${'a'.repeat(1000)}b 7 pattern y* 7`;
+  const caller = callerWith(counts).setWorkBudget(1_000_000);
+  assert.equal(inScript(caller, `PUBLISH ${'a'.repeat(10_000)} hello`), 5 + 2);
 });

@@ -10,6 +10,7 @@ import { type ChannelMessage, TOPIC_KINDS, type TopicKind } from '../../keyspace
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { MATCH_STEPS, PATTERN_BYTES_MAX } from '../../limits.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import { PatternReceivers } from '../../scripts/pattern-receivers.ts';
 import type { SubscriberCounts } from '../../state/subscriber-counts.ts';
 import { HEAP_BYTES, overWorkBudget, refuseMemory } from '../../work/budgets.ts';
 import { COST, COST_OF_WORK, fitsBudget } from '../../work/long-work.ts';
@@ -18,7 +19,6 @@ import { PATTERN_TOO_LONG } from '../support/scan-options.ts';
 import { matchesChannel, tooManyPatterns } from './channel-patterns.ts';
 
 const MATCH_STEP_COST = COST_OF_WORK / MATCH_STEPS;
-const SPECIAL_CHARACTERS = '*?[\\';
 
 const SET_SUBSCRIBERS = storeCommand({
   syntax: 'kv.subscribers (kind name count) ...',
@@ -63,35 +63,22 @@ const INSPECT_SUBSCRIBERS = storeCommand({
 
 export const SUBSCRIBER_COMMANDS: readonly Command[] = [SET_SUBSCRIBERS, INSPECT_SUBSCRIBERS];
 
-/** Returns the number of subscriptions that match the message. */
+/** Returns the number of subscriptions that match the message. Only scripts in the log can publish. */
 export function countReceivers(store: StoreScope, { isSharded, channel }: ChannelMessage): number {
-  const counts = countsOf(store);
-  if (isSharded) return counts.count('shard', channel);
-  let receivers = counts.count('channel', channel);
-  const meter = new CostMeter(store.keyspace);
-  for (const pattern of counts.names('pattern')) {
-    // Most patterns differ from the channel before their first wildcard, and need not be compiled.
-    const common = commonLiteralLength(pattern, channel);
-    meter.add(COST.read + common * MATCH_STEP_COST);
-    if (common < pattern.length && !SPECIAL_CHARACTERS.includes(pattern.charAt(common))) continue;
-    if (meter.matches(meter.compile(pattern), channel)) receivers += counts.count('pattern', pattern);
-  }
-  meter.charge();
-  return receivers;
+  const { state, scripts, units, work } = store;
+  if (isSharded) return state.subscribers.count('shard', channel);
+  const receivers = state.subscribers.count('channel', channel);
+  if (state.subscribers.nameCount('pattern') === 0) return receivers;
+  const patterns = (scripts.patternReceivers ??= new PatternReceivers(state.definitions));
+  const stepsBefore = patterns.steps;
+  const matching = patterns.count(channel, units.stepsLeft);
+  work.charge((patterns.steps - stepsBefore) / MATCH_STEPS);
+  return receivers + matching;
 }
 
 /** A script that is not in the log runs on one replica only, and the leader has logged nothing for it. */
 function countsOf({ scripts, state }: StoreScope): SubscriberCounts {
   return (scripts.isReading ? scripts.liveSubscribers : undefined) ?? state.subscribers;
-}
-
-function commonLiteralLength(pattern: string, channel: string): number {
-  let length = 0;
-  for (; length < pattern.length; length += 1) {
-    const character = pattern.charAt(length);
-    if (character !== channel.charAt(length) || SPECIAL_CHARACTERS.includes(character)) break;
-  }
-  return length;
 }
 
 function listChannels(keyspace: Keyspace, counts: SubscriberCounts, kind: TopicKind, pattern: string): Reply {
@@ -118,7 +105,7 @@ class CostMeter {
     this.#keyspace = keyspace;
   }
 
-  add(cost: number): void {
+  #add(cost: number): void {
     this.#cost += cost;
     if (fitsBudget(this.#keyspace, this.#cost)) return;
     this.charge();
@@ -126,14 +113,14 @@ class CostMeter {
   }
 
   compile(pattern: string): Glob {
-    this.add(COST.change + pattern.length);
+    this.#add(COST.change + pattern.length);
     return new Glob(pattern);
   }
 
   matches(glob: Glob, channel: string): boolean {
     const stepsBefore = glob.steps;
     const isMatch = matchesChannel(glob, channel);
-    this.add(COST.read + (glob.steps - stepsBefore) * MATCH_STEP_COST);
+    this.#add(COST.read + (glob.steps - stepsBefore) * MATCH_STEP_COST);
     noteProgress();
     return isMatch;
   }
