@@ -20,6 +20,7 @@ import { crc32 } from 'node:zlib';
 import { Corruption } from '../errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { CommandsValue } from '../paxos/entry.ts';
+import { ArgumentCursor } from './argument-cursor.ts';
 import {
   bytesOf,
   readUint16,
@@ -168,6 +169,22 @@ export function checkBundle(
   }
   if (offset !== bundle.length) throw new Corruption('a bundle is not as long as its commands');
   return weight;
+}
+
+/** Whether `test` holds for a command of a valid bundle. It may read as many of the arguments as it needs. */
+export function someCommand(
+  bundle: Uint8Array,
+  test: (code: number, args: ArgumentCursor) => boolean,
+): boolean {
+  const args = new ArgumentCursor(bundle);
+  for (let offset = BUNDLE_HEADER_BYTES; offset < bundle.length; offset = args.offset) {
+    const code = codeAt(bundle, offset);
+    args.offset = offset + codeBytesAt(bundle, offset) + 4;
+    args.remaining = readUint32(bundle, args.offset - 4);
+    if (test(code === NOP_CODE && args.remaining > 0 ? args.nextNumber() : code, args)) return true;
+    args.skip(args.remaining);
+  }
+  return false;
 }
 
 /** The argument that begins at `offset`, read as a decimal code; NaN if it is none. */

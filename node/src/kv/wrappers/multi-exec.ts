@@ -43,7 +43,7 @@ export interface Transaction {
 
 const DATABASE_MARK = '@';
 /** No command has this code. */
-const PACKED = 0;
+export const PACKED = 0;
 const SEVEN_BITS = 0x7f;
 const MORE_BITS = 0x80;
 const NUMBER_BYTES_MAX = 5;
@@ -100,29 +100,55 @@ export function unpack(entry: QueuedCommand): QueuedCommand[] {
   if (entry.code !== PACKED) return [entry];
   // Slices of the text would keep all of it in memory.
   const bytes = Buffer.from(entry.args[2] as string, 'latin1');
-  let at = 0;
-  const nextNumber = (): number => {
-    let number = 0;
-    for (let shift = 0; ; shift += 7) {
-      const byte = bytes[at++] as number;
-      number |= (byte & SEVEN_BITS) << shift;
-      if ((byte & MORE_BITS) === 0) return number;
-    }
-  };
+  const reader = new PackedReader(bytes);
   const commands: QueuedCommand[] = [];
-  while (at < bytes.length) {
-    const code = nextNumber();
+  while (reader.offset < bytes.length) {
+    const code = reader.nextNumber();
     // An array that grows by `push` reserves room for 17 elements.
     // oxlint-disable-next-line unicorn/no-new-array
-    const args = new Array<string>(nextNumber());
+    const args = new Array<string>(reader.nextNumber());
     for (let index = 0; index < args.length; index += 1) {
-      const length = nextNumber();
-      args[index] = bytes.latin1Slice(at, at + length);
-      at += length;
+      const start = reader.passArgument();
+      args[index] = bytes.latin1Slice(start, reader.offset);
     }
     commands.push({ code, args });
   }
   return commands;
+}
+
+/** Whether `test` holds for the code of a command in the text of a packed entry. */
+export function somePackedCode(text: Uint8Array, test: (code: number) => boolean): boolean {
+  const reader = new PackedReader(text);
+  while (reader.offset < text.length) {
+    if (test(reader.nextNumber())) return true;
+    for (let left = reader.nextNumber(); left > 0; left -= 1) reader.passArgument();
+  }
+  return false;
+}
+
+class PackedReader {
+  offset = 0;
+  readonly #text: Uint8Array;
+
+  constructor(text: Uint8Array) {
+    this.#text = text;
+  }
+
+  nextNumber(): number {
+    let number = 0;
+    for (let shift = 0; ; shift += 7) {
+      const byte = this.#text[this.offset++] as number;
+      number |= (byte & SEVEN_BITS) << shift;
+      if ((byte & MORE_BITS) === 0) return number;
+    }
+  }
+
+  /** Moves behind the next argument, and returns the offset of its first byte. */
+  passArgument(): number {
+    const length = this.nextNumber();
+    this.offset += length;
+    return this.offset - length;
+  }
 }
 
 /** Counts the arguments that the packed entries of an encoded transaction replace. */

@@ -5,13 +5,15 @@ import { Caller } from '../../kv/testing/caller.ts';
 import { encodeAsUser } from '../../kv/wrappers/as-user-command.ts';
 import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL, SCRIPT_CODES } from '../../kv/wrappers/internal-codes.ts';
-import { encodeTransaction, type QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
+import { CommandPacker, encodeTransaction, type QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
+import { encodeOnce } from '../../kv/wrappers/session-command.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Subscriptions } from '../../pubsub/subscriptions.ts';
 import { leaderBundle } from './space-limit-proposer.ts';
 import { SubscriberCountProposer } from './subscriber-count-proposer.ts';
 
-const SET = { code: 2, args: ['key', 'value'] };
+/** Its arguments must not be mistaken for codes. */
+const SET = { code: 2, args: [String(SCRIPT_CODES.eval), String(SCRIPT_CODES.eval)] };
 const SCRIPT = { code: SCRIPT_CODES.evalSha, args: ['sha', '0'] };
 
 class Leader {
@@ -21,7 +23,10 @@ class Leader {
 
   /** Applies what must precede the command, and returns the arguments of each bundle. */
   propose(command: QueuedCommand): string[] {
-    this.proposer.prepareFor([leaderBundle([SET, command])], this.caller.store.state.subscribers);
+    this.proposer.prepareFor(
+      [leaderBundle([SET, inSecondDatabase(SET), command])],
+      this.caller.store.state.subscribers,
+    );
     return this.applyPrepared();
   }
 
@@ -41,8 +46,20 @@ class Leader {
   }
 }
 
-function transaction(...commands: QueuedCommand[]): QueuedCommand {
-  return { code: INTERNAL.exec, args: encodeTransaction([], 0, commands) };
+function transaction(command: QueuedCommand): QueuedCommand {
+  const watches = [{ key: String(SCRIPT_CODES.eval), revision: SCRIPT_CODES.eval, database: 1 }];
+  return { code: INTERNAL.exec, args: encodeTransaction(watches, 7, [packed(SET), SET, command]) };
+}
+
+function packed({ code, args }: QueuedCommand): QueuedCommand {
+  const packer = new CommandPacker();
+  packer.add(SET.code, ['key', 'v'.repeat(SCRIPT_CODES.eval)]);
+  packer.add(code, args);
+  return packer.peek() as QueuedCommand;
+}
+
+function inSession({ code, args }: QueuedCommand): QueuedCommand {
+  return { code: INTERNAL.once, args: encodeOnce({ session: 'session', sequence: 1 }, 'hash', code, args) };
 }
 
 function asUser({ code, args }: QueuedCommand): QueuedCommand {
@@ -59,8 +76,16 @@ function uploaded({ code }: QueuedCommand): QueuedCommand {
 
 test('counts are logged only in front of a script, however it is wrapped', () => {
   const leader = new Leader();
-  const wrappers = [(command: QueuedCommand) => command, transaction, asUser, inSecondDatabase, uploaded];
-  for (const [index, wrap] of [...wrappers, (each: QueuedCommand) => asUser(transaction(each))].entries()) {
+  const wrappers: ((command: QueuedCommand) => QueuedCommand)[] = [
+    (command) => command,
+    transaction,
+    asUser,
+    inSession,
+    inSecondDatabase,
+    uploaded,
+    (command) => asUser(inSession(inSecondDatabase(transaction(packed(command))))),
+  ];
+  for (const [index, wrap] of wrappers.entries()) {
     leader.live.changeRemote('channel', 'news', 1);
     assert.deepEqual(leader.propose(wrap(SET)), []);
     assert.deepEqual(leader.propose(wrap(SCRIPT)), [`channel news ${index + 1}`]);

@@ -7,12 +7,11 @@
  * The counts are totals for the cluster, as the leader's broker knows them. It drops those of a peer whose
  * link goes down, so a replica that has died or restarted needs no special treatment here.
  */
-import { BatchReader, checkBundle, encodeBatch } from '../../codec/command-batch.ts';
+import { someCommand } from '../../codec/command-batch.ts';
 import { TOPIC_KINDS, type TopicKind } from '../../kv/keyspace/channel-message.ts';
 import type { SubscriberCounts } from '../../kv/state/subscriber-counts.ts';
-import { INTERNAL, runsScript } from '../../kv/wrappers/internal-codes.ts';
-import { isWrapper, wrappedCommands } from '../../kv/wrappers/wrapped-commands.ts';
-import { BALLOT_NONE } from '../../paxos/ballot.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { mayRunScript } from '../../kv/wrappers/wrapped-scripts.ts';
 import { FRAME_LIST_BYTES } from '../../pubsub/limits.ts';
 import type { Subscriptions } from '../../pubsub/subscriptions.ts';
 import { leaderBundle } from './space-limit-proposer.ts';
@@ -21,8 +20,6 @@ import { leaderBundle } from './space-limit-proposer.ts';
 const CHANGE_BYTES = 64;
 /** The total size of the changes that are logged while the disk is full. Its reserve is meant for deletes. */
 const FULL_DISK_BYTES_MAX = 64 * 1024;
-
-const ANY_HEADER = { tag: BALLOT_NONE, stampMs: 0, number: 0, expire: false };
 
 /** The names whose live count differs from the last one proposed, each with that proposed count. */
 type Differences = Readonly<Record<TopicKind, Map<string, number>>>;
@@ -57,8 +54,8 @@ export class SubscriberCountProposer {
   }
 
   /**
-   * Determines the counts that must precede `bundles` in the log, which `nextBundle` then returns. `logged` is
-   * the state of a leader that has applied its first batch.
+   * Determines the counts that must precede `bundles` in the log, which `nextBundle` then returns. `logged`
+   * is the state of a leader that has applied its first batch.
    */
   prepareFor(bundles: readonly Uint8Array[], logged: SubscriberCounts): void {
     if (this.#isOutOfSpace || !this.#mayDiffer(logged) || !bundles.some(bundleMayRunScript)) return;
@@ -78,8 +75,8 @@ export class SubscriberCountProposer {
   }
 
   /**
-   * Returns the next bundle of prepared counts, which the caller must propose, or lose its leadership. The disk
-   * may fill up between two bundles. A change that does not fit then stays pending until it has space again.
+   * Returns the next bundle of prepared counts, which the caller must propose, or lose its leadership. The
+   * disk may fill up between two bundles. A change that does not fit stays pending until there is space.
    */
   nextBundle(): Uint8Array | undefined {
     if (!this.hasMoreBundles) return undefined;
@@ -126,22 +123,6 @@ export class SubscriberCountProposer {
   }
 }
 
-/** The codes decide for most bundles. Only one with a wrapper, such as a transaction, must be decoded. */
 function bundleMayRunScript(bundle: Uint8Array): boolean {
-  if (checkBundle(bundle, (code) => Number(runsScript(code) || hasInnerCommand(code))) === 0) return false;
-  const reader = new BatchReader(encodeBatch(ANY_HEADER, [bundle]).bytes);
-  reader.nextBundle();
-  while (reader.nextCommand()) if (mayRunScript(reader.code, reader.args)) return true;
-  return false;
-}
-
-function hasInnerCommand(code: number): boolean {
-  return isWrapper(code) || code === INTERNAL.runUpload;
-}
-
-function mayRunScript(code: number, args: readonly string[]): boolean {
-  // The arguments of an uploaded request are in earlier slots, so only its code is known.
-  if (code === INTERNAL.runUpload) return runsScript(Number(args[1])) || isWrapper(Number(args[1]));
-  for (const inner of wrappedCommands(code, args)) if (mayRunScript(inner.code, inner.args)) return true;
-  return runsScript(code);
+  return someCommand(bundle, mayRunScript);
 }

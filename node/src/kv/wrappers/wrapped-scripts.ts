@@ -1,0 +1,56 @@
+/**
+ * Finds scripts inside of wrappers. The leader asks this about every write, so only the codes are read. Each
+ * wrapper's own file describes its arguments.
+ */
+import type { ArgumentCursor } from '../../codec/argument-cursor.ts';
+import { INTERNAL, runsScript } from './internal-codes.ts';
+import { PACKED, somePackedCode } from './multi-exec.ts';
+import { isWrapper } from './wrapped-commands.ts';
+
+/** `args` stands before the command's first argument, and is left at any of them. */
+export function mayRunScript(code: number, args: ArgumentCursor): boolean {
+  switch (code) {
+    case INTERNAL.inDatabase:
+    case INTERNAL.readInDatabase:
+      return mayRunScript(codeAfter(1, args), args);
+    case INTERNAL.asUser:
+    case INTERNAL.readAsUser:
+      return mayRunScript(codeAfter(2, args), args);
+    case INTERNAL.once:
+    case INTERNAL.beginWait:
+      return mayRunScript(codeAfter(3, args), args);
+    case INTERNAL.exec:
+      return transactionMayRunScript(args);
+    case INTERNAL.runUpload:
+      // The arguments of an uploaded request are in earlier slots, so only its code is known.
+      return codeMayRunScript(codeAfter(1, args));
+    default:
+      return codeMayRunScript(code);
+  }
+}
+
+function codeAfter(skipped: number, args: ArgumentCursor): number {
+  args.skip(skipped);
+  return args.nextNumber();
+}
+
+/** The branches of a conditional transaction cannot contain scripts. */
+function codeMayRunScript(code: number): boolean {
+  return runsScript(code) || (isWrapper(code) && code !== INTERNAL.txn);
+}
+
+function transactionMayRunScript(args: ArgumentCursor): boolean {
+  args.skip(1);
+  const watchCount = args.nextNumber();
+  args.skip(2 * watchCount);
+  while (args.remaining > 0) {
+    const code = args.nextNumber();
+    const count = args.nextNumber();
+    if (code === PACKED) {
+      args.skip(count - 1);
+      if (somePackedCode(args.nextBytes(), codeMayRunScript)) return true;
+    } else if (codeMayRunScript(code)) return true;
+    else args.skip(count);
+  }
+  return false;
+}
