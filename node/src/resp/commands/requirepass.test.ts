@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
+import { ErrorReply } from '../../redis/reply.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
@@ -44,4 +45,19 @@ test('a user who may change settings but not users cannot set requirepass', asyn
   ann.send('AUTH ann sesame\nCONFIG SET requirepass mine\n');
   await ann.expectMatch(/^\+OK\r\n-NOPERM .*acl\|setuser.*\r\n$/);
   await (await open()).ask('PING\n', '+PONG\r\n');
+});
+
+test('such a user may set an empty requirepass, but only while there is no password', async (t) => {
+  const { replica, admin, open } = await start(t);
+  await admin.ask('ACL SETUSER ann on >sesame +config\n', OK);
+  const ann = await open();
+  await ann.ask('AUTH ann sesame\nCONFIG SET requirepass ""\n', OK.repeat(2));
+  // A replica that cannot reach the log may not know of a password.
+  replica.failure = new ErrorReply('CLUSTERDOWN no quorum');
+  await ann.ask('CONFIG SET requirepass ""\n', '-CLUSTERDOWN no quorum\r\n');
+  replica.failure = undefined;
+  await admin.ask('CONFIG SET requirepass secret\n', OK);
+  ann.send('CONFIG SET requirepass ""\n');
+  await ann.expectMatch(/^-NOPERM .*acl\|setuser.*\r\n$/);
+  await (await open()).ask('GET a\n', NO_AUTH);
 });

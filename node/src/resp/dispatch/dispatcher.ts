@@ -35,7 +35,7 @@ import {
 } from './command-refusal.ts';
 import { commandEntry } from './command-table.ts';
 import { withHashes } from '../commands/acl-command.ts';
-import { asSetUser } from '../commands/requirepass.ts';
+import { asSetUser, requirepassReply } from '../commands/requirepass.ts';
 import { type Caller, fullName, type Run } from '../commands/connection-command.ts';
 import type { RequestParser } from '../wire/parser.ts';
 import { admissionKind } from './admission-kind.ts';
@@ -416,7 +416,9 @@ export class Dispatcher implements ReplySink, Caller {
     if (this.#transaction.open) return this.#queue({ ...entry, data }, args);
     if (data.code === INTERNAL.setUser) {
       const reply = this.#open(entry.name, 'write');
-      reply.finish = this.access.beginChange(args[1] as string);
+      const finish = this.access.beginChange(args[1] as string);
+      reply.finish =
+        entry.name === 'config' ? (outcome) => requirepassReply(this.server, given, finish(outcome)) : finish;
       this.#write(data.code, args, reply.token);
     } else this.#execute(entry.name, data, args, 0);
     // Later requests that the connection answers itself may depend on this command.
