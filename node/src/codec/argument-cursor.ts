@@ -1,6 +1,7 @@
 /** Walks through the arguments of a command in a bundle (`command-batch.ts`) without creating strings. */
 import { readUint32 } from './bytes.ts';
 
+/** Each argument begins with its length. */
 const LENGTH_BYTES = 4;
 const DIGIT_ZERO = 0x30;
 

@@ -3,7 +3,7 @@
  */
 import type { FootprintListener } from '../../lua/budget.ts';
 import { SCRIPT_BUDGET_BYTES_MAX } from '../scripts/limits.ts';
-import type { PatternReceivers } from '../scripts/pattern-receivers.ts';
+import type { PatternReceivers } from '../state/pattern-receivers.ts';
 import type { SubscriberCounts } from '../state/subscriber-counts.ts';
 
 /** The process in which a store runs its scripts. It never affects the result of an entry of the log. */

@@ -11,7 +11,7 @@ import { someCommand } from '../../codec/command-batch.ts';
 import { TOPIC_KINDS, type TopicKind } from '../../kv/keyspace/channel-message.ts';
 import type { SubscriberCounts } from '../../kv/state/subscriber-counts.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { mayRunScript } from '../../kv/wrappers/wrapped-scripts.ts';
+import { mayRunScript } from './wrapped-scripts.ts';
 import { FRAME_LIST_BYTES } from '../../pubsub/limits.ts';
 import type { Subscriptions } from '../../pubsub/subscriptions.ts';
 import { leaderBundle } from './space-limit-proposer.ts';

@@ -10,7 +10,7 @@ import { type ChannelMessage, TOPIC_KINDS, type TopicKind } from '../../keyspace
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { MATCH_STEPS, PATTERN_BYTES_MAX } from '../../limits.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
-import { PatternReceivers } from '../../scripts/pattern-receivers.ts';
+import { PatternReceivers } from '../../state/pattern-receivers.ts';
 import type { SubscriberCounts } from '../../state/subscriber-counts.ts';
 import { HEAP_BYTES, overWorkBudget, refuseMemory } from '../../work/budgets.ts';
 import { COST, COST_OF_WORK, fitsBudget } from '../../work/long-work.ts';

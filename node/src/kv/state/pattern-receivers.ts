@@ -4,7 +4,7 @@
  * therefore limited, and each pattern that could not be compared within the limit counts as one receiver.
  */
 import { Glob } from '../../redis/glob.ts';
-import type { ReadonlyDefinitions } from '../state/definitions.ts';
+import type { ReadonlyDefinitions } from './definitions.ts';
 
 /** The limit for all messages together, which takes a few milliseconds. */
 const STEPS_MAX = 2 * 1024 * 1024;

@@ -1,11 +1,11 @@
 /**
  * Finds scripts inside of wrappers. The leader asks this about every write, so only the codes are read. Each
- * wrapper's own file describes its arguments.
+ * wrapper's file in `kv/wrappers` describes its arguments.
  */
 import type { ArgumentCursor } from '../../codec/argument-cursor.ts';
-import { INTERNAL, runsScript } from './internal-codes.ts';
-import { PACKED, somePackedCode } from './multi-exec.ts';
-import { isWrapper } from './wrapped-commands.ts';
+import { INTERNAL, runsScript } from '../../kv/wrappers/internal-codes.ts';
+import { PACKED, somePackedCode } from '../../kv/wrappers/multi-exec.ts';
+import { isWrapper } from '../../kv/wrappers/wrapped-commands.ts';
 
 /** `args` stands before the command's first argument, and is left at any of them. */
 export function mayRunScript(code: number, args: ArgumentCursor): boolean {
