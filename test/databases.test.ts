@@ -92,7 +92,7 @@ test('numbered databases', async (t) => {
     await zero.config('SET', 'databases', 32);
     const client = open(2, 20);
     await client.set('far', 'away');
-    assert.match((await client.client('INFO')) as string, / db=20 /);
+    assert.match(await client.client('INFO'), / db=20 /);
   });
 
   await t.test(
