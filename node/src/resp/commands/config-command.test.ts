@@ -76,3 +76,16 @@ test('a managed setting accepts only its present value, and a refusal changes no
     await assert.rejects(config(client, `SET maxmemory-samples 3 maxmemory-policy ${policy}`), /is managed/);
   assert.equal(await get(client, 'maxmemory-[ps]*'), 'maxmemory-policy volatile-ttl maxmemory-samples 9');
 });
+
+test("a managed policy accepts the value that CONFIG GET shows in the connection's database", async (t) => {
+  const replica = new StoreReplica();
+  const client = await connect(t, replica);
+  const args = ['manage', 'maxmemory-policy', 'noeviction', 'db1-maxmemory-policy', 'allkeys-lru'];
+  replica.store.executor.execute(INTERNAL.settings, args, { nowMs: 0, random: 0 });
+  await client.select(1);
+  assert.equal(await config(client, 'SET maxmemory-policy allkeys-lru'), 'OK');
+  assert.equal(await config(client, 'SET maxmemory-policy ALLKEYS-LRU maxmemory-samples 9'), 'OK');
+  await client.select(0);
+  await assert.rejects(config(client, 'SET maxmemory-policy allkeys-lru'), /is managed/);
+  assert.equal(await get(client, 'maxmemory-[ps]*'), 'maxmemory-policy noeviction maxmemory-samples 9');
+});

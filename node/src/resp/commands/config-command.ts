@@ -11,6 +11,7 @@ import {
   POLICY_SETTING,
   QUOTA_SETTING,
 } from '../../kv/state/eviction-settings.ts';
+import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
 import { OLDER_RELEASE, SINCE, VERSION } from '../../paxos/cluster-version.ts';
 import {
   findSetting,
@@ -141,7 +142,7 @@ function delegate(caller: Caller, args: readonly string[]): Command | undefined 
   const { replica } = caller.server;
   // Until the upgrade completes, a new setting has a fixed value, and setting that needs no write.
   const version = replica.status().version ?? 0;
-  const isNeeded = changesOf(args).some(([given, value]) => {
+  const isNeeded = changesOf(withoutShownPolicy(caller, args)).some(([given, value]) => {
     const name = settingName(given);
     const setting = findSetting(name);
     if (setting === undefined) return false;
@@ -149,6 +150,20 @@ function delegate(caller: Caller, args: readonly string[]): Command | undefined 
     return name !== QUOTA_SETTING && setting.parse(value) !== (olderValueOf(name) ?? setting.initial);
   });
   return isNeeded ? CONFIGURE : undefined;
+}
+
+/**
+ * Removes a managed `maxmemory-policy` from the arguments of CONFIG SET if its value is the one that CONFIG
+ * GET shows in the connection's database. The log knows only the global value, and would refuse the other.
+ */
+export function withoutShownPolicy({ server, client }: Caller, args: readonly string[]): readonly string[] {
+  const { definitions } = server.replica;
+  if (!managedSettingsOf(definitions).has(POLICY_SETTING)) return args;
+  const shown = evictionPolicyOf(definitions, client.database);
+  const changes = changesOf(args).filter(
+    ([name, value]) => settingName(name) !== POLICY_SETTING || value.toLowerCase() !== shown,
+  );
+  return [...args.slice(0, 1), ...changes.flat()];
 }
 
 /** The passwords of a password file cannot be replaced, and a user cannot change together with a setting. */

@@ -36,6 +36,7 @@ import {
 import { commandEntry } from './command-table.ts';
 import { withHashes } from '../commands/acl-command.ts';
 import { asSetUser, requirepassReply } from '../commands/requirepass.ts';
+import { withoutShownPolicy } from '../commands/config-command.ts';
 import { type Caller, fullName, type Run } from '../commands/connection-command.ts';
 import type { RequestParser } from '../wire/parser.ts';
 import { admissionKind } from './admission-kind.ts';
@@ -411,8 +412,10 @@ export class Dispatcher implements ReplySink, Caller {
   #delegate(entry: CommandEntry, given: readonly string[]): boolean {
     const data = entry.delegate?.(this, given);
     if (data === undefined) return false;
-    const args =
-      data.code === INTERNAL.setUser ? withHashes(entry.name === 'config' ? asSetUser(given) : given) : given;
+    const isConfig = entry.name === 'config';
+    let args = given;
+    if (data.code === INTERNAL.setUser) args = withHashes(isConfig ? asSetUser(given) : given);
+    else if (isConfig) args = withoutShownPolicy(this, given);
     if (this.#transaction.open) return this.#queue({ ...entry, data }, args);
     if (data.code === INTERNAL.setUser) {
       const reply = this.#open(entry.name, 'write');

@@ -5,7 +5,7 @@ import type { Command } from '../../declaration/command.ts';
 import { configSetFailed } from '../../error-replies.ts';
 import { DATABASES_DEFAULT, DATABASES_SETTING } from '../../limits.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
-import { QUOTA_SETTING } from '../../state/eviction-settings.ts';
+import { parseDatabaseSettingName, QUOTA_SETTING } from '../../state/eviction-settings.ts';
 import { managedSettingsOf, setManagedNames } from '../../state/managed-settings.ts';
 import { effectiveQuotaBytes } from '../../state/safe-quota.ts';
 import { findSetting, olderValueOf, settingName, UNSET } from '../../state/settings.ts';
@@ -89,12 +89,19 @@ function force(store: StoreScope, changes: Changes): Reply {
   );
 }
 
-/** A setting that is no longer managed returns to its default, except that no database disappears. */
+/** A setting that is no longer managed returns to its default, unless that could cost keys. */
 function manage(store: StoreScope, changes: Changes): Reply {
   const managed = [...changes.keys()];
-  for (const name of managedSettingsOf(store.state.definitions).keys())
-    if (!changes.has(name) && name !== DATABASES_SETTING) changes.set(name, UNSET);
+  for (const [name, value] of managedSettingsOf(store.state.definitions))
+    if (!changes.has(name) && !protectsKeys(name, value)) changes.set(name, UNSET);
   return apply(store, changes, managed);
+}
+
+/** Without such a setting, a database could disappear, or come under a global policy that evicts. */
+function protectsKeys(name: string, value: string): boolean {
+  return (
+    name === DATABASES_SETTING || (value === 'noeviction' && parseDatabaseSettingName(name) !== undefined)
+  );
 }
 
 function apply(store: StoreScope, changes: Changes, managed: readonly string[]): Reply {
