@@ -292,10 +292,21 @@ export class NaiveStore {
   /** The databases that have keys to evict and a reason to do so. */
   get crowdedDatabases(): number[] {
     const limitBytes = Math.min(this.#quotaBytes || Infinity, Math.floor(this.#safeQuotaBytes * 0.95));
-    const isOver = this.bytes + this.uploads.bytes > limitBytes;
+    const isOver = this.bytes + this.uploads.bytesFitting(limitBytes - this.#keptBytes()) > limitBytes;
     return [...this.#databases.keys()].filter(
       (index) => (isOver || this.#isOverOwnQuota(index)) && this.#canEvict(index),
     );
+  }
+
+  /** The size of the data after all possible evictions. */
+  #keptBytes(): number {
+    let bytes = this.bytes;
+    for (const [index, { entries }] of this.#databases.entries()) {
+      for (const [key, entry] of entries)
+        if (this.eviction.allows(index, entry.deadlineMs !== undefined))
+          bytes -= key.length + valueBytes(entry) + KEY_BYTES;
+    }
+    return bytes;
   }
 
   /** Returns whether the key had a deadline. It must exist, and the eviction takes a revision of its own. */

@@ -23,8 +23,9 @@ export class NaiveUploads {
   /** The uploads that began in the previous batch. Its stamp is where their time starts. */
   readonly #new = new Set<Upload>();
 
-  get bytes(): number {
-    return this.#uploads.reduce((sum, { text }) => sum + text.length, 0);
+  /** What has arrived of the uploads that would fit into that room. */
+  bytesFitting(roomBytes: number): number {
+    return this.#uploads.reduce((sum, { bytes, text }) => sum + (bytes <= roomBytes ? text.length : 0), 0);
   }
 
   /** Time is counted one batch late, and by at most a second for each batch. */

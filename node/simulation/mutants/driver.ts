@@ -135,7 +135,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'quota does not look into transactions',
     file: 'src/kv/execution/admission.ts',
-    replace: 'growsData(knownCommand(code), args, agreedVersion)',
+    replace: 'growsData(knownCommand(code), args, agreedVersion, this.#units.refusesMoves)',
     by: 'knownCommand(code).grows',
     why: 'a transaction grows the data beyond the quota, and where it was refused at a replica it is not',
   },

@@ -170,7 +170,7 @@ export class SnapshotTaker {
     const isSupported = this.#parts.core.configurations.version >= SINCE.snapshots;
     const dueBytes = this.#dueBytes();
     // Pieces count once their upload has ended. A snapshot would only copy them, and keep them in memory.
-    const uploadedBytes = this.#parts.applier.store.state.uploads.receivedBytes;
+    const uploadedBytes = this.#parts.applier.store.state.uploads.receivedBytes();
     const isDue = isSupported && this.#grownBytes - uploadedBytes > dueBytes;
     this.#reserveSpace();
     const needsSpace = isSupported && this.#parts.log.full && this.#grownBytes > 0;

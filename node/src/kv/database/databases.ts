@@ -89,6 +89,11 @@ export class Databases implements DatabaseDirectory {
     return database;
   }
 
+  /** Returns a database for inspection only. Undefined means that it is empty. */
+  find(index: number): NumberedDatabase | undefined {
+    return this.#byIndex.get(index);
+  }
+
   keyspaceOf(index: number): Keyspace {
     return this.open(index).keyspace;
   }

@@ -4,8 +4,8 @@ import type { ErrorReply } from '../../redis/reply.ts';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../error-replies.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { databaseQuotaBytes, evictionSettingsOf } from '../state/eviction-settings.ts';
-import { effectiveQuotaBytes } from '../state/safe-quota.ts';
-import { evictableKeys } from './evictable-keys.ts';
+import { effectiveQuotaBytes, enforcedSafeBytes } from '../state/safe-quota.ts';
+import { estimateEvictableBytes, evictableKeys, expiringBytes } from './evictable-keys.ts';
 import type { DatabaseStorage } from './storage.ts';
 
 interface QuotaOwner {
@@ -13,8 +13,15 @@ interface QuotaOwner {
   readonly databases: {
     readonly usedBytes: number;
     readonly all: readonly { readonly storage: DatabaseStorage }[];
+    find(index: number): { readonly storage: DatabaseStorage } | undefined;
   };
 }
+
+/** The sizes of up to this many keys with a deadline are read one by one. More are estimated. */
+const MEASURED_KEYS_MAX = 1_024;
+
+/** Moves may take the data above the safe quota by this share of it. */
+const MOVES_MARGIN_SHARE = 1 / 16;
 
 export class Quota {
   readonly #state: ClusterState;
@@ -30,25 +37,33 @@ export class Quota {
     return this.#owner.databases.usedBytes + this.#state.definitions.bytes;
   }
 
-  /** How much the data may grow before it reaches the quota, or undefined if there is no quota. */
+  /**
+   * How much the data may grow before it reaches the quota, or undefined if there is no quota. Data that can
+   * be evicted afterwards counts as room, as far as the safe quota allows both to be in memory.
+   */
   get roomBytes(): number | undefined {
     const quotaBytes = effectiveQuotaBytes(this.#state);
-    return quotaBytes === 0 ? undefined : Math.max(0, quotaBytes - this.usedBytes);
+    if (quotaBytes === 0) return undefined;
+    const limitBytes = Math.min(quotaBytes + this.evictableBytes, enforcedSafeBytes(this.#state));
+    return Math.max(0, limitBytes - this.usedBytes);
   }
 
   /** Whether any database has a key that its policy may evict. */
   get canEvict(): boolean {
-    return this.#owner.databases.all.some(({ storage }) => this.#canEvictFrom(storage));
+    return this.#evictingDatabases.some(({ storage }) => this.#canEvictFrom(storage));
   }
 
   /** Estimates the data that eviction could free, as if keys with a deadline had the average size. */
   get evictableBytes(): number {
     let bytes = 0;
-    for (const { storage } of this.#owner.databases.all) {
-      const keys = evictableKeys(this.#state.definitions, storage);
-      if (keys > 0) bytes += Math.floor((storage.usedBytes * keys) / storage.records.size);
-    }
+    for (const { storage } of this.#evictingDatabases)
+      bytes += estimateEvictableBytes(this.#state.definitions, storage);
     return bytes;
+  }
+
+  /** The data that eviction cannot free. It is slower than `evictableBytes`, but more exact. */
+  get keptBytes(): number {
+    return this.usedBytes - this.#measureEvictable(this.#evictingDatabases);
   }
 
   /**
@@ -56,15 +71,10 @@ export class Quota {
    * afterwards. It is infinite if there is no quota.
    */
   roomAfterEviction(storage: DatabaseStorage): number {
-    const keptBytes = (each: DatabaseStorage): number => (this.#canEvictFrom(each) ? 0 : each.usedBytes);
-    const { definitions } = this.#state;
-    const allKeptBytes = this.#owner.databases.all.reduce(
-      (sum, each) => sum + keptBytes(each.storage),
-      definitions.bytes,
-    );
+    const ownBytes = databaseQuotaBytes(this.#state.definitions, storage.index);
     return Math.min(
-      (databaseQuotaBytes(definitions, storage.index) || Infinity) - keptBytes(storage),
-      (effectiveQuotaBytes(this.#state) || Infinity) - allKeptBytes,
+      ownBytes === 0 ? Infinity : ownBytes - storage.usedBytes + this.#measureEvictable([{ storage }]),
+      (effectiveQuotaBytes(this.#state) || Infinity) - this.keptBytes,
     );
   }
 
@@ -73,11 +83,20 @@ export class Quota {
     const { databaseQuotas } = evictionSettingsOf(this.#state.definitions);
     if (databaseQuotas.size === 0) return undefined;
     let full: Set<number> | undefined;
-    for (const { storage } of this.#owner.databases.all) {
-      if (storage.usedBytes > (databaseQuotas.get(storage.index) ?? Infinity) && !this.#canEvictFrom(storage))
-        (full ??= new Set()).add(storage.index);
+    for (const [index, bytes] of databaseQuotas) {
+      const storage = this.#owner.databases.find(index)?.storage;
+      if (storage !== undefined && storage.usedBytes > bytes && !this.#canEvictFrom(storage))
+        (full ??= new Set()).add(index);
     }
     return full;
+  }
+
+  /** Whether `refusal` also applies to moves. Each adds little, but nothing else bounds their number. */
+  get refusesMoves(): boolean {
+    return (
+      this.#state.agreedVersion >= SINCE.drainWhenFull &&
+      this.usedBytes > enforcedSafeBytes(this.#state) * (1 + MOVES_MARGIN_SHARE)
+    );
   }
 
   /**
@@ -89,6 +108,35 @@ export class Quota {
     if (growth.diskFull) return agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_DISK_FULL : DISK_FULL;
     const quotaBytes = effectiveQuotaBytes(this.#state);
     return quotaBytes !== 0 && this.usedBytes > quotaBytes && !this.canEvict ? OUT_OF_MEMORY : undefined;
+  }
+
+  /** Includes all databases that have keys to evict, in an order that may differ between replicas. */
+  get #evictingDatabases(): readonly { readonly storage: DatabaseStorage }[] {
+    const { mayEvict, policy, databasePolicies } = evictionSettingsOf(this.#state.definitions);
+    if (!mayEvict) return [];
+    const { databases } = this.#owner;
+    if (policy !== 'noeviction') return databases.all;
+    return [...databasePolicies.keys()].flatMap((index) => databases.find(index) ?? []);
+  }
+
+  /** A few keys with a deadline may be far from the average size, so they are measured. */
+  #measureEvictable(databases: readonly { readonly storage: DatabaseStorage }[]): number {
+    const { definitions } = this.#state;
+    let bytes = 0;
+    let keys = 0;
+    const mixed: DatabaseStorage[] = [];
+    for (const { storage } of databases) {
+      const evictable = evictableKeys(definitions, storage);
+      if (evictable === storage.records.size) bytes += storage.usedBytes;
+      else if (evictable > 0) {
+        mixed.push(storage);
+        keys += evictable;
+      }
+    }
+    for (const storage of mixed)
+      bytes +=
+        keys <= MEASURED_KEYS_MAX ? expiringBytes(storage) : estimateEvictableBytes(definitions, storage);
+    return bytes;
   }
 
   #canEvictFrom(storage: DatabaseStorage): boolean {

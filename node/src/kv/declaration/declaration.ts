@@ -96,8 +96,8 @@ export interface Declaration<
   /** Replaces the flag `denyoom` where it depends on the arguments whether the data may grow. */
   readonly growsWith?: (args: Args) => boolean;
   /**
-   * The command has `denyoom` in Redis, but only moves data to another key, as `SMOVE` does. Workers take
-   * their jobs in this way, so it is allowed over the quota.
+   * The command only moves data to another key. Workers take their jobs in this way, so it is allowed over
+   * the quota even if it has `denyoom`. The new key takes room, so `Quota.refusesMoves` sets a bound.
    */
   readonly onlyMoves?: true;
   /** The other database into which the command writes, if its arguments name one. */

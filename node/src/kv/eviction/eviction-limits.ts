@@ -4,7 +4,7 @@ import { evictableKeys } from '../database/evictable-keys.ts';
 import type { Quota } from '../database/quota.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { type EvictionPolicy, evictionPolicyOf, evictionSettingsOf } from '../state/eviction-settings.ts';
-import { configuredQuotaBytes, loggedSafeQuota } from '../state/safe-quota.ts';
+import { configuredQuotaBytes, enforcedSafeBytes } from '../state/safe-quota.ts';
 
 export interface EvictionScope {
   readonly state: ClusterState;
@@ -33,40 +33,51 @@ const SAFE_QUOTA_SHARE = 0.95;
 const NO_LIMITS: readonly EvictionLimit[] = [];
 
 /**
- * Returns the limits that `growthBytes` more would exceed, as far as eviction can help. The quotas of
- * databases come first, because what they free also counts for the whole store.
+ * Returns the limits that `growthBytes` more may exceed, as far as eviction can help. `excessBytes` tells how
+ * much each requires. The quotas of databases come first, because what they free also counts for the whole
+ * store.
  */
-export function exceededLimits(store: EvictionScope, growthBytes = 0): readonly EvictionLimit[] {
-  const { state, databases, quota } = store;
-  const { mayEvict, databaseQuotas } = evictionSettingsOf(state.definitions);
-  if (!mayEvict) return NO_LIMITS;
-  const limits: EvictionLimit[] = [];
-  for (const database of databases.all) {
-    const { storage } = database;
-    const bytes = databaseQuotas.get(storage.index) ?? Infinity;
-    if (storage.usedBytes + growthBytes > bytes && evictableKeys(state.definitions, storage) > 0)
-      limits.push({ bytes, database });
-  }
+export function reachedLimits(store: EvictionScope, growthBytes = 0): readonly EvictionLimit[] {
+  const { state, quota } = store;
+  if (!evictionSettingsOf(state.definitions).mayEvict) return NO_LIMITS;
+  const limits = reachedDatabaseQuotas(store, growthBytes);
   const bytes = Math.min(
     configuredQuotaBytes(state) || Infinity,
-    Math.floor(safeBytes(state) * SAFE_QUOTA_SHARE),
+    Math.floor(enforcedSafeBytes(state) * SAFE_QUOTA_SHARE),
   );
-  const whole = { bytes, database: undefined };
-  if (excessBytes(store, whole) + growthBytes > 0 && quota.canEvict) limits.push(whole);
+  if (quota.usedBytes + state.uploads.receivedBytes() + growthBytes > bytes && quota.canEvict)
+    limits.push({ bytes, database: undefined });
+  return limits;
+}
+
+function reachedDatabaseQuotas({ state, databases }: EvictionScope, growthBytes: number): EvictionLimit[] {
+  const limits: EvictionLimit[] = [];
+  for (const [index, bytes] of evictionSettingsOf(state.definitions).databaseQuotas) {
+    const database = databases.find(index);
+    if (database === undefined || database.storage.usedBytes + growthBytes <= bytes) continue;
+    if (evictableKeys(state.definitions, database.storage) > 0) limits.push({ bytes, database });
+  }
   return limits;
 }
 
 /**
- * It is negative while there is room. The pieces of a large request count from their arrival, so that room is
- * made gradually and before the request runs.
+ * Returns how much must be evicted for a limit, which is negative while there is room.
+ *
+ * The limit of the whole store leaves out what databases have yet to evict for their own quotas, so that
+ * other caches do not pay for that. It includes the pieces of a large request from their arrival, so that
+ * room is made gradually and before the request runs, unless the request would not fit even then.
  */
-export function excessBytes({ state, quota }: EvictionScope, { bytes, database }: EvictionLimit): number {
-  return (database?.storage.usedBytes ?? quota.usedBytes + state.uploads.receivedBytes) - bytes;
+export function excessBytes(store: EvictionScope, { bytes, database }: EvictionLimit): number {
+  if (database !== undefined) return database.storage.usedBytes - bytes;
+  const { state, quota } = store;
+  const owedBytes = reachedDatabaseQuotas(store, 0).reduce((sum, own) => sum + excessBytes(store, own), 0);
+  const uploadedBytes = state.uploads.size === 0 ? 0 : state.uploads.receivedBytes(bytes - quota.keptBytes);
+  return quota.usedBytes - owedBytes + uploadedBytes - bytes;
 }
 
 /** Whether the data is larger than the smallest member can hold. Eviction must not be put off then. */
 export function isOverSafeQuota({ state, quota }: EvictionScope): boolean {
-  return quota.usedBytes > safeBytes(state);
+  return quota.usedBytes > enforcedSafeBytes(state);
 }
 
 export function groupsUnder({ state, databases }: EvictionScope, limit: EvictionLimit): EvictionGroup[] {
@@ -89,9 +100,4 @@ export function usedBytesOf({ databases }: EvictionGroup): number {
 export function keysFor(group: EvictionGroup, bytes: number): number {
   const keys = group.databases.reduce((sum, { storage }) => sum + storage.records.size, 0);
   return Math.max(1, Math.ceil((bytes * keys) / usedBytesOf(group)));
-}
-
-function safeBytes(state: ClusterState): number {
-  const safe = loggedSafeQuota(state);
-  return safe?.isEnforced === true ? safe.bytes : Infinity;
 }

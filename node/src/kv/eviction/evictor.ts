@@ -15,11 +15,11 @@ import {
   type EvictionGroup,
   type EvictionLimit,
   type EvictionScope,
-  exceededLimits,
   excessBytes,
   groupsUnder,
   isOverSafeQuota,
   keysFor,
+  reachedLimits,
   usedBytesOf,
 } from './eviction-limits.ts';
 import { RandomNumbers } from './random-numbers.ts';
@@ -53,6 +53,13 @@ export const EXPIRED_PER_STEP = 16;
  */
 const HEADROOM_SHARE = 1 / 4096;
 
+/**
+ * LRU and LFU wait for the leader's candidates while the excess is within this share of the limit, or within
+ * the minimum. Ordinary batches bring enough candidates and stay far below it.
+ */
+const WAITING_SHARE = 1 / 8;
+const WAITING_BYTES_MIN = 64 * 1024;
+
 export class Evictor {
   /** The number of keys that were evicted here. It is not part of the state. */
   evictedKeys = 0;
@@ -64,18 +71,30 @@ export class Evictor {
 
   /** Whether the data is over a limit, and has keys that may be evicted. */
   get isDue(): boolean {
-    return exceededLimits(this.#store).length > 0;
+    const store = this.#store;
+    return reachedLimits(store).some((limit) => excessBytes(store, limit) > 0);
   }
 
-  /** Makes room after the given write. Reads may run between the steps, once the effects are released. */
-  *evictInSteps(code: number, args: readonly string[]): Generator<undefined, void> {
+  /**
+   * Makes room after the given write, which has enlarged the data by `growthBytes`. Reads may run between the
+   * steps, once the effects are released.
+   */
+  *evictInSteps(code: number, args: readonly string[], growthBytes: number): Generator<undefined, void> {
     const store = this.#store;
     const argumentBytes = args.reduce((sum, arg) => sum + arg.length, 0);
     let left =
       code === INTERNAL.evict ? BACKLOG_KEYS_MAX : STEP_KEYS_MAX + argumentBytes / ARGUMENT_BYTES_PER_KEY;
-    for (const limit of exceededLimits(store)) {
+    for (const limit of reachedLimits(store)) {
+      // An excess that was there before this write, as after a lower quota, can wait for candidates, too.
+      const waitingBytes = Math.max(
+        WAITING_BYTES_MIN,
+        limit.bytes * WAITING_SHARE,
+        excessBytes(store, limit) - growthBytes,
+      );
       while (excessBytes(store, limit) > 0 && (left > 0 || isOverSafeQuota(store))) {
-        const keys = store.expiry.expireDue(store.state.timeMs, EXPIRED_PER_STEP) || this.#evictSome(limit);
+        const keys =
+          store.expiry.expireDue(store.state.timeMs, EXPIRED_PER_STEP) ||
+          this.#evictSome(limit, waitingBytes);
         if (keys === 0) break;
         left -= keys;
         yield;
@@ -83,29 +102,40 @@ export class Evictor {
     }
   }
 
-  /** Returns the number of keys that were evicted. */
-  #evictSome(limit: EvictionLimit): number {
+  /** Returns the number of keys that were evicted. An excess of `waitingBytes` may wait for candidates. */
+  #evictSome(limit: EvictionLimit, waitingBytes: number): number {
     const store = this.#store;
     const random = new RandomNumbers(store.state.revision);
     const group = chooseGroup(groupsUnder(store, limit), random);
     if (group === undefined) return 0;
-    const headroomBytes = Math.floor(limit.bytes * HEADROOM_SHARE);
-    const count = Math.min(STEP_KEYS_MAX, keysFor(group, excessBytes(store, limit) + headroomBytes));
-    const evictFrom = (next: VictimSource | undefined): number => {
-      let keys = 0;
-      for (; keys < STEP_KEYS_MAX && excessBytes(store, limit) + headroomBytes > 0; keys += 1) {
-        const victim = next?.();
-        if (victim === undefined) break;
-        this.#evict(victim);
+    const excess = excessBytes(store, limit);
+    let bytes = excess + Math.floor(limit.bytes * HEADROOM_SHARE);
+    if (usageKindOf(group.policy) !== undefined) {
+      const candidates = store.state.evictionCandidates;
+      const keys = candidates === undefined ? 0 : this.#free(bytes, fromCandidates(group, candidates));
+      if (keys > 0) return keys;
+      // The next batch brings more candidates, which are a better choice than any that the state allows.
+      if (!isOverSafeQuota(store)) {
+        if (excess <= waitingBytes) return 0;
+        bytes -= waitingBytes;
       }
-      store.state.waits.offer(store.databases);
-      return keys;
-    };
-    if (usageKindOf(group.policy) === undefined) return evictFrom(this.#sourceOf(group, count, random));
-    const candidates = store.state.evictionCandidates;
-    const keys = evictFrom(candidates && fromCandidates(group, candidates));
-    // The next batch brings more candidates, which are a better choice than any that the state allows.
-    return keys > 0 || !isOverSafeQuota(store) ? keys : evictFrom(this.#sourceOf(group, count, random));
+    }
+    const count = Math.min(STEP_KEYS_MAX, keysFor(group, bytes));
+    return this.#free(bytes, this.#sourceOf(group, count, random));
+  }
+
+  /** Evicts the keys of one step, until that many bytes are free. Returns the number of keys. */
+  #free(bytes: number, next: VictimSource): number {
+    const { databases, state } = this.#store;
+    const targetBytes = databases.usedBytes - bytes;
+    let keys = 0;
+    for (; keys < STEP_KEYS_MAX && databases.usedBytes > targetBytes; keys += 1) {
+      const victim = next();
+      if (victim === undefined) break;
+      this.#evict(victim);
+    }
+    state.waits.offer(databases);
+    return keys;
   }
 
   #sourceOf(group: EvictionGroup, count: number, random: RandomNumbers): VictimSource {

@@ -6,7 +6,7 @@ import type { NumberedDatabase } from '../database/databases.ts';
 import { isVolatile } from '../database/evictable-keys.ts';
 import type { EvictionCandidates } from '../state/eviction-candidates.ts';
 import type { EvictionGroup } from './eviction-limits.ts';
-import type { RandomNumbers } from './random-numbers.ts';
+import { RandomNumbers } from './random-numbers.ts';
 
 export interface Victim {
   readonly database: NumberedDatabase;
@@ -15,9 +15,6 @@ export interface Victim {
 
 /** Returns the next victim, if there is one. The caller evicts it before it asks again. */
 export type VictimSource = () => Victim | undefined;
-
-/** A sample for a volatile policy grows by at most this factor to make up for keys without a deadline. */
-const VOLATILE_SAMPLE_FACTOR_MAX = 8;
 
 /** Takes the leader's candidates that still exist, are unchanged, and may be evicted under the policy. */
 export function fromCandidates(group: EvictionGroup, candidates: EvictionCandidates): VictimSource {
@@ -61,7 +58,7 @@ export function atRandom(group: EvictionGroup, count: number, random: RandomNumb
   return sourceOf(group, [...sample.slice(start), ...sample.slice(0, start)]);
 }
 
-/** Takes the up to `count` least recently modified keys of a sample that is `samples` times as large. */
+/** Takes about `count` keys: the least recently modified of a sample that is `samples` times as large. */
 export function byModification(
   group: EvictionGroup,
   count: number,
@@ -75,7 +72,7 @@ export function byModification(
       revision: database.storage.records.heap.modifyRevisionOf(id),
     }))
     .toSorted((one, other) => one.revision - other.revision);
-  return sourceOf(group, ranked.slice(0, count));
+  return sourceOf(group, ranked.slice(0, Math.max(1, Math.floor(ranked.length / samples))));
 }
 
 /** Only the sample of a volatile policy can be empty, if few keys have a deadline. */
@@ -85,13 +82,15 @@ function sourceOf(group: EvictionGroup, victims: readonly Victim[]): VictimSourc
   return () => victims[next++];
 }
 
-/** Returns about `count` distinct evictable keys, drawn by their positions in creation order. */
+/** Returns about `count` distinct evictable keys, ordered by database and creation. */
 function sampleOf({ policy, databases }: EvictionGroup, count: number, random: RandomNumbers): Victim[] {
   const needsDeadline = isVolatile(policy);
   const keys = databases.reduce((sum, { storage }) => sum + storage.records.size, 0);
   const expiring = databases.reduce((sum, { storage }) => sum + storage.records.expiring, 0);
-  const factor = needsDeadline ? Math.min(VOLATILE_SAMPLE_FACTOR_MAX, keys / expiring) : 1;
-  const positions = random.positions(keys, Math.ceil(count * factor));
+  const draws = needsDeadline ? Math.ceil((count * keys) / expiring) : count;
+  // If few keys have a deadline, it takes less time to visit them all than to find enough among the others.
+  if (needsDeadline && expiring < draws) return shareOfExpiring(databases, count / expiring, random);
+  const positions = random.positions(keys, draws);
   const sample: Victim[] = [];
   let start = 0;
   for (const database of databases) {
@@ -104,4 +103,26 @@ function sampleOf({ policy, databases }: EvictionGroup, count: number, random: R
     start += size;
   }
   return sample;
+}
+
+/**
+ * Returns about that share of the keys that have a deadline. Replicas visit them in different orders, so each
+ * key's lot depends only on its creation sequence number.
+ */
+function shareOfExpiring(
+  databases: readonly NumberedDatabase[],
+  share: number,
+  random: RandomNumbers,
+): Victim[] {
+  const seed = Math.floor(random.next() * 2 ** 32);
+  return databases.flatMap((database) => {
+    const { byDeadline: order, expiring, heap } = database.storage.records;
+    const ids: number[] = [];
+    for (let position = 0; position < expiring; position += 1) {
+      const id = order.at(position);
+      if (new RandomNumbers(seed + heap.createSequenceOf(id)).next() < share) ids.push(id);
+    }
+    ids.sort((one, other) => heap.createSequenceOf(one) - heap.createSequenceOf(other));
+    return ids.map((id) => ({ database, id }));
+  });
 }

@@ -35,7 +35,10 @@ export class Admission implements AdmissionChecks {
   refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined {
     const { agreedVersion, definitions } = this.#state;
     const { growthRefusal, fullDatabases } = this.#units;
-    if (growthRefusal !== undefined && growsData(knownCommand(code), args, agreedVersion))
+    if (
+      growthRefusal !== undefined &&
+      growsData(knownCommand(code), args, agreedVersion, this.#units.refusesMoves)
+    )
       return growthRefusal;
     if (fullDatabases === undefined) return undefined;
     const grown = grownDatabases({ code, args }, databaseCountOf(definitions));

@@ -163,7 +163,7 @@ export class Executor implements NestedExecutor {
     );
   }
 
-  /** A new collection counts against the memory budget only as far as it exceeds the quota. */
+  /** A new collection counts against the memory budget only as far as there is no room for it. */
   #refuseMemory({ heldBytes, storedBytes }: LongWork): ErrorReply | undefined {
     const { keyspace, quota } = this.#store;
     return refuseMemory(keyspace, heldBytes + Math.max(0, storedBytes - (quota.roomBytes ?? Infinity)));

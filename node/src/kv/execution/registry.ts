@@ -69,23 +69,31 @@ export function knownCommand(code: number): Command {
   return command;
 }
 
-/** Whether a command, or any command that it wraps, may make the data larger. */
-export function growsData(command: Command, args: readonly string[], version = VERSION): boolean {
+/**
+ * Whether a command, or any command that it wraps, may make the data larger. `countsMoves` includes commands
+ * that only move data.
+ */
+export function growsData(
+  command: Command,
+  args: readonly string[],
+  version = VERSION,
+  countsMoves = false,
+): boolean {
   const { code } = command;
-  if (command.onlyMoves) return version < SINCE.drainWhenFull;
+  if (command.onlyMoves) return version < SINCE.drainWhenFull ? command.grows : countsMoves;
   // The arity of a wrapped command has not been checked yet.
   if (command.growsWith !== undefined)
     return fitsArity(command.arity, args.length) && command.growsWith(args);
   if (!isWrapper(code)) return command.grows;
   // A session checks the command inside it, once it knows that the request is not a repetition.
   for (const inner of wrappedCommands(code, args))
-    if (inner.code !== INTERNAL.once && grows(inner, version)) return true;
+    if (inner.code !== INTERNAL.once && grows(inner, version, countsMoves)) return true;
   return false;
 }
 
-function grows({ code, args }: QueuedCommand, version: number): boolean {
+function grows({ code, args }: QueuedCommand, version: number, countsMoves: boolean): boolean {
   const command = commandByCode(code);
-  return command !== undefined && growsData(command, args, version);
+  return command !== undefined && growsData(command, args, version, countsMoves);
 }
 
 function indexByCode(commands: readonly Command[]): readonly (Command | undefined)[] {

@@ -191,7 +191,9 @@ export class ScriptClient {
     if (this.#isReadOnly && (command.access === 'write' || command.flags.includes('may_replicate')))
       return READ_ONLY;
     const mayGrow =
-      (command.grows && command.growsWith?.(args) !== false) || command.targetDatabase !== undefined;
+      (command.grows && command.growsWith?.(args) !== false) ||
+      command.onlyMoves ||
+      command.targetDatabase !== undefined;
     if (mayGrow) return this.#refuseGrowth(command, args);
     return agreedVersion < SINCE.moreScriptCommands ? command.refuseInScript?.(args) : undefined;
   }
@@ -202,11 +204,12 @@ export class ScriptClient {
     const database = command.targetDatabase?.(args) ?? keyspace.database;
     const refusal = this.#growthRefusals(database);
     // A move to another database enlarges that one, although not the data as a whole.
-    if (refusal === undefined || (!command.grows && quota.fullDatabases?.has(database) !== true))
-      return undefined;
+    const grows =
+      command.grows || (command.onlyMoves ? quota.refusesMoves : quota.fullDatabases?.has(database) === true);
+    if (refusal === undefined || !grows) return undefined;
     const isExempt =
       state.agreedVersion >= SINCE.drainWhenFull &&
-      (command.onlyMoves || isLockRenewal(this.store, command, args));
+      (command.onlyMoves ? !quota.refusesMoves : isLockRenewal(this.store, command, args));
     if (isExempt) return undefined;
     this.#lacksSpace = true;
     this.refusedGrowth = refusal;

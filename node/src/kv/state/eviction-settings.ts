@@ -40,7 +40,7 @@ export interface EvictionSettings {
   readonly policy: EvictionPolicy;
   /** The number of keys that are compared to choose one victim. */
   readonly samples: number;
-  /** The databases that have a quota of their own, which is never 0. */
+  /** The databases that have a quota of their own, which is never 0, in ascending order. */
   readonly databaseQuotas: ReadonlyMap<number, number>;
   readonly databasePolicies: ReadonlyMap<number, EvictionPolicy>;
   /** False if every database has the policy `noeviction`. */
@@ -91,7 +91,8 @@ function readSettings(texts: ReadonlyMap<string, string>): EvictionSettings {
     quotaBytes: quota === undefined ? undefined : Number(quota),
     policy,
     samples: Number(texts.get(SAMPLES_SETTING) ?? SAMPLES_DEFAULT),
-    databaseQuotas,
+    // The order in which the settings were stored may differ between replicas.
+    databaseQuotas: new Map([...databaseQuotas].toSorted(([one], [other]) => one - other)),
     databasePolicies,
     mayEvict: [policy, ...databasePolicies.values()].some((each) => each !== 'noeviction'),
   };

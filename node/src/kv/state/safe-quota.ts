@@ -40,6 +40,12 @@ export function loggedSafeQuota({ definitions }: ClusterState): SafeQuota | unde
   return parsed.quota;
 }
 
+/** Returns infinity unless a safe quota is enforced. */
+export function enforcedSafeBytes(state: ClusterState): number {
+  const safe = loggedSafeQuota(state);
+  return safe?.isEnforced === true ? safe.bytes : Infinity;
+}
+
 /** Whether the cluster allows the data and the scripts that release 0.2.0 did, whatever its memory is. */
 export function isExemptFromBudget(state: ClusterState): boolean {
   return state.agreedVersion < SINCE.safeQuota || loggedSafeQuota(state)?.isEnforced === false;

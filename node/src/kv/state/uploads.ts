@@ -49,10 +49,12 @@ export class Uploads {
     return this.#byId.size;
   }
 
-  get receivedBytes(): number {
-    let bytes = 0;
-    if (this.#byId.size > 0) for (const { received } of this.#byId.values()) bytes += received?.length ?? 0;
-    return bytes;
+  /** Returns what has arrived of the uploads whose whole size is at most `bytesMax`. */
+  receivedBytes(bytesMax = Infinity): number {
+    let sum = 0;
+    for (const { bytes, received } of this.#byId.values())
+      if (bytes <= bytesMax) sum += received?.length ?? 0;
+    return sum;
   }
 
   /** Registers an upload, or notes that its sender is still waiting. Returns whether it is admitted. */

@@ -312,6 +312,7 @@ export class Applier {
         if (isRead ? pending !== undefined : this.#admits(slot)) {
           context.random = deterministicRandom(slot, index);
           const workBefore = this.#store.work.total;
+          const bytesBefore = this.#store.quota.usedBytes;
           let reply = isRead
             ? this.#readGuard.begin(this.#store, batch.code, batch.args, context)
             : this.#store.executor.begin(batch.code, batch.args, context);
@@ -322,7 +323,7 @@ export class Applier {
           if (reply instanceof PausedRead) pending?.settleInSteps(index, reply);
           else pending?.settle(index, reply);
           this.#store.effects.release();
-          if (!isRead && this.#store.evictor.isDue) yield* this.#evict(batch, pending, answered);
+          if (!isRead && this.#store.evictor.isDue) yield* this.#evict(batch, bytesBefore, pending, answered);
         }
         this.#hasCommand = false;
         this.#position += 1;
@@ -336,9 +337,14 @@ export class Applier {
   }
 
   /** Makes room after the batch's current command. The requests from `index` on have no reply yet. */
-  *#evict(batch: BatchReader, pending: PendingBundle | undefined, index: number): Generator<undefined, void> {
-    const { evictor, effects } = this.#store;
-    const steps = evictor.evictInSteps(batch.code, batch.args);
+  *#evict(
+    batch: BatchReader,
+    bytesBefore: number,
+    pending: PendingBundle | undefined,
+    index: number,
+  ): Generator<undefined, void> {
+    const { evictor, effects, quota } = this.#store;
+    const steps = evictor.evictInSteps(batch.code, batch.args, quota.usedBytes - bytesBefore);
     while (steps.next().done !== true) {
       effects.release();
       if (this.#isTurnOver?.() === true) yield* this.#pause(pending, index);

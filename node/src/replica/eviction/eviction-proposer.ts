@@ -3,7 +3,7 @@
  * batch's writes may need under LRU and LFU, and pays for evicting what earlier writes have left over.
  */
 import { ColdKeySweep } from '../../kv/eviction/cold-key-sweep.ts';
-import { exceededLimits, excessBytes, groupsUnder } from '../../kv/eviction/eviction-limits.ts';
+import { excessBytes, groupsUnder, reachedLimits } from '../../kv/eviction/eviction-limits.ts';
 import { BACKLOG_KEYS_MAX } from '../../kv/eviction/evictor.ts';
 import { RandomNumbers } from '../../kv/eviction/random-numbers.ts';
 import { usageKindOf } from '../../kv/eviction/usage-tracker.ts';
@@ -61,7 +61,7 @@ export class EvictionProposer {
     const { store } = this.#applier;
     const { samples } = evictionSettingsOf(store.state.definitions);
     const lists: Candidate[][] = [];
-    const limits = exceededLimits(store, this.#unappliedBytes + growthBytes);
+    const limits = reachedLimits(store, this.#unappliedBytes + growthBytes);
     // Candidates must arrive faster than writes can use them up, but a large excess should not delay writes.
     const keysMax = Math.min(CANDIDATES_MAX, BACKLOG_KEYS_MAX + work + growthBytes / RECORD_BYTES);
     for (const limit of limits) {

@@ -164,7 +164,7 @@ export class StoreReplica implements ReplicaApi {
         nowMs,
       ) as QueuedCommand;
       store.executor.execute(code, args, { nowMs, random: 0 });
-      for (const _ of store.evictor.evictInSteps(code, args)) store.effects.release();
+      for (const _ of store.evictor.evictInSteps(code, args, 0)) store.effects.release();
     }
   }
 

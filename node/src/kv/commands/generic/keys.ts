@@ -74,6 +74,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     code: 34,
     since: 1,
     flags: ['write'],
+    onlyMoves: true,
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'OW update')],
     notifications: renameNotifications,
     run(keyspace, [key, newKey]) {
@@ -90,6 +91,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     code: 35,
     since: 1,
     flags: ['write', 'fast'],
+    onlyMoves: true,
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'OW insert')],
     notifications: renameNotifications,
     run(keyspace, [key, newKey]) {

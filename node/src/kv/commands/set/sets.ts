@@ -147,6 +147,7 @@ export const SET_COMMANDS: readonly Command[] = [
     code: 328,
     since: 3,
     flags: ['write', 'fast'],
+    onlyMoves: true,
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW insert')],
     notifications: ([source, destination]) => [
       ['srem', source],

@@ -37,7 +37,7 @@ export class AtomicUnits implements AtomicUnitLimits {
   readonly #quota: Quota;
   #transaction: OpenTransaction | undefined;
   #isInScript = false;
-  /** The quota, or the size of the data when the journal was opened if that is more or there is no quota. */
+  /** The size of the data when the journal was opened, and the room that it had then (`Quota.roomBytes`). */
   #freeDataBytes = 0;
   /** Set by a script before each of its commands, from version 4 on. */
   #scriptHeldBytes: number | undefined;
@@ -87,7 +87,7 @@ export class AtomicUnits implements AtomicUnitLimits {
 
   /**
    * What the changes of the current transaction or script take of its memory budget: the journal, and the new
-   * data and the old values as far as they exceed the quota. It is the same on every replica.
+   * data and the old values as far as there is no room for them. It is the same on every replica.
    */
   get changesBytes(): number {
     const { journal } = this.#shared.databases;
@@ -105,6 +105,10 @@ export class AtomicUnits implements AtomicUnitLimits {
   /** Like `Quota.refusal`, but a transaction that had space at its start may grow the data until its end. */
   get growthRefusal(): ErrorReply | undefined {
     return this.#transaction?.mayGrow === true ? undefined : this.#quota.refusal;
+  }
+
+  get refusesMoves(): boolean {
+    return this.#quota.refusesMoves;
   }
 
   /** Like `Quota.fullDatabases`, but within a transaction as of its start. */
