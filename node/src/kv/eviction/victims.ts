@@ -98,8 +98,9 @@ function sampleOf({ policy, databases }: EvictionGroup, count: number, random: R
     const own: number[] = [];
     for (const position of positions)
       if (position >= start && position < start + size) own.push(position - start);
-    for (const id of byCreation.atEach(own))
-      if (!needsDeadline || heap.expiresAtMsOf(id) !== 0) sample.push({ database, id });
+    const ids = Int32Array.from(byCreation.atEach(own));
+    heap.prefetch(ids, ids.length);
+    for (const id of ids) if (!needsDeadline || heap.expiresAtMsOf(id) !== 0) sample.push({ database, id });
     start += size;
   }
   return sample;

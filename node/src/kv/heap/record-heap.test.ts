@@ -119,6 +119,23 @@ test('RecordHeap reuses its slabs during a turnover of pages, and gives them bac
   assert.ok(heap.capacityBytes < 10_000 * 4160 * 1.04, `${heap.capacityBytes} bytes are taken`);
 });
 
+test('RecordHeap puts new keys into the gaps of deleted ones, so that random turnover moves nothing', () => {
+  const draw = generator(7);
+  const heap = new RecordHeap();
+  const add = (): number => heap.allocate('key', 100, 0, 1, 1, 1, 0, 0);
+  const ids = Array.from({ length: 20_000 }, add);
+  const kept = ids.shift() as number;
+  const [slab, start, capacityBytes] = [heap.locate(kept), heap.start, heap.capacityBytes];
+  for (let round = 0; round < 500; round += 1) {
+    const places = new Set(Array.from({ length: 200 }, () => draw(ids.length)));
+    for (const place of places) heap.remove(ids[place] as number);
+    for (const place of places) ids[place] = add();
+    while (heap.tidy());
+  }
+  assert.ok(heap.locate(kept) === slab && heap.start === start);
+  assert.equal(heap.capacityBytes, capacityBytes);
+});
+
 test('RecordHeap keeps ids through mass deletes and refills, and uses the free ones again', () => {
   const draw = generator(7);
   const heap = new RecordHeap();

@@ -3,10 +3,10 @@
  * mark, however many there are.
  *
  * Each record has an id, which `RecordAddresses` maps to its address. Records are appended to the newest
- * slab, as in a log. A record that is deleted or outgrows its space leaves a gap. When gaps exceed a twelfth
- * of the heap, the slab with the most gap space is compacted: each change moves a few of its records to the
- * newest slab, and the empty slab is released. Memory is thus reused for any mix of sizes, there are no long
- * pauses, and a shrinking store returns its memory.
+ * slab, as in a log. A record that is deleted or outgrows its space leaves a gap, which a record of the same
+ * size may reuse. When gaps exceed a twelfth of the heap, the slab with the most gap space is compacted: each
+ * change moves a few of its records to the newest slab, and the empty slab is released. Memory is thus reused
+ * for any mix of sizes, there are no long pauses, and a shrinking store returns its memory.
  *
  * A growing value keeps spare capacity, called room. While the heap exceeds `budgetBytes`, room counts as gap
  * space, and compaction removes most of it.
@@ -182,7 +182,7 @@ export class RecordHeap {
   ): number {
     const id = this.#addresses.take();
     const units = unitsFor(key.length + valueBytes);
-    const slab = this.#reserve(id, units);
+    const slab = key === '' ? this.#reserve(id, units) : this.#reserveGap(id, units);
     const unit = this.#unit;
     slab.numbers[unit + CREATE_REVISION] = createRevision;
     slab.numbers[unit + MODIFY_REVISION] = modifyRevision;
@@ -220,7 +220,11 @@ export class RecordHeap {
   /** Removes a record and frees its id for reuse. Later changes or `tidy` reclaim the gap. */
   remove(id: number): void {
     const number = this.#addresses.slabOf(id);
-    this.#release(number, this.#addresses.unit);
+    const { unit } = this.#addresses;
+    const { words, serial } = this.#slabs[number] as Slab;
+    if (words[unit * 2 + KEY_BYTES] !== 0)
+      this.#gaps.add(words[unit * 2 + UNITS] as number, { slab: number, serial, unit });
+    this.#release(number, unit);
     this.#addresses.free(id);
   }
 
