@@ -4,7 +4,11 @@ import type { History } from '../checkers/history.ts';
 import type { Random } from '../random.ts';
 import type { Call } from './session-client.ts';
 
-const CONFIG_SET_CODE = 512;
+/** `CONFIG SET`, and the command with which the admin port does the same. */
+const SETTERS = [
+  { code: 512, mode: 'SET' },
+  { code: 514, mode: 'set' },
+];
 
 /** None, or room for a few keys. */
 const QUOTAS = ['0', '0', '500', '1200'];
@@ -17,9 +21,10 @@ export function drawEvictionSetting(random: Random, databases: readonly number[]
     [`${database}-maxmemory-policy`, policy],
     [`${database}-maxmemory`, random.pick(QUOTAS)],
   ]);
-  return { code: CONFIG_SET_CODE, args: ['SET', ...setting] };
+  const { code, mode } = random.pick(SETTERS);
+  return { code, args: [mode, ...setting] };
 }
 
 export function hasEvictionSettings({ operations }: History): boolean {
-  return operations.some(({ code }) => code === CONFIG_SET_CODE);
+  return operations.some(({ code }) => SETTERS.some((setter) => setter.code === code));
 }

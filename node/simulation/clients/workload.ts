@@ -100,6 +100,7 @@ const CODES = {
   publish: codeOf('PUBLISH'),
   rpush: codeOf('RPUSH'),
   lpop: codeOf('LPOP'),
+  lmove: codeOf('LMOVE'),
   lrange: codeOf('LRANGE'),
   hincrby: codeOf('HINCRBY'),
   hmget: codeOf('HMGET'),
@@ -385,7 +386,7 @@ export class Client implements ReplySink {
       case 9:
         return { code: CODES.rpush, args: [`l${key}`, this.#value(), this.#value()] };
       case 10:
-        return { code: CODES.lpop, args: [`l${key}`] };
+        return this.#drawPop(key);
       case 11:
         return { code: CODES.hincrby, args: [`h${key}`, `f${this.#random.integer(1, 3)}`, '1'] };
       case 14:
@@ -393,6 +394,12 @@ export class Client implements ReplySink {
       default:
         return { code: CODES.set, args: [key, this.#value()] };
     }
+  }
+
+  #drawPop(key: string): Call {
+    const other = this.#key();
+    if (other <= key) return { code: CODES.lpop, args: [`l${key}`] };
+    return { code: CODES.lmove, args: [`l${key}`, `l${other}`, 'LEFT', 'RIGHT'] };
   }
 
   #drawsPatch(): boolean {

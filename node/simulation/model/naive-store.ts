@@ -123,6 +123,8 @@ const NAMES = new Map([
   [289, 'RPUSH'],
   [608, 'PUBLISH'],
   [292, 'LPOP'],
+  [302, 'LMOVE'],
+  [514, 'kv.settings'],
   [295, 'LRANGE'],
   ...BIT_COMMANDS,
   ...HASH_COMMANDS,
@@ -251,7 +253,10 @@ export class NaiveStore {
   }
 
   #refuseGrowth(commands: readonly NaiveCommand[]): Reply | undefined {
-    const refusal = commands.some(({ name }) => GROWING.has(name)) ? this.#lackOfSpace() : undefined;
+    // From version 4 on, a worker can take its job from a full store, unless that is far over the safe quota.
+    const refusesMoves = this.agreedVersion < 4 || this.bytes > (this.#safeQuotaBytes * 17) / 16;
+    const grows = (name: string): boolean => GROWING.has(name) || (name === 'LMOVE' && refusesMoves);
+    const refusal = commands.some(({ name }) => grows(name)) ? this.#lackOfSpace() : undefined;
     if (refusal !== undefined) return refusal;
     const full = this.#fullAtStart ?? this.#fullDatabases();
     let selected = this.#selected;
@@ -509,7 +514,8 @@ export class NaiveStore {
     const [key = '', second = '', third = ''] = args;
     if (name === 'kv.evict') return OK;
     if (name === 'kv.subscribers') return this.scripts.subscribers.update(args);
-    if (name === 'kv.config.set') return this.eviction.configure(args);
+    if (name === 'kv.config.set' || name === 'kv.settings') return this.eviction.configure(args);
+    if (name === 'LMOVE') return this.#moveElement(key, second);
     if (DATABASE_COMMANDS.includes(name)) return this.#executeOnDatabases(name, args);
     const entry = this.#find(key);
     if (name === 'DIGEST') return entry === undefined ? null : digestOf(entry.value);
@@ -676,6 +682,13 @@ export class NaiveStore {
     if (rest.length === 0) this.#delete(key);
     else this.#putCollection(key, { elements: rest, isLarge: isLarge === true });
     return first;
+  }
+
+  /** `LMOVE source destination LEFT RIGHT`, with different keys. */
+  #moveElement(source: string, destination: string): Reply {
+    const element = this.#pop(source);
+    if (typeof element === 'string') this.#push(destination, [element]);
+    return element;
   }
 
   #putCollection(key: string, content: Pick<Entry, 'elements' | 'isLarge' | 'hash' | 'collection'>): void {
