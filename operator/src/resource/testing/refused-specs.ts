@@ -532,7 +532,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'a policy that Redis does not have',
     spec: { databases: { evictionPolicy: 'lru' } },
     path: 'spec.databases.evictionPolicy',
-    must: 'must be noeviction or allkeys-lru',
+    server: 'Unsupported value',
   },
   {
     what: 'a quota for a database that does not exist',
