@@ -70,6 +70,8 @@ export class EvictionChecker {
         throw new Violation(
           `Replies: revision ${model.revision + 1} is neither a write, an expiry nor an eviction`,
         );
+      // A replica may also pause after the last eviction of a slot, before that slot counts as applied.
+      afterEach();
     }
     const waiting = model.crowdedDatabases;
     this.#futileOffers = waiting.length === 0 ? 0 : this.#futileOffers + Number(code === INTERNAL.evict);
