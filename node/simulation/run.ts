@@ -1,4 +1,5 @@
 /** One seed, one run: the seed decides the cluster, the faults and the load. */
+import { UPLOAD_IDLE_MS_MAX } from '../src/kv/limits.ts';
 import { Cluster } from './cluster/cluster.ts';
 import type { CopyCounts } from './faults/copied-directories.ts';
 import { endlessKey } from './deadlines.ts';
@@ -49,8 +50,11 @@ const LOAD_END_MS = CALM_MS + 3_000;
 export const ANSWERS_MIN = 300;
 /** After the faults have ended the cluster needs a few seconds; longer means that it does not recover. */
 const LOAD_LONGER_MS_MAX = 60_000;
-/** So much later everything must have recovered: several election timeouts, and every deadline. */
-const RECOVERY_MS_MAX = 15_000;
+/**
+ * So much later everything must have recovered: several election timeouts, and every deadline. The longest is
+ * that of an upload whose sender has died, behind which others wait.
+ */
+const RECOVERY_MS_MAX = UPLOAD_IDLE_MS_MAX + 5_000;
 /** And it must stay stable: for as long as a hidden conflict between candidates takes to show. */
 const STEADY_MS = 3_000;
 /**
