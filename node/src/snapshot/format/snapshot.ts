@@ -162,8 +162,6 @@ export interface SnapshotSummary {
   readonly chunks: number;
   /** Records, deletions and whatever else the sections hold. */
   readonly items: number;
-  /** The databases that have a marker, in their order. It is empty if only database 0 has been used. */
-  readonly databases: readonly DatabaseHeader[];
 }
 
 /**
@@ -225,7 +223,7 @@ export class SnapshotVerifier {
     if (!this.ended) throw damageAt(offset + pending, 'it stops before its end');
     this.#refuseMore();
     const header = this.#header as SnapshotHeader;
-    return { header, bytes: offset, chunks: this.#count, items: this.#items, databases: this.#databases };
+    return { header, bytes: offset, chunks: this.#count, items: this.#items };
   }
 
   #refuseMore(): void {
