@@ -42,7 +42,7 @@ export class StatusReporter {
   constructor(sources: StatusSources) {
     this.#sources = sources;
     this.#startedAtMs = sources.clock.nowMs();
-    this.#loadedKeys = this.report().keys;
+    this.#loadedKeys = sources.applier.store.databases.size;
   }
 
   report(): ReplicaStatus {

@@ -80,7 +80,7 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
 
 function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
   const { definitions } = server.replica;
-  const { version, data } = server.topology.status();
+  const { version, data, details } = server.topology.status();
   return new Map([
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
@@ -96,7 +96,7 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
     ['proto-max-bulk-len', String(requestLimitsOf(server.replica).argumentBytes.max)],
     // Not even the length of a password is shown.
     ...(hasNoPassword(server) ? [[REQUIREPASS, ''] as const] : []),
-    ['repl-backlog-size', String(server.topology.status().details().snapshots.logRetainedBytes)],
+    ['repl-backlog-size', String(details().snapshots.logRetainedBytes)],
     ['replicaof', ''],
     ['save', ''],
     ['slaveof', ''],
