@@ -101,6 +101,6 @@ export function drawPatch(random: Random, key: string, value: string): QueuedCom
   return call('SETRANGE', key, String(random.integer(1, 3) * PIECE_BYTES - random.integer(0, 4)), value);
 }
 
-function call(name: string, ...args: string[]): QueuedCommand {
+export function call(name: string, ...args: string[]): QueuedCommand {
   return { code: commandByName(name)?.code ?? 0, args };
 }

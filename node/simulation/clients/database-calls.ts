@@ -1,8 +1,9 @@
 /** Puts the calls of a client into databases, and draws the calls that concern several of them. */
-import { commandByName, knownCommand } from '../../src/kv/execution/registry.ts';
+import { knownCommand } from '../../src/kv/execution/registry.ts';
 import { inDatabase } from '../../src/kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import type { Random } from '../random.ts';
+import { call } from './collection-calls.ts';
 import type { Call } from './session-client.ts';
 
 /** The prefixes of the workload's keys, each of which has its own type. */
@@ -59,8 +60,4 @@ export class DatabaseCalls {
   #index(): string {
     return String(this.#random.pick(this.#databases));
   }
-}
-
-function call(name: string, ...args: string[]): Call {
-  return { code: commandByName(name)?.code ?? 0, args };
 }

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { encodeTransaction, type QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
+import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import { ErrorReply } from '../../redis/reply.ts';
-import { Cache, isOutOfMemory, request } from './testing/cache.ts';
+import { Cache, isOutOfMemory, script, transaction } from './testing/cache.ts';
 
 const TTL = ' EX 1000';
 
@@ -14,21 +14,6 @@ function lines(count: number, line: (at: number) => string): string[] {
 
 function safeQuota(bytes: number): QueuedCommand {
   return { code: INTERNAL.safeQuota, args: [String(bytes), '1'] };
-}
-
-function transaction(commands: readonly string[]): QueuedCommand {
-  return {
-    code: INTERNAL.exec,
-    args: encodeTransaction(
-      [],
-      0,
-      commands.map((line) => request(line)),
-    ),
-  };
-}
-
-function script(source: string): QueuedCommand {
-  return { code: request('EVAL').code, args: [source, '0'] };
 }
 
 function manage(...args: string[]): QueuedCommand {

@@ -4,11 +4,10 @@ import { test } from 'node:test';
 import type { Effect } from '../../kv/database/changes/effects.ts';
 import { EVICTION_POLICIES } from '../../kv/state/eviction-settings.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { encodeTransaction, type QueuedCommand, type Watch } from '../../kv/wrappers/multi-exec.ts';
 import { encodeOnce } from '../../kv/wrappers/session-command.ts';
 import { messagesOf } from '../../pubsub/keyspace-events.ts';
 import { ErrorReply, OK } from '../../redis/reply.ts';
-import { Cache, isOutOfMemory, request } from './testing/cache.ts';
+import { Cache, isOutOfMemory, request, script, transaction } from './testing/cache.ts';
 
 const EVICTING = EVICTION_POLICIES.filter((policy) => policy !== 'noeviction');
 const TTL = ' EX 1000';
@@ -18,17 +17,6 @@ function cacheOf(keys: number, policy: string): Cache {
   const cache = new Cache();
   cache.write(`CONFIG SET db0-maxmemory ${keys * 200} maxmemory-policy ${policy}`);
   return cache;
-}
-
-function transaction(lines: readonly string[], watches: readonly Watch[] = []): QueuedCommand {
-  const commands = lines.map((line) =>
-    line.startsWith('SELECT ') ? { code: INTERNAL.select, args: [line.slice(7)] } : request(line),
-  );
-  return { code: INTERNAL.exec, args: encodeTransaction(watches, 0, commands) };
-}
-
-function script(source: string, ...args: string[]): QueuedCommand {
-  return { code: request('EVAL').code, args: [source, '0', ...args] };
 }
 
 for (const policy of EVICTING) {

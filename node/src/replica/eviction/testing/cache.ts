@@ -4,7 +4,8 @@ import { encodeBatch } from '../../../codec/command-batch.ts';
 import { commandByName } from '../../../kv/execution/registry.ts';
 import type { Store } from '../../../kv/store.ts';
 import { inDatabase } from '../../../kv/wrappers/in-database.ts';
-import type { QueuedCommand } from '../../../kv/wrappers/multi-exec.ts';
+import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
+import { encodeTransaction, type QueuedCommand, type Watch } from '../../../kv/wrappers/multi-exec.ts';
 import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { restored, snapshotOf } from '../../../snapshot/format/testing/store-snapshots.ts';
 import { Applier } from '../../apply/applier.ts';
@@ -25,6 +26,17 @@ export function request(line: string): QueuedCommand {
   if (name === 'CONFIG') return { code: CONFIG_SET, args };
   const { code, access } = commandByName(name) ?? assert.fail(`there is no command ${name}`);
   return inDatabase(database, access, code, args);
+}
+
+export function transaction(lines: readonly string[], watches: readonly Watch[] = []): QueuedCommand {
+  const commands = lines.map((line) =>
+    line.startsWith('SELECT ') ? { code: INTERNAL.select, args: [line.slice(7)] } : request(line),
+  );
+  return { code: INTERNAL.exec, args: encodeTransaction(watches, 0, commands) };
+}
+
+export function script(source: string, ...args: string[]): QueuedCommand {
+  return { code: request('EVAL').code, args: [source, '0', ...args] };
 }
 
 export function isOutOfMemory(outcome: Outcome | undefined): boolean {
