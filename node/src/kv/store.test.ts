@@ -141,7 +141,7 @@ test('of keys that end together none is seen any more, however many are left to 
       heard.push(`put ${key} at ${at} over ${previous as string | undefined}`),
     removed: (key, _previous, at, reason) => heard.push(`${reason} ${key} at ${at}`),
     cleared: () => heard.push('cleared'),
-    swapped: () => heard.push('swaped'),
+    swapped: () => heard.push('swapped'),
     skipped: () => heard.push('skipped'),
     revisionBytesMax: Infinity,
   });

@@ -190,13 +190,13 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     return this.#links.get(peer)?.isUp === true;
   }
 
-  /** Returns the last measured round-trip time in milliseconds, or undefined while there is no link. */
   get queuedBytes(): number {
     let bytes = 0;
     for (const link of this.#links.values()) bytes += link.queuedBytes;
     return bytes;
   }
 
+  /** Returns the last measured round-trip time in milliseconds, or undefined while there is no link. */
   roundTripMs(peer: ReplicaId): number | undefined {
     return this.#links.get(peer)?.roundTripMs;
   }

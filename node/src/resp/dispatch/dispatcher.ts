@@ -420,8 +420,7 @@ export class Dispatcher implements ReplySink, Caller {
     if (data.code === INTERNAL.setUser) {
       const reply = this.#open(entry.name, 'write');
       const finish = this.access.beginChange(args[1] as string);
-      reply.finish =
-        entry.name === 'config' ? (outcome) => requirepassReply(this.server, given, finish(outcome)) : finish;
+      reply.finish = isConfig ? (outcome) => requirepassReply(this.server, given, finish(outcome)) : finish;
       this.#write(data.code, args, reply.token);
     } else this.#execute(entry.name, data, args, 0);
     // Later requests that the connection answers itself may depend on this command.
