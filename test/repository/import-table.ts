@@ -427,7 +427,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src': ['node/src/', 'node:'],
 
   // The operator. What is asked for, and the objects that it takes: values in, values out.
-  'operator/src/resource': [],
+  'operator/src/resource': ['node/src/schedule/'],
   'operator/src/desired': ['operator/src/resource/'],
   // What to do next.
   'operator/src/plan': [
@@ -443,8 +443,10 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'operator/src/desired/',
     'operator/src/plan/',
     'operator/src/kube/',
+    'operator/src/pki/',
     'operator/src/replica-client/',
     'node/src/retry/',
+    'node/src/schedule/',
     'node:',
   ],
   // Shows what the operator knows to whoever has forwarded the port to himself.
@@ -475,7 +477,19 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/simulation': ['node/src/', 'node:'],
   // Programs of their own, shipped with the replica.
   'node/local': ['node/src/', 'node:'],
-  'node/ctl': ['node/src/', 'node/client/', 'aws4', 'croner', 'prom-client', 'node:'],
+  'node/ctl': [
+    'node/src/',
+    'node/client/',
+    '@aws-sdk/credential-provider-node',
+    'aws4',
+    'croner',
+    'prom-client',
+    'node:',
+  ],
+  // Cron schedules, as both the archiver and the operator read them.
+  'node/src/schedule': ['croner'],
+  // Issues X.509 certificates, and knows nothing of Kubernetes.
+  'operator/src/pki': ['@peculiar/x509', 'reflect-metadata', 'node:'],
   // It also runs in browsers.
   'node/client': [],
   // Stand-ins that the operator's tests run against.
