@@ -47,15 +47,16 @@ test('requests that never end, and watchers that do not read', { skip }, async (
     socket.write(text);
     return socket;
   };
-  for (let index = 0; index < UNFINISHED_BODIES; index += 1) {
-    // A larger body, or one of known length, would wait for memory instead of being refused.
-    const socket = await begin(
-      `PUT /v1/kv/k${index} HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n${BODY_BYTES.toString(16)}\r\n`,
-    );
-    socket.write(Buffer.alloc(BODY_BYTES));
-  }
-  const [cut] = await prometheus.fires('PaxosKVClientsCut');
-  assert.equal(cut?.labels['reason'], 'http-bodies');
+  const cut = await prometheus.firesDuring(async () => {
+    for (let index = 0; index < UNFINISHED_BODIES; index += 1) {
+      // A larger body, or one of known length, would wait for memory instead of being refused.
+      const socket = await begin(
+        `PUT /v1/kv/k${index} HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n${BODY_BYTES.toString(16)}\r\n`,
+      );
+      socket.write(Buffer.alloc(BODY_BYTES));
+    }
+  }, 'PaxosKVClientsCut');
+  assert.equal(cut.labels['reason'], 'http-bodies');
   for (const socket of sockets.splice(0)) socket.destroy();
 
   for (let index = 0; index < WATCHERS; index += 1) {
@@ -69,11 +70,12 @@ test('requests that never end, and watchers that do not read', { skip }, async (
     });
   }
   const writer = await RespConnection.open(redisPort);
-  for (let sent = 0; sent < WATCHED_BYTES; sent += VALUE_BYTES) {
-    assert.equal(await writer.ask('SET', 'w', 'x'.repeat(VALUE_BYTES)), '+OK\r\n');
-  }
+  await prometheus.firesDuring(async () => {
+    for (let sent = 0; sent < WATCHED_BYTES; sent += VALUE_BYTES) {
+      assert.equal(await writer.ask('SET', 'w', 'x'.repeat(VALUE_BYTES)), '+OK\r\n');
+    }
+  }, 'PaxosKVSlowWatchers');
   writer.close();
-  await prometheus.fires('PaxosKVSlowWatchers');
   for (const socket of sockets) socket.destroy();
   await prometheus.resolves('PaxosKVClientsCut', 'PaxosKVSlowWatchers');
 });

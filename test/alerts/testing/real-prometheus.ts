@@ -106,6 +106,16 @@ export class RealPrometheus {
     return found;
   }
 
+  /**
+   * Like `fires`, for an alert on a counter. It fires for only 15 seconds after the counter has risen, so it may
+   * be over before `cause` has ended.
+   */
+  async firesDuring(cause: () => Promise<void>, name: string): Promise<FiringAlert> {
+    const [[alert]] = await Promise.all([this.fires(name), cause()]);
+    assert.ok(alert);
+    return alert;
+  }
+
   /** Resolves when none of them fires any more. */
   async resolves(...names: readonly string[]): Promise<void> {
     await this.#until(`end: ${names.join(', ')}`, (all) => !all.some(({ name }) => names.includes(name)));
