@@ -32,7 +32,7 @@ function liveCluster(server: FakeApiServer): LiveCluster {
       cached: source,
       server: source,
       replicas: new ReplicaClient(() => true),
-      secrets: new SharedSecrets(api, cached),
+      secrets: new SharedSecrets(api, cached, () => {}),
       podUsers: new PodUserResolver(api),
       events: new EventRecorder({ api, controller: 'paxoskv.dev/operator', observer: () => {} }),
       operator: undefined,

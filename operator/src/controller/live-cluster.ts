@@ -117,9 +117,8 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const { name } = this.#cluster.metadata;
     const cluster = this.#clusterOf(objects);
     const { spec, metadata } = cluster;
-    const inputWithoutSecrets = this.#input(cluster, objects, NOTHING_DECIDED);
     const credentials = {
-      ...(await this.#dependencies.secrets.credentialsOf(cluster, inputWithoutSecrets)),
+      ...(await this.#dependencies.secrets.credentialsOf(cluster, objects)),
       podUser: await this.#dependencies.podUsers.userOf(metadata, objects),
     };
     // Before the replicas are asked, whose reports must be fresh.
@@ -219,7 +218,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const pod = pods.find(({ metadata }) => metadata.name === podName);
     const address = pod === undefined ? undefined : podAddress(pod);
     if (address === undefined) return undefined;
-    const secret = firstSecret(credentials.clusterSecret);
+    const secret = firstSecret(credentials.clusterSecret ?? '');
     return {
       address,
       port: PORTS.admin,
@@ -496,8 +495,8 @@ const NOTHING_DECIDED: Decided = {
   lostVoterCount: 0,
   leaderKnown: false,
   orders: {},
-  clusterSecret: '',
-  password: '',
+  clusterSecret: undefined,
+  password: undefined,
   userPasswords: new Map(),
   podUser: IMAGE_USER,
 };

@@ -8,6 +8,7 @@ import { Informer } from '../kube/informer.ts';
 import { KubeApi } from '../kube/kube-api.ts';
 import { ServerSideApplier } from '../kube/server-side-apply.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import type { UserStatus } from '../resource/status/users.ts';
 import { CachedObjects, type ClusterObjects } from './cluster-objects.ts';
 import { ObjectWriter } from './object-writer.ts';
 import { SharedSecrets } from './shared-secrets.ts';
@@ -78,17 +79,22 @@ test('the Secret of a user is generated, generated anew when it is deleted, and 
     server.close();
   });
   const cached = new CachedObjects(new Map([[SECRET, [informer]]]));
-  const secrets = new SharedSecrets(api, cached);
+  const reasons: string[] = [];
+  const secrets = new SharedSecrets(api, cached, (_, { reason }) => void reasons.push(reason));
+  const statuses: UserStatus[] = [];
+  const cluster = { ...input, status: { users: statuses } } as unknown as PaxosCluster;
   const name = { namespace, name: 'demo-user-shop' };
   const password = async (): Promise<string | undefined> =>
-    (await secrets.credentialsOf(input as unknown as PaxosCluster, input)).userPasswords.get('shop')
+    (await secrets.credentialsOf(cluster, { statefulSet: undefined, pods: [] })).userPasswords.get('shop')
       ?.password;
   const first = await password();
   const { uid } = (await eventually('the Secret is there', () => cached.find(SECRET, name))).metadata;
   assert.equal(await password(), first);
+  statuses.push({ name: 'shop', secretName: name.name, ready: true });
   await api.delete(SECRET, { ...name, uid });
   await eventually('there is another password', async () => (await password()) !== first || undefined);
   await eventually('the new Secret is there', () => cached.find(SECRET, name));
+  assert.deepEqual(reasons, ['SecretRegenerated']);
   const writer = new ObjectWriter({ api, applier: new ServerSideApplier(api), cached });
   await writer.write(inputExample({}), { pods: [], claims: [] } as unknown as ClusterObjects);
   assert.equal(server.find(SECRET, name), undefined);

@@ -101,7 +101,9 @@ export class PaxosClusterController {
       cached: this.cached,
       server: new ServerObjects(api),
       replicas: this.#replicas,
-      secrets: new SharedSecrets(api, this.cached),
+      secrets: new SharedSecrets(api, this.cached, (regarding, { type, reason, message }) =>
+        this.#events.record({ regarding, type, reason, action: reason, note: message }),
+      ),
       podUsers: new PodUserResolver(api),
       events: this.#events,
       operator: options.operator,
@@ -181,6 +183,7 @@ export class PaxosClusterController {
     if (resource === undefined) {
       this.#known.delete(key);
       this.#tools.writer.forget({ namespace, name });
+      this.#tools.secrets.forget({ namespace, name });
       this.#tools.podUsers.forget({ namespace, name });
       await this.#tools.writer.removeArgoCdLabels({ namespace, name });
       return {};

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { Refused } from '../../testing/refused.ts';
-import { inputExample } from '../desired/testing/input-example.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
 import { AlreadyExists } from '../kube/errors.ts';
 import { KubeApi } from '../kube/kube-api.ts';
@@ -20,7 +19,7 @@ function clusterOf(spec: object = {}, metadata: object = {}): PaxosCluster {
   return parsed.cluster;
 }
 
-const encoded = (text: string): string => Buffer.from(text).toString('base64');
+const encoded = (text = ''): string => Buffer.from(text).toString('base64');
 
 const started = (): {
   server: FakeApiServer;
@@ -28,10 +27,11 @@ const started = (): {
 } => {
   const server = new FakeApiServer();
   const api = new KubeApi({ transport: server.transport(), fieldManager: 'paxoskv-operator' });
-  const secrets = new SharedSecrets(api, new CachedObjects(new Map()));
+  const secrets = new SharedSecrets(api, new CachedObjects(new Map()), () => {});
   return {
     server,
-    access: async (cluster = clusterOf()) => await secrets.credentialsOf(cluster, inputExample()),
+    access: async (cluster = clusterOf()) =>
+      await secrets.credentialsOf(cluster, { statefulSet: undefined, pods: [] }),
   };
 };
 const dataOf = (server: FakeApiServer): Record<string, string> =>

@@ -1,12 +1,8 @@
-/**
- * The secret that a cluster's replicas share, the password of clients and the certificate authority. The
- * operator generates the first two if they are missing. It creates these Secrets instead of applying them, so
- * that it never overwrites a value of a user or of another operator process.
- */
+/** The secret that a cluster's replicas share, the passwords of clients and the other Secrets of a spec. */
 import { randomBytes } from 'node:crypto';
 import { TOKEN_KEY, tokenSecret } from '../desired/archive/archiver.ts';
 import { archiveSecrets } from '../desired/archive/location.ts';
-import { authSecret, PASSWORD_KEY } from '../desired/auth-secret.ts';
+import { bindingSecret, PASSWORD_KEY } from '../desired/auth-secret.ts';
 import { CLUSTER_SECRET_KEY, clusterSecret } from '../desired/cluster-secret.ts';
 import {
   archiverName,
@@ -16,121 +12,84 @@ import {
   serviceBindingName,
   tlsSecretName,
 } from '../desired/names.ts';
-import { CLUSTER_LABEL } from '../desired/labels.ts';
-import type { OwnedObject } from '../desired/owned-object.ts';
 import { userSecret } from '../desired/user-secrets.ts';
 import type { DesiredStateInput, UserPassword } from '../desired/desired-state-input.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
-import { AlreadyExists, isRefusal } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
+import type { ObjectName } from '../kube/kube-object.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { ArchiveLocation } from '../resource/spec/archive-location.ts';
 import { boundPassword } from './bound-password.ts';
-import type { CachedObjects, LooseObject } from './cluster-objects.ts';
+import type { CachedObjects, ClusterObjects } from './cluster-objects.ts';
+import { GeneratedSecrets, type SecretTools, type StoredValue } from './generated-secrets.ts';
+import { NamedSecrets } from './named-secrets.ts';
+import { podSpecs, secretVolumes } from './pod-specs.ts';
+import { lackingText } from './secret-data.ts';
 
 const SECRET_BYTES = 32;
-/** How long the operator remembers Secrets that a spec names. It does not watch them. */
-const NAMED_AGE_MS = 60_000;
-const MISSING_AGE_MS = 5_000;
 
-export interface ClusterCredentials {
-  /** The content of the file that the replicas read. */
-  readonly clusterSecret: string;
-  readonly password: string;
-  readonly binding: DesiredStateInput['binding'];
-  readonly userPasswords: DesiredStateInput['userPasswords'];
+export interface ClusterCredentials extends Pick<
+  DesiredStateInput,
+  'clusterSecret' | 'password' | 'binding' | 'userPasswords'
+> {
   /** The authority of the replicas' certificates, in PEM; undefined without TLS. */
   readonly authority: string | undefined;
   /** A message for each missing or incomplete Secret. */
   readonly missing: readonly string[];
 }
 
-/** A value that the operator generates. */
-interface GeneratedValue {
-  readonly secretName: string;
-  readonly key: string;
-  readonly generate: () => string;
-  /** The Secret with this value; undefined if the spec needs none. */
-  readonly build: (value: string) => OwnedObject | undefined;
-}
-
-interface Named {
-  readonly data: Readonly<Record<string, string>> | undefined;
-  readonly readMs: number;
-}
+type Workload = Pick<ClusterObjects, 'statefulSet' | 'pods'>;
 
 export class SharedSecrets {
-  readonly #api: KubeApi;
   readonly #cached: CachedObjects;
-  /** By namespace and name. */
-  readonly #named = new Map<string, Named>();
+  readonly #named: NamedSecrets;
+  readonly #generated: GeneratedSecrets;
 
-  constructor(api: KubeApi, cached: CachedObjects) {
-    this.#api = api;
+  constructor(api: KubeApi, cached: CachedObjects, recordEvent: SecretTools['recordEvent']) {
     this.#cached = cached;
+    this.#named = new NamedSecrets(api);
+    this.#generated = new GeneratedSecrets({ api, cached, named: this.#named, recordEvent });
   }
 
-  async credentialsOf(
-    cluster: PaxosCluster,
-    input: Omit<DesiredStateInput, 'clusterSecret' | 'password'>,
-  ): Promise<ClusterCredentials> {
+  /** To be called when the cluster is gone. */
+  forget(cluster: ObjectName): void {
+    this.#generated.forget(cluster);
+  }
+
+  async credentialsOf(cluster: PaxosCluster, workload: Workload): Promise<ClusterCredentials> {
     const { namespace, name } = cluster.metadata;
-    const { auth, tls } = cluster.spec;
-    const missing: string[] = [];
-    const generatedValue = async (own: GeneratedValue): Promise<string> => {
-      const { value, lacking } = await this.#generatedValue(cluster, own);
-      if (lacking !== undefined) missing.push(lacking);
-      return value;
-    };
-    const shared = await generatedValue({
-      secretName: clusterSecretName(name),
-      key: CLUSTER_SECRET_KEY,
-      generate: randomSecret,
-      build: (value) => clusterSecret({ ...input, clusterSecret: value, password: '' }),
-    });
-    const password =
-      auth.enabled && auth.secretName === undefined
-        ? await generatedValue({
-            secretName: ownAuthSecretName(name),
-            key: PASSWORD_KEY,
-            generate: randomPassword,
-            build: (value) => authSecret({ ...input, clusterSecret: shared, password: value }),
-          })
-        : '';
-    const require = async (
-      secretName: string,
-      keys: readonly string[],
-    ): Promise<Readonly<Record<string, string>>> => {
-      const data = await this.#namedData(namespace, secretName);
-      const lacking = keys.filter((key) => data?.[key] === undefined);
-      if (data === undefined) missing.push(`the Secret ${secretName} does not exist`);
-      else if (lacking.length > 0)
-        missing.push(`the Secret ${secretName} lacks the key ${lacking.join(' and ')}`);
-      return data ?? {};
-    };
-    const named = auth.secretName === undefined ? undefined : await require(auth.secretName, [PASSWORD_KEY]);
-    const passwords = named === undefined ? password : decoded(named[PASSWORD_KEY] ?? '');
-    const sentinelSecret = cluster.spec.sentinel?.secretName;
-    if (sentinelSecret !== undefined) await require(sentinelSecret, [PASSWORD_KEY]);
+    const { auth, tls, sentinel, users = [] } = cluster.spec;
+    const shared = await this.#clusterSecret(cluster, workload);
+    const passwords = await this.#passwords(cluster, workload);
+    const ofSentinel = await this.#namedPassword(namespace, sentinel?.secretName);
+    const lacking = [shared.lacking, passwords.lacking, ofSentinel.lacking];
     let authority: string | undefined;
     if (tls !== undefined) {
-      const data = await require(tls.secretName ?? tlsSecretName(name), ['tls.crt', 'tls.key', 'ca.crt']);
-      authority = decoded(data['ca.crt'] ?? '');
-      if (tls.clientAuthoritySecretName !== undefined)
-        await require(tls.clientAuthoritySecretName, ['ca.crt']);
+      const secretName = tls.secretName ?? tlsSecretName(name);
+      const data = await this.#named.read(namespace, secretName);
+      lacking.push(lackingText(secretName, ['tls.crt', 'tls.key', 'ca.crt'], data));
+      authority = data?.['ca.crt'] ?? '';
+      const clients = tls.clientAuthoritySecretName;
+      if (clients !== undefined)
+        lacking.push(lackingText(clients, ['ca.crt'], await this.#named.read(namespace, clients)));
     }
+    const missing = lacking.filter((message) => message !== undefined);
     const bound = this.#cached.find(SECRET, { namespace, name: serviceBindingName(name) });
     const binding =
-      missing.length > 0 ? undefined : { ...boundPassword(passwords, bound, Date.now()), authority };
+      missing.length > 0
+        ? undefined
+        : { ...boundPassword(passwords.value ?? '', bound, Date.now()), authority };
     // The pods do not need these, so a missing one holds nothing up.
     const userPasswords = new Map<string, UserPassword>();
-    for (const user of cluster.spec.users ?? [])
+    for (const user of users)
       userPasswords.set(user.name, await this.#userPassword(cluster, user.name, user.secretName));
-    return { clusterSecret: shared, password, binding, userPasswords, authority, missing };
+    const password = auth.secretName === undefined ? passwords.value : undefined;
+    return { clusterSecret: shared.value, password, binding, userPasswords, authority, missing };
   }
 
-  async archiverToken(cluster: PaxosCluster): Promise<string> {
-    const { value } = await this.#generatedValue(cluster, {
+  /** Only the operator sends this token, so a new one locks nobody out. */
+  async archiverToken(cluster: PaxosCluster): Promise<string | undefined> {
+    const { value } = await this.#generated.valueOf(cluster, {
       secretName: archiverName(cluster.metadata.name),
       key: TOKEN_KEY,
       generate: randomSecret,
@@ -142,112 +101,86 @@ export class SharedSecrets {
   /** A message for the first missing or incomplete Secret of an archive. The replicas do not need these. */
   async lackingFor(namespace: string, location: ArchiveLocation | undefined): Promise<string | undefined> {
     for (const { name, keys } of archiveSecrets(location)) {
-      const data = await this.#namedData(namespace, name);
-      const lacking = keys.find((key) => data?.[key] === undefined);
-      if (lacking !== undefined) return lackingText(name, lacking, data);
+      const data = await this.#named.read(namespace, name);
+      const key = keys.find((each) => data?.[each] === undefined);
+      if (key !== undefined) return lackingText(name, [key], data);
     }
     return undefined;
   }
 
+  async #clusterSecret(cluster: PaxosCluster, workload: Workload): Promise<StoredValue> {
+    const secretName = clusterSecretName(cluster.metadata.name);
+    const key = CLUSTER_SECRET_KEY;
+    return await this.#generated.valueOf(cluster, {
+      secretName,
+      key,
+      generate: randomSecret,
+      build: (value) => clusterSecret(cluster, value),
+      inUse: isUsed(secretName, workload)
+        ? { advice: adviceFor(cluster, 'the replicas', `cluster-secret/${key}`) }
+        : undefined,
+    });
+  }
+
+  /** The passwords of the default user, one per line. */
+  async #passwords(cluster: PaxosCluster, workload: Workload): Promise<StoredValue> {
+    const { metadata, spec } = cluster;
+    if (!spec.auth.enabled || spec.auth.secretName !== undefined)
+      return await this.#namedPassword(metadata.namespace, spec.auth.secretName);
+    const secretName = ownAuthSecretName(metadata.name);
+    const copySecretName = serviceBindingName(metadata.name);
+    return await this.#generated.valueOf(cluster, {
+      secretName,
+      key: PASSWORD_KEY,
+      generate: randomPassword,
+      build: (value) => bindingSecret(cluster, secretName, 'default', value),
+      inUse: isUsed(secretName, workload)
+        ? { copySecretName, advice: adviceFor(cluster, 'clients', `auth/${PASSWORD_KEY}`) }
+        : undefined,
+    });
+  }
+
+  async #namedPassword(namespace: string, secretName: string | undefined): Promise<StoredValue> {
+    if (secretName === undefined) return {};
+    const data = await this.#named.read(namespace, secretName);
+    const value = data?.[PASSWORD_KEY];
+    return value === undefined ? { lacking: lackingText(secretName, [PASSWORD_KEY], data) ?? '' } : { value };
+  }
+
+  /** Deleting the generated Secret of a user is the documented way to ask for a new password. */
   async #userPassword(
     cluster: PaxosCluster,
     user: string,
     secretName: string | undefined,
   ): Promise<UserPassword> {
     const { namespace, name } = cluster.metadata;
-    if (secretName !== undefined) {
-      const data = await this.#namedData(namespace, secretName);
-      const found = data?.[PASSWORD_KEY];
-      return found === undefined
-        ? { lacking: lackingText(secretName, PASSWORD_KEY, data) }
-        : { password: decoded(found) };
-    }
-    const { value, lacking } = await this.#generatedValue(cluster, {
-      secretName: ownUserSecretName(name, user),
-      key: PASSWORD_KEY,
-      generate: randomPassword,
-      build: (password) => userSecret(cluster, user, password),
-    });
-    return lacking === undefined ? { password: value } : { lacking };
-  }
-
-  /** The existing value, or a generated one. It is stored unless the cluster is paused or being deleted. */
-  async #generatedValue(
-    { metadata, spec }: PaxosCluster,
-    { secretName: name, key, generate, build }: GeneratedValue,
-  ): Promise<{ value: string; lacking?: string }> {
-    const { namespace } = metadata;
-    const known = this.#cached.find(SECRET, { namespace, name });
-    const found = (known === undefined ? this.#remembered(namespace, name)?.data : dataOf(known))?.[key];
-    if (found !== undefined) return { value: decoded(found) };
-    // The cache may be stale.
-    const live = await this.#api.find<LooseObject>(SECRET, { namespace, name });
-    const value = dataOf(live)?.[key];
-    if (value !== undefined) {
-      // A Secret without the label was created by a user and is not in the cache.
-      if (live?.metadata.labels?.[CLUSTER_LABEL] === undefined) this.#remember(namespace, name, dataOf(live));
-      return { value: decoded(value) };
-    }
-    const generated = generate();
-    const object = build(generated);
-    if (spec.paused || metadata.deletionTimestamp !== undefined || object === undefined) {
-      return { value: generated, lacking: lackingText(name, key, live) };
-    }
-    try {
-      await this.#write(object, key, live);
-      return { value: generated };
-    } catch (error) {
-      if (error instanceof AlreadyExists) {
-        const other = dataOf(await this.#api.get<LooseObject>(SECRET, { namespace, name }))?.[key];
-        // If the other Secret lacks the key, the next reconcile adds it. Until then the generated value must
-        // not be used.
-        if (other === undefined) throw error;
-        return { value: decoded(other) };
-      }
-      // A quota or an admission policy. Everything else continues.
-      if (!isRefusal(error)) throw error;
-      return { value: generated, lacking: `${lackingText(name, key, live)}: ${error.message}` };
-    }
-  }
-
-  /** Adds the key to `live`, but only to this version, so that it overwrites no value. */
-  async #write(object: OwnedObject, key: string, live: LooseObject | undefined): Promise<void> {
-    // Without an owner: server-side apply adds it later, but cannot remove one that was set at creation.
-    const { ownerReferences: _, ...metadata } = object.metadata;
-    if (live === undefined) {
-      await this.#api.create(SECRET, { ...object, metadata });
-      return;
-    }
-    const { namespace, name } = metadata;
-    const { uid, resourceVersion } = live.metadata;
-    const data = { [key]: dataOf(object as unknown as LooseObject)?.[key] };
-    await this.#api.patch(SECRET, { namespace, name }, { metadata: { uid, resourceVersion }, data });
-  }
-
-  async #namedData(namespace: string, name: string): Promise<Readonly<Record<string, string>> | undefined> {
-    const known = this.#remembered(namespace, name);
-    if (known !== undefined) return known.data;
-    const data = dataOf(await this.#api.find<LooseObject>(SECRET, { namespace, name }));
-    this.#remember(namespace, name, data);
-    return data;
-  }
-
-  #remembered(namespace: string, name: string): Named | undefined {
-    const known = this.#named.get(`${namespace}/${name}`);
-    const ageMs = known === undefined ? Infinity : performance.now() - known.readMs;
-    return ageMs < (known?.data === undefined ? MISSING_AGE_MS : NAMED_AGE_MS) ? known : undefined;
-  }
-
-  #remember(namespace: string, name: string, data: Named['data']): void {
-    const nowMs = performance.now();
-    for (const [other, { readMs }] of this.#named)
-      if (nowMs - readMs >= NAMED_AGE_MS) this.#named.delete(other);
-    this.#named.set(`${namespace}/${name}`, { data, readMs: nowMs });
+    const { value, lacking = '' } =
+      secretName === undefined
+        ? await this.#generated.valueOf(cluster, {
+            secretName: ownUserSecretName(name, user),
+            key: PASSWORD_KEY,
+            generate: randomPassword,
+            build: (password) => userSecret(cluster, user, password),
+            isReplacement: cluster.status.users?.some(
+              (each) => each.ready && each.secretName === ownUserSecretName(name, user),
+            ),
+          })
+        : await this.#namedPassword(namespace, secretName);
+    return value === undefined ? { lacking } : { password: value };
   }
 }
 
-function lackingText(name: string, key: string, live: object | undefined): string {
-  return live === undefined ? `the Secret ${name} does not exist` : `the Secret ${name} lacks the key ${key}`;
+function isUsed(secretName: string, workload: Workload): boolean {
+  return podSpecs(workload).some((spec) => [...secretVolumes(spec).values()].includes(secretName));
+}
+
+/** Returns undefined before the bootstrap, when nobody relies on the value yet. */
+function adviceFor({ status }: PaxosCluster, holders: string, file: string): string | undefined {
+  if (status.clusterId === undefined) return undefined;
+  return (
+    `the operator does not generate another value, which would lock ${holders} out: create it with the ` +
+    `value that running pods still have in /run/paxoskv/${file}, or with a new one`
+  );
 }
 
 function randomSecret(): string {
@@ -257,15 +190,4 @@ function randomSecret(): string {
 /** Letters and digits only, for URLs and command lines. */
 function randomPassword(): string {
   return randomBytes(SECRET_BYTES).toString('hex');
-}
-
-/** Without empty values, which replicas reject. */
-function dataOf(secret: LooseObject | undefined): Readonly<Record<string, string>> | undefined {
-  if (secret === undefined) return undefined;
-  const data = (secret['data'] ?? {}) as Record<string, string>;
-  return Object.fromEntries(Object.entries(data).filter(([, value]) => value !== ''));
-}
-
-function decoded(base64: string): string {
-  return Buffer.from(base64, 'base64').toString('utf8');
 }

@@ -22,7 +22,7 @@ export function authSecretName({
 
 export function authSecret(input: DesiredStateInput): OwnedObject | undefined {
   const { metadata, spec, password } = input;
-  if (!spec.auth.enabled || spec.auth.secretName !== undefined) return undefined;
+  if (!spec.auth.enabled || spec.auth.secretName !== undefined || password === undefined) return undefined;
   return bindingSecret(input, ownAuthSecretName(metadata.name), 'default', password);
 }
 

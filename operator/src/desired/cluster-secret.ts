@@ -6,13 +6,16 @@ import type { DesiredStateInput } from './desired-state-input.ts';
 /** The replicas read this key as a file with one secret per line. */
 export const CLUSTER_SECRET_KEY = 'secret';
 
-export function clusterSecret(input: DesiredStateInput): OwnedObject {
+export function clusterSecret(
+  input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
+  value: string,
+): OwnedObject {
   return {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: retainedMetadata(input, clusterSecretName(input.metadata.name)),
     type: 'Opaque',
-    data: { [CLUSTER_SECRET_KEY]: base64(input.clusterSecret) },
+    data: { [CLUSTER_SECRET_KEY]: base64(value) },
   };
 }
 

@@ -1,6 +1,6 @@
 /** All objects of a cluster, and those that it no longer needs. */
 import { archiverObjects, archiverReferences } from './archive/archiver.ts';
-import { authSecret, PASSWORD_KEY } from './auth-secret.ts';
+import { authSecret, authSecretName, PASSWORD_KEY } from './auth-secret.ts';
 import { certificate } from './certificate.ts';
 import { clientService } from './client-service.ts';
 import { CLUSTER_SECRET_KEY, clusterSecret } from './cluster-secret.ts';
@@ -30,7 +30,9 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
   const objects = [
     // Pods need these to start.
     serviceAccount(input),
-    withoutGenerated(clusterSecret(input), CLUSTER_SECRET_KEY),
+    input.clusterSecret === undefined
+      ? undefined
+      : withoutGenerated(clusterSecret(input, input.clusterSecret), CLUSTER_SECRET_KEY),
     withoutGenerated(authSecret(input), PASSWORD_KEY),
     certificate(input),
     orders(input),
@@ -79,7 +81,7 @@ export function surplusObjects(input: DesiredStateInput): ObjectReference[] {
   const ownPassword = ownAuthSecretName(name);
   const optional: ObjectReference[] = [
     // A spec can name the Secret that the operator generated for an earlier one. It is the user's then.
-    ...(namedSecrets(input).includes(ownPassword)
+    ...(authSecretName(input) === ownPassword || namedSecrets(input).includes(ownPassword)
       ? []
       : [{ apiVersion: 'v1', kind: 'Secret', name: ownPassword }]),
     { apiVersion: 'v1', kind: 'Service', name: readServiceName(name) },

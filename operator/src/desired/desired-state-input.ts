@@ -25,10 +25,10 @@ export interface DesiredStateInput {
   readonly binding?: Binding | undefined;
   /** The startup orders, which become JSON. */
   readonly orders: object;
-  /** The secret that the replicas share. */
-  readonly clusterSecret: string;
-  /** The generated password. */
-  readonly password: string;
+  /** The secret that the replicas share; undefined while it is missing. */
+  readonly clusterSecret: string | undefined;
+  /** The generated password; undefined if the spec needs none, or while it is missing. */
+  readonly password: string | undefined;
   /** Of the users in the spec, by name. */
   readonly userPasswords: ReadonlyMap<string, UserPassword>;
   /** The size in the immutable claim template of the existing StatefulSet. */

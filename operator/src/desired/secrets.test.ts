@@ -62,7 +62,7 @@ test('firstSecret() reads the file as replicas do, one character per byte', () =
 });
 
 test('clusterSecret() has only the secret', () => {
-  const object = clusterSecret(inputExample());
+  const object = clusterSecret(inputExample(), 'c'.repeat(43));
   assert.equal(object.metadata.name, 'demo-cluster-secret');
   assert.deepEqual(textsOf(object), { secret: 'c'.repeat(43) });
 });

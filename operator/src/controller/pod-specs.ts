@@ -1,0 +1,29 @@
+/** Reads what the pods of a cluster were started with, which can differ from the current spec. */
+import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
+
+export interface PodSpec {
+  readonly containers?: readonly { readonly name: string; readonly args?: readonly string[] }[];
+  readonly volumes?: readonly { readonly name: string; readonly secret?: { readonly secretName?: string } }[];
+}
+
+/** The specs of the pods, and that of the template from which further pods are created. */
+export function podSpecs({ statefulSet, pods }: Pick<ClusterObjects, 'statefulSet' | 'pods'>): PodSpec[] {
+  return [...(statefulSet === undefined ? [] : [templateSpec(statefulSet)]), ...pods.map(podSpec)];
+}
+
+export function podSpec(pod: LooseObject): PodSpec {
+  return pod['spec'] ?? {};
+}
+
+export function templateSpec(statefulSet: LooseObject): PodSpec {
+  return (statefulSet['spec'] as { template?: { spec?: PodSpec } } | undefined)?.template?.spec ?? {};
+}
+
+/** The names of the mounted Secrets, by the names of their volumes. */
+export function secretVolumes({ volumes = [] }: PodSpec): Map<string, string> {
+  return new Map(
+    volumes.flatMap(({ name, secret }) =>
+      secret?.secretName === undefined ? [] : [[name, secret.secretName]],
+    ),
+  );
+}
