@@ -21,6 +21,7 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';
+import { allAccept, allRefuse } from './testing/refused-writes.ts';
 import { RespConnection } from './testing/resp-connection.ts';
 
 /** Three replicas hold two segments each, of 32 MiB; then there is room for a few more. */
@@ -132,7 +133,9 @@ test(
     const refused = await fetch(`http://127.0.0.1:${httpPort}/v1/kv/new`, { method: 'PUT', body: 'x' });
     assert.equal(refused.status, 507);
     assert.match(await refused.text(), /disk/);
+    await allRefuse(cluster, 'disk', /the disks? of 127\.0\.0\.1:\d+ .*no room for more log/);
     rmSync(ballast);
+    await allAccept(cluster);
     for (const client of clients) {
       await eventually('writing goes on', async () =>
         (await client.ask('SET', 'new', 'x')) === '+OK\r\n' ? true : undefined,
@@ -197,6 +200,7 @@ test(
     }
     t.diagnostic(`after ${acknowledged} writes of 64 KiB: ${[...refusals].join()}`);
     assert.match([...refusals].join(), /^-(?:MISCONF|CLUSTERDOWN|UNKNOWNOUTCOME) /);
+    await allRefuse(cluster, 'disk', /the disk of 127\.0\.0\.1:\d+ \(.* used\) has no room/);
     // A leader that can't even write what it has begun steps down: what the replica holds can be read all the
     // same.
     const reader = await open(cluster, 0);

@@ -5,11 +5,13 @@ import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { openCredentials } from './process/options/credentials.ts';
 import { RecentEvents } from './admin/console/recent-events.ts';
+import type { Capacity } from './admin-api/capacity.ts';
 import { AdminServer } from './admin/server.ts';
 import { ApplyTrail, TRAIL_NAME, TrailFile } from './process/apply-trail.ts';
 import { Bootstrap } from './process/bootstrap/bootstrap.ts';
 import { optionsOrExit } from './cli/command-line.ts';
 import { CapacityCheck } from './process/capacity-check.ts';
+import { capacityReport } from './process/capacity-report.ts';
 import { CopyCheck } from './process/copy-check.ts';
 import { directoryFailure } from './process/directory-failure.ts';
 import { ConnectionLimiter } from './net/connection-limits.ts';
@@ -22,6 +24,7 @@ import { LogThrottle } from './logging/log-throttle.ts';
 import { WebSocketLinks } from './link/websocket-links.ts';
 import { LivenessThread } from './liveness/liveness-thread.ts';
 import { DigestCheckpoints } from './observe/digest-checkpoints.ts';
+import { DiskSpace } from './observe/disk-space.ts';
 import type { NoticeName, ReplicaEvent } from './events/replica-events.ts';
 import { logLines } from './observe/log-lines.ts';
 import { ReplicaMetrics } from './observe/metrics.ts';
@@ -37,7 +40,7 @@ import { acceptsConnections } from './net/port-trial.ts';
 import { PROCESS_DIED } from './admin-api/halt.ts';
 import type { ApplyFailure } from './replica/apply/apply-failure.ts';
 import { TICK_MS } from './replica/limits.ts';
-import type { ReplicaApi } from './replica/replica-api.ts';
+import type { ReplicaApi, ReplicaStatus } from './replica/replica-api.ts';
 import type { AssembledReplica } from './replica/assemble.ts';
 import { memoryBudget } from './memory/budget.ts';
 import { MemoryGuard } from './memory/guard.ts';
@@ -54,6 +57,7 @@ import { RespServer } from './resp/server.ts';
 import { SentinelServer } from './sentinel/server.ts';
 import { PAXOSKV_VERSION } from './release.ts';
 import { memoryLowNotices } from './process/memory-notices.ts';
+import { RefusalLog } from './process/refusal-log.ts';
 import { Shutdown } from './process/shutdown.ts';
 import { DIRECTORY_MODE, DiskFiles } from './storage/files/disk-files.ts';
 import { copyOnWriteFileSystem, copyOnWriteWarning } from './storage/files/file-system.ts';
@@ -69,6 +73,8 @@ import { watchLimitsFor } from './watch/limits.ts';
 
 /** One segment of the log: a second or two of the fastest writing. */
 const SEGMENT_BYTES = 32 * 1024 * 1024;
+/** How often the disk is measured, and refused writes are looked for. */
+const CAPACITY_REVIEW_MS = 1_000;
 const CLUSTER_ID_BYTES = 16;
 /** The data directory is damaged or in use: a restart does not help. */
 const EXIT_REFUSED = 3;
@@ -104,6 +110,7 @@ const hub = new WatchHub({
   limits: watchLimitsFor(memory.historyBytes, memory.commandBytes),
 });
 
+const diskSpace = new DiskSpace(options.directory);
 const metrics = new ReplicaMetrics({
   version: PAXOSKV_VERSION,
   status: () => {
@@ -118,7 +125,7 @@ const metrics = new ReplicaMetrics({
   watchCounts: () => hub.counts,
   broker: () => replica?.clients.broker,
   digests,
-  directory: options.directory,
+  diskSpace,
   memoryLimitBytes: options.memoryLimitBytes,
   certificateEndMs: () => access.tls?.certificateEndMs,
 });
@@ -385,6 +392,21 @@ function listening(error: Error | undefined): void {
   if (error !== undefined) end(EXIT_USAGE, 'cannot-listen', `can't listen: ${error.message}`);
 }
 
+function capacityOf(status: ReplicaStatus): Capacity {
+  const memoryUsage = { memoryBytes: processMemory.residentBytes(), memoryLimitBytes: memory.limitBytes };
+  return capacityReport(status, { ...memoryUsage, ...diskSpace.usage });
+}
+
+/** The disk is measured in the background, so that the status never waits for it. */
+function watchCapacity({ clients }: AssembledReplica): void {
+  const refusals = new RefusalLog(notice);
+  void diskSpace.ask();
+  setInterval(() => {
+    void diskSpace.ask();
+    refusals.review(capacityOf(clients.status()).writesRefused, performance.now());
+  }, CAPACITY_REVIEW_MS).unref();
+}
+
 function makeAdminServer(started: Started): AdminServer {
   return new AdminServer({
     replica: started.replica.clients,
@@ -404,6 +426,7 @@ function makeAdminServer(started: Started): AdminServer {
     contentChecks: started.replica.contentChecks,
     takeSnapshot: (done) => started.replica.snapshots.request(done),
     release: PAXOSKV_VERSION,
+    capacityOf,
     console: {
       replica: started.replica.clients,
       latencies: () => metrics.latencies,
@@ -429,6 +452,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   };
   logStart(own, started.recovered.cutBytes);
   copyCheck.record();
+  watchCapacity(running);
   // Whoever closes a part takes it out of its list: a halt closes these long before the shutdown.
   const clientServers = started.failure === undefined ? makeClientServers(served, started) : [];
   const peerLinks = started.failure === undefined && links !== undefined ? [links] : [];

@@ -13,6 +13,7 @@ import { allReady, clusterStatus, leaderOf } from '../../node/local/cluster-watc
 import { freePortBase } from '../../node/local/free-ports.ts';
 import type { ReplicaProcessEvent } from '../../node/local/replica-process.ts';
 import { REPLICA_PROGRAM, Supervisor } from '../../node/local/supervisor.ts';
+import type { Capacity } from '../../node/src/admin-api/capacity.ts';
 import { compareBallotTexts, type ReplicaStatus } from '../../node/src/admin-api/replica-status.ts';
 import { type CredentialFiles, NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
@@ -20,7 +21,7 @@ import { eventually } from '../../node/src/testing/eventually.ts';
 import { poll } from './poll.ts';
 
 /** What a replica says of itself at `/v1/status`, as far as tests ask. */
-export interface Status {
+export interface Status extends Capacity {
   readonly id: string;
   readonly cluster: string | null;
   readonly role: string;

@@ -1,10 +1,12 @@
 /** `paxosctl status`: the state of every member, reachable or not. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { haltAdvice } from '../../src/admin-api/halt.ts';
+import type { ReplicaStatus } from '../../src/admin-api/replica-status.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
 import type { Column, Row } from '../../src/cli/output.ts';
+import { capacityNotes } from '../cluster/capacity-notes.ts';
 import { type Reached, type Survey, survey, type Unreached } from '../cluster/cluster-status.ts';
 
 const WATCH_INTERVAL_MS = 1_000;
@@ -64,6 +66,7 @@ async function showOnce({ connections, output, signal }: Invocation, before: str
   if (before !== '' && !output.json) output.streams.out(before);
   output.rows(rowsOf(found), COLUMNS);
   output.note(votersText(found));
+  for (const note of capacityNotes(leaderFirst(found))) output.note(note);
   const databases = databasesText(found);
   if (databases !== undefined) output.note(databases);
   const progress = found.reached.map(({ status }) => ({ ...status, name: status.id }));
@@ -72,6 +75,10 @@ async function showOnce({ connections, output, signal }: Invocation, before: str
   if (found.leader !== undefined) return EXIT.ok;
   output.note('No reachable replica leads.');
   return EXIT.no;
+}
+
+function leaderFirst({ reached, leader }: Survey): ReplicaStatus[] {
+  return reached.toSorted((a, b) => Number(b === leader) - Number(a === leader)).map(({ status }) => status);
 }
 
 function votersText({ members, reached }: Survey): string {
@@ -118,6 +125,8 @@ function reachedRow(found: Survey, { endpoint, status }: Reached): Row {
     revision,
     keys,
     databases: status.databases ?? null,
+    usage: status.usage ?? null,
+    writesRefused: status.writesRefused ?? null,
     digest,
     uptimeMs: Math.round(status.uptimeMs),
     ...(status.halt === undefined ? {} : { halt: status.halt }),

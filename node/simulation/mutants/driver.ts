@@ -206,8 +206,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     // No run looks at what is refused while disks are full, and all of them end with room.
     name: 'leader looks at its own disk only',
     file: 'src/replica/health/disk-monitor.ts',
-    replace: 'return !configurations.isQuorumFrom(chosen + 1, new Set(withSpace.map(({ id }) => id)));',
-    by: 'return withSpace.length < 0;',
+    replace: 'return this.#options.log.full || this.#lacksQuorumWithSpace;',
+    by: 'return this.#options.log.full;',
     why: 'writes use up the last segments of the others, and no delete can be chosen any more',
     seenBy: {
       file: 'src/replica/health/disk-monitor.test.ts',

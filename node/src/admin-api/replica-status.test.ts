@@ -98,3 +98,27 @@ test('parseReplicaStatus() says which rule a value breaks', () => {
   }
   for (const answer of [undefined, null, [], 'ok']) assert.throws(() => parseReplicaStatus(answer), /JSON/);
 });
+
+test('parseReplicaStatus() reads the usage and a refusal, and ignores a cause that it does not know', () => {
+  const usage = {
+    dataBytes: 1,
+    safeQuotaBytes: 2,
+    configuredQuotaBytes: 0,
+    budgetEnforced: true,
+    memoryBytes: 3,
+    memoryLimitBytes: 4,
+    diskUsedBytes: 5,
+    diskTotalBytes: 6,
+  };
+  const older = parseReplicaStatus(FOLLOWER);
+  const writesRefused = { cause: 'disk', message: 'The disk is full.' };
+  assert.deepEqual(parseReplicaStatus({ ...FOLLOWER, usage, writesRefused }), {
+    ...older,
+    usage,
+    writesRefused,
+  });
+  assert.deepEqual(
+    parseReplicaStatus({ ...FOLLOWER, writesRefused: { cause: 'other', message: '' } }),
+    older,
+  );
+});

@@ -3,6 +3,7 @@
  * use this parser. The replica may run an older or a newer release than they do.
  */
 import { ResponseFields } from './response-fields.ts';
+import { type Capacity, parseCapacity } from './capacity.ts';
 import { type Halt, parseHalt } from './halt.ts';
 
 /** A `stranger` has not joined a cluster yet. */
@@ -37,7 +38,7 @@ export interface DatabaseSize {
   readonly bytes: number;
 }
 
-export interface ReplicaStatus {
+export interface ReplicaStatus extends Capacity {
   readonly release: string;
   /** The feature level that the cluster has agreed on, or undefined until the replica has a configuration. */
   readonly version: number | undefined;
@@ -118,6 +119,7 @@ export function parseReplicaStatus(response: unknown): ReplicaStatus {
     keys: fields.number('keys'),
     ...(fields.has('databases') ? { databases: fields.objects('databases').map(parseDatabase) } : {}),
     ...(fields.has('dataQuotaBytes') ? { dataQuotaBytes: fields.number('dataQuotaBytes') } : {}),
+    ...parseCapacity(fields),
     ...(fields.has('managedSettings')
       ? { managedSettings: parseSettings(fields.objects('managedSettings')) }
       : {}),

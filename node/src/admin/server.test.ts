@@ -4,6 +4,7 @@ import { secretsOf } from '../auth/testing/secret-files.ts';
 import { listeningDuring } from '../http/testing/running-server.ts';
 import { SELF, StoreReplica } from '../replica/testing/store-replica.ts';
 import { DigestCheckpoints } from '../observe/digest-checkpoints.ts';
+import { DiskSpace } from '../observe/disk-space.ts';
 import { ReplicaMetrics } from '../observe/metrics.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { AdminAnswer, BootstrapRequest, ReplicaAdmin } from '../replica/admin-api.ts';
@@ -88,7 +89,7 @@ async function runAdmin(
     queueDepths: () => ({}),
     watchCounts: () => hub.counts,
     digests,
-    directory: import.meta.dirname,
+    diskSpace: new DiskSpace(import.meta.dirname),
     certificateEndMs: () => undefined,
     writeUnderWayMs: () => 0,
   };
@@ -100,6 +101,7 @@ async function runAdmin(
     listenHost: '127.0.0.1',
     listenPort: 0,
     release: '0.1.0',
+    capacityOf: () => ({}),
     log: new FakeLog(),
     logger,
     digests,

@@ -29,10 +29,10 @@ import { addLogRoute, type ReadableLog } from './log-route.ts';
 import { addSettingsRoutes } from './settings-routes.ts';
 import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
 import { addMemberRoutes } from './member-routes.ts';
-import { livenessAnswer, readinessAnswer, statusRecord } from './status.ts';
+import { livenessAnswer, type ProcessFacts, readinessAnswer, statusRecord } from './status.ts';
 import { addUsersRoute } from './users-route.ts';
 
-export interface AdminServerOptions {
+export interface AdminServerOptions extends ProcessFacts {
   readonly replica: Pick<ReplicaApi, 'status'>;
   readonly admin: ReplicaAdmin;
   readonly metrics: Exposition;
@@ -43,8 +43,6 @@ export interface AdminServerOptions {
   readonly contentChecks: ContentChecking;
   /** Takes a snapshot and answers with its slot: see `SnapshotTaker.request`. */
   readonly takeSnapshot: SnapshotTaking;
-  /** Of this program. */
-  readonly release: string;
   /** The host that other replicas use. */
   readonly host: string;
   readonly listenHost: string;
@@ -81,9 +79,9 @@ export class AdminServer {
 
   constructor(options: AdminServerOptions) {
     this.#options = options;
-    const { secrets, tls, observer, release, host } = options;
+    const { secrets, tls, observer, release, capacityOf, host } = options;
     const terms = { ownHost: host, hasSecret: secrets !== undefined, nameless: OPEN };
-    this.#console = new Console({ ...options.console, release, secrets, tls, observer });
+    this.#console = new Console({ ...options.console, release, capacityOf, secrets, tls, observer });
     this.#listener = new HttpListener(
       application((routes) => {
         routes.use(
@@ -135,22 +133,9 @@ export class AdminServer {
   }
 }
 
-function addRoutes(
-  routes: Express,
-  {
-    replica,
-    admin,
-    metrics,
-    log,
-    logger,
-    digests,
-    backups,
-    contentChecks,
-    takeSnapshot,
-    release,
-    observer,
-  }: AdminServerOptions,
-): void {
+function addRoutes(routes: Express, options: AdminServerOptions): void {
+  const { replica, admin, metrics, log, logger, digests, backups, contentChecks, takeSnapshot, observer } =
+    options;
   addMemberRoutes(routes, admin, observer);
   const onlyReads = onlyMethods('GET', 'HEAD');
   routes
@@ -164,12 +149,12 @@ function addRoutes(
     .route('/readyz')
     .get((request, response) => {
       const verbose = parseQuery(splitTarget(request.url).query, ['verbose']).has('verbose');
-      answerReadiness(replica, release, verbose, response);
+      answerReadiness(replica, options, verbose, response);
     })
     .all(onlyReads);
   routes
     .route('/v1/status')
-    .get((_request, response) => sendJson(response, 200, statusRecord(replica.status(), release)))
+    .get((_request, response) => sendJson(response, 200, statusRecord(replica.status(), options)))
     .all(onlyReads);
   routes
     .route('/v1/digests')
@@ -189,13 +174,13 @@ function addRoutes(
 
 function answerReadiness(
   replica: Pick<ReplicaApi, 'status'>,
-  release: string,
+  facts: ProcessFacts,
   verbose: boolean,
   response: Response,
 ): void {
   const status = replica.status();
   const { code, body } = readinessAnswer(status);
-  sendJson(response, code, verbose ? { ...body, status: statusRecord(status, release) } : body);
+  sendJson(response, code, verbose ? { ...body, status: statusRecord(status, facts) } : body);
 }
 
 function answerMetrics(page: MetricsPage, response: Response): void {

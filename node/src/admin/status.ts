@@ -1,4 +1,5 @@
 /** A replica's status as JSON: ids and ballots as people read them everywhere else. */
+import type { Capacity } from '../admin-api/capacity.ts';
 import { ballotText, replicaText } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
 
@@ -17,11 +18,18 @@ export function readinessAnswer({ ready, unreadyReasons }: ReplicaStatus): Probe
   return { code: ready ? 200 : 503, body: { ready, reasons: unreadyReasons } };
 }
 
-/**
- * What does not apply is null, so that every field is always there. `release` is the program's, of this
- * process.
- */
-export function statusRecord(status: ReplicaStatus, release: string): Record<string, unknown> {
+/** What the status needs from the process around the replica. */
+export interface ProcessFacts {
+  /** The release of this program. */
+  readonly release: string;
+  readonly capacityOf: (status: ReplicaStatus) => Capacity;
+}
+
+/** A field that does not apply is null. Only `writesRefused` is omitted instead. */
+export function statusRecord(
+  status: ReplicaStatus,
+  { release, capacityOf }: ProcessFacts,
+): Record<string, unknown> {
   return {
     release,
     version: status.version ?? null,
@@ -39,6 +47,7 @@ export function statusRecord(status: ReplicaStatus, release: string): Record<str
     databases: status.databases.map(({ index, keys, bytes }) => ({ db: index, keys, bytes })),
     dataBytes: status.data.bytes,
     dataQuotaBytes: status.data.quotaBytes,
+    ...capacityOf(status),
     managedSettings:
       status.data.managedSettings === undefined
         ? null

@@ -71,7 +71,9 @@ export type NoticeName =
   | 'stranger'
   | 'tls'
   | 'traces-lost'
-  | 'traces-variable-refused';
+  | 'traces-variable-refused'
+  | 'writes-refused'
+  | 'writes-resumed';
 
 export type ReplicaEvent =
   | ClientEvent

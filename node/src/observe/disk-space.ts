@@ -13,11 +13,18 @@ export class DiskSpace {
   readonly #statfs: (directory: string) => Promise<StatsFs>;
   /** One at a time: each that hangs takes a thread of the few that all files of the process share. */
   #underWay: Promise<StatsFs | undefined> | undefined;
+  #latest: StatsFs | undefined;
 
   /** `ask` as `statfs`. */
   constructor(directory: string, ask: (directory: string) => Promise<StatsFs> = statfs) {
     this.#directory = directory;
     this.#statfs = ask;
+  }
+
+  /** The latest answer, or zeros before the first. Space that is reserved for root counts as used. */
+  get usage(): { readonly diskUsedBytes: number; readonly diskTotalBytes: number } {
+    const { blocks = 0, bavail = 0, bsize = 0 } = this.#latest ?? {};
+    return { diskUsedBytes: (blocks - bavail) * bsize, diskTotalBytes: blocks * bsize };
   }
 
   /** Undefined when the disk does not say, or not in time. */
@@ -34,7 +41,8 @@ export class DiskSpace {
 
   async #begin(): Promise<StatsFs | undefined> {
     try {
-      return await this.#statfs(this.#directory);
+      this.#latest = await this.#statfs(this.#directory);
+      return this.#latest;
     } catch {
       // The file system does not report it: the metrics are omitted.
       return undefined;

@@ -61,6 +61,8 @@ export const LINE_LEVELS = {
   tls: 'info',
   'traces-lost': 'warn',
   'traces-variable-refused': 'warn',
+  'writes-refused': 'warn',
+  'writes-resumed': 'info',
 
   'refused-access': 'debug',
   'client-opened': 'debug',

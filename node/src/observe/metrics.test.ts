@@ -5,6 +5,7 @@ import path from 'node:path';
 import { totalmem } from 'node:os';
 import { test } from 'node:test';
 import { SELF, StoreReplica } from '../replica/testing/store-replica.ts';
+import { DiskSpace } from './disk-space.ts';
 import { DigestCheckpoints } from './digest-checkpoints.ts';
 import { memoryLimitBytes, youngBytes } from './process-gauges.ts';
 import { type MetricSources, ReplicaMetrics } from './metrics.ts';
@@ -31,7 +32,7 @@ function newMetrics(changes: Partial<MetricSources> = {}): ReplicaMetrics {
       eventsSent: 9,
       ended: { compacted: 1, slow: 4, closing: 0, 'too-many': 0 },
     }),
-    directory: import.meta.dirname,
+    diskSpace: new DiskSpace(import.meta.dirname),
     certificateEndMs: () => 1_800_000_000_000,
     digests: new DigestCheckpoints(),
     ...changes,
@@ -129,7 +130,10 @@ test("the memory limit of a process is its container's, or the machine's if the 
 });
 
 test('without TLS there is no metric for the certificate, and none for a disk that does not answer', async () => {
-  const metrics = newMetrics({ directory: '/no/such/directory', certificateEndMs: () => undefined });
+  const metrics = newMetrics({
+    diskSpace: new DiskSpace('/no/such/directory'),
+    certificateEndMs: () => undefined,
+  });
   const samples = await scrape(metrics);
   assert.equal(samples.has('paxoskv_certificate_expiry_timestamp_seconds'), false);
   assert.equal(samples.has('paxoskv_disk_free_bytes'), false);

@@ -6,11 +6,11 @@ import type { StatsFs } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client';
-import { DiskSpace } from './disk-space.ts';
+import type { DiskSpace } from './disk-space.ts';
 
 export interface MachineSources {
-  /** Where the log and the snapshots live. */
-  readonly directory: string;
+  /** The file system of the log and the snapshots. */
+  readonly diskSpace: DiskSpace;
   /** The value of `--memory-limit`, if it is given. */
   readonly memoryLimitBytes?: number | undefined;
   /** How long the log's present write has taken; 0 while there is none. */
@@ -39,7 +39,7 @@ const EVENT_LOOP_SAMPLE_MS = 20;
 export function registerMachineGauges(registry: Registry, sources: MachineSources): void {
   const registers = [registry];
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: EVENT_LOOP_SAMPLE_MS });
-  registerDiskGauges(registry, sources.directory);
+  registerDiskGauges(registry, sources.diskSpace);
   const write: Gauge = new Gauge({
     name: 'paxoskv_log_write_under_way_seconds',
     help: 'Time that the current write to the log has taken so far; 0 without one',
@@ -96,8 +96,7 @@ export function memoryLimitBytes(configuredBytes = Infinity): number {
   return Math.min(configuredBytes, process.constrainedMemory() || Infinity, totalmem());
 }
 
-function registerDiskGauges(registry: Registry, directory: string): void {
-  const space = new DiskSpace(directory);
+function registerDiskGauges(registry: Registry, space: DiskSpace): void {
   const gauge = (name: string, help: string, bytesOf: (fileSystem: StatsFs) => number): void => {
     const made: Gauge = new Gauge({
       name,

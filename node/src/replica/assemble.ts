@@ -343,8 +343,8 @@ function buildClientService(
   turn: Turn,
   parts: Base & Membership & RequestPaths & StateKeeping,
 ): ClientService {
-  const { self, clock, random, observe, links, applier, pendingWrites } = options;
-  const statusReporter = new StatusReporter({ ...parts, self, clock, links, applier, log: options.log });
+  const { self, clock, random, observe, links, log, applier, pendingWrites, memoryPressure } = options;
+  const statusReporter = new StatusReporter({ ...parts, self, clock, links, applier, log, memoryPressure });
   return new ClientService({
     ...parts,
     clock,

@@ -150,11 +150,27 @@ export interface DataStatus {
   readonly configuredQuotaBytes: number;
   /** The data size that the smallest member can hold, or 0 until the cluster has agreed on it. */
   readonly safeQuotaBytes: number;
+  /** False while the cluster is exempt from the safe quota, as after an upgrade. */
+  readonly isBudgetEnforced: boolean;
   /** The values of the settings that the operator manages. Undefined before cluster version 4. */
   readonly managedSettings: ReadonlyMap<string, string> | undefined;
   /** True while the leader's disk is full. Commands that would grow the data are then refused. */
   readonly diskFull: boolean;
 }
+
+/** A database that is above its own quota, and has no key to evict. */
+export interface FullDatabase {
+  readonly index: number;
+  readonly bytes: number;
+  readonly quotaBytes: number;
+}
+
+/** The reason why a replica refuses writes that add data. */
+export type WriteRefusal =
+  /** `members` are those whose disks this replica knows to be full. */
+  | { readonly cause: 'disk'; readonly members: readonly ReplicaId[] }
+  | { readonly cause: 'quota' | 'memory' }
+  | { readonly cause: 'databaseQuota'; readonly databases: readonly FullDatabase[] };
 
 export interface DatabaseStatus {
   readonly index: number;
@@ -216,6 +232,8 @@ export interface ReplicaStatus {
   /** The keys that this process has evicted. */
   readonly evictedKeys: number;
   readonly data: DataStatus;
+  /** Set while this replica refuses writes that add data for lack of room. */
+  readonly refusal?: WriteRefusal | undefined;
   /** The memory that the cluster allows one script, and the most that this replica could allow. */
   readonly scriptMemory: { readonly budgetBytes: number; readonly affordableBytes: number };
   /**

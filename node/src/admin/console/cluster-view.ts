@@ -2,6 +2,7 @@
  * The whole cluster, put together from the status of the replica that serves the console and those of the
  * other members.
  */
+import { adminAddressText, memberName } from '../../admin-api/member-name.ts';
 import { compareBallotTexts, type MemberStatus } from '../../admin-api/replica-status.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { OutageDurations } from './outage-timers.ts';
@@ -124,7 +125,6 @@ function replicaView(
   asked: ReadonlyMap<string, Asked>,
   leading: ConsoleStatus | undefined,
 ): ReplicaView {
-  const { host, adminPort } = member.addresses;
   const isHere = member.id === here.id;
   const answer: Asked = isHere
     ? { kind: 'answer', status: here }
@@ -137,8 +137,8 @@ function replicaView(
   const atLeader = leading?.members.find(({ id }) => id === member.id);
   const facts = {
     id: member.id,
-    name: nameOf(host, adminPort),
-    address: addressText(host, adminPort),
+    name: memberName(member.addresses),
+    address: adminAddressText(member.addresses),
     voter: member.voter,
     isHere,
     state,
@@ -164,14 +164,4 @@ function otherOwner({ id, cluster = '' }: ConsoleStatus, isElsewhere: boolean): 
   return isElsewhere
     ? `a member of another cluster, ${id} of ${cluster.slice(0, 8)}, answers at its address`
     : `another replica, ${id}, answers at its address`;
-}
-
-function addressText(host: string, port: number): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
-}
-
-/** The first part of a host's name. Of addresses only the port may tell the replicas of one machine apart. */
-function nameOf(host: string, adminPort: number): string {
-  const isAddress = host.includes(':') || /^[\d.]+$/.test(host) || host === 'localhost';
-  return isAddress ? addressText(host, adminPort) : (host.split('.')[0] ?? host);
 }

@@ -5,7 +5,7 @@
 import { ResponseFields } from '../../admin-api/response-fields.ts';
 import { parseReplicaStatus, type ReplicaStatus } from '../../admin-api/replica-status.ts';
 import type { DataStatus, ReplicaStatus as OwnStatus } from '../../replica/replica-api.ts';
-import { statusRecord } from '../status.ts';
+import { type ProcessFacts, statusRecord } from '../status.ts';
 import type { Latencies, Latency } from './latency-meter.ts';
 import type { RecentEvent } from './recent-events.ts';
 
@@ -22,15 +22,13 @@ export interface ConsoleStatus extends ReplicaStatus {
   readonly recentEvents: readonly RecentEvent[];
 }
 
-export type ConsoleFigures = Pick<
-  ConsoleStatus,
-  'release' | 'latencies' | 'writeUnderWayMs' | 'recentEvents'
->;
+export type ConsoleFigures = ProcessFacts &
+  Pick<ConsoleStatus, 'latencies' | 'writeUnderWayMs' | 'recentEvents'>;
 
 /** The JSON object that `parseConsoleStatus` reads. */
 export function consoleStatusRecord(status: OwnStatus, figures: ConsoleFigures): Record<string, unknown> {
   return {
-    ...statusRecord(status, figures.release),
+    ...statusRecord(status, figures),
     data: status.data,
     latencies: figures.latencies ?? null,
     writeUnderWayMs: figures.writeUnderWayMs,

@@ -168,7 +168,13 @@ const NEWER = 0xa1d;
 /** What a follower answers at `/console/self`. */
 function statusText(id: number, changes: object = {}): string {
   const status = { ...new StoreReplica('later').status(), id, role: 'follower' } as const;
-  const figures = { release: '0.1.0', latencies: undefined, writeUnderWayMs: 0, recentEvents: [] };
+  const figures = {
+    capacityOf: () => ({}),
+    release: '0.1.0',
+    latencies: undefined,
+    writeUnderWayMs: 0,
+    recentEvents: [],
+  };
   return JSON.stringify({ ...consoleStatusRecord(status, figures), ...changes });
 }
 

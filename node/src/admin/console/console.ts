@@ -13,6 +13,7 @@ import { guard } from '../../http/transport/authorization.ts';
 import { onlyMethods } from '../../http/transport/routes.ts';
 import type { LatencyCounts } from '../../observe/histogram.ts';
 import type { Tls } from '../../tls/tls.ts';
+import type { ProcessFacts } from '../status.ts';
 import type { RecentEvents } from './recent-events.ts';
 import { KeyAccess, type KeyAccessOptions } from './key-access.ts';
 import { LatencyMeter } from './latency-meter.ts';
@@ -31,8 +32,8 @@ export interface ConsoleParts extends Pick<
   readonly recentEvents: RecentEvents;
 }
 
-export interface ConsoleOptions extends ConsoleParts, Pick<KeyAccessOptions, 'secrets' | 'observer'> {
-  readonly release: string;
+export interface ConsoleOptions
+  extends ConsoleParts, ProcessFacts, Pick<KeyAccessOptions, 'secrets' | 'observer'> {
   readonly tls: Tls | undefined;
 }
 
@@ -97,9 +98,10 @@ export class Console {
   }
 
   #record(): Record<string, unknown> {
-    const { replica, release, recentEvents, writeUnderWayMs } = this.#options;
+    const { replica, release, capacityOf, recentEvents, writeUnderWayMs } = this.#options;
     return consoleStatusRecord(replica.status(), {
       release,
+      capacityOf,
       latencies: this.#meter.latest(),
       writeUnderWayMs: writeUnderWayMs(),
       recentEvents: recentEvents.latest,

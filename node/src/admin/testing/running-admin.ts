@@ -31,6 +31,7 @@ export async function runningAdmin(
     contentChecks: { request: (begun) => begun(7), status: () => ({ applied: 7, checks: [] }) },
     takeSnapshot: (done) => done(undefined, 7),
     release: '0.1.0',
+    capacityOf: () => ({}),
     host: HOST,
     listenHost: HOST,
     listenPort: 0,

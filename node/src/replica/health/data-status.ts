@@ -1,6 +1,11 @@
 /** Reports the size of the data and the limits on its growth. */
 import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
-import { configuredQuotaBytes, effectiveQuotaBytes, loggedSafeQuota } from '../../kv/state/safe-quota.ts';
+import {
+  configuredQuotaBytes,
+  effectiveQuotaBytes,
+  isExemptFromBudget,
+  loggedSafeQuota,
+} from '../../kv/state/safe-quota.ts';
 import type { Store } from '../../kv/store.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { DatabaseStatus, DataStatus, ReplicaStatus } from '../replica-api.ts';
@@ -12,6 +17,7 @@ export function dataStatus({ state, quota }: Store): DataStatus {
     quotaBytes: effectiveQuotaBytes(state),
     configuredQuotaBytes: configuredQuotaBytes(state),
     safeQuotaBytes: loggedSafeQuota(state)?.bytes ?? 0,
+    isBudgetEnforced: !isExemptFromBudget(state),
     managedSettings:
       state.agreedVersion < SINCE.evictionSettings ? undefined : managedSettingsOf(state.definitions),
     diskFull: state.growth.diskFull,

@@ -37,21 +37,21 @@ test('growth waits when those that have space are no quorum, for as long as they
   assert.equal(monitor.full, false);
 });
 
-test('a replica whose disk is full tells the leader, once in a while', () => {
-  const { replica, sent, monitor } = monitorUnderTest(true);
-  monitor.review(0);
-  assert.deepEqual(sent, []);
-  replica.hear(B, {
-    kind: 'heartbeat',
-    ballot: ballot(1, B),
-    from: 2,
-    chosen: 1,
-    round: 1,
-    leaseMs: 0,
-  });
-  for (const nowMs of [SPACE_RETRY_MS, SPACE_RETRY_MS + 10, 2 * SPACE_RETRY_MS]) monitor.review(nowMs);
-  assert.deepEqual(sent, [`${B} full`, `${B} full`]);
+test('a replica whose disk is full tells its peers, once in a while', () => {
+  const { sent, monitor } = monitorUnderTest(true);
+  for (const nowMs of [0, 10, SPACE_RETRY_MS]) monitor.review(nowMs);
+  assert.deepEqual(sent, [`${B} full`, `${C} full`, `${B} full`, `${C} full`]);
   assert.equal(monitor.full, true);
+});
+
+test('full disks block a cluster without a leader if the others are no quorum, and a follower trusts its leader', () => {
+  const { replica, monitor } = monitorUnderTest(true);
+  monitor.review(0);
+  assert.deepEqual([monitor.blocksCluster, monitor.fullMembers], [false, [A]]);
+  monitor.notePeerFull(C);
+  assert.deepEqual([monitor.blocksCluster, monitor.fullMembers], [true, [A, C]]);
+  replica.hear(B, { kind: 'heartbeat', ballot: ballot(1, B), from: 2, chosen: 1, round: 1, leaseMs: 0 });
+  assert.equal(monitor.blocksCluster, false);
 });
 
 test('while too much waits for the disk, a replica takes in and requests nothing that it must write', () => {

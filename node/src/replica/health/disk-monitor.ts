@@ -1,9 +1,10 @@
 /**
  * Handles a full or slow disk.
  *
- * While its disk is full, a replica periodically checks for space and reports the condition to the leader. A
+ * While its disk is full, a replica periodically checks for space and reports the condition to its peers. A
  * leader with a full disk refuses commands that grow the data. It does the same when the replicas that have
- * space are not a quorum, so that only deletes use what is left in the log segments of the others.
+ * space are not a quorum, so that only deletes use what is left in the log segments of the others. Followers
+ * use the reports to name the full disks in their status.
  *
  * While the disk is slow, the other replicas continue, and everything that they choose would accumulate in
  * memory here. So messages that carry entries are dropped as if they were lost, and their senders retry.
@@ -67,21 +68,43 @@ export class DiskMonitor implements LogSpace {
     if (nowMs - this.#retriedAtMs < SPACE_RETRY_MS) return;
     this.#retriedAtMs = nowMs;
     log.retrySpace();
-    const { configurations, leader } = this.#core;
-    if (leader === undefined || leader === self || configurations.version < SINCE.fullDisks) return;
-    this.#outbox.send(leader, { kind: 'full' });
+    if (this.#core.configurations.version < SINCE.fullDisks) return;
+    for (const id of this.#members) if (id !== self) this.#outbox.send(id, { kind: 'full' });
   }
 
   /** True while only deletes may be proposed: the disk of the leader is full, or those of too many others. */
   get full(): boolean {
-    if (this.#options.log.full) return true;
-    if (this.#reportedAtMs.size === 0) return false;
+    return this.#options.log.full || this.#lacksQuorumWithSpace;
+  }
+
+  /**
+   * True while full disks stop writes, whether or not the log says so. If too many disks cannot be written at
+   * all, the cluster can neither record that nor elect a leader. A follower relies on its leader's decision.
+   */
+  get blocksCluster(): boolean {
+    const { role, leader } = this.#core;
+    return role === 'leader' ? this.full : leader === undefined && this.#lacksQuorumWithSpace;
+  }
+
+  /** The members whose disks are known to be full, which may include this replica. */
+  get fullMembers(): ReplicaId[] {
+    return this.#members.filter((id) => this.#isFull(id));
+  }
+
+  get #lacksQuorumWithSpace(): boolean {
+    if (this.#reportedAtMs.size === 0 && !this.#options.log.full) return false;
     const { configurations, chosen } = this.#core;
-    const { members } = configurations.at(chosen + 1);
-    const withSpace = members.filter(
-      ({ id }) => this.#nowMs - (this.#reportedAtMs.get(id) ?? -REPORT_TTL_MS) >= REPORT_TTL_MS,
-    );
-    return !configurations.isQuorumFrom(chosen + 1, new Set(withSpace.map(({ id }) => id)));
+    const withSpace = new Set(this.#members.filter((id) => !this.#isFull(id)));
+    return configurations.known && !configurations.isQuorumFrom(chosen + 1, withSpace);
+  }
+
+  get #members(): ReplicaId[] {
+    return this.#core.configurations.membersFrom(this.#core.chosen + 1).map(({ id }) => id);
+  }
+
+  #isFull(member: ReplicaId): boolean {
+    if (member === this.#options.self) return this.#options.log.full;
+    return this.#nowMs - (this.#reportedAtMs.get(member) ?? -Infinity) < REPORT_TTL_MS;
   }
 
   get exhausted(): boolean {

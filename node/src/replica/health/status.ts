@@ -1,5 +1,6 @@
 /** Collects the status of a replica from its parts, for `INFO`, the metrics and the admin port. */
 import type { Links } from '../../link/links.ts';
+import type { MemoryPressure } from '../../memory/pressure.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
@@ -11,10 +12,12 @@ import type { PeerRegistry } from '../peers/peer-registry.ts';
 import type { PeerStatus, ReplicaDetails, ReplicaStatus } from '../replica-api.ts';
 import type { Clock } from '../time/clock.ts';
 import type { WriteAdmission } from '../writes/write-admission.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
 import type { Drain } from './drain.ts';
 import type { ReadonlyLifecycle } from './lifecycle.ts';
 import { dataStatus, keyCounts } from './data-status.ts';
 import type { Readiness } from './readiness.ts';
+import { writeRefusal } from './write-refusal.ts';
 
 export interface StatusSources {
   readonly self: ReplicaId;
@@ -32,6 +35,8 @@ export interface StatusSources {
   readonly lifecycle: ReadonlyLifecycle;
   readonly drain: Pick<Drain, 'reasons'>;
   readonly readiness: Readiness;
+  readonly disk: DiskMonitor;
+  readonly memoryPressure: MemoryPressure;
 }
 
 export class StatusReporter {
@@ -92,6 +97,7 @@ function statusOf(
     revision: store.state.revision,
     ...keyCounts(store),
     data: dataStatus(store),
+    refusal: writeRefusal(store, sources.disk, sources.memoryPressure),
     scriptMemory: {
       budgetBytes: store.units.memoryBudgetBytes,
       affordableBytes: store.scripts.host.affordableBytes,

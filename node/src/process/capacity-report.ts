@@ -1,0 +1,90 @@
+/** Combines the status of the replica with measurements of its machine, for the admin port and the log. */
+import type { Capacity, WritesRefused } from '../admin-api/capacity.ts';
+import { memberName } from '../admin-api/member-name.ts';
+import { bytesText } from '../cli/output.ts';
+import { type ReplicaId, replicaText } from '../paxos/ballot.ts';
+import type { DataStatus, FullDatabase, ReplicaStatus } from '../replica/replica-api.ts';
+
+export interface MachineUsage {
+  readonly memoryBytes: number;
+  readonly memoryLimitBytes: number;
+  readonly diskUsedBytes: number;
+  readonly diskTotalBytes: number;
+}
+
+type Status = Pick<ReplicaStatus, 'id' | 'members' | 'data' | 'refusal'>;
+
+/** A message names at most this many databases, so that it fits into a condition or a line of the log. */
+const NAMED_DATABASES_MAX = 3;
+const REFUSED = 'Writes that add data are refused';
+const LIST = new Intl.ListFormat('en-GB');
+
+export function capacityReport(status: Status, machine: MachineUsage): Capacity {
+  const { bytes: dataBytes, safeQuotaBytes, configuredQuotaBytes, isBudgetEnforced } = status.data;
+  const usage = {
+    dataBytes,
+    safeQuotaBytes,
+    configuredQuotaBytes,
+    budgetEnforced: isBudgetEnforced,
+    ...machine,
+  };
+  const writesRefused = describeRefusal(status, machine);
+  return writesRefused === undefined ? { usage } : { usage, writesRefused };
+}
+
+function describeRefusal(status: Status, machine: MachineUsage): WritesRefused | undefined {
+  const { refusal } = status;
+  switch (refusal?.cause) {
+    case undefined:
+      return undefined;
+    case 'disk':
+      return { cause: 'disk', message: diskMessage(status, refusal.members, machine) };
+    case 'quota':
+      return { cause: 'quota', message: quotaMessage(status.data) };
+    case 'databaseQuota':
+      return { cause: 'quota', message: databasesMessage(refusal.databases) };
+    case 'memory': {
+      const used = `${bytesText(machine.memoryBytes)} of its memory limit of ${bytesText(machine.memoryLimitBytes)}`;
+      return {
+        cause: 'memory',
+        message: `${REFUSED} by ${nameOf(status, status.id)}, because it uses ${used}.`,
+      };
+    }
+  }
+}
+
+/** A replica knows the figures of its own disk only. A member of an older release tells only its leader. */
+function diskMessage(status: Status, members: readonly ReplicaId[], machine: MachineUsage): string {
+  const { diskUsedBytes, diskTotalBytes } = machine;
+  const names = members.map((id) =>
+    id === status.id && diskTotalBytes > 0
+      ? `${nameOf(status, id)} (${bytesText(diskUsedBytes)} of ${bytesText(diskTotalBytes)} used)`
+      : nameOf(status, id),
+  );
+  const owners = names.length === 0 ? 'the leader, or of too many followers,' : LIST.format(names);
+  const subject = names.length > 1 ? `the disks of ${owners} have` : `the disk of ${owners} has`;
+  return `${REFUSED}, because ${subject} no room for more log beside the space that is reserved for a snapshot of ${bytesText(status.data.bytes)} of data.`;
+}
+
+function quotaMessage({ bytes, quotaBytes, configuredQuotaBytes }: DataStatus): string {
+  const quota =
+    quotaBytes === configuredQuotaBytes
+      ? `the configured quota of ${bytesText(quotaBytes)}`
+      : `the quota of ${bytesText(quotaBytes)} that the memory limit of the smallest member allows`;
+  return `${REFUSED}, because the data (${bytesText(bytes)}) has reached ${quota}, and no key can be evicted.`;
+}
+
+function databasesMessage(databases: readonly FullDatabase[]): string {
+  const names = databases
+    .slice(0, NAMED_DATABASES_MAX)
+    .map(({ index, bytes, quotaBytes }) => `${index} (${bytesText(bytes)} of ${bytesText(quotaBytes)})`);
+  if (databases.length > names.length) names.push(`${databases.length - names.length} more`);
+  return databases.length === 1
+    ? `${REFUSED} in database ${LIST.format(names)}, because it has reached its own quota, and no key can be evicted.`
+    : `${REFUSED} in databases ${LIST.format(names)}, because they have reached their own quotas, and no key can be evicted.`;
+}
+
+function nameOf({ members }: Status, id: ReplicaId): string {
+  const member = members.find((each) => each.id === id);
+  return member === undefined ? `replica ${replicaText(id)}` : memberName(member.addresses);
+}

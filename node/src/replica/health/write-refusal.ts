@@ -1,0 +1,28 @@
+/** Tells why this replica would refuse a write that adds data, in the order in which a write is checked. */
+import { databaseQuotaBytes } from '../../kv/state/eviction-settings.ts';
+import type { Store } from '../../kv/store.ts';
+import type { MemoryPressure } from '../../memory/pressure.ts';
+import type { WriteRefusal } from '../replica-api.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
+
+export function writeRefusal(
+  { state, quota, databases }: Store,
+  disk: Pick<DiskMonitor, 'blocksCluster' | 'fullMembers'>,
+  memory: Pick<MemoryPressure, 'isCritical'>,
+): WriteRefusal | undefined {
+  if (state.growth.diskFull || disk.blocksCluster) return { cause: 'disk', members: disk.fullMembers };
+  if (quota.refusal !== undefined) return { cause: 'quota' };
+  if (memory.isCritical) return { cause: 'memory' };
+  const full = quota.fullDatabases;
+  if (full === undefined) return undefined;
+  return {
+    cause: 'databaseQuota',
+    databases: [...full]
+      .toSorted((a, b) => a - b)
+      .map((index) => ({
+        index,
+        bytes: databases.find(index)?.storage.usedBytes ?? 0,
+        quotaBytes: databaseQuotaBytes(state.definitions, index),
+      })),
+  };
+}
