@@ -6,7 +6,7 @@ import { type IncomingMessage, request, type ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
-import { buffer, text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
 import { type Destination, MissingFile } from '../../node/ctl/archive/destination.ts';
 import { inOrder } from '../../node/ctl/archive/in-order.ts';
@@ -146,32 +146,18 @@ test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async
     const file = path.join(directory, 'credentials');
     const lines = Object.entries(keys).map(([name, value]) => `${name.toLowerCase()} = ${value}`);
     writeFileSync(file, ['[default]', 'aws_access_key_id=other', '[ours]', ...lines].join('\r\n'));
-    const shared = { AWS_ENDPOINT_URL: endpoint, AWS_SHARED_CREDENTIALS_FILE: file, AWS_PROFILE: 'ours' };
-    assert.deepEqual(await destinationAt(root, shared).list('none/'), []);
+    const environment = {
+      AWS_ENDPOINT_URL: endpoint,
+      AWS_SHARED_CREDENTIALS_FILE: file,
+      AWS_PROFILE: 'ours',
+    };
+    const { error } = await paxosctl(['archive', 'list', '--from', `${root}/none`], { environment });
+    assert.match(error, /has no backup/);
   });
 
-  await t.test('exchanges a web identity for a session, and again before that expires', async () => {
-    const file = path.join(archiveDirectory(), 'token');
-    const sessions: unknown[] = [];
-    const standIn = await proxy(t, endpoint, async (incoming, response) => {
-      const token = new URLSearchParams(await text(incoming)).get('WebIdentityToken');
-      if (token === null) sessions.push(incoming.headers['x-amz-security-token']);
-      const expiration = new Date(Date.now() + (token === 'brief' ? 60_000 : 3_600_000)).toISOString();
-      response.end(
-        `<AccessKeyId>a</AccessKeyId><SecretAccessKey>b</SecretAccessKey><SessionToken>${token}</SessionToken><Expiration>${expiration}</Expiration>`,
-      );
-    });
-    const destination = destinationAt(root, {
-      ...standIn,
-      AWS_WEB_IDENTITY_TOKEN_FILE: file,
-      AWS_ROLE_ARN: 'role',
-    });
-    for (const token of ['brief', 'long', 'unused']) {
-      writeFileSync(file, token);
-      await destination.remove('file');
-    }
-    assert.deepEqual(sessions, ['brief', 'long', 'long']);
-  });
+  await t.test('encrypts small and large files on request', () =>
+    keepsFilesWhole(destinationAt(`${root}/encrypted`, direct, '--s3-sse', 'AES256')),
+  );
 
   await t.test('a backup counts only if it reads back whole, and an outage loses nothing', async (own) => {
     let state: 'garbling' | 'down' | 'well' = 'garbling';

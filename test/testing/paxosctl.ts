@@ -129,7 +129,11 @@ export function jsonOf(said: Said): unknown {
 
 /** A developer's own settings are none of a test's. */
 export function withoutOurs(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => !/^(?:PAXOSCTL|AWS)_/.test(name)));
+  const others = Object.entries(environment).filter(
+    ([name]) => !/^(?:PAXOSCTL_|AWS_|https?_proxy$)/i.test(name),
+  );
+  // Without keys, the AWS SDK would ask the metadata service of this machine.
+  return { ...Object.fromEntries(others), AWS_EC2_METADATA_DISABLED: 'true' };
 }
 
 /** The options that give restored replicas the ports of a local cluster. */

@@ -8,7 +8,10 @@ import { type FileName, readTls } from '../client/access-files.ts';
 import type { Destination } from './destination.ts';
 import { DirectoryDestination } from './directory-destination.ts';
 import { Bucket, type BucketAddress } from './s3/bucket.ts';
-import { CredentialSource, type Environment } from './s3/credentials.ts';
+import { CredentialSource } from './s3/credentials.ts';
+import { ENCRYPTION_OPTIONS, encryptionHeaders } from './s3/encryption.ts';
+import { type Environment, variable, withoutKeys } from './s3/environment.ts';
+import { Proxies } from './s3/proxies.ts';
 import { S3Destination } from './s3/s3-destination.ts';
 import { Transport } from './s3/transport.ts';
 
@@ -37,6 +40,8 @@ export function destinationOf(
   if (text !== '' && text !== '-' && !/^\w+:/.test(text)) {
     if (statSync(text, { throwIfNoEntry: false })?.isDirectory() === false)
       throw new InvalidInput(`--${option}`, text, 'must be s3://BUCKET/PREFIX or a directory, not a file');
+    if (ENCRYPTION_OPTIONS.some(({ name }) => line.has(name)))
+      throw new InvalidInput(`--${option}`, text, 'must be s3://BUCKET/PREFIX if --s3-sse is given');
     return new DirectoryDestination(text, signal);
   }
   const [, name, prefix = ''] = S3_URL.exec(text) ?? [];
@@ -49,19 +54,14 @@ export function destinationOf(
   const authority = given(line, 's3-ca-file') ?? variable(environment, 'AWS_CA_BUNDLE');
   // Each request under way listens to it.
   setMaxListeners(0, signal);
-  const transport = new Transport(readTls({ authority, certificate: undefined, key: undefined }), signal);
-  const stsEndpoint = endpointUrl(
-    variable(environment, 'AWS_ENDPOINT_URL_STS', 'AWS_ENDPOINT_URL'),
-    'sts',
-    address.region,
-  );
-  const credentials = new CredentialSource(
-    { directory: line.text('s3-credentials-dir'), environment, stsEndpoint },
-    transport,
-  );
+  const tls = readTls({ authority, certificate: undefined, key: undefined });
+  const transport = new Transport(tls, new Proxies(environment), signal);
+  const directory = line.text('s3-credentials-dir');
+  const credentials = new CredentialSource({ directory, environment, region: address.region, transport });
   return new S3Destination(
     new Bucket(address, credentials, transport),
     folders.map((folder) => `${folder}/`).join(''),
+    encryptionHeaders(line),
   );
 }
 
@@ -71,7 +71,7 @@ export function bucketAddress(name: string, line: CommandLine, environment: Envi
     throw new InvalidInput(named.field, named.value, 'must be a region such as eu-west-1');
   const region = named?.value ?? 'us-east-1';
   const own = given(line, 's3-endpoint') ?? variable(environment, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL');
-  const endpoint = endpointUrl(own, 's3', region);
+  const endpoint = endpointUrl(own, region);
   // The certificates of AWS cover no bucket with a dot in its name.
   const style =
     line.text('s3-addressing') ?? (own === undefined && /^[a-z0-9-]+$/.test(name) ? 'virtual' : 'path');
@@ -86,9 +86,9 @@ export function bucketAddress(name: string, line: CommandLine, environment: Envi
   return { name, endpoint, region, isPathStyle: style === 'path' };
 }
 
-function endpointUrl(own: FileName | undefined, service: string, region: string): URL {
+function endpointUrl(own: FileName | undefined, region: string): URL {
   if (own === undefined)
-    return new URL(`https://${service}.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`);
+    return new URL(`https://s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`);
   const url = URL.parse(own.value);
   if (url !== null && /^https?:$/.test(url.protocol)) return url;
   throw new InvalidInput(
@@ -98,21 +98,7 @@ function endpointUrl(own: FileName | undefined, service: string, region: string)
   );
 }
 
-/** Other tools take `KEY:SECRET@` in a URL, and errors end up in logs. */
-function withoutKeys(url: string): string {
-  return url.replace(/^(\w+:\/\/)?.*@/s, '$1***@');
-}
-
 function given(line: CommandLine, option: string): FileName | undefined {
   const value = line.text(option);
   return value === undefined ? undefined : { field: `--${option}`, value };
-}
-
-/** The first that is set. */
-function variable(environment: Environment, ...names: readonly string[]): FileName | undefined {
-  for (const name of names) {
-    const value = environment[name];
-    if (value !== undefined) return { field: `$${name}`, value };
-  }
-  return undefined;
 }

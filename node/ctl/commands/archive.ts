@@ -6,6 +6,7 @@ import { LOG_OPTIONS } from '../../src/logging/logging-options.ts';
 import { windowsOf } from '../archive/catalog.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { hasBackup, listArchives, type ListedArchive, windowsText } from '../archive/listed-archives.ts';
+import { ENCRYPTION_OPTIONS } from '../archive/s3/encryption.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { bytesText, tableOf } from '../../src/cli/output.ts';
@@ -30,6 +31,7 @@ export const ARCHIVE: Command = {
     { name: 'listen-host', value: 'ADDRESS', help: 'address of that server', fallback: '127.0.0.1' },
     { name: 'token-file', value: 'FILE', help: 'bearer token that a request for a backup needs' },
     ...S3_OPTIONS,
+    ...ENCRYPTION_OPTIONS,
     LOG_OPTIONS.format,
     LOG_OPTIONS.level,
   ],

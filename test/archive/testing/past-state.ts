@@ -5,8 +5,12 @@ import { destinationOf, S3_OPTIONS } from '../../../node/ctl/archive/destination
 import type { Destination } from '../../../node/ctl/archive/destination.ts';
 import { stateAt } from '../../../node/ctl/archive/point-in-time.ts';
 import type { RestoreTarget } from '../../../node/ctl/archive/restore-target.ts';
+import { ENCRYPTION_OPTIONS } from '../../../node/ctl/archive/s3/encryption.ts';
 import { CommandLine } from '../../../node/src/cli/command-line.ts';
 import { commandByName } from '../../../node/src/kv/execution/registry.ts';
+
+// Without keys, the AWS SDK would ask the metadata service of this machine.
+process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 
 export function destinationAt(
   url: string,
@@ -14,7 +18,7 @@ export function destinationAt(
   ...options: readonly string[]
 ): Destination {
   const line = new CommandLine(
-    [{ name: 'from', value: 'URL', help: '' }, ...S3_OPTIONS],
+    [{ name: 'from', value: 'URL', help: '' }, ...S3_OPTIONS, ...ENCRYPTION_OPTIONS],
     ['--from', url, ...options],
   );
   return destinationOf(line, 'from', new AbortController().signal, environment);

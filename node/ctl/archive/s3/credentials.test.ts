@@ -1,29 +1,172 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { temporaryDirectory } from '../../../src/storage/testing/temporary-directory.ts';
-import { CredentialSource, type Credentials, type Environment } from './credentials.ts';
-import type { Transport } from './transport.ts';
+import { Authority, withoutOpenssl } from '../../../src/tls/testing/certificates.ts';
+import { CredentialSource } from './credentials.ts';
+import { Proxies } from './proxies.ts';
+import { type Received, startProxy, startServer } from './testing/loopback-servers.ts';
+import { Transport } from './transport.ts';
 
-/** Keys from a file or the environment need no request. */
-function keysIn(environment: Environment): Promise<Credentials> {
-  const places = { directory: undefined, environment, stsEndpoint: new URL('http://127.0.0.1') };
-  return new CredentialSource(places, {} as Transport).current();
+const ROLE = 'arn:aws:iam::123456789012:role/backups';
+const inMinutes = (minutes: number): string => new Date(Date.now() + minutes * 60_000).toISOString();
+
+/** The SDK reads the variables of the process. It must find neither this machine's keys nor its metadata. */
+function sourceWith(t: TestContext, variables: Record<string, string>, ca?: Buffer): CredentialSource {
+  const before = process.env;
+  const home = temporaryDirectory(t, 'home');
+  const environment = { ...variables, HOME: home, AWS_EC2_METADATA_DISABLED: 'true' };
+  process.env = environment;
+  t.after(() => (process.env = before));
+  const transport = new Transport(ca ? { ca } : {}, new Proxies(environment), new AbortController().signal);
+  return new CredentialSource({ directory: undefined, environment, region: 'eu-west-1', transport });
 }
 
-test('quotes around a key and a comment after it are named, without showing the key', async (t) => {
-  const file = path.join(temporaryDirectory(t, 'credentials'), 'credentials');
-  const withSecret = (secret: string): Promise<Credentials> => {
-    writeFileSync(file, `[default]\r\naws_access_key_id = id\r\naws_secret_access_key = ${secret}\r\n`);
-    return keysIn({ AWS_SHARED_CREDENTIALS_FILE: file });
-  };
-  for (const secret of ['"hush"', "'hush'", '“hush”'])
-    await assert.rejects(withSecret(secret), /^(?!.*hush).*has AWS_SECRET_ACCESS_KEY with quotes around it/);
-  await assert.rejects(withSecret('hush # for backups'), /^(?!.*hush).*with a comment after it/);
-  await assert.rejects(
-    keysIn({ AWS_ACCESS_KEY_ID: '"id"', AWS_SECRET_ACCESS_KEY: 'hush' }),
-    /the environment has AWS_ACCESS_KEY_ID with quotes/,
-  );
-  assert.equal((await withSecret('h"u#s;h')).secretAccessKey, 'h"u#s;h');
+function fileWith(t: TestContext, text: string): string {
+  const file = path.join(temporaryDirectory(t, 'credentials'), 'file');
+  writeFileSync(file, text);
+  return file;
+}
+
+const profile = (name: string, id: string, secret = 'hush'): string =>
+  `[${name}]\r\naws_access_key_id = ${id}\r\naws_secret_access_key = ${secret}\r\n`;
+
+/** The session has the name of the token. The token `brief` gets one that is about to expire. */
+function session({ body }: Received): string {
+  const form = new URLSearchParams(body.toString());
+  const [action, token] = [form.get('Action'), form.get('WebIdentityToken') ?? 'assumed'];
+  return `<${action}Response><${action}Result><Credentials><AccessKeyId>of-sts</AccessKeyId>
+    <SecretAccessKey>hush</SecretAccessKey><SessionToken>${token}</SessionToken>
+    <Expiration>${inMinutes(token === 'brief' ? 1 : 60)}</Expiration></Credentials></${action}Result></${action}Response>`;
+}
+
+const DENIED = {
+  status: 403,
+  body: '<ErrorResponse><Error><Code>AccessDenied</Code><Message>Not authorized</Message></Error></ErrorResponse>',
+};
+
+const ofContainer = ({ headers }: Received): string =>
+  JSON.stringify({
+    AccessKeyId: 'of-container',
+    SecretAccessKey: 'hush',
+    Token: headers.authorization ?? 'none',
+    Expiration: inMinutes(headers.authorization === 'brief' ? 1 : 60),
+  });
+
+const webIdentity = (tokenFile: string, url: string): Record<string, string> => ({
+  AWS_WEB_IDENTITY_TOKEN_FILE: tokenFile,
+  AWS_ROLE_ARN: ROLE,
+  AWS_ENDPOINT_URL_STS: url,
 });
+
+test('keys come from the environment, a web identity, a profile and a container, in this order', async (t) => {
+  const [sts, agent] = [await startServer(t, session), await startServer(t, ofContainer)];
+  const sources = [
+    { AWS_ACCESS_KEY_ID: 'of-environment', AWS_SECRET_ACCESS_KEY: 'hush' },
+    webIdentity(fileWith(t, 'token'), sts.url),
+    {
+      AWS_SHARED_CREDENTIALS_FILE: fileWith(t, profile('default', 'other') + profile('ours', 'of-profile')),
+      AWS_PROFILE: 'ours',
+    },
+    { AWS_CONTAINER_CREDENTIALS_FULL_URI: agent.url },
+  ];
+  const found: string[] = [];
+  for (const first of sources.keys())
+    found.push((await sourceWith(t, Object.assign({}, ...sources.slice(first))).current()).accessKeyId);
+  assert.deepEqual(found, ['of-environment', 'of-sts', 'of-profile', 'of-container']);
+});
+
+test('a profile is read at each request, and quotes around a key are named without showing it', async (t) => {
+  const file = fileWith(t, '');
+  const source = sourceWith(t, { AWS_SHARED_CREDENTIALS_FILE: file });
+  const secretOf = async (secret: string): Promise<string> => {
+    writeFileSync(file, profile('default', 'id', secret));
+    return (await source.current()).secretAccessKey;
+  };
+  await assert.rejects(source.current(), { exitCode: 2, message: /no keys for S3: .*\[default\].*disabled/ });
+  assert.equal(await secretOf('h"u#s;h'), 'h"u#s;h');
+  assert.equal(await secretOf('hush # for backups'), 'hush');
+  for (const secret of ['"hush"', "'hush'", '“hush”'])
+    await assert.rejects(secretOf(secret), /^(?!.*hush).*has AWS_SECRET_ACCESS_KEY with quotes around it/);
+});
+
+test('incomplete settings are refused, and do not lead to another identity', async (t) => {
+  const agent = await startServer(t, ofContainer);
+  const refuses = (variables: Record<string, string>, message: RegExp): Promise<void> =>
+    assert.rejects(sourceWith(t, { ...variables, AWS_CONTAINER_CREDENTIALS_FULL_URI: agent.url }).current(), {
+      exitCode: 2,
+      message,
+    });
+  await refuses({ AWS_ACCESS_KEY_ID: 'id' }, /must have AWS_SECRET_ACCESS_KEY/);
+  await refuses({ AWS_ACCESS_KEY_ID: 'id # ours', AWS_SECRET_ACCESS_KEY: 'hush' }, /with a comment after it/);
+  await refuses({ AWS_WEB_IDENTITY_TOKEN_FILE: fileWith(t, 'token') }, /without AWS_ROLE_ARN/);
+  await refuses(webIdentity(`${fileWith(t, '')}-absent`, agent.url), /file-absent/);
+  await refuses({ AWS_PROFILE: 'misspelt' }, /profile misspelt/);
+});
+
+test('temporary keys are renewed before they expire, with the token that the file has then', async (t) => {
+  const [sts, agent] = [await startServer(t, session), await startServer(t, ofContainer)];
+  const file = fileWith(t, '');
+  const podIdentity = {
+    AWS_CONTAINER_CREDENTIALS_FULL_URI: agent.url,
+    AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: file,
+  };
+  for (const variables of [webIdentity(file, sts.url), podIdentity]) {
+    const source = sourceWith(t, variables);
+    const sessions: string[] = [];
+    for (const token of ['brief', 'long', 'unused']) {
+      writeFileSync(file, token);
+      const [keys] = await Promise.all([source.current(), source.current()]);
+      sessions.push(keys.sessionToken);
+    }
+    assert.deepEqual(sessions, ['brief', 'long', 'long']);
+  }
+  assert.deepEqual([sts.received.length, agent.received.length], [2, 2]);
+});
+
+test('a refusal of the token service is quoted, unless the last keys are still valid', async (t) => {
+  const sts = await startServer(t, (request, count) => (count === 2 ? session(request) : DENIED));
+  const source = sourceWith(t, webIdentity(fileWith(t, 'brief'), sts.url));
+  await assert.rejects(source.current(), { exitCode: 4, message: /AccessDenied \(Not authorized\)/ });
+  for (let times = 0; times < 3; times += 1) assert.equal((await source.current()).sessionToken, 'brief');
+  assert.equal(sts.received.length, 3);
+});
+
+test('a profile may assume a role, or run a program once', async (t) => {
+  const sts = await startServer(t, session);
+  const runs = fileWith(t, '');
+  const keys = fileWith(
+    t,
+    JSON.stringify({ Version: 1, AccessKeyId: 'of-program', SecretAccessKey: 'hush' }),
+  );
+  const config = `[profile role]\nrole_arn = ${ROLE}\nsource_profile = base\n${profile('profile base', 'of-base')}
+    [profile program]\ncredential_process = echo run >> ${runs}; /bin/cat ${keys}`;
+  const variables = { AWS_CONFIG_FILE: fileWith(t, config), AWS_ENDPOINT_URL_STS: sts.url };
+  assert.equal(
+    (await sourceWith(t, { ...variables, AWS_PROFILE: 'role' }).current()).sessionToken,
+    'assumed',
+  );
+  assert.match(sts.received[0]?.headers.authorization ?? '', /Credential=of-base\/\d+\/eu-west-1\/sts/);
+  const source = sourceWith(t, { ...variables, AWS_PROFILE: 'program' });
+  for (let times = 0; times < 2; times += 1) assert.equal((await source.current()).accessKeyId, 'of-program');
+  assert.equal(readFileSync(runs, 'utf8'), 'run\n');
+});
+
+test(
+  'the token service is reached through the proxy, a container directly',
+  { skip: withoutOpenssl },
+  async (t) => {
+    const authority = new Authority(t);
+    const [sts, agent] = [await startServer(t, session, authority), await startServer(t, ofContainer)];
+    const proxy = await startProxy(t, [sts, agent]);
+    const proxies = { HTTPS_PROXY: proxy.url, HTTP_PROXY: proxy.url };
+    await sourceWith(
+      t,
+      { ...proxies, ...webIdentity(fileWith(t, 'token'), sts.url) },
+      authority.pem,
+    ).current();
+    await sourceWith(t, { ...proxies, AWS_CONTAINER_CREDENTIALS_FULL_URI: agent.url }).current();
+    assert.deepEqual(proxy.requests, [`CONNECT ${new URL(sts.url).host}`]);
+  },
+);

@@ -1,15 +1,12 @@
 /**
- * Finds the keys for S3 where the tools of AWS look for them, except in the metadata of an instance. Files
- * are read at each request.
+ * Finds the keys for S3 in the order that `docs/backups.md` gives. Files are read at each request, unless
+ * the keys from them are temporary.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { EXIT } from '../../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../../src/cli/failure.ts';
-import type { Transport } from './transport.ts';
-import { textOf } from './xml.ts';
-
-export type Environment = Readonly<Record<string, string | undefined>>;
+import { type ProvidedKeys, providedKeys, type ProviderSettings } from './sdk-providers.ts';
 
 export interface Credentials {
   readonly accessKeyId: string;
@@ -18,70 +15,51 @@ export interface Credentials {
   readonly sessionToken: string;
 }
 
-export interface CredentialPlaces {
+export interface CredentialPlaces extends ProviderSettings {
   /** With a file for each variable. */
   readonly directory: string | undefined;
-  readonly environment: Environment;
-  readonly stsEndpoint: URL;
 }
 
 /** Before temporary keys expire. */
 const RENEW_MS = 5 * 60_000;
+/** Between attempts to renew keys that are still valid. */
+const RENEW_AGAIN_MS = 30_000;
 
 export class CredentialSource {
   readonly #places: CredentialPlaces;
-  readonly #transport: Transport;
-  #temporary: { readonly keys: Credentials; readonly expiresMs: number } | undefined;
+  #kept: ProvidedKeys | undefined;
+  #renewAtMs = 0;
+  /** Concurrent requests share it. */
+  #renewal: Promise<ProvidedKeys> | undefined;
 
-  constructor(places: CredentialPlaces, transport: Transport) {
+  constructor(places: CredentialPlaces) {
     this.#places = places;
-    this.#transport = transport;
   }
 
   /** Throws `CommandFailure` when there are none. */
   async current(): Promise<Credentials> {
     const { directory, environment } = this.#places;
     if (directory !== undefined) return keysOf(directory, (name) => textIn(path.join(directory, name)));
+    // The SDK would prefer AWS_PROFILE, and would ignore a key without its secret.
     if (environment['AWS_ACCESS_KEY_ID'] !== undefined)
       return keysOf('the environment', (name) => environment[name]);
-    const tokenFile = environment['AWS_WEB_IDENTITY_TOKEN_FILE'];
-    if (tokenFile !== undefined) return await this.#assumeRole(tokenFile);
-    const file =
-      environment['AWS_SHARED_CREDENTIALS_FILE'] ?? path.join(environment['HOME'] ?? '/', '.aws/credentials');
-    const profile = environment['AWS_PROFILE'] ?? 'default';
-    const section =
-      textIn(file)
-        .split(/^\s*\[/m)
-        .find((each) => each.startsWith(`${profile}]`)) ?? '';
-    return keysOf(
-      `the environment, or profile ${profile} of ${file},`,
-      (name) => new RegExp(`^\\s*${name}\\s*=(.*)`, 'im').exec(section)?.[1],
-    );
+    const { values } =
+      this.#kept !== undefined && Date.now() < this.#renewAtMs
+        ? this.#kept
+        : await (this.#renewal ??= this.#renew().finally(() => (this.#renewal = undefined)));
+    return keysOf(`profile ${environment['AWS_PROFILE'] ?? 'default'}`, (name) => values[name]);
   }
 
-  async #assumeRole(tokenFile: string): Promise<Credentials> {
-    if (this.#temporary !== undefined && Date.now() < this.#temporary.expiresMs - RENEW_MS)
-      return this.#temporary.keys;
-    const { environment, stsEndpoint: url } = this.#places;
-    const form = new URLSearchParams({
-      Action: 'AssumeRoleWithWebIdentity',
-      Version: '2011-06-15',
-      RoleArn: environment['AWS_ROLE_ARN'] ?? '',
-      RoleSessionName: environment['AWS_ROLE_SESSION_NAME'] ?? 'paxoskv',
-      WebIdentityToken: readFileSync(tokenFile, 'utf8').trim(),
-    });
-    const headers = { 'Content-Type': 'application/x-www-form-urlencoded' };
-    const answer = await this.#transport.send(() =>
-      Promise.resolve({ method: 'POST', url, headers, body: Buffer.from(form.toString()) }),
-    );
-    const xml = answer.body.toString();
-    const keys = {
-      accessKeyId: textOf(xml, 'AccessKeyId'),
-      secretAccessKey: textOf(xml, 'SecretAccessKey'),
-      sessionToken: textOf(xml, 'SessionToken'),
-    };
-    this.#temporary = { keys, expiresMs: Date.parse(textOf(xml, 'Expiration')) };
-    return keys;
+  async #renew(): Promise<ProvidedKeys> {
+    try {
+      this.#kept = await providedKeys(this.#places);
+      this.#renewAtMs = this.#kept.usableUntilMs - RENEW_MS;
+    } catch (error) {
+      // An outage of the token service is reported only when the keys have expired.
+      if (this.#kept === undefined || Date.now() >= this.#kept.usableUntilMs) throw error;
+      this.#renewAtMs = Math.min(Date.now() + RENEW_AGAIN_MS, this.#kept.usableUntilMs);
+    }
+    return this.#kept;
   }
 }
 

@@ -4,6 +4,7 @@
 import { CommandFailure, refused } from '../../../src/cli/failure.ts';
 import { type Chunks, type Destination, MissingFile } from '../destination.ts';
 import type { Bucket } from './bucket.ts';
+import { ENCRYPTION_HEADER } from './encryption.ts';
 import { elements, textOf } from './xml.ts';
 
 /** S3 requires 5 MiB at least. */
@@ -17,12 +18,14 @@ export class S3Destination implements Destination {
   readonly url: string;
   readonly #bucket: Bucket;
   readonly #prefix: string;
+  readonly #encryption: Readonly<Record<string, string>>;
 
-  /** `prefix` is empty or ends with a slash. */
-  constructor(bucket: Bucket, prefix: string) {
+  /** `prefix` is empty or ends with a slash. `encryption` has the headers that ask for it. */
+  constructor(bucket: Bucket, prefix: string, encryption: Readonly<Record<string, string>>) {
     this.url = `s3://${bucket.address.name}/${prefix}`.slice(0, -1);
     this.#bucket = bucket;
     this.#prefix = prefix;
+    this.#encryption = encryption;
   }
 
   async list(folder: string): Promise<string[]> {
@@ -82,15 +85,9 @@ export class S3Destination implements Destination {
     let uploadId = '';
     try {
       for await (const body of inParts(chunks, partBytes)) {
-        if (parts.length === 0 && body.length < partBytes) {
-          await this.#bucket.send('PUT', key, { body });
-          return;
-        }
+        if (parts.length === 0 && body.length < partBytes) return await this.#put(key, body);
         if (body.length === 0) break;
-        uploadId ||= textOf(
-          (await this.#bucket.send('POST', key, { query: { uploads: '' } })).body.toString(),
-          'UploadId',
-        );
+        uploadId ||= await this.#beginUpload(key);
         const partNumber = String(parts.length + 1);
         const { headers } = await this.#bucket.send('PUT', key, { query: { partNumber, uploadId }, body });
         parts.push(`<Part><PartNumber>${partNumber}</PartNumber><ETag>${headers.etag}</ETag></Part>`);
@@ -121,6 +118,23 @@ export class S3Destination implements Destination {
       if (isAbandoned && key.startsWith(prefix))
         await this.#delete(key, { uploadId: textOf(upload, 'UploadId') });
     }
+  }
+
+  /** The archiver writes a small log file first, so this also protects the files that travel in parts. */
+  async #put(key: string, body: Buffer): Promise<void> {
+    const { headers } = await this.#bucket.send('PUT', key, { headers: this.#encryption, body });
+    const wanted = this.#encryption[ENCRYPTION_HEADER];
+    if (wanted === undefined || headers[ENCRYPTION_HEADER] === wanted) return;
+    await this.#delete(key, {});
+    throw refused(
+      `${this.#bucket.address.endpoint.origin} did not confirm the encryption by ${wanted}, so the file was deleted`,
+      'turn on encryption at the server, or omit --s3-sse',
+    );
+  }
+
+  async #beginUpload(key: string): Promise<string> {
+    const request = { query: { uploads: '' }, headers: this.#encryption };
+    return textOf((await this.#bucket.send('POST', key, request)).body.toString(), 'UploadId');
   }
 
   async #delete(key: string, query: Readonly<Record<string, string>>): Promise<void> {

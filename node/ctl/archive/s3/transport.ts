@@ -1,12 +1,13 @@
-/** Sends requests to S3 and STS: with time limits, and again after failures that may pass. */
+/** Sends requests to S3 and to token services: with time limits, and again after failures that may pass. */
 import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import type { HttpResponse } from '../../../src/admin-api/http-client.ts';
 import { EXIT } from '../../../src/cli/exit-code.ts';
-import { CommandFailure, unreachable } from '../../../src/cli/failure.ts';
+import { CommandFailure, refused, unreachable } from '../../../src/cli/failure.ts';
 import { readBody } from '../../../src/admin-api/response-body.ts';
+import type { Proxies } from './proxies.ts';
 import { textOf } from './xml.ts';
 
 /** Together well below the 30 s for which a replica waits for the reader of a backup. */
@@ -15,13 +16,28 @@ const RETRY_DELAYS_MS = [100, 400, 1_500, 4_000];
 const SILENCE_MS = 20_000;
 /** To join the parts of a large file, a server may take minutes, in which it sends spaces. */
 const REQUEST_MS = 10 * 60_000;
-const PASSING_CODES = new Set(['RequestTimeout', 'SlowDown', 'InternalError', 'IDPCommunicationError']);
+/** These count whatever the status is: the request that completes an upload reports them with status 200. */
+const PASSING_CODES = new Set([
+  'InternalError',
+  'ServiceUnavailable',
+  'SlowDown',
+  'RequestTimeout',
+  'OperationAborted',
+  'RequestLimitExceeded',
+  'Throttling',
+  'ThrottlingException',
+  'KMS.ThrottlingException',
+  'KMS.KMSInternalException',
+]);
 
 const HINTS: Readonly<Record<string, string>> = {
   NoSuchBucket: 'create the bucket, or correct its name',
   InvalidAccessKeyId: 'check AWS_ACCESS_KEY_ID',
   SignatureDoesNotMatch: 'check AWS_SECRET_ACCESS_KEY',
-  AccessDenied: 'give these keys the permissions that docs/backups.md lists',
+  AccessDenied:
+    'give these keys the permissions that docs/backups.md lists, and use --s3-sse if the bucket demands encryption',
+  'KMS.NotFoundException': 'check --s3-sse-kms-key-id: the key must be in the region of the bucket',
+  'KMS.DisabledException': 'enable the key in KMS',
   PermanentRedirect: 'name the region of the bucket by --s3-region',
   AuthorizationHeaderMalformed: 'name the region of the bucket by --s3-region',
   RequestTimeTooSkewed: 'set the clock of this machine',
@@ -34,12 +50,25 @@ export interface HttpRequest {
   readonly body: Uint8Array;
 }
 
+interface Service {
+  /** Finds the failure that a response reports. */
+  readonly failureIn: (request: HttpRequest, response: HttpResponse) => CommandFailure | undefined;
+  /** The setting that names its address. */
+  readonly setting: string;
+}
+
+const S3: Service = { failureIn, setting: '--s3-endpoint' };
+/** The SDK reads these responses. */
+const TOKEN_SERVICE: Service = { failureIn: () => undefined, setting: 'AWS_ENDPOINT_URL_STS' };
+
 export class Transport {
   readonly #tls: SecureContextOptions;
+  readonly #proxies: Proxies;
   readonly #signal: AbortSignal;
 
-  constructor(tls: SecureContextOptions, signal: AbortSignal) {
+  constructor(tls: SecureContextOptions, proxies: Proxies, signal: AbortSignal) {
     this.#tls = tls;
+    this.#proxies = proxies;
     this.#signal = signal;
   }
 
@@ -48,8 +77,17 @@ export class Transport {
    * code of the error.
    */
   async send(prepare: () => Promise<HttpRequest>): Promise<HttpResponse> {
+    return await this.#repeat(S3, prepare);
+  }
+
+  /** Resolves with a response of any status. Throws `CommandFailure` if there is none. */
+  async sendToTokenService(request: HttpRequest): Promise<HttpResponse> {
+    return await this.#repeat(TOKEN_SERVICE, () => Promise.resolve(request));
+  }
+
+  async #repeat(service: Service, prepare: () => Promise<HttpRequest>): Promise<HttpResponse> {
     for (let attempt = 0; ; attempt += 1) {
-      const outcome = await this.#attempt(await prepare());
+      const outcome = await this.#attempt(service, await prepare());
       if (!(outcome instanceof CommandFailure)) return outcome;
       const delayMs = RETRY_DELAYS_MS[attempt];
       if (outcome.exitCode !== EXIT.unreachable || delayMs === undefined) throw outcome;
@@ -57,11 +95,13 @@ export class Transport {
     }
   }
 
-  async #attempt(request: HttpRequest): Promise<HttpResponse | CommandFailure> {
+  async #attempt(service: Service, request: HttpRequest): Promise<HttpResponse | CommandFailure> {
     const { method, url, headers, body } = request;
+    const proxy = this.#proxies.proxyFor(url);
     const sent = (url.protocol === 'https:' ? https : http).request(url, {
       method,
       headers,
+      agent: proxy?.agent,
       ...this.#tls,
       signal: this.#signal,
       timeout: SILENCE_MS,
@@ -80,21 +120,31 @@ export class Transport {
         headers: message.headers,
         body: await readBody(message),
       };
-      return failureIn(request, answer) ?? answer;
+      return service.failureIn(request, answer) ?? answer;
     } catch (error) {
       this.#signal.throwIfAborted();
-      const { code = '', message } = error as NodeJS.ErrnoException;
-      if (!/CERT|UNABLE_TO_VERIFY/.test(code))
-        return unreachable(url.origin, message || code, 'check --s3-endpoint and the network');
-      return new CommandFailure(
-        EXIT.refused,
-        `the certificate of ${url.origin} is not trusted: ${code}`,
-        'name its CA by --s3-ca-file',
-      );
+      return connectionFailure(error as Error, url, service, proxy?.origin);
     } finally {
       clearTimeout(late);
     }
   }
+}
+
+function connectionFailure(
+  { code = '', message, statusCode }: NodeJS.ErrnoException & { statusCode?: number },
+  { origin }: URL,
+  { setting }: Service,
+  proxy: string | undefined,
+): CommandFailure {
+  if (/CERT|UNABLE_TO_VERIFY/.test(code))
+    return refused(`the certificate of ${origin} is not trusted: ${code}`, 'name its CA by --s3-ca-file');
+  if (proxy === undefined) return unreachable(origin, message || code, `check ${setting} and the network`);
+  const hint = `check ${setting}, HTTPS_PROXY and NO_PROXY`;
+  if (statusCode !== undefined && statusCode < 500)
+    return refused(`the proxy ${proxy} refuses to connect to ${origin}: status ${statusCode}`, hint);
+  // The message of a failed tunnel has the URL of the proxy, with its password.
+  const reason = message.replaceAll(/\/\/\S*@/g, '//') || code;
+  return unreachable(`${origin} through the proxy ${proxy}`, reason, hint);
 }
 
 function failureIn({ method, url }: HttpRequest, { status, body }: HttpResponse): CommandFailure | undefined {

@@ -1,0 +1,30 @@
+/** Server-side encryption: from the options of the archiver to the headers that ask S3 for it. */
+import type { CommandLine, OptionSpec } from '../../../src/cli/command-line.ts';
+import { InvalidInput } from '../../../src/errors.ts';
+
+export const ENCRYPTION_HEADER = 'x-amz-server-side-encryption';
+
+export const ENCRYPTION_OPTIONS: readonly OptionSpec[] = [
+  { name: 's3-sse', value: 'TYPE', help: 'encrypt files by AES256 or aws:kms (default: as the bucket does)' },
+  { name: 's3-sse-kms-key-id', value: 'KEY', help: 'ID, ARN or alias of the key (default: aws/s3)' },
+  { name: 's3-sse-bucket-key', help: 'use an S3 Bucket Key, which saves most requests to KMS' },
+];
+
+/** For the requests that create an object. S3 refuses them in all others. Throws `InvalidInput`. */
+export function encryptionHeaders(line: CommandLine): Readonly<Record<string, string>> {
+  const [type, keyId] = [line.text('s3-sse'), line.text('s3-sse-kms-key-id')];
+  const hasBucketKey = line.has('s3-sse-bucket-key');
+  if (type !== undefined && type !== 'AES256' && type !== 'aws:kms')
+    throw new InvalidInput('--s3-sse', type, 'must be AES256 or aws:kms');
+  if (type !== 'aws:kms' && (keyId !== undefined || hasBucketKey)) {
+    const option = keyId === undefined ? '--s3-sse-bucket-key' : '--s3-sse-kms-key-id';
+    throw new InvalidInput('--s3-sse', type ?? '', `must be aws:kms if ${option} is given`);
+  }
+  if (keyId !== undefined && !/^[!-~]+$/.test(keyId))
+    throw new InvalidInput('--s3-sse-kms-key-id', keyId, 'must be the ID, the ARN or the alias of a key');
+  return {
+    ...(type === undefined ? {} : { [ENCRYPTION_HEADER]: type }),
+    ...(keyId === undefined ? {} : { [`${ENCRYPTION_HEADER}-aws-kms-key-id`]: keyId }),
+    ...(hasBucketKey ? { [`${ENCRYPTION_HEADER}-bucket-key-enabled`]: 'true' } : {}),
+  };
+}

@@ -1,0 +1,129 @@
+/**
+ * Keys from the credential providers of the AWS SDK: a web identity, a profile, the endpoint of a container
+ * (EKS Pod Identity and ECS), and the instance profile. The SDK reads its settings from `process.env`.
+ */
+import { devNull } from 'node:os';
+import { EXIT } from '../../../src/cli/exit-code.ts';
+import { CommandFailure, isExpected, refused } from '../../../src/cli/failure.ts';
+import type { Environment } from './environment.ts';
+import type { Transport } from './transport.ts';
+
+export interface ProviderSettings {
+  readonly environment: Environment;
+  /** Of the token service, unless the profile has its own. */
+  readonly region: string;
+  readonly transport: Transport;
+}
+
+export interface ProvidedKeys {
+  /** By the names of their variables, such as `AWS_ACCESS_KEY_ID`. */
+  readonly values: Environment;
+  /** 0 for keys from a file, which may change at any time. */
+  readonly usableUntilMs: number;
+}
+
+/** How the SDK logs that a provider has failed, before it tries the next. Its final error has no cause. */
+const PROVIDER_FAILURE = /^@smithy\/property-provider -> (.*)/s;
+/** These providers were not set up, so their failure explains nothing. */
+const NOT_SET_UP =
+  /^(?:Unable to find environment|AWS_PROFILE is set|Skipping SSO|Web identity conf|Profile \S+ (?:did|could) not)/;
+const SOURCES_HINT = 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or see docs/backups.md for other ways';
+
+/** Throws `CommandFailure`. */
+export async function providedKeys({
+  environment,
+  region,
+  transport,
+}: ProviderSettings): Promise<ProvidedKeys> {
+  const hasWebIdentity = environment['AWS_WEB_IDENTITY_TOKEN_FILE'] !== undefined;
+  // The SDK would go on to the instance profile, which is another identity.
+  if (hasWebIdentity && environment['AWS_ROLE_ARN'] === undefined) {
+    throw new CommandFailure(
+      EXIT.usage,
+      'no keys for S3: AWS_WEB_IDENTITY_TOKEN_FILE is set without AWS_ROLE_ARN',
+      'set both, or neither',
+    );
+  }
+  // Loading it would slow down the start of every command.
+  const { defaultProvider } = await import('@aws-sdk/credential-provider-node');
+  const reasons = new Set<string>();
+  const note = (line: unknown): void => {
+    const [, reason] = PROVIDER_FAILURE.exec(String(line)) ?? [];
+    if (reason !== undefined && !NOT_SET_UP.test(reason)) reasons.add(reason);
+  };
+  // A provider never reads a file of keys twice, so each call makes a new one.
+  const provider = defaultProvider({
+    ignoreCache: true,
+    // In the SDK, a profile takes precedence over a web identity.
+    ...(hasWebIdentity ? { filepath: devNull, configFilepath: devNull } : {}),
+    roleSessionName: environment['AWS_ROLE_SESSION_NAME'] ?? 'paxoskv',
+    parentClientConfig: { region },
+    clientConfig: { requestHandler: requestHandler(transport) },
+    logger: { debug: note, info: note, warn: note, error: note },
+  });
+  try {
+    const keys = await provider();
+    const features = Object.keys(('$source' in keys && keys.$source) || {});
+    const profile = hasWebIdentity ? undefined : environment['AWS_PROFILE'];
+    // The SDK has gone on to the identity of the machine, although the user has named another.
+    if (profile !== undefined && !features.some((name) => name.startsWith('CREDENTIALS_PROFILE')))
+      throw new Error(`profile ${profile} gives none: ${[...reasons].join('; ')}`);
+    // A credential_process is not started again for each request.
+    const isFromProcess = features.includes('CREDENTIALS_PROCESS');
+    return {
+      values: {
+        AWS_ACCESS_KEY_ID: keys.accessKeyId,
+        AWS_SECRET_ACCESS_KEY: keys.secretAccessKey,
+        AWS_SESSION_TOKEN: keys.sessionToken,
+      },
+      usableUntilMs: keys.expiration?.getTime() ?? (isFromProcess ? Infinity : 0),
+    };
+  } catch (error) {
+    if (isExpected(error) && !('syscall' in error)) throw error;
+    throw failureOf(error as Error, [...reasons]);
+  }
+}
+
+function failureOf(
+  error: Error & { $metadata?: { httpStatusCode?: number } },
+  reasons: string[],
+): CommandFailure {
+  const status = error.$metadata?.httpStatusCode;
+  if (status === undefined) {
+    const why = error.name === 'CredentialsProviderError' && reasons.length > 0 ? reasons : [error.message];
+    return new CommandFailure(EXIT.usage, `no keys for S3: ${why.join('; ')}`, SOURCES_HINT, {
+      cause: error,
+    });
+  }
+  const message = `no keys for S3: the token service answered ${error.name} (${error.message})`;
+  if (status >= 500) return new CommandFailure(EXIT.unreachable, message);
+  return refused(message, 'check the ARN of the role, and that its trust policy names this identity');
+}
+
+interface SdkRequest {
+  readonly method: string;
+  readonly protocol: string;
+  readonly hostname: string;
+  readonly port?: number;
+  readonly path: string;
+  readonly query?: Record<string, string>;
+  readonly headers: Record<string, string>;
+  readonly body?: string | Uint8Array;
+}
+
+/**
+ * Gives the requests to token services the proxy, the CA and the time limits of those to S3. The endpoints of
+ * containers and instances are local, and the SDK reaches them directly.
+ */
+function requestHandler(transport: Transport): {
+  handle(request: SdkRequest): Promise<{ response: object }>;
+} {
+  return {
+    async handle({ method, protocol, hostname, port, path, query, headers, body = '' }) {
+      const url = new URL(`${protocol}//${hostname}${port === undefined ? '' : `:${port}`}${path}`);
+      url.search = new URLSearchParams(query).toString();
+      const answer = await transport.sendToTokenService({ method, url, headers, body: Buffer.from(body) });
+      return { response: { statusCode: answer.status, headers: answer.headers, body: answer.body } };
+    },
+  };
+}
