@@ -3,6 +3,8 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: paxosclusters.paxoskv.dev
+  labels:
+    servicebinding.io/provisioned-service: 'true'
 spec:
   group: paxoskv.dev
   scope: Namespaced
@@ -154,7 +156,7 @@ spec:
                           message: must be at least 256Mi, to hold the log and two snapshots
                       default: 10Gi
                     storageClassName:
-                      description: The StorageClass of the volumes, by default the default class of Kubernetes. It cannot change.
+                      description: The StorageClass of the volumes, by default the default class of Kubernetes. It can be corrected until the cluster is bootstrapped.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
@@ -185,9 +187,6 @@ spec:
                     - rule: '!isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0'
                       message: 'must not shrink: set the old size or a larger one'
                       fieldPath: .size
-                    - rule: '(has(self.storageClassName) ? self.storageClassName : '''') == (has(oldSelf.storageClassName) ? oldSelf.storageClassName : '''')'
-                      message: 'must not change: to use another class, restore a backup into a new PaxosCluster'
-                      fieldPath: .storageClassName
                   default:
                     size: 10Gi
                     retentionPolicy:
@@ -202,15 +201,11 @@ spec:
                       type: object
                       properties:
                         cpu:
-                          description: CPUs, such as 2 or 500m.
-                          anyOf:
-                            - type: integer
-                            - type: string
-                          x-kubernetes-int-or-string: true
+                          description: CPUs, such as 2, 0.5 or 500m.
+                          x-kubernetes-preserve-unknown-fields: true
+                          pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                          minimum: 0
                           maxLength: 32
-                          x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
                         memory:
                           description: Memory, such as 2Gi.
                           anyOf:
@@ -221,6 +216,8 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
+                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
                           anyOf:
@@ -231,20 +228,18 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
+                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                     limits:
                       description: Upper limits.
                       type: object
                       properties:
                         cpu:
-                          description: CPUs, such as 2 or 500m.
-                          anyOf:
-                            - type: integer
-                            - type: string
-                          x-kubernetes-int-or-string: true
+                          description: CPUs, such as 2, 0.5 or 500m.
+                          x-kubernetes-preserve-unknown-fields: true
+                          pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                          minimum: 0
                           maxLength: 32
-                          x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
                         memory:
                           description: Memory, such as 2Gi.
                           anyOf:
@@ -255,6 +250,8 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
+                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
                           anyOf:
@@ -265,9 +262,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
+                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                   x-kubernetes-validations:
-                    - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.cpu) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0'
-                      message: 'must not request more cpu than its limit: lower the request or raise the limit'
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
                       message: 'must not request more memory than its limit: lower the request or raise the limit'
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
@@ -3118,15 +3115,11 @@ spec:
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2 or 500m.
-                              anyOf:
-                                - type: integer
-                                - type: string
-                              x-kubernetes-int-or-string: true
+                              description: CPUs, such as 2, 0.5 or 500m.
+                              x-kubernetes-preserve-unknown-fields: true
+                              pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                              minimum: 0
                               maxLength: 32
-                              x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
                             memory:
                               description: Memory, such as 2Gi.
                               anyOf:
@@ -3137,6 +3130,8 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
                               anyOf:
@@ -3147,20 +3142,18 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                         limits:
                           description: Upper limits.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2 or 500m.
-                              anyOf:
-                                - type: integer
-                                - type: string
-                              x-kubernetes-int-or-string: true
+                              description: CPUs, such as 2, 0.5 or 500m.
+                              x-kubernetes-preserve-unknown-fields: true
+                              pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                              minimum: 0
                               maxLength: 32
-                              x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
                             memory:
                               description: Memory, such as 2Gi.
                               anyOf:
@@ -3171,6 +3164,8 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
                               anyOf:
@@ -3181,9 +3176,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                       x-kubernetes-validations:
-                        - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.cpu) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0'
-                          message: 'must not request more cpu than its limit: lower the request or raise the limit'
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
                           message: 'must not request more memory than its limit: lower the request or raise the limit'
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
@@ -3781,3 +3776,6 @@ spec:
               message: must have at most 40 characters in metadata.name, since names of pods and Services begin with it
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: must have only lower-case letters, digits and "-" in metadata.name, and begin with a letter, such as my-cluster
+            - rule: '!has(oldSelf.status) || !(has(oldSelf.status.bootstrap) || has(oldSelf.status.clusterId)) || (has(self.spec.storage.storageClassName) ? self.spec.storage.storageClassName : '''') == (has(oldSelf.spec.storage.storageClassName) ? oldSelf.spec.storage.storageClassName : '''')'
+              message: 'must not change after the cluster is bootstrapped: to use another class, restore a backup into a new PaxosCluster'
+              fieldPath: .spec.storage.storageClassName

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 554073c5af8fe77f56a18c009cb82a5f85a7a54f4dcc9d9955c0fde12a6545f1
+# sha256 of the chart's files: 218f5c566d334472908f2c49759c6ba2c65b604a9f28b907607946eeade90795
 ---
 apiVersion: v1
 kind: Namespace
@@ -71,6 +71,7 @@ kind: CustomResourceDefinition
 metadata:
   name: paxosclusters.paxoskv.dev
   labels:
+    servicebinding.io/provisioned-service: 'true'
     app.kubernetes.io/name: paxoskv-operator
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
@@ -229,7 +230,7 @@ spec:
                           message: must be at least 256Mi, to hold the log and two snapshots
                       default: 10Gi
                     storageClassName:
-                      description: The StorageClass of the volumes, by default the default class of Kubernetes. It cannot change.
+                      description: The StorageClass of the volumes, by default the default class of Kubernetes. It can be corrected until the cluster is bootstrapped.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
@@ -260,9 +261,6 @@ spec:
                     - rule: '!isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0'
                       message: 'must not shrink: set the old size or a larger one'
                       fieldPath: .size
-                    - rule: '(has(self.storageClassName) ? self.storageClassName : '''') == (has(oldSelf.storageClassName) ? oldSelf.storageClassName : '''')'
-                      message: 'must not change: to use another class, restore a backup into a new PaxosCluster'
-                      fieldPath: .storageClassName
                   default:
                     size: 10Gi
                     retentionPolicy:
@@ -277,15 +275,11 @@ spec:
                       type: object
                       properties:
                         cpu:
-                          description: CPUs, such as 2 or 500m.
-                          anyOf:
-                            - type: integer
-                            - type: string
-                          x-kubernetes-int-or-string: true
+                          description: CPUs, such as 2, 0.5 or 500m.
+                          x-kubernetes-preserve-unknown-fields: true
+                          pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                          minimum: 0
                           maxLength: 32
-                          x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
                         memory:
                           description: Memory, such as 2Gi.
                           anyOf:
@@ -296,6 +290,8 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
+                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
                           anyOf:
@@ -306,20 +302,18 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
+                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                     limits:
                       description: Upper limits.
                       type: object
                       properties:
                         cpu:
-                          description: CPUs, such as 2 or 500m.
-                          anyOf:
-                            - type: integer
-                            - type: string
-                          x-kubernetes-int-or-string: true
+                          description: CPUs, such as 2, 0.5 or 500m.
+                          x-kubernetes-preserve-unknown-fields: true
+                          pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                          minimum: 0
                           maxLength: 32
-                          x-kubernetes-validations:
-                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                              message: must be a quantity, such as 2, 500m or 1Gi
                         memory:
                           description: Memory, such as 2Gi.
                           anyOf:
@@ -330,6 +324,8 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
+                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
                           anyOf:
@@ -340,9 +336,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
+                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                   x-kubernetes-validations:
-                    - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.cpu) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0'
-                      message: 'must not request more cpu than its limit: lower the request or raise the limit'
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
                       message: 'must not request more memory than its limit: lower the request or raise the limit'
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
@@ -3193,15 +3189,11 @@ spec:
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2 or 500m.
-                              anyOf:
-                                - type: integer
-                                - type: string
-                              x-kubernetes-int-or-string: true
+                              description: CPUs, such as 2, 0.5 or 500m.
+                              x-kubernetes-preserve-unknown-fields: true
+                              pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                              minimum: 0
                               maxLength: 32
-                              x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
                             memory:
                               description: Memory, such as 2Gi.
                               anyOf:
@@ -3212,6 +3204,8 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
                               anyOf:
@@ -3222,20 +3216,18 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                         limits:
                           description: Upper limits.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2 or 500m.
-                              anyOf:
-                                - type: integer
-                                - type: string
-                              x-kubernetes-int-or-string: true
+                              description: CPUs, such as 2, 0.5 or 500m.
+                              x-kubernetes-preserve-unknown-fields: true
+                              pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                              minimum: 0
                               maxLength: 32
-                              x-kubernetes-validations:
-                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
-                                  message: must be a quantity, such as 2, 500m or 1Gi
                             memory:
                               description: Memory, such as 2Gi.
                               anyOf:
@@ -3246,6 +3238,8 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
                               anyOf:
@@ -3256,9 +3250,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                       x-kubernetes-validations:
-                        - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.cpu) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0'
-                          message: 'must not request more cpu than its limit: lower the request or raise the limit'
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
                           message: 'must not request more memory than its limit: lower the request or raise the limit'
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
@@ -3856,6 +3850,9 @@ spec:
               message: must have at most 40 characters in metadata.name, since names of pods and Services begin with it
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: must have only lower-case letters, digits and "-" in metadata.name, and begin with a letter, such as my-cluster
+            - rule: '!has(oldSelf.status) || !(has(oldSelf.status.bootstrap) || has(oldSelf.status.clusterId)) || (has(self.spec.storage.storageClassName) ? self.spec.storage.storageClassName : '''') == (has(oldSelf.spec.storage.storageClassName) ? oldSelf.spec.storage.storageClassName : '''')'
+              message: 'must not change after the cluster is bootstrapped: to use another class, restore a backup into a new PaxosCluster'
+              fieldPath: .spec.storage.storageClassName
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -3907,6 +3904,7 @@ rules:
       - watch
       - create
       - patch
+      - delete
   - apiGroups:
       - apps
     resources:

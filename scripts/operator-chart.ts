@@ -64,7 +64,7 @@ export function definitionTemplate(): string {
   const { apiVersion, kind, metadata, spec } = customResourceDefinition() as {
     apiVersion: string;
     kind: string;
-    metadata: { name: string };
+    metadata: { name: string; labels: object };
     spec: object;
   };
   const text = dump({ spec }, { lineWidth: -1, noRefs: true });
@@ -76,6 +76,7 @@ kind: ${kind}
 metadata:
   name: ${metadata.name}
   labels:
+    ${dump(metadata.labels).trimEnd().replaceAll('\n', '\n    ')}
     {{- include "paxoskv-operator.labels" . | nindent 4 }}
   {{- $keep := ternary (dict "helm.sh/resource-policy" "keep") (dict) .Values.crds.keep }}
   {{- /* For Argo CD: all clusters go with it, and a client-side apply would store it twice. */}}

@@ -19,7 +19,7 @@ imagePullSecrets: null
 storage:
   # -- The size of each volume. It can grow, but never shrink.
   size: 10Gi
-  # -- The StorageClass of the volumes, by default the default class of Kubernetes. It cannot change.
+  # -- The StorageClass of the volumes, by default the default class of Kubernetes. It can be corrected until the cluster is bootstrapped.
   storageClassName: null
   # What happens to volumes that are no longer in use.
   retentionPolicy:

@@ -244,6 +244,9 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
         throw new Error('an intent is a matter of the status');
       case 'startRestore':
         throw new Error('the simulated world has no archive');
+      case 'deleteStatefulSet':
+      case 'deletePendingClaim':
+        throw new Error('the simulated world has only one StorageClass');
       case 'deletePod':
         return this.#deletePod(action);
       case 'labelLeader': {

@@ -104,10 +104,14 @@ describe(
       assert.deepEqual(await applyAll(), first);
       // A volume that grows, with the claim template as it was, and as it must not be.
       const grown = { storage: { size: '20Gi' } };
-      const setOf = (templateSize: string | undefined): object | undefined =>
-        desiredObjects(wantedHere('kept', grown, { metadata, podCount: 0, templateSize })).find(
-          ({ kind }) => kind === 'StatefulSet',
-        );
+      const setOf = (size: string | undefined): object | undefined =>
+        desiredObjects(
+          wantedHere('kept', grown, {
+            metadata,
+            podCount: 0,
+            templateStorage: size === undefined ? undefined : { size },
+          }),
+        ).find(({ kind }) => kind === 'StatefulSet');
       const apply = ['apply', '--server-side', FIELD_MANAGER, '--dry-run=server', '-f', '-'];
       const good = await kubectl(apply, setOf('10Gi'));
       assert.ok(good.accepted, good.stderr);

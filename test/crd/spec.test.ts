@@ -153,6 +153,24 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
     assert.ok(same.accepted, same.stderr);
   });
 
+  it('lets the StorageClass change until the cluster is bootstrapped', async () => {
+    const change = async (storage: object) => await tryToApply(cluster('classy', { storage, paused: true }));
+    await make('classy', { storage: { storageClassName: 'standrd' } });
+    const others = [{ storageClassName: 'standard' }, {}];
+    for (const storage of others) assert.ok((await change(storage)).accepted);
+    await patchStatus('classy', { clusterId: 'a'.repeat(32) });
+    for (const storage of others)
+      assert.match((await change(storage)).stderr, /spec\.storage\.storageClassName.*must not change after/s);
+    assert.ok((await change({ storageClassName: 'standrd', size: '20Gi' })).accepted);
+  });
+
+  for (const memory of ['512m', 512]) {
+    it(`refuses a memory request of ${memory}`, async () => {
+      const { stderr } = await tryToCreate(cluster('case', { resources: { requests: { memory } } }));
+      assert.match(stderr, /spec\.resources\.requests\.memory.*write M or Mi, as in 512Mi/s);
+    });
+  }
+
   it('tells the truth in columns', async () => {
     await make('shown', {});
     const status = {

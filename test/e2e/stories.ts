@@ -12,6 +12,7 @@ export const STORIES: readonly Story[] = [
   { name: 'rolling-update', labels: ['smoke'] },
   { name: 'scaled', labels: [] },
   { name: 'bad-image', labels: [] },
+  { name: 'storage-class', labels: [] },
   { name: 'all-pods-lost', labels: ['smoke'] },
   { name: 'pods-deleted', labels: [] },
   { name: 'operator-gone', labels: [] },

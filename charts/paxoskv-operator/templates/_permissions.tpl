@@ -14,7 +14,7 @@
   verbs: [create]
 - apiGroups: ['']
   resources: [persistentvolumeclaims]
-  verbs: [list, watch, create, patch]
+  verbs: [list, watch, create, patch, delete]
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch, delete]

@@ -50,9 +50,10 @@ import {
   REMOVED_REPLICA_ID_ANNOTATION,
   REPLICA_ID_ANNOTATION,
   surplusVolumesGo,
-  templateSize,
+  templateStorage,
 } from './read-objects.ts';
 import { type ApplyRefusal, Refused } from './refusals.ts';
+import { unlessGone } from './retained-objects.ts';
 import type { ClusterCredentials, SharedSecrets } from './shared-secrets.ts';
 import { readStatus, writtenStatus } from './status-record.ts';
 import type { ClusterReader, ClusterWriter } from './reconcile.ts';
@@ -136,6 +137,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
         hibernated: spec.hibernated,
         rolls: spec.updateStrategy.type === 'LeaderLast',
         restores: spec.bootstrap !== undefined,
+        storageClassName: spec.storage.storageClassName,
       },
       recover: metadata.annotations[RECOVER_ANNOTATION],
       awaitRestore: metadata.annotations[AWAIT_RESTORE_ANNOTATION],
@@ -173,12 +175,14 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const status = (live['status'] ?? {}) as { observedGeneration?: number; updateRevision?: string };
     const { replicas, desired } = this.#desiredStatefulSet(live, cluster, objects, credentials);
     const isInForce = this.#dependencies.applier.isInForce(STATEFUL_SET, desired, live);
+    const storage = templateStorage(live);
     return {
       name: live.metadata.name,
       uid: live.metadata.uid,
       replicas,
       updateRevision: status.updateRevision ?? '',
       current: isInForce && (status.observedGeneration ?? 0) >= (live.metadata.generation ?? 0),
+      claimTemplate: storage && { ...storage, createdMs: Date.parse(live.metadata.creationTimestamp ?? '') },
     };
   }
 
@@ -381,6 +385,13 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
         return await replicas.transfer(await this.#endpointFor(action.leaderPod, action), action.to);
       case 'deletePod':
         return await this.#deletePod(action);
+      case 'deleteStatefulSet':
+        return await unlessGone(api.delete(STATEFUL_SET, { ...action.statefulSet, namespace }, 'Orphan'));
+      case 'deletePendingClaim':
+        await unlessGone(api.delete(PERSISTENT_VOLUME_CLAIM, { ...action.claim, namespace }));
+        // The StatefulSet creates the new claim together with the new pod.
+        if (action.pod !== undefined) await unlessGone(api.delete(POD, { ...action.pod, namespace }));
+        return;
       case 'labelLeader': {
         const { name, uid } = action.pod;
         const labels = { [ROLE_LABEL]: action.leads ? LEADER_ROLE : null };
@@ -466,7 +477,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       spec,
       surplusVolumesGo: surplusVolumesGo(decided.podCount, { pods, volumes }),
       followerKnown: isFollowerKnown(objects.pods),
-      templateSize: templateSize(objects.statefulSet),
+      templateStorage: templateStorage(objects.statefulSet),
       operator: this.#dependencies.operator,
       served: this.#dependencies.optionalKinds.served,
       ...decided,

@@ -96,6 +96,16 @@ suite('the permissions of the operator', () => {
       bootstrap: { recovery: { source: { volume: { claimName: 'old' } } } },
     });
     await eventually('a restore', () => server.find(POD, { namespace: NAMESPACE, name: 'sealed-restore' }));
+    // The claim of the restore gets no volume, and its class is corrected. Creation times have whole seconds.
+    const claim = { namespace: NAMESPACE, name: 'data-sealed-0' };
+    server.setStatus(PERSISTENT_VOLUME_CLAIM, claim, { phase: 'Pending' });
+    const { uid, creationTimestamp = '' } = server.get(PERSISTENT_VOLUME_CLAIM, claim).metadata;
+    await eventually('the next second', () => Date.now() >= Date.parse(creationTimestamp) + 1_000);
+    server.patch(PAXOS_CLUSTER, SEALED, { spec: { storage: { storageClassName: 'fast' } } });
+    await eventually(
+      'another claim',
+      () => ![undefined, uid].includes(server.find(PERSISTENT_VOLUME_CLAIM, claim)?.metadata.uid),
+    );
     await eventually('a certificate', () => server.list(CERTIFICATE, NAMESPACE).length === 1);
     server.patch(PAXOS_CLUSTER, SEALED, {
       spec: {

@@ -44,9 +44,9 @@ export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   { kind: POD, verbs: [...WATCHED, 'create', 'patch', 'delete'] },
   // Restarts of serving pods respect PodDisruptionBudgets.
   { kind: POD, subresource: 'eviction', verbs: ['create'] },
-  // The StatefulSet creates claims. The operator annotates and enlarges them, and creates the first one for a
-  // restore.
-  { kind: PERSISTENT_VOLUME_CLAIM, verbs: [...WATCHED, 'create', 'patch'] },
+  // The StatefulSet creates claims. The operator annotates and enlarges them, creates the first one for a
+  // restore, and deletes those that wait for a volume of a wrong class.
+  { kind: PERSISTENT_VOLUME_CLAIM, verbs: [...WATCHED, 'create', 'patch', 'delete'] },
   { kind: STATEFUL_SET, verbs: ['get', ...WATCHED, ...APPLIED] },
   // The archiver.
   { kind: DEPLOYMENT, verbs: ['get', ...WATCHED, ...APPLIED] },

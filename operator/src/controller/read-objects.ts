@@ -1,13 +1,15 @@
 /** Converts objects of the API server to the observed state. */
-import { LEADER_ROLE, ROLE_LABEL } from '../desired/labels.ts';
+import { LEADER_ROLE, ROLE_LABEL, TRACKING_LABEL } from '../desired/labels.ts';
 import { DATA_VOLUME } from '../desired/names.ts';
 import { ORDERS_KEY } from '../desired/orders.ts';
+import { KEPT_BY_ARGO_CD, SYNC_OPTIONS } from '../desired/owned-object.ts';
 import {
   type Observed,
   type ObservedPod,
   type ObservedVolume,
   ordinalOf,
   type Orders,
+  type RequestedStorage,
 } from '../plan/observed.ts';
 import { parseQuantity } from '../resource/quantity.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
@@ -129,7 +131,14 @@ export function statusOf(pod: LooseObject): PodStatus {
 }
 
 interface ClaimFields {
-  readonly spec?: { readonly resources?: { readonly requests?: { readonly storage?: string } } };
+  readonly spec?: {
+    readonly storageClassName?: string;
+    readonly resources?: { readonly requests?: { readonly storage?: string } };
+    readonly volumeName?: string;
+    readonly selector?: object;
+    readonly dataSource?: object;
+    readonly dataSourceRef?: object;
+  };
   readonly status?: { readonly phase?: string; readonly capacity?: { readonly storage?: string } };
 }
 
@@ -150,10 +159,27 @@ function readVolume(cluster: string, claim: LooseObject, wantedSize: string): Ob
     ordinal,
     deleting: metadata.deletionTimestamp !== undefined,
     bound: status?.phase === 'Bound',
+    pending: readPendingClaim(claim),
     tooSmall: shortfall(claim, wantedSize),
     clusterId: annotations[CLUSTER_ID_ANNOTATION],
     replicaId: annotations[REPLICA_ID_ANNOTATION],
     removedReplicaId: annotations[REMOVED_REPLICA_ID_ANNOTATION],
+  };
+}
+
+function readPendingClaim(claim: LooseObject): ObservedVolume['pending'] {
+  const { spec = {}, status } = claim as ClaimFields;
+  const requested = requestedStorage({ spec });
+  if (status?.phase !== 'Pending' || requested === undefined) return undefined;
+  const { labels = {}, annotations = {}, creationTimestamp = '' } = claim.metadata;
+  // The operator replaces this label of the claim template with the annotation. A user's claim gets neither.
+  const isGenerated =
+    labels[TRACKING_LABEL] !== undefined || annotations[SYNC_OPTIONS] === KEPT_BY_ARGO_CD[SYNC_OPTIONS];
+  const source = spec.volumeName ?? spec.selector ?? spec.dataSource ?? spec.dataSourceRef;
+  return {
+    ...requested,
+    createdMs: Date.parse(creationTimestamp),
+    replaceable: isGenerated && source === undefined,
   };
 }
 
@@ -204,12 +230,20 @@ export function readOrders(configMap: LooseObject | undefined): Orders | undefin
   return { removedReplicas, retiredClusters, recovery };
 }
 
-/** The size of volumes in the claim template of the StatefulSet. */
-export function templateSize(statefulSet: LooseObject | undefined): string | undefined {
+/** What the claim template of the StatefulSet requests. */
+export function templateStorage(statefulSet: LooseObject | undefined): RequestedStorage | undefined {
   const { volumeClaimTemplates } = (statefulSet?.['spec'] ?? {}) as {
     volumeClaimTemplates?: readonly ClaimFields[];
   };
-  return volumeClaimTemplates?.[0]?.spec?.resources?.requests?.storage;
+  return requestedStorage(volumeClaimTemplates?.[0] ?? {});
+}
+
+function requestedStorage({ spec }: ClaimFields): RequestedStorage | undefined {
+  const { storageClassName, resources } = spec ?? {};
+  const size = resources?.requests?.storage;
+  return size === undefined
+    ? undefined
+    : { size, ...(storageClassName === undefined ? {} : { storageClassName }) };
 }
 
 interface PodFields {

@@ -55,7 +55,7 @@ export async function patchMetadata(
   await unlessGone(api.patch(kind, live.metadata, { metadata: { uid: live.metadata.uid, ...patch } }));
 }
 
-async function unlessGone(written: Promise<unknown>): Promise<void> {
+export async function unlessGone(written: Promise<unknown>): Promise<void> {
   try {
     await written;
   } catch (error) {

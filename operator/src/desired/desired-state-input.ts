@@ -31,8 +31,8 @@ export interface DesiredStateInput {
   readonly password: string | undefined;
   /** Of the users in the spec, by name. */
   readonly userPasswords: ReadonlyMap<string, UserPassword>;
-  /** The size in the immutable claim template of the existing StatefulSet. */
-  readonly templateSize: string | undefined;
+  /** What the immutable claim template of the existing StatefulSet requests. */
+  readonly templateStorage: Pick<PaxosClusterSpec['storage'], 'size' | 'storageClassName'> | undefined;
   readonly podUser: PodUser;
   /** The operator's pods, for the NetworkPolicy; undefined if it runs outside of Kubernetes. */
   readonly operator: OperatorPods | undefined;

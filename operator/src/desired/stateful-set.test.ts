@@ -41,7 +41,7 @@ test('statefulSet() requests volumes of the size and class in the spec', () => {
 
 test('statefulSet() keeps its claim template when volumes grow', () => {
   const [claim] = specOf(
-    statefulSet(inputExample({ storage: { size: '20Gi' } }, { templateSize: '10Gi' })),
+    statefulSet(inputExample({ storage: { size: '20Gi' } }, { templateStorage: { size: '10Gi' } })),
   ).volumeClaimTemplates;
   assert.deepEqual(claim.spec.resources, { requests: { storage: '10Gi' } });
 });

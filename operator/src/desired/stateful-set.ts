@@ -39,16 +39,19 @@ export function statefulSet(input: DesiredStateInput): OwnedObject {
  * StatefulSet could not be updated after a rollback of the operator. `retained-objects.ts` removes a label
  * from the claims instead.
  */
-function claimTemplate({ metadata, spec, templateSize }: DesiredStateInput): object {
+function claimTemplate({ metadata, spec, templateStorage }: DesiredStateInput): object {
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     metadata: { name: DATA_VOLUME, labels: objectLabels(metadata.name) },
-    spec: claimSpec({ ...spec.storage, size: templateSize ?? spec.storage.size }),
+    spec: claimSpec(templateStorage ?? spec.storage),
   };
 }
 
-export function claimSpec({ size, storageClassName }: DesiredStateInput['spec']['storage']): object {
+export function claimSpec({
+  size,
+  storageClassName,
+}: NonNullable<DesiredStateInput['templateStorage']>): object {
   return {
     accessModes: ['ReadWriteOnce'],
     volumeMode: 'Filesystem',

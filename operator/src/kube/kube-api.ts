@@ -193,15 +193,20 @@ export class KubeApi {
   }
 
   /**
-   * Deletes the object with this uid and, if given, this resourceVersion.
+   * Deletes the object with this uid and, if given, this resourceVersion. With `Orphan`, the objects that it
+   * owns stay.
    *
    * @throws {Conflict} if it has changed
    * @throws {NotFound}
    */
-  async delete(kind: Kind, { uid, resourceVersion, ...name }: Identity): Promise<void> {
+  async delete(
+    kind: Kind,
+    { uid, resourceVersion, ...name }: Identity,
+    propagationPolicy: 'Background' | 'Orphan' = 'Background',
+  ): Promise<void> {
     const path = objectPath(kind, nameOf(name));
     const preconditions = resourceVersion === undefined ? { uid } : { uid, resourceVersion };
-    const body = { kind: 'DeleteOptions', apiVersion: 'v1', preconditions, propagationPolicy: 'Background' };
+    const body = { kind: 'DeleteOptions', apiVersion: 'v1', preconditions, propagationPolicy };
     await this.#write({ method: 'DELETE', path, body });
   }
 

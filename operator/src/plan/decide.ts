@@ -11,6 +11,7 @@ import type { Observed } from './observed.ts';
 import { type Plan, type ClusterState, clusterStateOf } from './cluster-state.ts';
 import { statusOf } from './status.ts';
 import { proposeBootstrap } from './steps/bootstrap.ts';
+import { correctStorage } from './steps/correct-storage.ts';
 import { replaceLostVolume } from './steps/replace-lost-volume.ts';
 import { isLeaderReachable, labelLeader } from './steps/leader-label.ts';
 import { ordersOf, setAside, volumeClaims } from './steps/orders.ts';
@@ -69,10 +70,14 @@ function planOf(state: ClusterState): Plan {
     state.cluster.kind === 'conflict'
       ? []
       : state.cluster.kind === 'none'
-        ? [restore(observed, undefined) ?? proposeBootstrap(observed), ...updatesOf(state)]
+        ? [
+            correctStorage(observed) ?? restore(observed, undefined) ?? proposeBootstrap(observed),
+            ...updatesOf(state),
+          ]
         : [
             recover(observed, state.quorum),
             ...(view === undefined ? [] : changesOf(observed, view)),
+            correctStorage(observed),
             ...updatesOf(state),
           ];
   const steps = proposals.filter((step) => step !== undefined);

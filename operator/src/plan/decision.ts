@@ -45,6 +45,14 @@ export type Action =
       /** Evicts the pod instead of deleting it, which respects its PodDisruptionBudget. */
       readonly evicts: boolean;
     }
+  /** Leaves its pods and claims. The next reconcile creates it again. */
+  | { readonly kind: 'deleteStatefulSet'; readonly statefulSet: ObjectIdentity }
+  /** Deletes a claim that has no volume, and the pod that waits for it. */
+  | {
+      readonly kind: 'deletePendingClaim';
+      readonly claim: ObjectIdentity & { readonly resourceVersion: string };
+      readonly pod: ObjectIdentity | undefined;
+    }
   | { readonly kind: 'labelLeader'; readonly pod: ObjectIdentity; readonly leads: boolean };
 
 export type DeletionReason =

@@ -18,6 +18,7 @@ export interface PlannedSpec {
   readonly rolls: boolean;
   /** Whether it has `bootstrap.recovery`. */
   readonly restores?: boolean;
+  readonly storageClassName?: string | undefined;
 }
 
 /** Names one incarnation of an object, as the precondition of a change. */
@@ -70,6 +71,19 @@ export interface RestorePod extends ObjectIdentity {
   readonly trouble: string | undefined;
 }
 
+export interface RequestedStorage {
+  readonly size: string;
+  /** Absent for the default class. */
+  readonly storageClassName?: string;
+}
+
+/** A claim that was never bound to a volume. */
+export interface PendingClaim extends RequestedStorage {
+  readonly createdMs: number;
+  /** It was generated from the spec, and names no existing volume or snapshot. */
+  readonly replaceable: boolean;
+}
+
 /** The PersistentVolumeClaim of a pod. */
 export interface ObservedVolume extends ObjectIdentity {
   readonly ordinal: number;
@@ -77,6 +91,7 @@ export interface ObservedVolume extends ObjectIdentity {
   readonly resourceVersion: string;
   readonly deleting: boolean;
   readonly bound: boolean;
+  readonly pending?: PendingClaim | undefined;
   /** Undefined if it has the requested size. */
   readonly tooSmall:
     | {
@@ -101,6 +116,8 @@ export interface ObservedStatefulSet extends ObjectIdentity {
    * to date.
    */
   readonly current: boolean;
+  /** Its claim template, which cannot change after the StatefulSet is created. */
+  readonly claimTemplate?: (RequestedStorage & { readonly createdMs: number }) | undefined;
 }
 
 /** A member of the cluster, as reported by another one. */

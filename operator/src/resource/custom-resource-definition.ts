@@ -4,6 +4,7 @@ import { NAME_RULES } from './cluster-name.ts';
 import { section } from './schema/description.ts';
 import { type Schema, structuralSchema, validation } from './schema/structural-schema.ts';
 import { SPEC } from './spec/spec.ts';
+import { STORAGE_CLASS_TRANSITION } from './spec/storage.ts';
 import { STATUS } from './status/status.ts';
 
 /** Until the operator writes one. Flux and Helm take an object without a status for ready. */
@@ -47,7 +48,7 @@ export function customResourceDefinition(): Schema {
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
-    metadata: { name: `${PLURAL}.${GROUP}` },
+    metadata: { name: `${PLURAL}.${GROUP}`, labels: { 'servicebinding.io/provisioned-service': 'true' } },
     spec: {
       group: GROUP,
       scope: 'Namespaced',
@@ -89,7 +90,7 @@ function version(): Schema {
           spec: structuralSchemaOfSpec(),
           status: { ...structuralSchema(STATUS), default: UNOBSERVED_STATUS },
         },
-        'x-kubernetes-validations': NAME_RULES.map((rule) => validation(rule)),
+        'x-kubernetes-validations': [...NAME_RULES, STORAGE_CLASS_TRANSITION].map((rule) => validation(rule)),
       },
     },
   };

@@ -107,8 +107,8 @@ export class RealPrometheus {
   }
 
   /**
-   * Like `fires`, for an alert on a counter. It fires for only 15 seconds after the counter has risen, so it may
-   * be over before `cause` has ended.
+   * Like `fires`, for an alert on a counter. It fires for only 15 seconds after the counter has risen, so it
+   * may be over before `cause` has ended.
    */
   async firesDuring(cause: () => Promise<void>, name: string): Promise<FiringAlert> {
     const [[alert]] = await Promise.all([this.fires(name), cause()]);

@@ -31,6 +31,7 @@ export interface PaxosCluster extends KubeObject {
     readonly updatedReplicas?: number;
     readonly ready?: string;
     readonly leader?: string;
+    readonly message?: string;
     readonly members?: readonly Member[];
     readonly users?: readonly UserStatus[];
     readonly backup?: BackupStatus;
@@ -51,6 +52,8 @@ export interface ReplicaRow {
 /** The endpoint of the replica in its own pod. */
 const OWN_ADMIN_PORT = '127.0.0.1:9379';
 const KIND = 'paxosclusters.paxoskv.dev';
+/** The status must name the cause of a fault within this time. */
+const REPORTED_MS = 60_000;
 const HEALTHY = {
   Available: 'True',
   QuorumAvailable: 'True',
@@ -145,6 +148,15 @@ export class Cluster {
       const condition = conditionOf(await this.read(), type);
       if (condition !== undefined && wanted(condition)) return { done: condition };
       return { yet: `it is ${condition?.status} (${condition?.reason}: ${condition?.message})` };
+    });
+  }
+
+  /** Waits until the column REASON of `kubectl get pxc` has one of these reasons. Returns the line. */
+  async names(...reasons: readonly string[]): Promise<string> {
+    return await until(`kubectl get pxc names ${reasons.join(' or ')}`, REPORTED_MS, async () => {
+      const line = (await this.namespace.must('get', 'pxc', this.name, '--no-headers')).trim();
+      const shown = line.split(/ +/).at(-2)?.split(',') ?? [];
+      return reasons.some((reason) => shown.includes(reason)) ? { done: line } : { yet: line };
     });
   }
 

@@ -23,7 +23,7 @@ export function inputExample(spec: object = {}, more: Partial<DesiredStateInput>
     clusterSecret: 'c'.repeat(43),
     password: 'open sesame',
     userPasswords: new Map(),
-    templateSize: undefined,
+    templateStorage: undefined,
     podUser: IMAGE_USER,
     operator: { namespace: 'paxoskv-system', labels: { 'app.kubernetes.io/name': 'paxoskv-operator' } },
     served: { serviceMonitor: true, podMonitor: true, certificate: true },

@@ -1,5 +1,7 @@
 import type { Condition } from '../decision.ts';
 import type { ClusterState } from '../cluster-state.ts';
+import type { ObservedVolume } from '../observed.ts';
+import { classText } from '../steps/correct-storage.ts';
 
 /** Whether each pod has a bound volume of the requested size. */
 export function storageReady({ observed }: ClusterState): Condition {
@@ -18,7 +20,7 @@ export function storageReady({ observed }: ClusterState): Condition {
         type,
         status: 'False',
         reason: 'VolumePending',
-        message: `${volume.name} is not bound to a volume yet`,
+        message: pendingText(volume),
       };
     }
     if (volume.tooSmall !== undefined) {
@@ -39,4 +41,9 @@ export function storageReady({ observed }: ClusterState): Condition {
     reason: 'AllVolumesBound',
     message: 'all volumes are bound and large enough',
   };
+}
+
+export function pendingText({ name, pending }: ObservedVolume): string {
+  if (pending === undefined) return `${name} is not bound to a volume`;
+  return `${name} waits for a volume of ${pending.size} from ${classText(pending)}. If this lasts, check with "kubectl get storageclass" that the class exists, and read the events of the claim`;
 }

@@ -61,8 +61,11 @@ export interface ChoiceNode extends Described {
 /** An amount as Kubernetes writes them: `10Gi`, `500m`, or a bare number. */
 export interface QuantityNode extends Described {
   readonly kind: 'quantity';
-  /** Whether numbers without quotes are allowed, such as `cpu: 2`. Rules must then use `string(self)`. */
-  readonly bareNumbers: boolean;
+  /**
+   * Which numbers are allowed without quotes. With `whole`, rules must use `string(self)`. With `any`, the
+   * field has no type, since a schema has none for "number or string", and CEL cannot read it.
+   */
+  readonly numbers: 'none' | 'whole' | 'any';
   readonly rules: readonly Rule<string>[];
 }
 
@@ -204,18 +207,26 @@ export function choice<const Choice extends string>(
 /** The parsed value is always a string. */
 export function quantity(
   meaning: string,
-  { bareNumbers = false, rules = [] }: { bareNumbers?: boolean; rules?: readonly Rule<string>[] } = {},
+  { numbers = 'none', rules = [] }: Partial<Pick<QuantityNode, 'numbers' | 'rules'>> = {},
 ): Description<string> {
-  return { kind: 'quantity', meaning, bareNumbers, rules: [isQuantity(bareNumbers), ...rules] };
+  return { kind: 'quantity', meaning, numbers, rules: [isQuantity(numbers !== 'none'), ...rules] };
 }
 
-function isQuantity(bareNumbers: boolean): Rule<string> {
-  const self = bareNumbers ? 'string(self)' : 'self';
+function isQuantity(allowsNumbers: boolean): Rule<string> {
+  const self = allowsNumbers ? 'string(self)' : 'self';
   return {
     cel: `isQuantity(${self}) && quantity(${self}).compareTo(quantity('0')) >= 0`,
     holds: (value) => (parseQuantity(value) ?? -1n) >= 0n,
-    must: bareNumbers ? 'must be a quantity, such as 2, 500m or 1Gi' : 'must be a quantity, such as 10Gi',
+    must: allowsNumbers ? 'must be a quantity, such as 2, 500m or 1Gi' : 'must be a quantity, such as 10Gi',
   };
+}
+
+/**
+ * A rule that earlier releases did not have. The API server applies it only to a value that changes, and the
+ * parser ignores it, so that stored resources stay valid.
+ */
+export function forNewValues(cel: string, must: string): Rule<string> {
+  return { cel, holds: () => true, must };
 }
 
 /** Passes if `self` is not a quantity, which another rule reports. */

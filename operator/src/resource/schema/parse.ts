@@ -90,7 +90,8 @@ function parseKind(
       if (!node.choices.includes(raw as string)) refuse(`must be ${node.choices.join(' or ')}`);
       return raw;
     case 'quantity': {
-      const text = node.bareNumbers && Number.isSafeInteger(raw) ? String(raw) : raw;
+      const isNumber = node.numbers === 'any' ? Number.isFinite(raw) : Number.isSafeInteger(raw);
+      const text = node.numbers !== 'none' && isNumber ? String(raw) : raw;
       if (typeof text !== 'string' || text.length > QUANTITY_CHARACTERS_MAX) {
         refuse(`must be a string of at most ${QUANTITY_CHARACTERS_MAX} characters`);
       }

@@ -1,8 +1,19 @@
 /** Generates the structural schema of a CustomResourceDefinition from a description. */
 import { QUANTITY_CHARACTERS_MAX } from '../quantity.ts';
-import type { Field, Node, RecordNode, Rule, Transition } from './description.ts';
+import type { Field, Node, QuantityNode, RecordNode, Rule, Transition } from './description.ts';
 
 export type Schema = Readonly<Record<string, unknown>>;
+
+const QUANTITY_SCHEMAS: Readonly<Record<QuantityNode['numbers'], Schema>> = {
+  none: { type: 'string' },
+  whole: { anyOf: [{ type: 'integer' }, { type: 'string' }], 'x-kubernetes-int-or-string': true },
+  // The pattern applies to strings, and the minimum to numbers.
+  any: {
+    'x-kubernetes-preserve-unknown-fields': true,
+    pattern: String.raw`^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$`,
+    minimum: 0,
+  },
+};
 
 export function structuralSchema(node: Node): Schema {
   const schema = { description: node.meaning, ...schemaOfKind(node) };
@@ -26,13 +37,7 @@ function schemaOfKind(node: Node): Schema {
     case 'choice':
       return { type: 'string', enum: node.choices };
     case 'quantity':
-      return node.bareNumbers
-        ? {
-            anyOf: [{ type: 'integer' }, { type: 'string' }],
-            'x-kubernetes-int-or-string': true,
-            maxLength: QUANTITY_CHARACTERS_MAX,
-          }
-        : { type: 'string', maxLength: QUANTITY_CHARACTERS_MAX };
+      return { ...QUANTITY_SCHEMAS[node.numbers], maxLength: QUANTITY_CHARACTERS_MAX };
     case 'list': {
       const minItems = node.itemsMin === 0 ? {} : { minItems: node.itemsMin };
       const merged =
@@ -77,6 +82,7 @@ function schemaOfField({ node, presence, fallback }: Field): Schema {
 }
 
 function validationsOf(node: Node): Schema[] {
+  if (node.kind === 'quantity' && node.numbers === 'any') return [];
   const rules: readonly (Rule<never> | Transition)[] = 'rules' in node ? node.rules : [];
   const transitions = node.kind === 'record' ? node.transitions : [];
   return [...rules, ...transitions].map(validation);

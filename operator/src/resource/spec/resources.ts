@@ -1,18 +1,25 @@
 /** Requests and limits of each replica. */
-import { optional, quantity, record, type Rule } from '../schema/description.ts';
+import { forNewValues, optional, quantity, record, type Rule } from '../schema/description.ts';
 import { parseQuantity } from '../quantity.ts';
 
 /** For Node.js, a small heap and the buffers of a few clients. */
 const MEMORY_LIMIT_MIN = '128Mi';
 
+/** Kubernetes accepts `512m` and `512` as amounts of memory, but nobody means them. */
+const MEGABYTES = forNewValues(
+  "!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0",
+  'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi',
+);
+
 const AMOUNTS = {
-  cpu: optional(quantity('CPUs, such as 2 or 500m.', { bareNumbers: true })),
-  memory: optional(quantity('Memory, such as 2Gi.', { bareNumbers: true })),
-  'ephemeral-storage': optional(quantity('Disk space on the node, such as 1Gi.', { bareNumbers: true })),
+  cpu: optional(quantity('CPUs, such as 2, 0.5 or 500m.', { numbers: 'any' })),
+  memory: optional(quantity('Memory, such as 2Gi.', { numbers: 'whole', rules: [MEGABYTES] })),
+  'ephemeral-storage': optional(
+    quantity('Disk space on the node, such as 1Gi.', { numbers: 'whole', rules: [MEGABYTES] }),
+  ),
 };
 
 interface Amounts {
-  readonly cpu?: string;
   readonly memory?: string;
   readonly 'ephemeral-storage'?: string;
 }
@@ -25,7 +32,7 @@ export const RESOURCES = record(
   },
   {
     rules: [
-      notAbove('cpu'),
+      // CEL cannot read `cpu`. The API server checks it in the pod template, and the status quotes its error.
       notAbove('memory'),
       notAbove('ephemeral-storage'),
       {

@@ -1,5 +1,14 @@
 /** The volume of each replica. */
-import { atLeast, choice, defaulted, optional, quantity, record, section } from '../schema/description.ts';
+import {
+  atLeast,
+  choice,
+  defaulted,
+  optional,
+  quantity,
+  record,
+  section,
+  type Transition,
+} from '../schema/description.ts';
 import { objectName } from '../schema/names.ts';
 
 /** For some log segments of 32 MiB and two small snapshots. */
@@ -18,7 +27,7 @@ export const STORAGE = record(
     ),
     storageClassName: optional(
       objectName(
-        'The StorageClass of the volumes, by default the default class of Kubernetes. It cannot change.',
+        'The StorageClass of the volumes, by default the default class of Kubernetes. It can be corrected until the cluster is bootstrapped.',
       ),
     ),
     retentionPolicy: section(
@@ -44,11 +53,16 @@ export const STORAGE = record(
         must: 'must not shrink: set the old size or a larger one',
         field: 'size',
       },
-      {
-        cel: "(has(self.storageClassName) ? self.storageClassName : '') == (has(oldSelf.storageClassName) ? oldSelf.storageClassName : '')",
-        must: 'must not change: to use another class, restore a backup into a new PaxosCluster',
-        field: 'storageClassName',
-      },
     ],
   },
 );
+
+const classOf = (resource: string): string =>
+  `(has(${resource}.spec.storage.storageClassName) ? ${resource}.spec.storage.storageClassName : '')`;
+
+/** A rule of the whole resource, since it depends on the status. */
+export const STORAGE_CLASS_TRANSITION: Transition = {
+  cel: `!has(oldSelf.status) || !(has(oldSelf.status.bootstrap) || has(oldSelf.status.clusterId)) || ${classOf('self')} == ${classOf('oldSelf')}`,
+  must: 'must not change after the cluster is bootstrapped: to use another class, restore a backup into a new PaxosCluster',
+  field: 'spec.storage.storageClassName',
+};

@@ -88,6 +88,10 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
     },
   },
   {
+    what: 'half a processor',
+    spec: { resources: { requests: { cpu: 0.5, memory: '512M' }, limits: { cpu: '1.5' } } },
+  },
+  {
     what: 'everything about scheduling',
     spec: {
       scheduling: {
@@ -233,27 +237,6 @@ export const REFUSED_UPDATES: readonly RefusedUpdate[] = [
     after: { storage: { size: '2000Mi' } },
     path: 'spec.storage.size',
     must: 'must not shrink',
-  },
-  {
-    what: 'another class',
-    before: { storage: { storageClassName: 'fast' } },
-    after: { storage: { storageClassName: 'slow' } },
-    path: 'spec.storage.storageClassName',
-    must: 'must not change',
-  },
-  {
-    what: 'a class where there was none',
-    before: {},
-    after: { storage: { storageClassName: 'slow' } },
-    path: 'spec.storage.storageClassName',
-    must: 'must not change',
-  },
-  {
-    what: 'no class where there was one',
-    before: { storage: { storageClassName: 'fast' } },
-    after: {},
-    path: 'spec.storage.storageClassName',
-    must: 'must not change',
   },
   {
     what: 'TLS switched on',

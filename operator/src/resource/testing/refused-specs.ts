@@ -154,13 +154,13 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'an amount in words',
     spec: { resources: { limits: { cpu: 'lots' } } },
     path: 'spec.resources.limits.cpu',
-    must: 'must be a quantity',
+    server: 'should match',
   },
   {
-    what: 'more processors asked for than allowed',
-    spec: { resources: { requests: { cpu: 2 }, limits: { cpu: '1500m' } } },
-    path: 'spec.resources',
-    must: 'must not request more cpu than its limit',
+    what: 'a negative number of processors',
+    spec: { resources: { requests: { cpu: -0.5 } } },
+    path: 'spec.resources.requests.cpu',
+    server: 'greater than or equal to 0',
   },
   {
     what: 'more memory asked for than allowed',
