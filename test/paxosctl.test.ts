@@ -347,11 +347,7 @@ test(
     new Tls(
       { certificate, key, authority: authority.file, clientAuthority: undefined },
       () => undefined,
-    ).guard(
-      server,
-      'operators',
-      'HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nThis port speaks TLS.\n',
-    );
+    ).guard(server, 'admin', 'HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nThis port speaks TLS.\n');
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     t.after(() => server.closeAllConnections());
     t.after(() => server.close());

@@ -32,7 +32,13 @@ export class AdminClient {
 
   /** Returns undefined if the replica does not respond with JSON. */
   async get({ host, adminPort }: Addresses, path: string): Promise<AdminAnswer | undefined> {
-    const target = { host, port: adminPort, tls: this.#tls?.dialOptions(host), secret: this.#secret };
+    const target = {
+      host,
+      port: adminPort,
+      tls: this.#tls?.dialOptions(host),
+      plaintextFallback: this.#tls?.allowsPlaintext,
+      secret: this.#secret,
+    };
     try {
       const { status, body } = await this.#http.send(target, { path, timeoutMs: TIMEOUT_MS });
       return { code: status, body: JSON.parse(body.toString('utf8')) as unknown };

@@ -102,6 +102,18 @@ test('parseLocalOptions() takes the files that say who may speak, TLS whole or n
   );
 });
 
+test('--tls-allow-plaintext is passed on to the replicas, and needs the TLS files', () => {
+  const directory = ['--dir', path.join(tmpdir(), 'paxoskv-there-is-no-such-directory')];
+  const tls = ['--tls-cert-file=c', '--tls-key-file=k', '--tls-ca-file=a', '--tls-allow-plaintext'];
+  const options = parseLocalOptions([...directory, ...tls]);
+  assert.ok(typeof options === 'object');
+  assert.deepEqual(credentialArguments(options.access), tls);
+  assert.throws(
+    () => parseLocalOptions([...directory, '--tls-allow-plaintext']),
+    /--tls-cert-file must be given with --tls-allow-plaintext, .* leave out --tls-allow-plaintext/,
+  );
+});
+
 test('parseLocalOptions() answers --help', () => {
   const help = parseLocalOptions(['--help']);
   assert.ok(typeof help === 'string' && help.includes('--crash-every TIME'));

@@ -51,7 +51,7 @@ const PERMANENT_EXITS: Readonly<Record<number, string>> = {
 
 export class ReplicaProcess {
   readonly index: number;
-  readonly #options: ReplicaProcessOptions;
+  #options: ReplicaProcessOptions;
   readonly #observe: (event: ReplicaProcessEvent) => void;
   #child: ChildProcess | undefined;
   #startedAt = 0;
@@ -69,6 +69,11 @@ export class ReplicaProcess {
   /** Undefined while no process runs. */
   get pid(): number | undefined {
     return this.#child?.pid;
+  }
+
+  /** Sets the arguments for the next start. */
+  setCommand(command: readonly string[]): void {
+    this.#options = { ...this.#options, command };
   }
 
   start(): void {

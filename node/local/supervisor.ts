@@ -41,8 +41,10 @@ export class Supervisor {
   /** By index: where each replica listens. */
   readonly addresses: readonly Addresses[];
   readonly processes: readonly ReplicaProcess[];
+  readonly #options: SupervisorOptions;
 
   constructor(options: SupervisorOptions, observe: (event: ReplicaProcessEvent) => void) {
+    this.#options = options;
     this.addresses = Array.from({ length: options.replicas }, (_, index) =>
       addressesOf(options.portBase, index),
     );
@@ -63,6 +65,11 @@ export class Supervisor {
   /** Starts every process; they are not ready yet when this returns. */
   start(): void {
     for (const replica of this.processes) replica.start();
+  }
+
+  /** Changes the options of one replica from its next start on, as in a rolling restart. */
+  reconfigure(index: number, changes: Partial<Pick<SupervisorOptions, 'access' | 'program'>>): void {
+    this.processes[index]?.setCommand(commandOf({ ...this.#options, ...changes }, this.addresses, index));
   }
 
   /** Ends every process for good. */

@@ -28,6 +28,7 @@ import { DiskSpace } from './observe/disk-space.ts';
 import type { NoticeName, ReplicaEvent } from './events/replica-events.ts';
 import { logLines } from './observe/log-lines.ts';
 import { ReplicaMetrics } from './observe/metrics.ts';
+import { registerPlaintextMetrics } from './observe/plaintext-metrics.ts';
 import { heapLimitBytes, memoryLimitBytes } from './observe/process-gauges.ts';
 import { WriteTimer } from './observe/write-timer.ts';
 import { MemberAddresses, REVIEW_INTERVAL_MS } from './process/bootstrap/member-addresses.ts';
@@ -58,6 +59,7 @@ import { SentinelServer } from './sentinel/server.ts';
 import { PAXOSKV_VERSION } from './release.ts';
 import { memoryLowNotices } from './process/memory-notices.ts';
 import { RefusalLog } from './process/refusal-log.ts';
+import { logPlaintextConnections, plaintextWarning } from './process/plaintext-notices.ts';
 import { Shutdown } from './process/shutdown.ts';
 import { DIRECTORY_MODE, DiskFiles } from './storage/files/disk-files.ts';
 import { copyOnWriteFileSystem, copyOnWriteWarning } from './storage/files/file-system.ts';
@@ -65,6 +67,7 @@ import { lockDirectory } from './storage/files/lock.ts';
 import type { WriteAheadLog } from './storage/write-ahead-log.ts';
 import { LogPrinter } from './storage/log-printer.ts';
 import { requireKnownVersion } from './process/stored-version.ts';
+import { PORT_NAMES } from './tls/plaintext-connections.ts';
 import { missingPackagesText } from './trace/missing-packages.ts';
 import type { TracingParts } from './trace/open-tracing.ts';
 import type { TracesChoice } from './process/options/traces-options.ts';
@@ -167,6 +170,10 @@ const access = validOrEnd(() =>
     options.sentinel?.passwordFile,
   ),
 );
+if (access.tls?.plaintext !== undefined) {
+  registerPlaintextMetrics(metrics.registry, PORT_NAMES, access.tls.plaintext);
+  logPlaintextConnections(access.tls.plaintext, (text) => notice('tls', text));
+}
 const descriptors = validOrEnd(() => shareDescriptors(descriptorsMax()));
 const liveness = new LivenessThread(({ message }) =>
   end(EXIT_TRY_AGAIN, 'liveness-failed', `the liveness thread failed, so this replica stops: ${message}`),
@@ -563,6 +570,8 @@ function logStart(own: string, cutBytes: number): void {
   const limited = descriptors.clients < CLIENTS_MAX ? `; ${descriptors.text}` : '';
   notice('started', `starting PaxosKV ${PAXOSKV_VERSION} as replica ${own}${limited}`);
   if (access.tls !== undefined) notice('tls', `using TLS: ${access.tls.text}`);
+  if (access.tls?.plaintext !== undefined)
+    notice('tls', plaintextWarning(options.access.tls?.clientAuthority !== undefined));
   if (options.tracesNotice !== undefined) notice('traces-variable-refused', options.tracesNotice);
   if (cutBytes > 0) {
     const text = `removed ${cutBytes} incomplete bytes from the end of the log, which were never synced`;

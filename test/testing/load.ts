@@ -23,6 +23,8 @@ const READ_KEYS = 500;
 type Fate = { readonly kind: 'done'; readonly value: ReplyValue } | { readonly kind: 'notDone' | 'unknown' };
 
 export class Load {
+  /** Opens the connections. A test that replaces it changes only new ones. */
+  open = (port: number): Promise<RespConnection> => RespConnection.open(port);
   readonly #cluster: RealCluster;
   readonly #clients: Promise<void>[];
   /** By key: the calls on registers and counters. */
@@ -82,7 +84,7 @@ export class Load {
   }
 
   async #readThrough(index: number): Promise<void> {
-    const connection = await RespConnection.open(this.#cluster.address(index).redisPort);
+    const connection = await this.open(this.#cluster.address(index).redisPort);
     const read = async (keys: readonly string[]): Promise<readonly ReplyValue[]> => {
       let values: ReplyValue | undefined;
       // On a machine that stands still for a second nobody leads for a moment.
@@ -171,7 +173,7 @@ export class Load {
   async #connect(place: number): Promise<RespConnection | undefined> {
     const { redisPort } = this.#cluster.address(place % this.#cluster.addresses.length);
     try {
-      return await RespConnection.open(redisPort);
+      return await this.open(redisPort);
     } catch {
       // That replica is down: the next one, in a moment.
       await pause(PACE_MS * 3);

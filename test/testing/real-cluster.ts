@@ -77,7 +77,7 @@ export class RealCluster {
   readonly directory: string;
   readonly addresses: readonly Addresses[];
   readonly #supervisor: Supervisor;
-  readonly #client: AdminClient;
+  #client: AdminClient;
   readonly #lines: string[][];
   /** By index: how the latest process ended; undefined while one runs. */
   readonly #ends: (string | undefined)[];
@@ -191,6 +191,17 @@ export class RealCluster {
   restart(index: number): void {
     this.#ends[index] = undefined;
     this.#supervisor.processes[index]?.start();
+  }
+
+  /**
+   * Like `restart`, with other credentials. From now on this object uses them for all replicas, and falls back
+   * to plaintext for those without TLS.
+   */
+  restartWith(index: number, access: CredentialFiles, program = REPLICA_PROGRAM): void {
+    this.#supervisor.reconfigure(index, { access, program });
+    if (access.tls !== undefined)
+      this.#client = new AdminClient({ ...access, tls: { ...access.tls, allowsPlaintext: true } });
+    this.restart(index);
   }
 
   /** kill -9, and waits until the process is gone. */

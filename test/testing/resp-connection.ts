@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 import { inTime } from '../../node/src/testing/eventually.ts';
 
 /** A reply as it came, one character per byte; undefined when the connection ended before it. */
@@ -21,6 +22,12 @@ export class RespConnection {
   static async open(port: number, host = '127.0.0.1'): Promise<RespConnection> {
     const socket = connect({ port, host, noDelay: true });
     await once(socket, 'connect');
+    return new RespConnection(socket);
+  }
+
+  static async openSecurely(port: number, tls: ConnectionOptions): Promise<RespConnection> {
+    const socket = connectSecurely({ ...tls, port, host: '127.0.0.1' }).setNoDelay(true);
+    await once(socket, 'secureConnect');
     return new RespConnection(socket);
   }
 

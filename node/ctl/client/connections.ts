@@ -10,14 +10,17 @@ import {
   type HttpTarget,
   RequestTimeout,
 } from '../../src/admin-api/http-client.ts';
+import { isPlaintextServer } from '../../src/admin-api/plaintext-server.ts';
 import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
+import { InvalidInput } from '../../src/errors.ts';
 import { type FileName, readSecret, readTls } from './access-files.ts';
 import { type Endpoint, parseEndpoints } from './endpoint.ts';
-import { lacksTls, requiresTls, schemeMismatch } from './scheme-mismatch.ts';
+import { requiresTls, schemeMismatch } from './scheme-mismatch.ts';
 import { connectionHint } from './connection-hint.ts';
 import { type CommandFailure, unreachable } from '../../src/cli/failure.ts';
 
 export const ENDPOINTS_VARIABLE = 'PAXOSCTL_ENDPOINTS';
+const PLAINTEXT_VARIABLE = 'PAXOSCTL_TLS_ALLOW_PLAINTEXT';
 /** The admin ports of the cluster that `npm start` runs. */
 export const LOCAL_ENDPOINTS = '127.0.0.1:9379,127.0.0.1:9380,127.0.0.1:9381';
 
@@ -29,6 +32,7 @@ export const CONNECTION_VARIABLES: Readonly<Record<string, string>> = {
   'tls-ca-file': 'PAXOSCTL_TLS_CA_FILE',
   'tls-cert-file': 'PAXOSCTL_TLS_CERT_FILE',
   'tls-key-file': 'PAXOSCTL_TLS_KEY_FILE',
+  'tls-allow-plaintext': PLAINTEXT_VARIABLE,
 };
 
 export const CONNECTION_OPTIONS: readonly OptionSpec[] = [
@@ -57,6 +61,8 @@ export class Connections {
   readonly endpoints: readonly Endpoint[];
   readonly timeoutMs: number;
   readonly tls: SecureContextOptions;
+  /** Whether a TLS connection falls back to plaintext if the replica does not speak TLS. */
+  readonly allowsPlaintext: boolean;
   readonly #secrets: Readonly<Record<ServerKind, string | undefined>>;
   readonly #http = new HttpClient({ keepAlive: true });
 
@@ -79,6 +85,7 @@ export class Connections {
       certificate: named('tls-cert-file'),
       key: named('tls-key-file'),
     });
+    this.allowsPlaintext = line.has('tls-allow-plaintext') || isSwitchedOn(environment, PLAINTEXT_VARIABLE);
     const { field, value } = named('endpoints') ?? { field: 'endpoints', value: LOCAL_ENDPOINTS };
     // A CA or certificate implies TLS.
     const isSecure = this.tls.ca !== undefined || this.tls.cert !== undefined;
@@ -124,6 +131,7 @@ export class Connections {
       // A URL omits the default port of its scheme.
       port: Number(port ?? (isSecure ? 443 : 80)),
       tls: isSecure ? this.tls : undefined,
+      plaintextFallback: this.allowsPlaintext,
       secret: request.withoutSecret === true ? undefined : this.#secrets[server],
     };
     const timeoutMs = request.timeoutMs ?? this.timeoutMs;
@@ -136,6 +144,14 @@ export function isConnectionRefused(failure: CommandFailure): boolean {
   return failure.message.includes('ECONNREFUSED');
 }
 
+/** Throws `InvalidInput`. */
+function isSwitchedOn(environment: Readonly<Record<string, string | undefined>>, variable: string): boolean {
+  const value = environment[variable] ?? '';
+  if (/^(?:true|1)$/i.test(value)) return true;
+  if (/^(?:false|0|)$/i.test(value)) return false;
+  throw new InvalidInput(`$${variable}`, value, 'must be true or false');
+}
+
 function connectionFailure(endpoint: Endpoint, error: unknown): CommandFailure {
   if (error instanceof RequestTimeout)
     return unreachable(
@@ -144,6 +160,6 @@ function connectionFailure(endpoint: Endpoint, error: unknown): CommandFailure {
       'check that the process is running, or use a longer --timeout',
     );
   const { code, message } = error as NodeJS.ErrnoException;
-  if (lacksTls(endpoint, message)) return schemeMismatch(endpoint);
+  if (isPlaintextServer(error)) return schemeMismatch(endpoint);
   return unreachable(endpoint, code ?? message, connectionHint(endpoint, code ?? '', message));
 }

@@ -4,19 +4,12 @@ import { type CommandFailure, unreachable } from '../../src/cli/failure.ts';
 
 /** Matches the responses of PaxosKV, nginx and Go to plain HTTP on a TLS port. */
 const TLS_REQUIRED = /speaks TLS|plain HTTP request was sent to HTTPS port|HTTP request to an HTTPS server/i;
-/** Matches the errors of OpenSSL when the server does not speak TLS. */
-const NO_TLS = /wrong version number|packet length too long|unknown protocol|http request/i;
 
 export function requiresTls(
   endpoint: Endpoint,
   { status, body }: { readonly status: number; readonly body: Buffer },
 ): boolean {
   return isPlain(endpoint) && status === 400 && TLS_REQUIRED.test(body.toString('latin1'));
-}
-
-/** `message` is the message of the error that ended the connection. */
-export function lacksTls(endpoint: Endpoint, message: string): boolean {
-  return !isPlain(endpoint) && NO_TLS.test(message);
 }
 
 export function schemeMismatch(endpoint: Endpoint): CommandFailure {

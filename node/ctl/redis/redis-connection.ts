@@ -5,6 +5,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { transferMs } from '../../client/transfer-time.ts';
+import { isPlaintextServer } from '../../src/admin-api/plaintext-server.ts';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
 import { ErrorReply, type Reply, Status } from '../../src/redis/reply.ts';
 import { InvalidResp, RespReader, type ValueBuilder } from '../../src/redis/resp-reader.ts';
@@ -47,20 +48,8 @@ export class RedisConnection {
   /** Connects and authenticates, unless already connected. Returns the reason for a failure, or undefined. */
   async open(): Promise<string | undefined> {
     if (this.#socket !== undefined) return undefined;
-    const { host, redisPort } = this.#endpoint.addresses;
-    const isSecure = this.#endpoint.http.startsWith('https:');
-    const socket = isSecure
-      ? connectSecurely({ host, port: redisPort, ...this.#connections.tls })
-      : connect({ host, port: redisPort });
-    socket.setNoDelay(true);
-    socket.setTimeout(this.#connections.timeoutMs, () => socket.destroy());
-    const isConnected = await new Promise<boolean>((resolve) => {
-      socket.once(isSecure ? 'secureConnect' : 'connect', () => resolve(true));
-      socket.once('close', () => resolve(false));
-      // Every error is followed by a `close` event, which handles it.
-      socket.on('error', () => undefined);
-    });
-    if (!isConnected) return 'no connection';
+    const socket = await this.#connect(this.#endpoint.http.startsWith('https:'));
+    if (socket === undefined) return 'no connection';
     this.#socket = socket;
     this.database = 0;
     const reader = new RespReader(REPLIES);
@@ -95,6 +84,25 @@ export class RedisConnection {
 
   close(): void {
     this.#socket?.destroy();
+  }
+
+  async #connect(isSecure: boolean): Promise<Socket | undefined> {
+    const { host, redisPort } = this.#endpoint.addresses;
+    const { tls, timeoutMs, allowsPlaintext } = this.#connections;
+    const socket = isSecure
+      ? connectSecurely({ host, port: redisPort, ...tls })
+      : connect({ host, port: redisPort });
+    socket.setNoDelay(true);
+    socket.setTimeout(timeoutMs, () => socket.destroy());
+    let failure: Error | undefined;
+    const isConnected = await new Promise<boolean>((resolve) => {
+      socket.once(isSecure ? 'secureConnect' : 'connect', () => resolve(true));
+      socket.once('close', () => resolve(false));
+      // Every error is followed by a `close` event, which handles it.
+      socket.on('error', (error) => (failure = error));
+    });
+    if (isConnected) return socket;
+    return allowsPlaintext && isPlaintextServer(failure) ? await this.#connect(false) : undefined;
   }
 
   #receive(reader: RespReader<Reply>, chunk: Buffer): void {

@@ -182,3 +182,31 @@ test('TLS verifies the CA and the name, and presents a certificate', { skip: wit
     code: /CERTIFICATE_REQUIRED|ECONNRESET/,
   });
 });
+
+test('plaintextFallback sends a request once to a server without TLS, and reuses the connection', async (t) => {
+  const bodies: string[] = [];
+  const server = await serve(t, (request, response) => {
+    void text(request).then((body) => response.end(String(bodies.push(body))));
+  });
+  const client = clientFor(t);
+  await assert.rejects(client.send({ ...server, tls: {} }, GET), { code: 'EPROTO' });
+  for (const body of ['first', 'second'])
+    await client.send({ ...server, tls: {}, plaintextFallback: true }, { method: 'POST', path: '/', body });
+  assert.deepEqual(bodies, ['first', 'second']);
+  assert.equal(server.sockets.length, 3, 'two handshakes have failed, and one connection has served both');
+});
+
+test(
+  'plaintextFallback ignores bad certificates and broken handshakes',
+  { skip: withoutOpenssl },
+  async (t) => {
+    const { certificate, key } = new Authority(t).issue();
+    const untrusted = https.createServer({ cert: readFileSync(certificate), key: readFileSync(key) });
+    const closing = net.createServer((socket) => socket.once('data', () => socket.destroy()));
+    for (const each of [untrusted, closing]) {
+      const server = await listen(t, each);
+      await assert.rejects(clientFor(t).send({ ...server, tls: {}, plaintextFallback: true }, GET));
+      assert.equal(server.sockets.length, 1);
+    }
+  },
+);

@@ -6,6 +6,7 @@ import http, { type ClientRequest, type IncomingHttpHeaders, type IncomingMessag
 import https from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
+import { isPlaintextServer } from './plaintext-server.ts';
 import { readBody } from './response-body.ts';
 
 export interface HttpClientOptions {
@@ -25,6 +26,12 @@ export interface HttpTarget {
   readonly serverName?: string;
   /** The connection uses TLS if this is set. */
   readonly tls?: ConnectionOptions | undefined;
+  /**
+   * With `tls`, sends the request in plaintext if the server does not speak TLS, but never because of its
+   * certificate. This is for a cluster in which TLS is being turned on or off (`--tls-allow-plaintext`). The
+   * time limits apply to each of the two attempts. It has no effect with `socket`.
+   */
+  readonly plaintextFallback?: boolean | undefined;
   /** Sent as a bearer token. */
   readonly secret?: string | undefined;
   /**
@@ -65,13 +72,18 @@ export class RequestTimeout extends Error {
   }
 }
 
+/** `fallback` is plaintext to a server that was found not to speak TLS. */
+type Transport = 'plain' | 'tls' | 'fallback';
+
 export class HttpClient {
-  readonly #agents: { readonly plain: http.Agent; readonly tls: https.Agent } | undefined;
+  readonly #agents: Readonly<Record<Transport, http.Agent>> | undefined;
   readonly #bodyBytesMax: number | undefined;
 
   constructor({ keepAlive, idleSocketsMax, bodyBytesMax }: HttpClientOptions) {
     const pooling = { keepAlive, maxFreeSockets: idleSocketsMax };
-    this.#agents = keepAlive ? { plain: new http.Agent(pooling), tls: new https.Agent(pooling) } : undefined;
+    this.#agents = keepAlive
+      ? { plain: new http.Agent(pooling), tls: new https.Agent(pooling), fallback: new http.Agent(pooling) }
+      : undefined;
     this.#bodyBytesMax = bodyBytesMax;
   }
 
@@ -94,30 +106,34 @@ export class HttpClient {
 
   /** Closes the pooled connections, including those in use. The client can still send requests afterwards. */
   close(): void {
-    this.#agents?.plain.destroy();
-    this.#agents?.tls.destroy();
+    for (const agent of Object.values(this.#agents ?? {})) agent.destroy();
   }
 
-  /** The time limit of the request applies until `receive` has finished. */
   async #exchange<Result>(
     target: HttpTarget,
     request: HttpRequest,
     receive: (response: IncomingMessage) => Result | Promise<Result>,
   ): Promise<Result> {
-    const outgoing = this.#createRequest(target, request);
-    const cancelTimeouts = startTimeouts(outgoing, request);
+    const attempt = (transport: Transport): Promise<Result> =>
+      complete(this.#createRequest(transport, target, request), request, receive);
+    if (target.tls === undefined || target.socket !== undefined) return await attempt('plain');
+    if (target.plaintextFallback !== true) return await attempt('tls');
+    if (this.#hasIdleFallback(target)) return await attempt('fallback');
     try {
-      const response = waitForResponse(outgoing);
-      // With a string as the body, Node.js would encode the headers as UTF-8 and so change a non-ASCII
-      // secret.
-      outgoing.end(typeof request.body === 'string' ? Buffer.from(request.body) : request.body);
-      return await receive(await response);
-    } finally {
-      cancelTimeouts();
+      return await attempt('tls');
+    } catch (error) {
+      if (!isPlaintextServer(error)) throw error;
+      return await attempt('fallback');
     }
   }
 
-  #createRequest(target: HttpTarget, request: HttpRequest): ClientRequest {
+  /** A server gets TLS only by a restart, so it still has none while a connection to it stays open. */
+  #hasIdleFallback({ host, port }: HttpTarget): boolean {
+    const agent = this.#agents?.fallback;
+    return agent?.freeSockets[agent.getName({ host, port })]?.some(({ destroyed }) => !destroyed) === true;
+  }
+
+  #createRequest(transport: Transport, target: HttpTarget, request: HttpRequest): ClientRequest {
     const { host, port, serverName, tls, secret, socket } = target;
     const { method = 'GET', path, body, signal } = request;
     const headers = {
@@ -132,14 +148,33 @@ export class HttpClient {
         response.once('close', () => socket.destroy());
       });
     }
-    if (tls === undefined) return http.request({ ...options, agent: this.#agents?.plain ?? false });
+    const agent = this.#agents?.[transport] ?? false;
+    if (transport !== 'tls') return http.request({ ...options, agent });
     const identity = serverName === undefined ? {} : { servername: serverName };
-    return https.request({ ...tls, ...identity, ...options, agent: this.#agents?.tls ?? false });
+    return https.request({ ...tls, ...identity, ...options, agent });
   }
 }
 
 export function bearerHeader(secret: string | undefined): Record<string, string> {
   return secret === undefined ? {} : { Authorization: `Bearer ${secret}` };
+}
+
+/** Sends the request. Its time limit applies until `receive` has finished. */
+async function complete<Result>(
+  outgoing: ClientRequest,
+  request: HttpRequest,
+  receive: (response: IncomingMessage) => Result | Promise<Result>,
+): Promise<Result> {
+  const cancelTimeouts = startTimeouts(outgoing, request);
+  try {
+    const response = waitForResponse(outgoing);
+    // With a string as the body, Node.js would encode the headers as UTF-8 and so change a non-ASCII
+    // secret.
+    outgoing.end(typeof request.body === 'string' ? Buffer.from(request.body) : request.body);
+    return await receive(await response);
+  } finally {
+    cancelTimeouts();
+  }
 }
 
 async function waitForResponse(outgoing: ClientRequest): Promise<IncomingMessage> {

@@ -11,7 +11,7 @@ import { addBackupRoute } from './backup-route.ts';
 
 function serve(t: TestContext, addRoutes: Parameters<typeof application>[0]): Promise<number> {
   const listener = new HttpListener(application(addRoutes), {
-    secure: undefined,
+    tls: undefined,
     server: 'admin',
     observer: undefined,
   });

@@ -39,7 +39,7 @@ export class BusyProbes {
   #refresh(): void {
     const status = this.#replica.status();
     const readiness = responseOf(readinessAnswer(status));
-    const tls = this.#tls?.serverOptions('operators');
+    const tls = this.#tls?.serverOptions('admin');
     if (readiness === this.#sentReadiness && tls?.cert === this.#sentCertificate) return;
     this.#sentReadiness = readiness;
     this.#sentCertificate = tls?.cert;
@@ -47,7 +47,7 @@ export class BusyProbes {
       ['/livez', responseOf(livenessAnswer(status))],
       ['/readyz', readiness],
     ]);
-    this.#thread.setProbeAnswers({ responses, tls });
+    this.#thread.setProbeAnswers({ responses, tls, allowsPlaintext: this.#tls?.allowsPlaintext === true });
   }
 }
 

@@ -75,16 +75,16 @@ export function addMemberRoutes(routes: Express, admin: ReplicaAdmin, observer: 
 function sendAnswer(request: Request, response: Response, answer: AdminAnswer): void {
   if (answer.kind === 'done') {
     sendJson(response, 200, { done: true, already: answer.already, detail: answer.text });
-  } else sendProblem(response, problemOf(answer, request.originalUrl));
+  } else sendProblem(response, problemOf(answer, request));
 }
 
-function problemOf({ code, reason, leader }: AdminRefusal, target: string): Problem {
+function problemOf({ code, reason, leader }: AdminRefusal, { protocol, originalUrl }: Request): Problem {
   const [status, title] = PROBLEMS[code];
   const name = code;
   if (leader !== undefined) {
     const { host, adminPort } = leader.addresses;
     const authority = `${host.includes(':') ? `[${host}]` : host}:${adminPort}`;
-    const location = `http://${authority}${target}`;
+    const location = `${protocol}://${authority}${originalUrl}`;
     const more = { leader: { id: replicaText(leader.id), host, adminPort }, outcome: 'not-done' };
     return { status, name, title, detail: reason, more, headers: { Location: location } };
   }

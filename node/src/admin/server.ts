@@ -98,7 +98,7 @@ export class AdminServer {
         addSettingsRoutes(routes, options.console.replica, observer);
       }),
       {
-        secure: tls === undefined ? undefined : { tls, callers: 'operators' },
+        tls,
         limiter: options.limiter,
         first: PROBES,
         server: 'admin',

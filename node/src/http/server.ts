@@ -100,7 +100,7 @@ export class HttpApiServer {
         addLogRoutes(routes, options.printLog);
       }),
       {
-        secure: tls === undefined ? undefined : { tls, callers: 'clients' },
+        tls,
         limiter: options.limiter,
         upgradePath: WATCH_PATH,
         gate: calls,

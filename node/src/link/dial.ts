@@ -1,15 +1,16 @@
 /**
  * One attempt to connect to a peer. Name resolution, TCP, TLS, the upgrade, the hello and the proofs share
- * one timeout.
+ * one timeout. So does the second connection of an attempt that falls back to plaintext.
  */
 import assert from 'node:assert/strict';
 import { isIPv6 } from 'node:net';
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 
-import { WebSocket } from 'ws';
+import { type ClientOptions, WebSocket } from 'ws';
 
 import type { Secret } from '../auth/secret.ts';
+import type { Tls } from '../tls/tls.ts';
 import { receiveFirstFrame, receiveProofs } from './handshake-frames.ts';
 import type { FirstFrameOutcome } from './handshake-frames.ts';
 import { encodeHello, mismatchOf } from './hello.ts';
@@ -17,7 +18,7 @@ import type { Hello } from './hello.ts';
 import { channelOf, encodeProofs, secretsProven } from './secret-challenge.ts';
 import type { Transcript } from './secret-challenge.ts';
 import { resolveHost } from '../net/resolve-host.ts';
-import { PEER_PATH, WEB_SOCKET_OPTIONS, discard, zeroMask } from './web-socket-options.ts';
+import { FALLBACK_HEADER, PEER_PATH, WEB_SOCKET_OPTIONS, discard, zeroMask } from './web-socket-options.ts';
 
 export interface DialTarget {
   readonly host: string;
@@ -25,8 +26,8 @@ export interface DialTarget {
   /** The number of the attempt. If the name has several addresses, each attempt uses the next one. */
   readonly attempt: number;
   readonly timeoutMs: number;
-  /** Undefined if the link does not use TLS. */
-  readonly tls: ConnectionOptions | undefined;
+  /** Undefined if this replica does not use TLS. */
+  readonly tls: Pick<Tls, 'dialOptions' | 'allowsPlaintext'> | undefined;
   /** Both ends must prove that they know one of these secrets. If it is empty, no proof is exchanged. */
   readonly secrets: readonly Secret[];
 }
@@ -100,12 +101,34 @@ class Attempt {
   }
 
   #connect(address: string): void {
-    const authority = isIPv6(address) ? `[${address}]` : address;
-    const { port, tls } = this.#target;
-    const scheme = tls === undefined ? 'ws' : 'wss';
-    const webSocket = new WebSocket(`${scheme}://${authority}:${port}${PEER_PATH}`, {
+    const { host, port, tls } = this.#target;
+    const location = `${isIPv6(address) ? `[${address}]` : address}:${port}${PEER_PATH}`;
+    const fail = (reason: string): void => this.#fail(this.#withHint(reason));
+    if (tls === undefined) return this.#open(`ws://${location}`, {}, fail);
+    // A peer port without TLS closes the connection during the handshake. A certificate that this end rejects
+    // causes another error, and a peer that rejects this end's certificate closes after the handshake.
+    let isHandshakeDone = false;
+    let lacksTls = false;
+    const finishRequest: ClientOptions['finishRequest'] = (request) => {
+      request.once('socket', (socket) => socket.once('secureConnect', () => (isHandshakeDone = true)));
+      request.prependOnceListener('error', ({ code }: NodeJS.ErrnoException) => {
+        lacksTls = code === 'ECONNRESET' && !isHandshakeDone;
+      });
+      request.end();
+    };
+    this.#open(`wss://${location}`, { ...tls.dialOptions(host), finishRequest }, (reason) => {
+      if (!lacksTls || !tls.allowsPlaintext) return fail(reason);
+      this.#open(`ws://${location}`, { headers: { [FALLBACK_HEADER]: 'true' } }, (plainReason) =>
+        this.#fail(`${reason}; without TLS: ${plainReason}`),
+      );
+    });
+  }
+
+  /** Calls `onFailed` if the connection ends before the peer's first frame. */
+  #open(url: string, options: ClientOptions | ConnectionOptions, onFailed: (reason: string) => void): void {
+    const webSocket = new WebSocket(url, {
       ...WEB_SOCKET_OPTIONS,
-      ...tls,
+      ...options,
       generateMask: zeroMask,
     });
     let hello: Hello;
@@ -122,7 +145,7 @@ class Attempt {
     });
     receiveFirstFrame(webSocket, (outcome) => {
       if (this.#settled) return;
-      if (outcome.kind === 'failed') return this.#fail(this.#withHint(outcome.reason));
+      if (outcome.kind === 'failed') return onFailed(outcome.reason);
       if (outcome.kind !== 'hello') return this.#answered(webSocket, outcome, []);
       const mismatch = mismatchOf(hello, outcome.hello);
       if (mismatch !== undefined) {
@@ -160,6 +183,8 @@ class Attempt {
 
   /** Names the likely mistake when a connection ends before its hello. */
   #withHint(reason: string): string {
+    if (this.#target.tls?.allowsPlaintext === true)
+      return `${reason} (check that both replicas trust each other's certificates)`;
     if (this.#target.tls !== undefined)
       return `${reason} (check that the other replica uses TLS, too, and that both trust each other's certificates)`;
     return reason.endsWith('400')

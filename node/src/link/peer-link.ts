@@ -237,7 +237,7 @@ export class PeerLink implements ConnectionOwner {
         port: target.peerPort,
         attempt: failures,
         timeoutMs: this.#owner.timing.handshakeMsMax,
-        tls: this.#owner.tls?.dialOptions(target.host),
+        tls: this.#owner.tls,
         secrets: this.#owner.secrets,
       },
       () => this.#owner.myHello(purpose, this.id),
@@ -336,6 +336,9 @@ export class PeerLink implements ConnectionOwner {
     const present = hello.purpose === 'bulk' ? this.#bulk : this.#consensus;
     present?.end('replaced by a newer connection');
     const connection = new Connection(facts, webSocket, socket, this, this.#owner);
+    const isEncrypted = 'encrypted' in socket;
+    // The peer port has counted the connections that it accepted.
+    if (dialledHere && !isEncrypted) this.#owner.tls?.plaintext?.add('peer', socket);
     this.#owner.reportReached(this.#nameFor(hello.purpose));
     if (hello.purpose === 'bulk') {
       this.#bulkRedial.postpone();
@@ -344,15 +347,16 @@ export class PeerLink implements ConnectionOwner {
     }
     this.#redial.postpone();
     this.#consensus = connection;
-    this.#openPulses(connection);
+    this.#openPulses(connection, isEncrypted ? this.#owner.tls : undefined);
     this.#owner.observer({ kind: 'linkUp', peer: this.id });
     this.#owner.listener.hello?.(this.id, hello);
     this.#owner.listener.up(this.id);
     if (dialledHere) this.#scheduleBulkDial();
   }
 
-  #openPulses(consensus: Connection): void {
-    const { pulseDialler: dialler, timing, random, tls, listener } = this.#owner;
+  /** Pulses use TLS exactly if the consensus connection does, so they need no fallback of their own. */
+  #openPulses(consensus: Connection, tls: Tls | undefined): void {
+    const { pulseDialler: dialler, timing, random, listener } = this.#owner;
     if (dialler === undefined) return;
     const name = `replica ${replicaText(this.id)} (pulses)`;
     this.#pulses = new PulseLink({

@@ -18,7 +18,7 @@ import { receiveFirstFrame } from './handshake-frames.ts';
 import { HELLO_BYTES_MAX } from './hello.ts';
 import type { Hello } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
-import { PEER_PATH, WEB_SOCKET_OPTIONS, discard, refuse } from './web-socket-options.ts';
+import { FALLBACK_HEADER, PEER_PATH, WEB_SOCKET_OPTIONS, discard, refuse } from './web-socket-options.ts';
 
 /** The response to a client without TLS on a port with TLS. */
 const PLAIN_ANSWER =
@@ -101,6 +101,7 @@ export class PeerServer {
     });
     this.#server.on('upgrade', (request, stream, head) => {
       if (request.url === PULSE_PATH) this.#upgradeToPulses(request, head);
+      else if (tls !== undefined && FALLBACK_HEADER in request.headers) stream.destroy();
       else this.#upgrade(request, stream, head);
     });
   }
@@ -131,8 +132,8 @@ export class PeerServer {
   }
 
   #secureServer(tls: Tls): Server {
-    const server = createSecureServer({ ...HTTP_OPTIONS, ...tls.serverOptions('replicas') });
-    tls.guard(server, 'replicas', PLAIN_ANSWER);
+    const server = createSecureServer({ ...HTTP_OPTIONS, ...tls.serverOptions('peer') });
+    tls.guard(server, 'peer', PLAIN_ANSWER);
     server.on('tlsClientError', (error, socket) => {
       const reason = certificateFault(socket) ?? error.message;
       this.#owner.refused(socket.remoteAddress ?? UNKNOWN_ADDRESS, `the TLS handshake failed: ${reason}`);

@@ -12,6 +12,11 @@ export const FRAME_BYTES_MAX = 32 * 1024 * 1024;
 
 /** The path of the upgrade request. */
 export const PEER_PATH = '/peer';
+/**
+ * Marks an upgrade request that is sent in plaintext because TLS failed. A replica with TLS refuses it, so
+ * that a connection that merely broke never leads to an unencrypted link.
+ */
+export const FALLBACK_HEADER = 'tls-fallback';
 
 /** Time for a refusal to reach the other side before its socket is destroyed. */
 const REFUSAL_MS_MAX = 1_000;

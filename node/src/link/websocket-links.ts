@@ -213,7 +213,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
         port,
         attempt: 0,
         timeoutMs: this.timing.handshakeMsMax,
-        tls: this.tls?.dialOptions(host),
+        tls: this.tls,
         secrets: this.secrets,
       },
       () => this.myHello('probe', undefined),

@@ -7,7 +7,14 @@ import { Worker } from 'node:worker_threads';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { PortStream } from './port-stream.ts';
 import { PROGRESS_COUNTER } from './progress-counter.ts';
-import type { FromThread, ProbeAnswers, PulseTarget, SharedState, ToThread } from './thread-protocol.ts';
+import type {
+  FromThread,
+  ProbeAnswers,
+  PulseTarget,
+  RelayedClient,
+  SharedState,
+  ToThread,
+} from './thread-protocol.ts';
 
 /** The thread allocates next to nothing. */
 const YOUNG_GENERATION_MIB = 1;
@@ -24,7 +31,7 @@ export class LivenessThread {
   };
   readonly #onDisconnected = new Map<number, (reason: string) => void>();
   #connections = 0;
-  #adopt: ((connection: Duplex) => void) | undefined;
+  #adopt: ((connection: Duplex & RelayedClient) => void) | undefined;
 
   /** The thread keeps no process running. If it fails, the process must end: it shares the admin port. */
   constructor(onFailure: (error: Error) => void) {
@@ -62,7 +69,11 @@ export class LivenessThread {
    * Lets the thread accept connections on a listening socket while the main thread is busy. `adopt` receives
    * those that are not probes. Call this only once, and `unsharePort` before the socket is closed.
    */
-  sharePort(descriptor: number, connectionsMax: number, adopt: (connection: Duplex) => void): void {
+  sharePort(
+    descriptor: number,
+    connectionsMax: number,
+    adopt: (connection: Duplex & RelayedClient) => void,
+  ): void {
     this.#adopt = adopt;
     Atomics.store(this.#shared.isPortOpen, 0, 1);
     this.#send({ kind: 'sharePort', descriptor, connectionsMax });
@@ -82,8 +93,8 @@ export class LivenessThread {
 
   #receive(message: FromThread): void {
     if (message.kind === 'relay') {
-      const { port, remoteAddress } = message;
-      return this.#adopt?.(Object.assign(new PortStream(port), { remoteAddress }));
+      const { port, client } = message;
+      return this.#adopt?.(Object.assign(new PortStream(port), client));
     }
     const onClosed = this.#onDisconnected.get(message.id);
     this.#onDisconnected.delete(message.id);

@@ -4,10 +4,10 @@
  * has accepted it, so it relays all other requests to the main thread, where they wait for their turn.
  */
 import { createServer, type Socket } from 'node:net';
-import type { SecureContext } from 'node:tls';
+import type { SecureContext, SecureContextOptions } from 'node:tls';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { PortStream } from './port-stream.ts';
-import type { ProbeAnswers } from './thread-protocol.ts';
+import type { ProbeAnswers, RelayedClient } from './thread-protocol.ts';
 
 /** The time that a client has to begin its request, and to read the answer to a probe. */
 const CLIENT_MS_MAX = 10_000;
@@ -15,6 +15,10 @@ const CLIENT_MS_MAX = 10_000;
 const UNRELAYED_MAX = 16;
 
 const REQUEST_LINE = /^GET (\S+) HTTP\/1\.[01]\r\n/;
+/** The first byte of a TLS connection. */
+const TLS_HANDSHAKE = 22;
+/** A client that tries TLS first must learn that the port has none without waiting for the main thread. */
+const NO_TLS = 'HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n';
 
 /**
  * Node.js has no public way to stop accepting without closing the descriptor, which the main thread still
@@ -25,7 +29,7 @@ interface ListeningHandle {
   readStop(): number;
 }
 
-type Relay = (port: MessagePort, remoteAddress: string | undefined) => void;
+type Relay = (port: MessagePort, client: RelayedClient) => void;
 
 export class ProbeResponder {
   readonly #relay: Relay;
@@ -67,11 +71,23 @@ export class ProbeResponder {
     else this.#handle.readStop();
   }
 
-  #accept(accepted: Socket): void {
-    const socket = this.#decrypted(accepted);
+  #accept(socket: Socket): void {
     const timer = setTimeout(() => socket.destroy(), CLIENT_MS_MAX);
     socket.on('error', () => socket.destroy());
     socket.once('close', () => clearTimeout(timer));
+    const { tls, allowsPlaintext = false } = this.#answers ?? {};
+    if (tls !== undefined && !allowsPlaintext) return this.#serve(this.#decrypted(socket, tls), timer);
+    socket.once('readable', () => {
+      const bytes = socket.read() as Buffer | null;
+      if (bytes === null) return void socket.destroy();
+      socket.unshift(bytes);
+      if (bytes[0] !== TLS_HANDSHAKE) this.#serve(socket, timer);
+      else if (tls !== undefined) this.#serve(this.#decrypted(socket, tls), timer);
+      else socket.end(NO_TLS).on('data', () => undefined);
+    });
+  }
+
+  #serve(socket: Socket, timer: NodeJS.Timeout): void {
     socket.once('data', (chunk: Buffer) => {
       const target = REQUEST_LINE.exec(chunk.toString('latin1'))?.[1] ?? '';
       const response = this.#answers?.responses.get(target);
@@ -82,13 +98,11 @@ export class ProbeResponder {
     });
   }
 
-  #decrypted(socket: Socket): Socket {
-    const options = this.#answers?.tls;
-    if (options === undefined) return socket;
+  #decrypted(socket: Socket, options: SecureContextOptions): Socket {
     const { createSecureContext, TLSSocket } = process.getBuiltinModule('node:tls');
     this.#secureContext ??= createSecureContext(options);
-    socket.on('error', () => socket.destroy());
-    return new TLSSocket(socket, { isServer: true, secureContext: this.#secureContext });
+    const decrypted = new TLSSocket(socket, { isServer: true, secureContext: this.#secureContext });
+    return decrypted.on('error', () => decrypted.destroy());
   }
 
   #relayConnection(socket: Socket, firstChunk: Buffer): void {
@@ -103,6 +117,6 @@ export class ProbeResponder {
     socket.once('close', () => stream.destroy());
     stream.write(firstChunk);
     socket.pipe(stream).pipe(socket);
-    this.#relay(port2, socket.remoteAddress);
+    this.#relay(port2, { remoteAddress: socket.remoteAddress, encrypted: 'encrypted' in socket });
   }
 }

@@ -19,8 +19,8 @@ const monitor = new ActivityMonitor();
 const pulses = new PulseSender((id, reason) =>
   mainThread.postMessage({ kind: 'disconnected', id, reason } satisfies FromThread, []),
 );
-const probes = new ProbeResponder((port, remoteAddress) =>
-  mainThread.postMessage({ kind: 'relay', port, remoteAddress } satisfies FromThread, [port]),
+const probes = new ProbeResponder((port, client) =>
+  mainThread.postMessage({ kind: 'relay', port, client } satisfies FromThread, [port]),
 );
 
 const isPortOpen = (): boolean => Atomics.load(shared.isPortOpen, 0) === 1;

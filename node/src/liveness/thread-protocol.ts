@@ -17,7 +17,7 @@ export interface PulseTarget {
   /** An IP address. */
   readonly address: string;
   readonly port: number;
-  /** Undefined if links are not encrypted. */
+  /** Undefined if the link is not encrypted. */
   readonly tls: ConnectionOptions | undefined;
   /** The peer has issued it on the consensus connection. */
   readonly ticket: string;
@@ -28,6 +28,14 @@ export interface ProbeAnswers {
   readonly responses: ReadonlyMap<string, string>;
   /** Undefined if the port does not use TLS. */
   readonly tls: SecureContextOptions | undefined;
+  /** Whether a port with TLS also accepts plaintext. */
+  readonly allowsPlaintext: boolean;
+}
+
+/** What the main thread cannot learn from the bytes of a relayed connection. Sockets use the same names. */
+export interface RelayedClient {
+  readonly remoteAddress: string | undefined;
+  readonly encrypted: boolean;
 }
 
 export type ToThread =
@@ -39,4 +47,4 @@ export type ToThread =
 export type FromThread =
   | { readonly kind: 'disconnected'; readonly id: number; readonly reason: string }
   /** A connection to the admin port that is not a probe. `port` carries its decrypted bytes. */
-  | { readonly kind: 'relay'; readonly port: MessagePort; readonly remoteAddress: string | undefined };
+  | { readonly kind: 'relay'; readonly port: MessagePort; readonly client: RelayedClient };

@@ -113,7 +113,9 @@ export class RespServer implements ServerContext {
     const { limiter = new ConnectionLimiter(), tls } = options;
     this.clientsMax = Math.min(CLIENTS_MAX, limiter.max);
     this.unauthenticated = new UnauthenticatedClients(this.clientsMax);
-    this.#server = createSocketServer(tls, UNSENT_BYTES_MIN, (socket) => this.#accept(socket));
+    this.#server = createSocketServer(this.#portName, tls, UNSENT_BYTES_MIN, (socket) =>
+      this.#accept(socket),
+    );
     this.#server.once('close', closeIdleClients(this.replica, this.clients));
     limiter.guard(this.#server, {
       callers: 'Redis clients',
@@ -192,9 +194,13 @@ export class RespServer implements ServerContext {
     }
   }
 
+  get #portName(): 'redis' | 'cluster' {
+    return this.mode === 'plain' ? 'redis' : 'cluster';
+  }
+
   #accept(socket: Socket): void {
     this.statistics.connectionsReceived += 1;
-    const door = this.mode === 'plain' ? 'redis' : 'cluster';
+    const door = this.#portName;
     this.observer?.({ kind: 'clientOpened', door });
     const client = new Client(
       CLIENT_IDS.next(this.topology.recentStatus(performance.now()), this.clock()),

@@ -1,6 +1,7 @@
 /** Creates the TCP or TLS server of a port that speaks the Redis protocol. */
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createSecureServer } from 'node:tls';
+import type { PortName } from '../tls/plaintext-connections.ts';
 import type { Tls } from '../tls/tls.ts';
 
 /** Redis's default of `tcp-keepalive`: finds connections whose client has vanished. */
@@ -11,6 +12,7 @@ const TLS_REQUIRED = '-ERR this port speaks TLS: connect with TLS, as redis-cli 
 
 /** A socket reports that it has drained only after it has buffered `highWaterMark` bytes. */
 export function createSocketServer(
+  port: PortName,
   tls: Tls | undefined,
   highWaterMark: number,
   accept: (socket: Socket) => void,
@@ -24,8 +26,8 @@ export function createSocketServer(
     keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS,
   };
   if (tls === undefined) return createServer(sockets, accept);
-  const server = createSecureServer({ ...sockets, ...tls.serverOptions('clients') });
-  tls.guard(server, 'clients', TLS_REQUIRED);
+  const server = createSecureServer({ ...sockets, ...tls.serverOptions(port) });
+  tls.guard(server, port, TLS_REQUIRED);
   server.on('secureConnection', accept);
   return server;
 }

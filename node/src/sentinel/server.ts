@@ -44,7 +44,7 @@ export class SentinelServer {
     this.#options = options;
     const { limiter, masterAddress, passwords, tls, observer } = options;
     this.#state = this.#nextState(masterAddress && fixedMaster(masterAddress));
-    this.#server = createSocketServer(tls, SOCKET_BUFFER_BYTES, (socket) => this.#accept(socket));
+    this.#server = createSocketServer('sentinel', tls, SOCKET_BUFFER_BYTES, (socket) => this.#accept(socket));
     limiter.guard(this.#server, {
       callers: 'Sentinel clients',
       max: Math.min(CONNECTIONS_MAX, Math.ceil(limiter.max * CONNECTIONS_SHARE)),

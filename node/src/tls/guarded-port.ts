@@ -1,6 +1,6 @@
 /**
- * Guards a TLS port before the handshake: clients without TLS, recognized by their first byte, get an error
- * text, and the time and number of unfinished handshakes is limited.
+ * Guards a TLS port before the handshake. Clients without TLS are recognized by their first byte, and are
+ * refused or admitted. The time and the number of unfinished handshakes are limited.
  */
 import type { Socket } from 'node:net';
 import type { Server } from 'node:tls';
@@ -12,8 +12,14 @@ const HANDSHAKES_MAX = 2_048;
 /** For a client without TLS to read the error. */
 const ANSWER_MS = 1_000;
 
+/** What happens to a client without TLS. */
+export type PlaintextPolicy =
+  | { readonly kind: 'refuse'; readonly answer: string }
+  /** After `onAdmitted`, the server emits `secureConnection` for it, as it does after a handshake. */
+  | { readonly kind: 'admit'; readonly onAdmitted: (socket: Socket) => void };
+
 /** Runs before the server's own connection listener, which must be the only one so far. */
-export function guardPort(server: Server, plainAnswer: string, handshakeMsMax: number): void {
+export function guardPort(server: Server, plaintext: PlaintextPolicy, handshakeMsMax: number): void {
   const handshake = server.listeners('connection') as ((socket: Socket) => void)[];
   server.removeAllListeners('connection');
   const pending = new Map<string, Socket>();
@@ -21,29 +27,53 @@ export function guardPort(server: Server, plainAnswer: string, handshakeMsMax: n
     if (pending.size >= HANDSHAKES_MAX) dropOldest(pending);
     const name = nameOf(socket);
     pending.set(name, socket);
-    const timer = setTimeout(() => socket.destroy(), handshakeMsMax);
     socket.once('close', () => {
-      clearTimeout(timer);
       if (pending.get(name) === socket) pending.delete(name);
     });
-    const lookAtFirstByte = (): void => {
-      const bytes = socket.read() as Buffer | null;
-      // No byte yet, or the end of the connection.
-      if (bytes === null) return;
-      socket.off('readable', lookAtFirstByte);
-      socket.off('error', ignore);
-      clearTimeout(timer);
-      if (bytes[0] !== HANDSHAKE_RECORD) {
-        answerPlainly(socket, plainAnswer);
-        return;
+    peekFirstByte(socket, handshakeMsMax, (byte) => {
+      if (byte === HANDSHAKE_RECORD) {
+        for (const listener of handshake) listener.call(server, socket);
+      } else if (plaintext.kind === 'refuse') {
+        if (byte === undefined) socket.destroy();
+        else answerPlainly(socket, plaintext.answer);
+      } else if (byte === undefined && !server.listening) {
+        socket.destroy();
+      } else {
+        // A TLS client speaks at once, so a silent one uses plaintext, like the spare connections of a pool.
+        // From here on, the port's own timeouts apply to it.
+        plaintext.onAdmitted(socket);
+        server.emit('secureConnection', socket);
       }
-      socket.unshift(bytes);
-      for (const listener of handshake) listener.call(server, socket);
-    };
-    socket.on('error', ignore);
-    socket.on('readable', lookAtFirstByte);
+    });
   });
   server.on('secureConnection', (socket) => pending.delete(nameOf(socket)));
+}
+
+/**
+ * Leaves the byte in the stream. `done` gets undefined if none arrives in time, and is not called if the
+ * connection ends first.
+ */
+function peekFirstByte(socket: Socket, timeoutMs: number, done: (byte: number | undefined) => void): void {
+  let isWaiting = true;
+  const finish = (byte: number | undefined): void => {
+    if (!isWaiting || socket.destroyed) return;
+    isWaiting = false;
+    clearTimeout(timer);
+    socket.off('readable', read).off('end', close).off('error', ignore);
+    done(byte);
+  };
+  const read = (): void => {
+    const bytes = socket.read() as Buffer | null;
+    // No byte yet, or the end of the connection.
+    if (bytes === null) return;
+    socket.unshift(bytes);
+    finish(bytes[0]);
+  };
+  const close = (): void => void socket.destroy();
+  // After a long command, timers fire before the sockets are read, where the byte may be waiting.
+  const timer = setTimeout(() => setImmediate(finish, undefined), timeoutMs);
+  socket.once('close', () => clearTimeout(timer));
+  socket.on('error', ignore).on('end', close).on('readable', read);
 }
 
 function dropOldest(pending: Map<string, Socket>): void {
@@ -56,10 +86,10 @@ function dropOldest(pending: Map<string, Socket>): void {
 
 function answerPlainly(socket: Socket, answer: string): void {
   socket.on('error', ignore);
-  socket.resume();
-  socket.end(answer);
   // Reads and drops further input: closing with unread input would reset the connection before the client
   // reads the error.
+  socket.on('data', ignore);
+  socket.end(answer);
   const cut = setTimeout(() => socket.destroy(), ANSWER_MS);
   socket.once('close', () => clearTimeout(cut));
 }
@@ -69,5 +99,5 @@ function nameOf(socket: Socket): string {
   return `${socket.remoteAddress} ${socket.remotePort} ${socket.localPort}`;
 }
 
-/** Errors before the first byte are not of interest. */
+/** Errors before the first byte, and the input of a refused client, are not of interest. */
 function ignore(): void {}

@@ -10,28 +10,38 @@
 import type { ConnectionOptions, SecureContextOptions, Server, TlsOptions } from 'node:tls';
 import { isIP } from 'node:net';
 import { FileReloader, type Report } from '../config-files/file-reloader.ts';
-import { guardPort } from './guarded-port.ts';
+import { guardPort, type PlaintextPolicy } from './guarded-port.ts';
+import { PlaintextConnections, type PortName } from './plaintext-connections.ts';
 import { readTlsFiles, TLS_VERSION_MIN, type TlsFileNames, type TlsMaterial } from './tls-files.ts';
 
-/** The clients of a port: they decide whether certificates are required, and from which CA. */
-export type Callers = 'clients' | 'operators' | 'replicas';
+export interface TlsSettings extends TlsFileNames {
+  /** Whether ports also accept plaintext, and this replica uses it for peers that do not speak TLS. */
+  readonly allowsPlaintext?: boolean;
+}
 
 /** A handshake is two round trips, and a busy machine. */
 const HANDSHAKE_MS_MAX = 10_000;
 
 export class Tls {
+  /** Undefined unless plaintext is allowed. */
+  readonly plaintext: PlaintextConnections | undefined;
   readonly #files: FileReloader<TlsMaterial>;
 
   /** Throws `InvalidInput`. */
-  constructor(names: TlsFileNames, report: Report, pollIntervalMs?: number) {
-    const { certificate, key, authority, clientAuthority } = names;
+  constructor(settings: TlsSettings, report: Report, pollIntervalMs?: number) {
+    const { certificate, key, authority, clientAuthority, allowsPlaintext = false } = settings;
+    this.plaintext = allowsPlaintext ? new PlaintextConnections() : undefined;
     this.#files = new FileReloader({
       names: [certificate, key, authority, ...(clientAuthority === undefined ? [] : [clientAuthority])],
-      read: () => readTlsFiles(names),
+      read: () => readTlsFiles(settings),
       describe: ({ text }) => text,
       report: (text, isValid) => report(`TLS files ${text}`, isValid),
       ...(pollIntervalMs === undefined ? {} : { pollIntervalMs }),
     });
+  }
+
+  get allowsPlaintext(): boolean {
+    return this.plaintext !== undefined;
   }
 
   /** Describes the present certificate. */
@@ -45,10 +55,10 @@ export class Tls {
   }
 
   /** The options of a server. Pass the server to `guard` right after it is created. */
-  serverOptions(callers: Callers): TlsOptions {
-    const shown = callers === 'replicas' || this.#authorityOf(callers) !== undefined;
+  serverOptions(port: PortName): TlsOptions {
+    const shown = port === 'peer' || this.#authorityOf(port) !== undefined;
     return {
-      ...this.#contextOptions(callers),
+      ...this.#contextOptions(port),
       requestCert: shown,
       rejectUnauthorized: shown,
       handshakeTimeout: HANDSHAKE_MS_MAX,
@@ -56,26 +66,32 @@ export class Tls {
   }
 
   /**
-   * Keeps the server's certificates up to date, and sends `plainAnswer` to clients without TLS. To be called
-   * before other listeners for connections are added.
+   * Keeps the server's certificates up to date, and sends `plainAnswer` to clients without TLS. If plaintext
+   * is allowed, the server emits `secureConnection` for those clients instead. To be called before other
+   * listeners for connections are added.
    */
-  guard(server: Server, callers: Callers, plainAnswer: string): void {
-    this.#files.onChange(() => server.setSecureContext(this.#contextOptions(callers)));
-    guardPort(server, plainAnswer, HANDSHAKE_MS_MAX);
+  guard(server: Server, port: PortName, plainAnswer: string): void {
+    this.#files.onChange(() => server.setSecureContext(this.#contextOptions(port)));
+    const { plaintext } = this;
+    const policy: PlaintextPolicy =
+      plaintext === undefined
+        ? { kind: 'refuse', answer: plainAnswer }
+        : { kind: 'admit', onAdmitted: (socket) => plaintext.add(port, socket) };
+    guardPort(server, policy, HANDSHAKE_MS_MAX);
   }
 
   /** The options of a connection to another replica. */
   dialOptions(host: string): ConnectionOptions {
-    return { ...this.#contextOptions('replicas'), servername: isIP(host) === 0 ? host : '' };
+    return { ...this.#contextOptions('peer'), servername: isIP(host) === 0 ? host : '' };
   }
 
   close(): void {
     this.#files.close();
   }
 
-  #contextOptions(callers: Callers): SecureContextOptions {
+  #contextOptions(port: PortName): SecureContextOptions {
     const { certificate, key } = this.#files.value;
-    const authority = this.#authorityOf(callers);
+    const authority = this.#authorityOf(port);
     return {
       cert: certificate,
       key,
@@ -84,10 +100,10 @@ export class Tls {
     };
   }
 
-  /** Operators are asked for none: a kubelet that looks after a pod has no certificate to show. */
-  #authorityOf(callers: Callers): Buffer | undefined {
+  /** The admin port asks for no certificate, because the probes of a kubelet have none to show. */
+  #authorityOf(port: PortName): Buffer | undefined {
     const { authority, clientAuthority } = this.#files.value;
-    if (callers === 'replicas') return authority;
-    return callers === 'clients' ? clientAuthority : undefined;
+    if (port === 'peer') return authority;
+    return port === 'admin' ? undefined : clientAuthority;
   }
 }

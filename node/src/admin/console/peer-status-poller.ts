@@ -89,7 +89,13 @@ export class PeerStatusPoller {
     const current = secrets?.linking ?? [undefined];
     const order = [...current].toSorted((a, b) => Number(b === polled.secret) - Number(a === polled.secret));
     for (const secret of order) {
-      const target = { host, port: adminPort, tls: tls?.dialOptions(host), secret: secret?.reveal() };
+      const target = {
+        host,
+        port: adminPort,
+        tls: tls?.dialOptions(host),
+        plaintextFallback: tls?.allowsPlaintext,
+        secret: secret?.reveal(),
+      };
       const response = await this.#http.send(target, { path: PATH, signal });
       if (response.status === 401) continue;
       polled.secret = secret;

@@ -9,7 +9,7 @@ import type { Duplex } from 'node:stream';
 import { ConnectionLimiter } from '../../net/connection-limits.ts';
 import { startRealTimer } from '../../net/patient-timer.ts';
 import type { Observer } from '../../events/replica-events.ts';
-import type { Callers, Tls } from '../../tls/tls.ts';
+import type { Tls } from '../../tls/tls.ts';
 import { BodyDeadlines } from './body-deadlines.ts';
 import { problemBody } from './problem.ts';
 import { splitTarget } from './query.ts';
@@ -55,12 +55,6 @@ const SERVER_OPTIONS = {
   noDelay: true,
 };
 
-/** The TLS settings of a port, and the kind of peer that connects to it. */
-export interface SecurePort {
-  readonly tls: Tls;
-  readonly callers: Callers;
-}
-
 /** Receives the bound port, or the system's error. */
 export type Listened = (error: Error | undefined, port: number) => void;
 
@@ -69,7 +63,7 @@ export interface ListenerOptions {
   readonly server: 'http' | 'admin';
   readonly observer: Observer | undefined;
   /** Undefined if the port does not use TLS. */
-  readonly secure: SecurePort | undefined;
+  readonly tls: Tls | undefined;
   /** Enforces the connection limit of the process, which may be lower than that of this port. */
   readonly limiter?: ConnectionLimiter | undefined;
   /** The only path that accepts WebSocket upgrades. Elsewhere an upgrade request is an ordinary request. */
@@ -127,11 +121,11 @@ export class HttpListener {
       scheduler.take(request, response);
     });
     this.#server.on('clientError', (error, socket) => this.#onClientError(error, socket as Socket));
-    const { limiter = new ConnectionLimiter(), secure } = options;
+    const { limiter = new ConnectionLimiter(), tls } = options;
     limiter.guard(this.#server, {
       callers: `${server} connections`,
       max: CONNECTIONS_MAX,
-      refusal: secure === undefined ? refusalWhenFull : undefined,
+      refusal: tls === undefined ? refusalWhenFull : undefined,
       refused: () => observer?.({ kind: 'clientCut', reason: 'too-many' }),
     });
     this.#server.on('upgrade', (request, socket, head) =>
@@ -185,9 +179,11 @@ export class HttpListener {
     return descriptor < 0 ? undefined : descriptor;
   }
 
-  /** Serves a connection that another thread has accepted, and decrypts if the port uses TLS. */
-  adopt(connection: Duplex): void {
-    this.#server.emit(this.#options.secure === undefined ? 'connection' : 'secureConnection', connection);
+  /** Serves a connection that another thread has accepted, and decrypts if it is `encrypted`. */
+  adopt(connection: Duplex & { readonly encrypted: boolean }): void {
+    const { tls, server } = this.#options;
+    if (!connection.encrypted) tls?.plaintext?.add(server, connection);
+    this.#server.emit(tls === undefined ? 'connection' : 'secureConnection', connection);
   }
 
   /**
@@ -243,17 +239,21 @@ function answerUpgrade(handle: RequestHandler, request: IncomingMessage, socket:
   handle(request, response);
 }
 
-function makeServer({ secure, upgradePath, headersTimeoutMs = HEADERS_TIMEOUT_MS }: ListenerOptions): Server {
+function makeServer({
+  tls,
+  server: port,
+  upgradePath,
+  headersTimeoutMs = HEADERS_TIMEOUT_MS,
+}: ListenerOptions): Server {
   const options = {
     ...SERVER_OPTIONS,
     headersTimeout: headersTimeoutMs,
     shouldUpgradeCallback: (request: IncomingMessage): boolean =>
       isWebSocketUpgrade(request) && splitTarget(originForm(request.url ?? '')).path === upgradePath,
   };
-  if (secure === undefined) return createServer(options);
-  const { tls, callers } = secure;
-  const server = createSecureServer({ ...options, ...tls.serverOptions(callers) });
-  tls.guard(server, callers, refusal(400, 'this port speaks TLS: ask with https://'));
+  if (tls === undefined) return createServer(options);
+  const server = createSecureServer({ ...options, ...tls.serverOptions(port) });
+  tls.guard(server, port, refusal(400, 'this port speaks TLS: ask with https://'));
   return server;
 }
 

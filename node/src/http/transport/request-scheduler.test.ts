@@ -12,7 +12,7 @@ type Handle = ConstructorParameters<typeof HttpListener>[0];
 
 async function run(t: TestContext, handle: Handle, options: Partial<ListenerOptions> = {}) {
   const listener = new HttpListener(handle, {
-    secure: undefined,
+    tls: undefined,
     server: 'http',
     observer: undefined,
     ...options,

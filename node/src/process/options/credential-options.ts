@@ -1,14 +1,14 @@
 /** The options for passwords, the cluster secret and TLS, of a replica and of `npm start`. */
 import type { CommandLine, OptionSpec } from '../../cli/command-line.ts';
 import { InvalidInput } from '../../errors.ts';
-import type { TlsFileNames } from '../../tls/tls-files.ts';
+import type { TlsSettings } from '../../tls/tls.ts';
 
 /** The names of the credential files. A credential whose file is undefined is not required. */
 export interface CredentialFiles {
   /** The passwords of clients. */
   readonly password: string | undefined;
   readonly clusterSecret: string | undefined;
-  readonly tls: TlsFileNames | undefined;
+  readonly tls: TlsSettings | undefined;
 }
 
 export const NO_CREDENTIALS: CredentialFiles = Object.freeze({
@@ -43,6 +43,7 @@ export const CREDENTIAL_SPECS: readonly OptionSpec[] = [
     value: 'FILE',
     help: 'require client certificates from this CA',
   },
+  { name: 'tls-allow-plaintext', help: 'also allow connections without TLS, while TLS is turned on or off' },
 ];
 
 /** Throws `InvalidInput`; the files are not read yet. */
@@ -64,18 +65,32 @@ export function credentialArguments({ password, clusterSecret, tls }: Credential
     'tls-ca-file': tls?.authority,
     'tls-client-ca-file': tls?.clientAuthority,
   };
-  return Object.entries(values).flatMap(([name, value]) =>
+  const files = Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}=${value}`],
   );
+  return tls?.allowsPlaintext === true ? [...files, '--tls-allow-plaintext'] : files;
 }
 
-function parseTls(line: CommandLine): TlsFileNames | undefined {
+function parseTls(line: CommandLine): TlsSettings | undefined {
   const [certificate, key, authority] = TLS_OPTIONS.map((name) => line.text(name));
   const clientAuthority = line.text('tls-client-ca-file');
-  if ([certificate, key, authority, clientAuthority].every((name) => name === undefined)) return undefined;
+  const allowsPlaintext = line.has('tls-allow-plaintext');
+  if ([certificate, key, authority, clientAuthority].every((name) => name === undefined)) {
+    if (!allowsPlaintext) return undefined;
+    const rule =
+      'must be given with --tls-allow-plaintext, and so must --tls-key-file and --tls-ca-file. ' +
+      'For a replica without TLS, leave out --tls-allow-plaintext';
+    throw new InvalidInput('--tls-cert-file', undefined, rule);
+  }
   if (certificate === undefined || key === undefined || authority === undefined) {
     const missing = TLS_OPTIONS.find((name) => line.text(name) === undefined);
     throw new InvalidInput(`--${missing}`, undefined, 'must be given when another --tls option is');
   }
-  return Object.freeze({ certificate, key, authority, clientAuthority });
+  return Object.freeze({
+    certificate,
+    key,
+    authority,
+    clientAuthority,
+    ...(allowsPlaintext ? { allowsPlaintext } : {}),
+  });
 }
