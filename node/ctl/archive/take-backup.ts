@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { ArchivedBackup, RunningBackup } from '../../src/admin-api/archive-status.ts';
-import { Corruption } from '../../src/errors.ts';
+import { Corruption, NodeError } from '../../src/errors.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { ContentDigest } from '../../src/snapshot/format/content-digest.ts';
 import { SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
@@ -16,6 +16,7 @@ import { timeText } from './catalog.ts';
 import type { ClusterArchive, Warn } from './cluster-archive.ts';
 import { backupName } from './format.ts';
 import type { ReplicaReader } from './replica-reader.ts';
+import { WritePace } from './write-pace.ts';
 
 export interface BackupOrder {
   /** The replica that sends the backup. */
@@ -80,6 +81,7 @@ async function copy(
   const header = (name: string): number => Number(response.headers[`paxoskv-${name}`]);
   const verifier = new SnapshotVerifier();
   const digest = new ContentDigest();
+  const pace = new WritePace();
   async function* checked(): AsyncIterable<Buffer> {
     let bytes = 0;
     try {
@@ -88,10 +90,17 @@ async function copy(
         for (let each = verifier.next(); each !== undefined; each = verifier.next()) digest.add(each);
         bytes += chunk.length;
         progress(bytes, Math.max(bytes, header('estimated-bytes')));
+        const beganMs = performance.now();
         yield chunk;
+        pace.wrote(chunk.length, performance.now() - beganMs);
       }
       verifier.finish();
     } catch (cause) {
+      if (pace.slowness !== undefined && !(cause instanceof NodeError)) {
+        const message = `the destination is too slow, so the backup broke off after ${bytes} bytes: ${pace.slowness}`;
+        const hint = 'check the destination, and the network and the proxy that lead there';
+        throw new CommandFailure(EXIT.unreachable, message, hint, { cause });
+      }
       const message = `the backup from ${replica.endpoint} broke off after ${bytes} bytes: ${(cause as Error).message}`;
       throw new CommandFailure(EXIT.unreachable, message, undefined, { cause });
     }

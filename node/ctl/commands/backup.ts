@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
 import { Corruption, NewerData } from '../../src/errors.ts';
 import { ReplicaReader } from '../archive/replica-reader.ts';
+import { WritePace } from '../archive/write-pace.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused, throwIfInterrupted } from '../../src/cli/failure.ts';
@@ -147,6 +148,7 @@ async function receive(
   const silenceMs = SILENT_TIMEOUTS * connections.timeoutMs;
   const watch = (): NodeJS.Timeout =>
     setTimeout(() => response.destroy(new Error(`silent for ${silenceMs} ms`)), silenceMs);
+  const pace = new WritePace();
   let silence = watch();
   let bytes = 0;
   try {
@@ -154,7 +156,9 @@ async function receive(
       clearTimeout(silence);
       verifier.verify(chunk);
       bytes += chunk.length;
+      const beganMs = performance.now();
       await target.write(chunk);
+      pace.wrote(chunk.length, performance.now() - beganMs);
       silence = watch();
       progress.show(
         estimatedBytes === 0 ? undefined : Math.min(0.99, bytes / estimatedBytes),
@@ -166,26 +170,32 @@ async function receive(
     return summary;
   } catch (error) {
     await target.discard();
-    if (error instanceof NewerData) throw error;
-    if (error instanceof Corruption) {
-      throw new CommandFailure(
-        EXIT.no,
-        `the backup from ${endpoint} is damaged: ${error.message}`,
-        'use another replica',
-        {
-          cause: error,
-        },
-      );
-    }
-    if ((error as NodeJS.ErrnoException).syscall === 'write') throw error;
-    throw new CommandFailure(
-      EXIT.unreachable,
-      `the connection to ${endpoint} broke after ${bytesText(bytes)}: ${(error as Error).message}`,
-      'repeat the command, or choose another replica by --replica; no file was written',
-      { cause: error },
-    );
+    throw failureOf(error as NodeJS.ErrnoException, endpoint, bytes, pace);
   } finally {
     clearTimeout(silence);
     progress.end();
   }
+}
+
+function failureOf(
+  cause: NodeJS.ErrnoException,
+  endpoint: string,
+  bytes: number,
+  { slowness }: WritePace,
+): Error {
+  if (cause instanceof NewerData || cause.syscall === 'write') return cause;
+  if (cause instanceof Corruption) {
+    const message = `the backup from ${endpoint} is damaged: ${cause.message}`;
+    return new CommandFailure(EXIT.no, message, 'use another replica', { cause });
+  }
+  if (slowness !== undefined) {
+    const message = `the output is too slow, so the backup broke off after ${bytesText(bytes)}: ${slowness}`;
+    return new CommandFailure(EXIT.unreachable, message, 'write to a local file first', { cause });
+  }
+  return new CommandFailure(
+    EXIT.unreachable,
+    `the connection to ${endpoint} broke after ${bytesText(bytes)}: ${cause.message}`,
+    'repeat the command, or choose another replica by --replica; no file was written',
+    { cause },
+  );
 }

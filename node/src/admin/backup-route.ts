@@ -8,6 +8,7 @@
  * possible.
  */
 import type { Express, Response } from 'express';
+import { BACKUP_BYTES_PER_SECOND_MIN, BACKUP_WINDOW_MS } from '../admin-api/backup-pace.ts';
 import { busy, sendProblem } from '../http/transport/problem.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
 import { Failure } from '../replica/replica-api.ts';
@@ -17,12 +18,6 @@ import { type Halting, refuseIfHalted } from './halt-guard.ts';
 
 /** Each backup keeps copies of changed data, so only one runs at a time. */
 const BACKUPS_MAX = 1;
-/**
- * Copies of what changes pile up until the end: who takes less than this, in any window, is cut. 1 GiB in two
- * hours.
- */
-const BYTES_PER_SECOND_MIN = 128 * 1024;
-const WINDOW_MS = 30_000;
 
 /** `windowMs` is the tests' to choose. */
 export function addBackupRoute(
@@ -30,7 +25,7 @@ export function addBackupRoute(
   replica: Halting,
   source: BackupSource,
   checks: Pick<ContentChecking, 'request'>,
-  windowMs: number = WINDOW_MS,
+  windowMs: number = BACKUP_WINDOW_MS,
 ): void {
   let underWay = 0;
   const begin = (response: Response, isChecked: boolean): void => {
@@ -83,7 +78,7 @@ function send(backup: OpenBackup, response: Response, windowMs: number): void {
   });
   let bytes = 0;
   const look = setInterval(() => {
-    if (bytes < (BYTES_PER_SECOND_MIN * windowMs) / 1000) response.destroy();
+    if (bytes < (BACKUP_BYTES_PER_SECOND_MIN * windowMs) / 1000) response.destroy();
     bytes = 0;
   }, windowMs);
   response.once('close', () => clearInterval(look));
