@@ -173,10 +173,19 @@ test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async
       /as it was written/.test(errors.backup ?? ''),
     );
     assert.deepEqual([failed.backups, failed.windows], [[], []]);
+    const probes = (): Promise<number[]> =>
+      Promise.all(
+        [{}, { 'PaxosKV-Probe': 'readiness' }].map(
+          async (headers) => (await fetch(`${archiver.url}/livez`, { headers })).status,
+        ),
+      );
+    assert.deepEqual(await probes(), [200, 503]);
     state = 'well';
     await archiver.caughtUp();
+    assert.deepEqual(await probes(), [200, 200]);
     state = 'down';
     await archiver.until('the log fails', ({ errors }) => errors.log !== null);
+    assert.deepEqual(await probes(), [200, 200]);
     await execute(cluster, ['SET written meanwhile']);
     state = 'well';
     assert.equal((await archiver.caughtUp()).backups.length, 1);

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { Authority } from '../../node/src/tls/testing/certificates.ts';
 import { withoutS3 } from '../testing/s3-server.ts';
 import { Cluster } from './testing/cluster.ts';
-import { startS3ForPods } from './testing/s3-for-pods.ts';
+import { NO_METADATA, startS3ForPods } from './testing/s3-for-pods.ts';
 import { SMALL_SPEC, story, type World } from './testing/story.ts';
 import { untilTrue } from './testing/waiting.ts';
 
@@ -29,9 +29,15 @@ story('a cluster is backed up to S3 and to a volume, and restored to a moment', 
   const follow = async (chapter: string, moment = ''): Promise<void> => {
     const commands = (PAGE.split(`## ${chapter}\n`)[1]?.split(/```(?:sh)?\n/)[1] ?? assert.fail(chapter))
       .replaceAll(/^kubectl /gm, `kubectl --namespace ${namespace.name} `)
-      .replace('"https://s3.example.com"', `"${s3.endpoint}", authoritySecretName: ${CERTIFICATE}`)
+      .replace(
+        '"https://s3.example.com"',
+        `"${s3.endpoint}", authoritySecretName: ${CERTIFICATE}, encryption: { type: AES256 }`,
+      )
       .replace('2026-11-21T16:53:00Z', moment)
-      .replace('  bootstrap:', `  image: ${SMALL_SPEC.image}\n  bootstrap:`);
+      .replace(
+        '  bootstrap:',
+        `  image: ${SMALL_SPEC.image}\n  pod: ${JSON.stringify(NO_METADATA.pod)}\n  bootstrap:`,
+      );
     const { stdout } = await promisify(execFile)('sh', ['-ec', commands], {
       env: { ...process.env, ...s3.environment },
     });
@@ -107,7 +113,7 @@ async function encryptedCluster(world: World, authority: Authority): Promise<Clu
     ...files,
     `--from-literal=ca.crt=${authority.pem.toString()}`,
   );
-  return await world.createCluster(3, { tls: { secretName: CERTIFICATE } });
+  return await world.createCluster(3, { ...NO_METADATA, tls: { secretName: CERTIFICATE } });
 }
 
 async function podIds(cluster: Cluster): Promise<string[]> {

@@ -7,6 +7,7 @@ import { backoffMs, type BackoffPolicy } from '../../src/retry/backoff.ts';
 import type { ArchiveStatus, ArchiveTask, RunningBackup } from '../../src/admin-api/archive-status.ts';
 import type { Logger } from '../../src/logging/logger.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
+import type { Schedule } from '../../src/schedule/schedule.ts';
 import type { Connections } from '../client/connections.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure, isExpected } from '../../src/cli/failure.ts';
@@ -17,7 +18,6 @@ import { ClusterArchive, clustersAt } from './cluster-archive.ts';
 import type { Destination } from './destination.ts';
 import { LogFollower } from './log-follower.ts';
 import { findReplicas, type ReplicaReader } from './replica-reader.ts';
-import type { Schedule } from './schedule.ts';
 import { takeBackup } from './take-backup.ts';
 
 /** Far less than a busy replica takes to trim its log. */
@@ -67,6 +67,7 @@ export class Archiver {
   #flushAtMs = 0;
   #pruneAtMs = 0;
   #superseded: LogSpan[] = [];
+  #hasWorked = false;
 
   constructor(options: ArchiverOptions) {
     this.#options = options;
@@ -93,6 +94,15 @@ export class Archiver {
   requestBackup(id: string): boolean {
     if (this.#requests.size < REQUESTS_MAX) this.#requests.add(id);
     return this.#requests.has(id);
+  }
+
+  /**
+   * Whether this process has written to the log of an archive that has a backup, so that it can take over
+   * from another archiver. Later failures do not change that.
+   */
+  hasWorked(): boolean {
+    this.#hasWorked ||= this.#continued !== undefined && this.#catalog.backups.length > 0;
+    return this.#hasWorked;
   }
 
   status(): ArchiveStatus {

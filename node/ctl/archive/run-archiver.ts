@@ -6,11 +6,11 @@ import { InvalidInput } from '../../src/errors.ts';
 import type { Logger } from '../../src/logging/logger.ts';
 import { loggingOptions } from '../../src/logging/logging-options.ts';
 import { processLogger } from '../../src/logging/process-logger.ts';
+import { parseSchedule, type Schedule } from '../../src/schedule/schedule.ts';
 import type { Invocation } from '../cli/command.ts';
 import { Connections } from '../client/connections.ts';
 import { Archiver } from './archiver.ts';
 import { destinationOf } from './destination-options.ts';
-import { parseSchedule } from './schedule.ts';
 import { statusServer } from './status-server.ts';
 
 /** For the last log file: less than the 10 s after which Docker kills. */
@@ -30,7 +30,7 @@ export async function runArchiver({ line, connections, signal }: Invocation): Pr
   let current = connections;
   const archiver = new Archiver({
     destination: destinationOf(line, 'to', late.signal),
-    schedule: parseSchedule(line.text('schedule') ?? ''),
+    schedule: scheduleOf(line.text('schedule') ?? ''),
     retention: {
       backups: line.integer('keep', 1, KEEP_MAX),
       days: line.integer('keep-days', 0, KEEP_DAYS_MAX),
@@ -70,6 +70,12 @@ function renewed(old: Connections, line: CommandLine, logger: Logger): Connectio
     logger.log('warn', 'archive-credentials', `keeping what was read before, since ${error.message}`);
     return old;
   }
+}
+
+function scheduleOf(text: string): Schedule {
+  const { schedule, rule } = parseSchedule(text);
+  if (schedule === undefined) throw new InvalidInput('--schedule', text, rule);
+  return schedule;
 }
 
 function tokensOf(name: string | undefined, logger: Logger): SecretFile | undefined {

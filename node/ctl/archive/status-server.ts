@@ -27,7 +27,12 @@ export function statusServer(archiver: Archiver, host: string, tokens: SecretFil
         ),
       );
       routes.use(guard({ secrets: tokens, server: 'admin', open: OPEN, observer: undefined }));
-      routes.get('/livez', (_request, response) => sendJson(response, 200, { live: true }));
+      routes.get('/livez', ({ headers }, response) => {
+        // A route of its own would fail for ever in the archivers of earlier releases, which ignore a header.
+        if (headers['paxoskv-probe'] === 'readiness' && !archiver.hasWorked())
+          sendProblem(response, busy('this archiver has no backup and log yet: /v1/status shows why'));
+        else sendJson(response, 200, { live: true });
+      });
       routes.get('/v1/status', (_request, response) => sendJson(response, 200, archiver.status()));
       routes.get('/metrics', (_request, response, next) => {
         const registry = metricsOf(archiver.status(), archiver.totals);

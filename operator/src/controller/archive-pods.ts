@@ -1,18 +1,40 @@
 /** Converts the pods of the archiver and of a restore to the observed state. */
 import { type ArchiveComponent, COMPONENT_LABEL } from '../desired/labels.ts';
+import { DESTINATION_ANNOTATION } from '../desired/archive/archiver.ts';
 import { GENERATION_ANNOTATION } from '../desired/archive/restore-pod.ts';
 import type { RestorePod } from '../plan/observed.ts';
+import type { ArchiveLocation } from '../resource/spec/archive-location.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 import { type ContainerStatus, statusOf } from './read-objects.ts';
 
 /** For a node, a volume and an image. */
 const START_PATIENCE_MS = 120_000;
 
-export function archivePodsOf(
-  { archivePods = [] }: ClusterObjects,
-  component: ArchiveComponent,
-): LooseObject[] {
+function archivePodsOf({ archivePods = [] }: ClusterObjects, component: ArchiveComponent): LooseObject[] {
   return archivePods.filter(({ metadata }) => metadata.labels?.[COMPONENT_LABEL] === component);
+}
+
+/** The newest comes first. Evicted pods remain beside their successor, and are left out. */
+export function activeArchiverPods(objects: ClusterObjects): LooseObject[] {
+  const createdAt = ({ metadata }: LooseObject): string => metadata.creationTimestamp ?? '';
+  return archivePodsOf(objects, 'archiver')
+    .filter((pod) => pod.metadata.deletionTimestamp === undefined)
+    .filter((pod) => !['Failed', 'Succeeded'].includes(statusOf(pod).phase ?? ''))
+    .toSorted((a, b) => createdAt(b).localeCompare(createdAt(a)));
+}
+
+export function writesTo({ metadata }: LooseObject, destination: ArchiveLocation | undefined): boolean {
+  return metadata.annotations?.[DESTINATION_ANNOTATION] === JSON.stringify(destination);
+}
+
+export function isRunning(pod: LooseObject): boolean {
+  return containerOf(pod)?.state?.running !== undefined;
+}
+
+/** Why Kubernetes creates no pod for a Deployment: a quota, an admission policy or a missing account. */
+export function creationFailureOf(deployment: LooseObject | undefined): string | undefined {
+  const { conditions = [] } = deployment === undefined ? {} : statusOf(deployment);
+  return conditions.find(({ type, status }) => type === 'ReplicaFailure' && status === 'True')?.message;
 }
 
 export function readRestorePod(objects: ClusterObjects, nowMs: number): RestorePod | undefined {
@@ -42,8 +64,10 @@ export function troubleOf(pod: LooseObject, nowMs: number): string | undefined {
   if (ended !== undefined && ended.exitCode !== 0) return ended.message ?? `exit code ${ended.exitCode}`;
   if (state?.waiting?.message !== undefined) return state.waiting.message;
   const isYoung = nowMs - Date.parse(pod.metadata.creationTimestamp ?? '') < START_PATIENCE_MS;
-  if (isYoung || ended !== undefined || state?.running !== undefined) return undefined;
   const scheduled = statusOf(pod).conditions?.find(({ type }) => type === 'PodScheduled');
+  // Waiting does not help a pod whose claim does not exist.
+  if (/persistentvolumeclaim "[^"]*" not found/.test(scheduled?.message ?? '')) return scheduled?.message;
+  if (isYoung || ended !== undefined || state?.running !== undefined) return undefined;
   return scheduled?.message ?? 'it does not start: read its events';
 }
 

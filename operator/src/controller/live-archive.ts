@@ -1,7 +1,8 @@
 /** Reads the archiver and the restore of one cluster, and asks for backups. */
-import { ARCHIVER_PORT, DESTINATION_ANNOTATION } from '../desired/archive/archiver.ts';
+import { ARCHIVER_PORT } from '../desired/archive/archiver.ts';
 import { archiverName } from '../desired/names.ts';
-import type { Observed } from '../plan/observed.ts';
+import { DEPLOYMENT } from '../kube/builtin-kinds.ts';
+import type { ArchiverReport, Observed } from '../plan/observed.ts';
 import {
   type ReplicaClient,
   type ReplicaEndpoint,
@@ -9,12 +10,21 @@ import {
 } from '../replica-client/replica-client.ts';
 import { BACKUP_ANNOTATION } from '../resource/annotations.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
-import { archivePodsOf, readRestorePod, troubleOf } from './archive-pods.ts';
-import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
-import { isReady, podAddress, statusOf } from './read-objects.ts';
+import {
+  activeArchiverPods,
+  creationFailureOf,
+  isRunning,
+  readRestorePod,
+  troubleOf,
+  writesTo,
+} from './archive-pods.ts';
+import { scheduleFault, usableSchedule } from './archiver-succession.ts';
+import type { CachedObjects, ClusterObjects, LooseObject, ObjectSource } from './cluster-objects.ts';
+import { isReady, podAddress } from './read-objects.ts';
 import type { SharedSecrets } from './shared-secrets.ts';
 
 interface ArchiveTools {
+  readonly cached: ObjectSource & Partial<Pick<CachedObjects, 'find'>>;
   readonly replicas: ReplicaClient;
   readonly secrets: SharedSecrets;
   readonly clockMs: () => number;
@@ -24,6 +34,8 @@ export class LiveArchive {
   readonly #tools: ArchiveTools;
   readonly #cluster: PaxosCluster;
   readonly #objects: ClusterObjects;
+  readonly #deployment: LooseObject | undefined;
+  /** The pod with the settings of the spec. */
   readonly #archiverPod: LooseObject | undefined;
 
   constructor(tools: ArchiveTools, cluster: PaxosCluster, objects: ClusterObjects) {
@@ -31,14 +43,12 @@ export class LiveArchive {
     this.#cluster = cluster;
     this.#objects = objects;
     const { paused, backup } = cluster.spec;
-    // Evicted pods remain beside their successor.
-    this.#archiverPod = archivePodsOf(objects, 'archiver').find(
-      (pod) =>
-        (paused ||
-          pod.metadata.annotations?.[DESTINATION_ANNOTATION] === JSON.stringify(backup?.destination)) &&
-        pod.metadata.deletionTimestamp === undefined &&
-        !['Failed', 'Succeeded'].includes(statusOf(pod).phase ?? ''),
-    );
+    const { name, namespace } = cluster.metadata;
+    this.#deployment = tools.cached.find?.(DEPLOYMENT, { name: archiverName(name), namespace });
+    this.#archiverPod =
+      creationFailureOf(this.#deployment) === undefined
+        ? activeArchiverPods(objects).find((pod) => paused || writesTo(pod, backup?.destination))
+        : undefined;
   }
 
   async observe(): Promise<Pick<Observed, 'archiver' | 'backupRequest' | 'restorePod'>> {
@@ -51,7 +61,7 @@ export class LiveArchive {
 
   /** Returns why the archiver refuses. The next reconcile asks again. */
   async requestBackup(id: string): Promise<string | undefined> {
-    const endpoint = await this.#endpoint();
+    const endpoint = await this.#endpoint(this.#archiverPod);
     try {
       if (endpoint !== undefined) await this.#tools.replicas.requestBackup(endpoint, id);
       return undefined;
@@ -62,20 +72,37 @@ export class LiveArchive {
   }
 
   async #archiver(): Promise<Observed['archiver']> {
-    const { replicas, secrets, clockMs } = this.#tools;
-    const { metadata, spec, status } = this.#cluster;
+    const { spec, status } = this.#cluster;
     if (spec.backup === undefined) return undefined;
-    const endpoint = await this.#endpoint();
-    if (endpoint !== undefined) {
-      const until = status.backup?.restorableUntil;
-      const recordedUntilMs = until === undefined ? 0 : Date.parse(until);
-      return { report: await replicas.archiveStatus(endpoint), recordedUntilMs, trouble: undefined };
-    }
-    const lacking = await secrets.lackingFor(metadata.namespace, spec.backup.destination);
+    const pod = this.#archiverPod;
+    const report = await this.#reportOf(pod);
+    const hasTakenOver = pod !== undefined && isReady(pod);
+    const ready = hasTakenOver ? undefined : activeArchiverPods(this.#objects).find(isReady);
+    const fault = scheduleFault(spec.backup.schedule);
+    const until = status.backup?.restorableUntil;
     return {
-      report: undefined,
-      trouble: lacking ?? (this.#archiverPod && troubleOf(this.#archiverPod, clockMs())),
+      report,
+      predecessor: ready && (await this.#reportOf(ready)),
+      recordedUntilMs: until === undefined ? 0 : Date.parse(until),
+      trouble: report === undefined && !hasTakenOver ? await this.#trouble() : undefined,
+      scheduleFault:
+        fault && `${fault}; the archiver uses "${usableSchedule(spec.backup, this.#deployment)}" instead`,
     };
+  }
+
+  async #reportOf(pod: LooseObject | undefined): Promise<ArchiverReport | undefined> {
+    const endpoint = await this.#endpoint(pod);
+    return endpoint && (await this.#tools.replicas.archiveStatus(endpoint));
+  }
+
+  async #trouble(): Promise<string | undefined> {
+    const { secrets, clockMs } = this.#tools;
+    const { metadata, spec } = this.#cluster;
+    return (
+      (await secrets.lackingFor(metadata.namespace, spec.backup?.destination)) ??
+      creationFailureOf(this.#deployment) ??
+      (this.#archiverPod && troubleOf(this.#archiverPod, clockMs()))
+    );
   }
 
   async #restorePod(): Promise<Observed['restorePod']> {
@@ -87,10 +114,10 @@ export class LiveArchive {
   }
 
   /** Also generates the token, without which the pod cannot start. */
-  async #endpoint(): Promise<ReplicaEndpoint | undefined> {
+  async #endpoint(pod: LooseObject | undefined): Promise<ReplicaEndpoint | undefined> {
     const secret = await this.#tools.secrets.archiverToken(this.#cluster);
-    const pod = this.#archiverPod;
-    const address = pod !== undefined && isReady(pod) ? podAddress(pod) : undefined;
+    // A pod that is not ready yet reports why.
+    const address = pod !== undefined && (isReady(pod) || isRunning(pod)) ? podAddress(pod) : undefined;
     if (address === undefined) return undefined;
     return {
       address,

@@ -14,12 +14,19 @@ import { inheritedMetadata } from '../desired/owned-object.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
 import { backoffMs, type BackoffPolicy } from '../../../node/src/retry/backoff.ts';
-import { PERSISTENT_VOLUME_CLAIM, SECRET, SERVICE_ACCOUNT, STATEFUL_SET } from '../kube/builtin-kinds.ts';
+import {
+  DEPLOYMENT,
+  PERSISTENT_VOLUME_CLAIM,
+  SECRET,
+  SERVICE_ACCOUNT,
+  STATEFUL_SET,
+} from '../kube/builtin-kinds.ts';
 import { isRefusal, NotFound } from '../kube/errors.ts';
 import { canonicalJson } from '../kube/canonical-json.ts';
 import type { Kind } from '../kube/kind.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import { keyOf, type KubeObject, type ObjectName } from '../kube/kube-object.ts';
+import { nextArchiver } from './archiver-succession.ts';
 import {
   type CachedObjects,
   type ClusterObjects,
@@ -124,7 +131,7 @@ export class ObjectWriter {
     };
     const refused = this.#refusalsOf(input);
     const labelRefusals = await this.#updateLabels(refused, input, objects);
-    for (const object of desiredObjects(input)) {
+    for (const object of this.#wanted(input, objects)) {
       // The first pods start only when all objects exist that they need and that protect them.
       const isFirst = kindOf(object) === STATEFUL_SET && objects.statefulSet === undefined;
       if (isFirst && refusals.length > 0) continue;
@@ -155,6 +162,15 @@ export class ObjectWriter {
       if (refusal !== undefined) volumes.push(refusal);
     }
     return { refusals: [...refusals, ...labelRefusals], volumes };
+  }
+
+  /** The archiver's Deployment also depends on the archiver that runs. */
+  #wanted(input: DesiredStateInput, objects: ClusterObjects): KubeObject[] {
+    const { backup } = input.spec;
+    return desiredObjects(input).map((object) => {
+      if (backup === undefined || kindOf(object) !== DEPLOYMENT) return object;
+      return nextArchiver(input, backup, objects, this.#tools.cached.find(DEPLOYMENT, object.metadata));
+    });
   }
 
   /**

@@ -19,6 +19,22 @@ const BACKUP = {
 };
 const NO_ERRORS = { backup: null, log: null, retention: null };
 
+function reportAt(seconds: number, changes: Partial<ArchiverReport>): ArchiverReport {
+  return {
+    destination: 's3://backups',
+    cluster: CLUSTER,
+    otherClusters: [],
+    backups: [BACKUP],
+    running: null,
+    nextBackupAt: at(86_400),
+    log: null,
+    windows: [{ from: BACKUP.time, to: at(seconds) }],
+    errors: NO_ERRORS,
+    untilMs: Date.parse(changes.windows?.at(-1)?.to ?? at(seconds)),
+    ...changes,
+  };
+}
+
 /** Decides again and again, each time with the status of the time before. */
 class History {
   status = decide(healthy()).status;
@@ -27,19 +43,7 @@ class History {
   openRequest: string | undefined;
 
   see(seconds: number, changes: Partial<ArchiverReport> = {}, more: Partial<Observed> = {}): this {
-    const report: ArchiverReport = {
-      destination: 's3://backups',
-      cluster: CLUSTER,
-      otherClusters: [],
-      backups: [BACKUP],
-      running: null,
-      nextBackupAt: at(86_400),
-      log: null,
-      windows: [{ from: BACKUP.time, to: at(seconds) }],
-      errors: NO_ERRORS,
-      untilMs: Date.parse(changes.windows?.at(-1)?.to ?? at(seconds)),
-      ...changes,
-    };
+    const report = reportAt(seconds, changes);
     const recordedUntilMs = Date.parse(this.status.backup?.restorableUntil ?? at(0));
     const archiver = { report, recordedUntilMs, trouble: undefined };
     const observed = healthy(3, { status: this.status, nowMs: NOW_MS + seconds * 1_000, archiver, ...more });
@@ -49,6 +53,10 @@ class History {
     this.events.push(...events.map(({ reason }) => reason));
     this.openRequest = openRequest(observed, status);
     return this;
+  }
+
+  get message(): string {
+    return this.status.conditions.find(({ type }) => type === 'BackupsReady')?.message ?? '';
   }
 
   get condition(): string {
@@ -147,4 +155,37 @@ test('an archiver that starts before the replicas has not failed', () => {
   assert.equal(new History().see(0, waiting, { reports: new Map() }).condition, 'Unknown WaitingForReplicas');
   assert.equal(new History().see(29, waiting).condition, 'Unknown WaitingForReplicas');
   assert.equal(new History().see(30, waiting).condition, 'False BackupFailed');
+});
+
+test('a bad schedule is one event, and affects no other condition', () => {
+  const history = new History().see(0);
+  const others = (): unknown => history.status.conditions.filter(({ type }) => type !== 'BackupsReady');
+  const before = others();
+  const archiver = { report: undefined, trouble: undefined, scheduleFault: 'the step is too large' };
+  history.see(0, {}, { archiver }).see(0, {}, { archiver: { ...archiver, trouble: 'no image' } });
+  assert.deepEqual(
+    [history.condition, history.events.slice(1)],
+    ['False InvalidSchedule', ['InvalidSchedule']],
+  );
+  assert.match(history.message, /^the step is too large; also, .*no image$/);
+  assert.deepEqual(others(), before);
+});
+
+test('while new settings fail, the status shows the archive that the previous archiver still writes', () => {
+  const history = new History();
+  const report = reportAt(60, {
+    destination: 's3://typo',
+    backups: [],
+    windows: [],
+    errors: { ...NO_ERRORS, log: 'no bucket' },
+  });
+  history.see(60, {}, { archiver: { report, predecessor: reportAt(60, {}), trouble: undefined } });
+  assert.equal(history.condition, 'False BackupFailed');
+  assert.match(history.message, /previous archiver goes on writing to s3:\/\/backups.*no bucket/);
+  assert.partialDeepStrictEqual(history.status.backup, {
+    destination: 's3://backups',
+    restorableUntil: at(60),
+  });
+  history.see(600, {}, { archiver: { report, predecessor: reportAt(60, {}), trouble: undefined } });
+  assert.equal(history.message, 'no bucket');
 });

@@ -11,7 +11,7 @@ const PERCENT_STEP = 10;
 const REQUEST_ID = new RegExp(`^[\\w.:+-]{1,${REQUEST_CHARACTERS_MAX}}$`);
 
 export function backupStatusOf(observed: Observed): BackupStatus | undefined {
-  if (isLogAboutToFollow(observed.archiver?.report)) return observed.status.backup;
+  if (isLogAboutToFollow(reportInForce(observed.archiver))) return observed.status.backup;
   const request = requestOf(observed);
   const { request: _, ...before } = observed.status.backup ?? {};
   const archive = observed.archiver === undefined ? {} : archiveOf(observed.archiver, before);
@@ -34,7 +34,13 @@ function isLogAboutToFollow(report: ArchiverReport | undefined): boolean {
   return report?.errors.log === null && (report.backups.at(-1)?.slot ?? 0) > (report.log?.slot ?? Infinity);
 }
 
-function archiveOf({ report, recordedUntilMs }: ObservedArchiver, before: BackupStatus): BackupStatus {
+/** Until an archiver with new settings works, the archive that counts is that of its predecessor. */
+function reportInForce(archiver: ObservedArchiver | undefined): ArchiverReport | undefined {
+  return archiver?.predecessor ?? archiver?.report;
+}
+
+function archiveOf(archiver: ObservedArchiver, before: BackupStatus): BackupStatus {
+  const report = reportInForce(archiver);
   const { running: _, nextBackupAt: __, ...lasting } = before;
   // What can be restored matters most when the archiver or the cluster is gone.
   if (report === undefined) return lasting;
@@ -51,7 +57,7 @@ function archiveOf({ report, recordedUntilMs }: ObservedArchiver, before: Backup
     ...(running && { running }),
     ...(window && {
       restorableFrom: window.from,
-      restorableUntil: isRoutine(report, before, recordedUntilMs)
+      restorableUntil: isRoutine(report, before, archiver.recordedUntilMs)
         ? (before.restorableUntil ?? window.to)
         : window.to,
       gaps: windows.length - 1,

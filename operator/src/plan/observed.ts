@@ -59,6 +59,10 @@ export interface ObservedArchiver {
   readonly recordedUntilMs?: number;
   /** Why its pod does not run. */
   readonly trouble: string | undefined;
+  /** The report of the pod with the earlier settings, which runs until the new one works. */
+  readonly predecessor?: ArchiverReport | undefined;
+  /** Why `spec.backup.schedule` is invalid, and which schedule applies instead. */
+  readonly scheduleFault?: string | undefined;
 }
 
 /** The pod that restores an archive. */

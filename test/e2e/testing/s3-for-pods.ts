@@ -11,6 +11,9 @@ import type { Authority } from '../../../node/src/tls/testing/certificates.ts';
 import { mustKubectl } from '../../crd/api-server.ts';
 import { type S3Server, startS3 } from '../../testing/s3-server.ts';
 
+/** For the spec of a cluster: without keys, the AWS SDK would ask the metadata service of the node. */
+export const NO_METADATA = { pod: { env: [{ name: 'AWS_EC2_METADATA_DISABLED', value: 'true' }] } };
+
 export async function startS3ForPods(t: TestContext, authority: Authority): Promise<S3Server> {
   const [s3, address] = await Promise.all([startS3(t), addressBesideNodes()]);
   const { certificate, key } = authority.issue(`IP:${address}`);

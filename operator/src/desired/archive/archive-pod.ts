@@ -68,7 +68,7 @@ export function archivePodSpec(
         image,
         imagePullPolicy,
         args: [...access.options, ...container.args, ...mounts.flatMap(({ options }) => options)],
-        ...ifGiven('env', pod.env),
+        ...ifGiven('env', variablesOf(pod.env, access)),
         securityContext: RESTRICTED,
         // The operator quotes it in the status.
         terminationMessagePolicy: 'FallbackToLogsOnError',
@@ -77,6 +77,16 @@ export function archivePodSpec(
     ],
     volumes: mounts.map(({ volume }) => volume),
   };
+}
+
+/** Those of the archive replace those of `spec.pod.env`, also the ones in lower case, which would win. */
+function variablesOf(
+  ofReplicas: DesiredStateInput['spec']['pod']['env'],
+  { variables }: ArchiveAccess,
+): readonly object[] | undefined {
+  if (variables.length === 0) return ofReplicas;
+  const names = new Set(variables.map(({ name }) => name));
+  return [...(ofReplicas ?? []).filter(({ name }) => !names.has(name.toUpperCase())), ...variables];
 }
 
 /**

@@ -73,3 +73,26 @@ test('a restore runs on the nodes that the pod template allows, without its side
   assert.partialDeepStrictEqual(spec, { ...shared, priorityClassName: SPEC.scheduling.priorityClassName });
   assert.equal(spec.containers.length, 1);
 });
+
+test('the archiver and a restore get the proxy, and only the archiver asks for encryption', () => {
+  const encryption = { type: 'aws:kms', kmsKeyId: 'alias/backups', bucketKey: true } as const;
+  const source = { s3: { ...destination.s3, encryption, proxy: { secretName: 'proxy', noProxy: '.svc' } } };
+  const kept = { name: 'TZ', value: 'UTC' };
+  const pod = { env: [{ name: 'https_proxy', value: 'http://other' }, kept] };
+  const input = inputExample({ pod, backup: { destination: source } });
+  const [archiver] = specOfKind('Deployment', input).template.spec.containers;
+  const [restore] = specOf(restorePod(input, { source }, 1)).containers;
+  const valueFrom = { secretKeyRef: { name: 'proxy', key: 'url' } };
+  for (const { env } of [archiver, restore]) {
+    assert.deepEqual(env, [
+      kept,
+      { name: 'HTTPS_PROXY', valueFrom },
+      { name: 'HTTP_PROXY', valueFrom },
+      { name: 'NO_PROXY', value: '.svc' },
+    ]);
+  }
+  assert.deepEqual(
+    [archiver, restore].map(({ args }) => args.filter((option: string) => option.startsWith('--s3-sse'))),
+    [['--s3-sse=aws:kms', '--s3-sse-kms-key-id=alias/backups', '--s3-sse-bucket-key'], []],
+  );
+});

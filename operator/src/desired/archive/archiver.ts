@@ -2,7 +2,7 @@
  * The archiver of a cluster with `spec.backup`: one pod that runs `paxosctl archive`, and the objects around
  * it.
  */
-import type { PaxosClusterSpec } from '../../resource/spec/spec.ts';
+import type { BackupSpec } from '../../resource/spec/backup.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { archivePodSelector } from '../labels.ts';
 import { adminClientMounts, secretMount } from '../mounts.ts';
@@ -19,10 +19,18 @@ export const TOKEN_KEY = 'token';
 /** On the pod, as JSON: what the pod for an earlier destination reports says nothing about this one. */
 export const DESTINATION_ANNOTATION = 'paxoskv.dev/destination';
 const PORT_NAME = 'archiver';
-/** A failing archiver stays ready: it reports why, and a restart would not help. */
+/** A failing archiver stays alive: it reports why, and a restart would not help. */
 const PROBE = { httpGet: { path: '/livez', port: PORT_NAME }, timeoutSeconds: 5, failureThreshold: 6 };
+const PROOF = { ...PROBE.httpGet, httpHeaders: [{ name: 'PaxosKV-Probe', value: 'readiness' }] };
+const OVERLAPPING = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
 
-type BackupSpec = NonNullable<PaxosClusterSpec['backup']>;
+/** How a pod with new settings takes over from the one that runs. */
+export interface Succession {
+  /** The old pod runs until the new one is ready. Two pods on different nodes cannot share a claim. */
+  readonly overlaps: boolean;
+  /** The new pod is ready only when its destination has a backup, and it has written to the log there. */
+  readonly provesItself: boolean;
+}
 
 /** Without the token, which is written only when its Secret is created. */
 export function archiverObjects(input: DesiredStateInput): OwnedObject[] {
@@ -31,7 +39,10 @@ export function archiverObjects(input: DesiredStateInput): OwnedObject[] {
   return [
     tokenSecret(input),
     ...(networkPolicy.enabled ? [policy(input)] : []),
-    deployment(input, backup),
+    archiverDeployment(input, backup, {
+      overlaps: backup.destination.volume === undefined,
+      provesItself: true,
+    }),
     ...monitoring(input),
   ];
 }
@@ -68,7 +79,11 @@ export function tokenSecret(
   };
 }
 
-function deployment(input: DesiredStateInput, backup: BackupSpec): OwnedObject {
+export function archiverDeployment(
+  input: DesiredStateInput,
+  backup: BackupSpec,
+  { overlaps, provesItself }: Succession,
+): OwnedObject {
   const { name, namespace } = input.metadata;
   const { volume } = backup.destination;
   const endpoints = Array.from(
@@ -89,7 +104,7 @@ function deployment(input: DesiredStateInput, backup: BackupSpec): OwnedObject {
     ports: [{ name: PORT_NAME, containerPort: ARCHIVER_PORT, protocol: 'TCP' }],
     resources: backup.resources,
     livenessProbe: { ...PROBE, periodSeconds: 20 },
-    readinessProbe: { ...PROBE, periodSeconds: 2 },
+    readinessProbe: { ...PROBE, ...(provesItself && { httpGet: PROOF }), periodSeconds: 2 },
   };
   const mounts = [
     ...adminClientMounts(input),
@@ -101,8 +116,7 @@ function deployment(input: DesiredStateInput, backup: BackupSpec): OwnedObject {
     spec: {
       // There is nothing to archive before the bootstrap and during hibernation.
       replicas: input.podCount > 0 && input.voterCount > 0 ? 1 : 0,
-      // A second pod on another node could not mount the volume.
-      strategy: { type: 'Recreate' },
+      strategy: overlaps ? OVERLAPPING : { type: 'Recreate' },
       revisionHistoryLimit: 1,
       selector: selectorOf(input),
       template: {

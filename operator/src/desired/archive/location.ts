@@ -3,12 +3,22 @@ import type { ArchiveLocation } from '../../resource/spec/archive-location.ts';
 import { type Mount, secretDirectoryMount, secretMount } from '../mounts.ts';
 
 const VOLUME = 'archive';
+const PROXY_KEY = 'url';
+
+type S3Location = NonNullable<ArchiveLocation['s3']>;
+
+interface Variable {
+  readonly name: string;
+  readonly value?: string;
+  readonly valueFrom?: object;
+}
 
 export interface ArchiveAccess {
   /** Of `paxosctl`. */
   readonly options: readonly string[];
   readonly mounts: readonly Mount[];
   readonly serviceAccountName: string | undefined;
+  readonly variables: readonly Variable[];
 }
 
 export function archiveAccess({ s3, volume }: ArchiveLocation, direction: 'from' | 'to'): ArchiveAccess {
@@ -19,13 +29,38 @@ export function archiveAccess({ s3, volume }: ArchiveLocation, direction: 'from'
     's3-region': s3?.region,
     's3-addressing': s3?.addressing?.toLowerCase(),
   });
+  if (direction === 'to') options.push(...encryptionOptions(s3?.encryption));
   const mounts: Mount[] = [];
   if (volume !== undefined) mounts.push(claimMount(VOLUME, volume.claimName, direction === 'from'));
   if (s3?.secretName !== undefined)
     mounts.push(secretDirectoryMount('s3-keys', s3.secretName, 's3-credentials-dir'));
   if (s3?.authoritySecretName !== undefined)
     mounts.push(secretMount('s3-authority', s3.authoritySecretName, { 's3-ca-file': 'ca.crt' }));
-  return { options, mounts, serviceAccountName: s3?.serviceAccountName };
+  return {
+    options,
+    mounts,
+    serviceAccountName: s3?.serviceAccountName,
+    variables: proxyVariables(s3?.proxy),
+  };
+}
+
+function encryptionOptions(encryption: S3Location['encryption']): string[] {
+  return [
+    ...givenOptions({ 's3-sse': encryption?.type, 's3-sse-kms-key-id': encryption?.kmsKeyId }),
+    ...(encryption?.bucketKey === true ? ['--s3-sse-bucket-key'] : []),
+  ];
+}
+
+function proxyVariables(proxy: S3Location['proxy']): Variable[] {
+  if (proxy === undefined) return [];
+  const { url = '', secretName: name, noProxy } = proxy;
+  const source =
+    name === undefined ? { value: url } : { valueFrom: { secretKeyRef: { name, key: PROXY_KEY } } };
+  return [
+    { name: 'HTTPS_PROXY', ...source },
+    { name: 'HTTP_PROXY', ...source },
+    ...(noProxy === undefined ? [] : [{ name: 'NO_PROXY', value: noProxy }]),
+  ];
 }
 
 /** The Secrets that a location names, each with the keys that it must have. */
@@ -33,6 +68,7 @@ export function archiveSecrets({ s3 }: ArchiveLocation = {}): { name: string; ke
   return [
     { name: s3?.secretName, keys: ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'] },
     { name: s3?.authoritySecretName, keys: ['ca.crt'] },
+    { name: s3?.proxy?.secretName, keys: [PROXY_KEY] },
   ].flatMap(({ name, keys }) => (name === undefined ? [] : [{ name, keys }]));
 }
 

@@ -16,12 +16,26 @@ type Finding = Omit<Condition, 'type'>;
  */
 export function backupsReady(state: ClusterState): Condition {
   const type = 'BackupsReady';
-  const { message, ...finding } = findingOf(state);
+  const { message, ...finding } = withSettings(findingOf(state), state.observed);
   const { status, generation } = state.observed;
   const before = status.conditions.find(
     (each) => each.type === type && each.observedGeneration === generation,
   );
   return { type, ...finding, message: steadyMessage(message, before?.message) };
+}
+
+/** Adds what is wrong with new settings, and what applies in their place. */
+function withSettings(finding: Finding, { archiver, spec, nowMs }: Observed): Finding {
+  if (archiver === undefined || spec.hibernated) return finding;
+  const { predecessor, scheduleFault } = archiver;
+  const goesOn = predecessor !== undefined && reported(predecessor, nowMs).status === 'True';
+  const message =
+    goesOn && finding.status !== 'True'
+      ? `the previous archiver goes on writing to ${predecessor.destination} until the new one works: ${finding.message}`
+      : finding.message;
+  if (scheduleFault === undefined) return { ...finding, message };
+  const more = finding.status === 'False' ? `; also, ${message}` : '';
+  return { status: 'False', reason: 'InvalidSchedule', message: scheduleFault + more };
 }
 
 function findingOf({ observed, clusterId }: ClusterState): Finding {

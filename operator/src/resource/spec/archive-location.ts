@@ -1,5 +1,14 @@
 /** Where an archive is: the destination of backups, and the source of a restore. */
-import { choice, matching, optional, record, required, text, type ValueOf } from '../schema/description.ts';
+import {
+  boolean,
+  choice,
+  matching,
+  optional,
+  record,
+  required,
+  text,
+  type ValueOf,
+} from '../schema/description.ts';
 import { objectName } from '../schema/names.ts';
 
 /** A key of S3 has 1,024 bytes, with the name of the file. */
@@ -16,6 +25,68 @@ function relativePath(meaning: string) {
     ],
   });
 }
+
+const SERVER_URL = /^https?:[/][/][-\w.:\x5b\x5d]+[/]?$/;
+
+const ENCRYPTION = record(
+  'Server-side encryption of new files, by default that of the bucket. A restore ignores it: S3 decrypts by itself.',
+  {
+    type: required(choice('AES256 uses keys that S3 manages, aws:kms a key in KMS.', ['AES256', 'aws:kms'])),
+    kmsKeyId: optional(
+      text('The ID, ARN or alias of the key, by default aws/s3.', {
+        charactersMax: 2_048,
+        rules: [
+          matching(/^[-\w:/.]+$/, 'must be the ID, the ARN or the alias of a key, such as alias/backups'),
+        ],
+      }),
+    ),
+    bucketKey: optional(boolean('Whether to use an S3 Bucket Key, which saves most requests to KMS.')),
+  },
+  {
+    rules: [
+      {
+        cel: "self.type == 'aws:kms' || (!has(self.kmsKeyId) && !has(self.bucketKey))",
+        holds: ({ type, kmsKeyId, bucketKey }) =>
+          type === 'aws:kms' || (kmsKeyId === undefined && bucketKey === undefined),
+        must: 'must have the type aws:kms if it has kmsKeyId or bucketKey',
+      },
+    ],
+  },
+);
+
+const PROXY = record(
+  'An HTTP proxy for the requests to S3 and to the token service of AWS.',
+  {
+    url: optional(
+      text('The URL of the proxy.', {
+        charactersMax: 270,
+        rules: [
+          matching(
+            SERVER_URL,
+            'must be a URL without a path and a password, such as http://proxy.example.com:3128: use secretName for a password',
+          ),
+        ],
+      }),
+    ),
+    secretName: optional(
+      objectName('In place of url: a Secret whose key url has the URL with a user and a password.'),
+    ),
+    noProxy: optional(
+      text('Domains and addresses that are reached directly, separated by commas, as in NO_PROXY.', {
+        charactersMax: 4_096,
+      }),
+    ),
+  },
+  {
+    rules: [
+      {
+        cel: 'has(self.url) != has(self.secretName)',
+        holds: ({ url, secretName }) => (url === undefined) !== (secretName === undefined),
+        must: 'must have either url or secretName',
+      },
+    ],
+  },
+);
 
 const S3 = record(
   'A bucket of Amazon S3, or of a server with its API.',
@@ -35,12 +106,7 @@ const S3 = record(
     endpoint: optional(
       text('The URL of the server, by default that of Amazon S3 in the region.', {
         charactersMax: 270,
-        rules: [
-          matching(
-            /^https?:[/][/][-\w.:\x5b\x5d]+[/]?$/,
-            'must be a URL without a path, such as https://s3.example.com:9000',
-          ),
-        ],
+        rules: [matching(SERVER_URL, 'must be a URL without a path, such as https://s3.example.com:9000')],
       }),
     ),
     region: optional(
@@ -62,12 +128,14 @@ const S3 = record(
     ),
     serviceAccountName: optional(
       objectName(
-        'In place of keys: a ServiceAccount of yours whose pods get a web identity, as by IAM roles for service accounts.',
+        'In place of keys: a ServiceAccount of yours with a role by EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses the instance profile of its node.',
       ),
     ),
     authoritySecretName: optional(
       objectName('A Secret with ca.crt, if the certificate of the server is from a private authority.'),
     ),
+    encryption: optional(ENCRYPTION),
+    proxy: optional(PROXY),
   },
   {
     rules: [

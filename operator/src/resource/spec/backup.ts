@@ -8,6 +8,7 @@ import {
   required,
   text,
   time,
+  type ValueOf,
 } from '../schema/description.ts';
 import { archiveLocation } from './archive-location.ts';
 import { RESOURCES } from './resources.ts';
@@ -17,35 +18,28 @@ const KEEP_MAX = 1_000;
 /** Ten years. */
 const KEEP_DAYS_MAX = 3_650;
 
-/** Minute, hour, day, month and day of the week. */
-const CRON_VALUES = [
-  '[0-5]?[0-9]',
-  '[01]?[0-9]|2[0-3]',
-  '0?[1-9]|[12][0-9]|3[01]',
-  '0?[1-9]|1[0-2]',
-  '[0-7]',
-];
-const CRON_FIELDS = CRON_VALUES.map((value) => {
-  const item = `(${value}|([*]|(${value})-(${value}))([/][1-9][0-9]?)?)`;
-  return `${item}(,${item})*`;
-});
-const CRON = new RegExp(`^(@(hourly|daily|weekly|monthly)|${CRON_FIELDS.join(' ')})$`);
+export const DEFAULT_SCHEDULE = '@daily';
+/** Only the number of fields. The API server cannot run the archiver's parser, so the operator does that. */
+const CRON = /^\s*(@\w+|\S+(\s+\S+){4,6})\s*$/;
 
 export const BACKUP = record(
   'Scheduled backups and an archive of the log, to restore any moment since the oldest backup. A change restarts no replica. The files outlive this field and the cluster.',
   {
     destination: required(archiveLocation('Where backups and the log are stored.')),
     schedule: defaulted(
-      text('When backups start, as in cron, in UTC. The first backup starts at once.', {
-        charactersMax: 128,
-        rules: [
-          matching(
-            CRON,
-            'must be @hourly, @daily, @weekly, @monthly or five fields of cron: minute (0-59), hour (0-23), day (1-31), month (1-12) and day of the week (0-7), such as "30 2 * * *"',
-          ),
-        ],
-      }),
-      '@daily',
+      text(
+        'When backups start, as in cron, in UTC. The first backup starts at once. The condition BackupsReady reports a mistake in a field, and the previous schedule then stays.',
+        {
+          charactersMax: 128,
+          rules: [
+            matching(
+              CRON,
+              'must be @hourly, @daily, @weekly, @monthly or five fields of cron: minute, hour, day, month and day of the week, such as "30 2 * * *"',
+            ),
+          ],
+        },
+      ),
+      DEFAULT_SCHEDULE,
     ),
     keep: defaulted(
       integer('How many backups are kept. Older ones are deleted with their log.', { min: 1, max: KEEP_MAX }),
@@ -63,6 +57,8 @@ export const BACKUP = record(
     ),
   },
 );
+
+export type BackupSpec = ValueOf<typeof BACKUP>;
 
 export const BOOTSTRAP = record(
   'The data that a new cluster starts with, by default none. It has no effect once the cluster has data.',

@@ -16,11 +16,18 @@ export const REFUSED_BACKUPS = [
   backup(bucket({ endpoint: 'minio:9000' }), 'destination.s3.endpoint', 'must be a URL'),
   backup(bucket({ serviceAccountName: 'a' }), 'destination.s3', 'must have either secretName or'),
   backup(
+    bucket({ encryption: { type: 'AES256', kmsKeyId: 'a' } }),
+    'destination.s3.encryption',
+    'must have the type',
+  ),
+  backup(bucket({ proxy: {} }), 'destination.s3.proxy', 'must have either url or secretName'),
+  backup(bucket({ proxy: { url: 'http://me:a@proxy' } }), 'destination.s3.proxy.url', 'must be a URL'),
+  backup(
     { destination: { volume: { ...volume, path: 'a/../..' } } },
     'destination.volume.path',
     'must be names',
   ),
-  ...['nightly', '0 24 * * *', '0 0 2 * * *', '*/0 * * * *'].map((schedule) =>
+  ...['nightly', '2 * * *', '@daily 2'].map((schedule) =>
     backup({ schedule }, 'schedule', 'must be @hourly'),
   ),
   {
