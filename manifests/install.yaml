@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 218f5c566d334472908f2c49759c6ba2c65b604a9f28b907607946eeade90795
+# sha256 of the chart's files: ea4f6b897f14f8211acabd0f1d35ecdb0d65fa228587b20230cd97b9199016f0
 ---
 apiVersion: v1
 kind: Namespace
@@ -3120,7 +3120,7 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
                             serviceAccountName:
-                              description: 'In place of keys: a ServiceAccount of yours whose pods get a web identity, as by IAM roles for service accounts.'
+                              description: 'In place of keys: a ServiceAccount of yours with a role by EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses the instance profile of its node.'
                               type: string
                               maxLength: 253
                               x-kubernetes-validations:
@@ -3133,6 +3133,56 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                            encryption:
+                              description: 'Server-side encryption of new files, by default that of the bucket. A restore ignores it: S3 decrypts by itself.'
+                              type: object
+                              required:
+                                - type
+                              properties:
+                                type:
+                                  description: AES256 uses keys that S3 manages, aws:kms a key in KMS.
+                                  type: string
+                                  enum:
+                                    - AES256
+                                    - aws:kms
+                                kmsKeyId:
+                                  description: The ID, ARN or alias of the key, by default aws/s3.
+                                  type: string
+                                  maxLength: 2048
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[-\w:/.]+$')
+                                      message: must be the ID, the ARN or the alias of a key, such as alias/backups
+                                bucketKey:
+                                  description: Whether to use an S3 Bucket Key, which saves most requests to KMS.
+                                  type: boolean
+                              x-kubernetes-validations:
+                                - rule: self.type == 'aws:kms' || (!has(self.kmsKeyId) && !has(self.bucketKey))
+                                  message: must have the type aws:kms if it has kmsKeyId or bucketKey
+                            proxy:
+                              description: An HTTP proxy for the requests to S3 and to the token service of AWS.
+                              type: object
+                              properties:
+                                url:
+                                  description: The URL of the proxy.
+                                  type: string
+                                  maxLength: 270
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^https?:[/][/][-\w.:\x5b\x5d]+[/]?$')
+                                      message: 'must be a URL without a path and a password, such as http://proxy.example.com:3128: use secretName for a password'
+                                secretName:
+                                  description: 'In place of url: a Secret whose key url has the URL with a user and a password.'
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                noProxy:
+                                  description: Domains and addresses that are reached directly, separated by commas, as in NO_PROXY.
+                                  type: string
+                                  maxLength: 4096
+                              x-kubernetes-validations:
+                                - rule: has(self.url) != has(self.secretName)
+                                  message: must have either url or secretName
                           x-kubernetes-validations:
                             - rule: has(self.secretName) != has(self.serviceAccountName)
                               message: must have either secretName or serviceAccountName
@@ -3160,12 +3210,12 @@ spec:
                         - rule: has(self.s3) != has(self.volume)
                           message: must have either s3 or volume
                     schedule:
-                      description: When backups start, as in cron, in UTC. The first backup starts at once.
+                      description: When backups start, as in cron, in UTC. The first backup starts at once. The condition BackupsReady reports a mistake in a field, and the previous schedule then stays.
                       type: string
                       maxLength: 128
                       x-kubernetes-validations:
-                        - rule: self.matches(r'^(@(hourly|daily|weekly|monthly)|([0-5]?[0-9]|([*]|([0-5]?[0-9])-([0-5]?[0-9]))([/][1-9][0-9]?)?)(,([0-5]?[0-9]|([*]|([0-5]?[0-9])-([0-5]?[0-9]))([/][1-9][0-9]?)?))* ([01]?[0-9]|2[0-3]|([*]|([01]?[0-9]|2[0-3])-([01]?[0-9]|2[0-3]))([/][1-9][0-9]?)?)(,([01]?[0-9]|2[0-3]|([*]|([01]?[0-9]|2[0-3])-([01]?[0-9]|2[0-3]))([/][1-9][0-9]?)?))* (0?[1-9]|[12][0-9]|3[01]|([*]|(0?[1-9]|[12][0-9]|3[01])-(0?[1-9]|[12][0-9]|3[01]))([/][1-9][0-9]?)?)(,(0?[1-9]|[12][0-9]|3[01]|([*]|(0?[1-9]|[12][0-9]|3[01])-(0?[1-9]|[12][0-9]|3[01]))([/][1-9][0-9]?)?))* (0?[1-9]|1[0-2]|([*]|(0?[1-9]|1[0-2])-(0?[1-9]|1[0-2]))([/][1-9][0-9]?)?)(,(0?[1-9]|1[0-2]|([*]|(0?[1-9]|1[0-2])-(0?[1-9]|1[0-2]))([/][1-9][0-9]?)?))* ([0-7]|([*]|([0-7])-([0-7]))([/][1-9][0-9]?)?)(,([0-7]|([*]|([0-7])-([0-7]))([/][1-9][0-9]?)?))*)$')
-                          message: 'must be @hourly, @daily, @weekly, @monthly or five fields of cron: minute (0-59), hour (0-23), day (1-31), month (1-12) and day of the week (0-7), such as "30 2 * * *"'
+                        - rule: self.matches(r'^\s*(@\w+|\S+(\s+\S+){4,6})\s*$')
+                          message: 'must be @hourly, @daily, @weekly, @monthly or five fields of cron: minute, hour, day, month and day of the week, such as "30 2 * * *"'
                       default: '@daily'
                     keep:
                       description: How many backups are kept. Older ones are deleted with their log.
@@ -3328,7 +3378,7 @@ spec:
                                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                       message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
                                 serviceAccountName:
-                                  description: 'In place of keys: a ServiceAccount of yours whose pods get a web identity, as by IAM roles for service accounts.'
+                                  description: 'In place of keys: a ServiceAccount of yours with a role by EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses the instance profile of its node.'
                                   type: string
                                   maxLength: 253
                                   x-kubernetes-validations:
@@ -3341,6 +3391,56 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                       message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                encryption:
+                                  description: 'Server-side encryption of new files, by default that of the bucket. A restore ignores it: S3 decrypts by itself.'
+                                  type: object
+                                  required:
+                                    - type
+                                  properties:
+                                    type:
+                                      description: AES256 uses keys that S3 manages, aws:kms a key in KMS.
+                                      type: string
+                                      enum:
+                                        - AES256
+                                        - aws:kms
+                                    kmsKeyId:
+                                      description: The ID, ARN or alias of the key, by default aws/s3.
+                                      type: string
+                                      maxLength: 2048
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^[-\w:/.]+$')
+                                          message: must be the ID, the ARN or the alias of a key, such as alias/backups
+                                    bucketKey:
+                                      description: Whether to use an S3 Bucket Key, which saves most requests to KMS.
+                                      type: boolean
+                                  x-kubernetes-validations:
+                                    - rule: self.type == 'aws:kms' || (!has(self.kmsKeyId) && !has(self.bucketKey))
+                                      message: must have the type aws:kms if it has kmsKeyId or bucketKey
+                                proxy:
+                                  description: An HTTP proxy for the requests to S3 and to the token service of AWS.
+                                  type: object
+                                  properties:
+                                    url:
+                                      description: The URL of the proxy.
+                                      type: string
+                                      maxLength: 270
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^https?:[/][/][-\w.:\x5b\x5d]+[/]?$')
+                                          message: 'must be a URL without a path and a password, such as http://proxy.example.com:3128: use secretName for a password'
+                                    secretName:
+                                      description: 'In place of url: a Secret whose key url has the URL with a user and a password.'
+                                      type: string
+                                      maxLength: 253
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                          message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                    noProxy:
+                                      description: Domains and addresses that are reached directly, separated by commas, as in NO_PROXY.
+                                      type: string
+                                      maxLength: 4096
+                                  x-kubernetes-validations:
+                                    - rule: has(self.url) != has(self.secretName)
+                                      message: must have either url or secretName
                               x-kubernetes-validations:
                                 - rule: has(self.secretName) != has(self.serviceAccountName)
                                   message: must have either secretName or serviceAccountName
