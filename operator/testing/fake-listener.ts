@@ -2,7 +2,7 @@
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { KubeConfig } from '@kubernetes/client-node';
+import { emptyKubeConfig, type KubeConfig } from '../src/kube/client-library.ts';
 import { apiServerOf, type ApiServerAccess } from '../src/kube/kubeconfig.ts';
 import type { FakeApiServer, Outcome } from './fake-api-server.ts';
 import { Refused } from './refused.ts';
@@ -70,7 +70,7 @@ export class FakeListener {
   }
 
   #config(tokenFile?: string): KubeConfig {
-    const config = new KubeConfig();
+    const config = emptyKubeConfig();
     config.loadFromOptions({
       // The client library takes an address without TLS only with this word.
       clusters: [{ name: 'fake', server: this.url, skipTLSVerify: true }],

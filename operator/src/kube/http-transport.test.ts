@@ -5,11 +5,11 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { suite, test, type TestContext } from 'node:test';
-import { KubeConfig } from '@kubernetes/client-node';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { FakeListener } from '../../testing/fake-listener.ts';
 import { Refused } from '../../testing/refused.ts';
 import { CONFIG_MAP } from './builtin-kinds.ts';
+import { emptyKubeConfig } from './client-library.ts';
 import { apiServerOf } from './kubeconfig.ts';
 import {
   ApiError,
@@ -85,7 +85,7 @@ suite('HttpTransport', () => {
   test('applies its timeout to the whole answer', async (t) => {
     const half = http.createServer((_request, response) => void response.write('{"half":'));
     await new Promise<void>((resolve) => half.listen(0, '127.0.0.1', resolve));
-    const config = new KubeConfig();
+    const config = emptyKubeConfig();
     const server = `http://127.0.0.1:${(half.address() as AddressInfo).port}`;
     config.loadFromClusterAndUser({ name: 'c', server, skipTLSVerify: true }, { name: 'u' });
     const transport = new HttpTransport({
@@ -166,7 +166,7 @@ suite('HttpTransport', () => {
 
   test('runs a credential plugin', async (t) => {
     const { listener, events } = await tools(t);
-    const config = new KubeConfig();
+    const config = emptyKubeConfig();
     const credential = {
       apiVersion: 'client.authentication.k8s.io/v1',
       kind: 'ExecCredential',
@@ -200,7 +200,7 @@ suite('HttpTransport', () => {
   });
 
   test('a kubeconfig without a cluster or with an invalid URL is refused', () => {
-    const config = new KubeConfig();
+    const config = emptyKubeConfig();
     config.loadFromOptions({ clusters: [], users: [], contexts: [], currentContext: 'nowhere' });
     assert.throws(
       () => apiServerOf(config),

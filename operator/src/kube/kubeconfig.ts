@@ -1,11 +1,10 @@
 /**
  * The address of the API server and the credentials, from a kubeconfig or the service account of the pod.
- * Only this file uses the client library, which supports all forms of credentials and reloads tokens: so each
- * request asks it for them again.
+ * The client library supports all forms of credentials and reloads tokens, so each request asks it again.
  */
 import { readFileSync } from 'node:fs';
 import type { Agent, RequestOptions } from 'node:https';
-import { KubeConfig } from '@kubernetes/client-node';
+import { emptyKubeConfig, type KubeConfig } from './client-library.ts';
 import { type Environment, environmentProxy } from './environment-proxy.ts';
 import { InvalidAccess } from './errors.ts';
 
@@ -34,7 +33,7 @@ export interface ApiServerAccess {
  * @throws {InvalidAccess}
  */
 export function apiServerFromEnvironment(): ApiServerAccess {
-  const config = new KubeConfig();
+  const config = emptyKubeConfig();
   config.loadFromDefault();
   return apiServerOf(config, process.env);
 }
