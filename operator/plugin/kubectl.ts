@@ -2,12 +2,15 @@
  * All access to Kubernetes goes through the user's kubectl, so that contexts, credential plugins and proxies
  * work as they do there.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { pipeline, Readable } from 'node:stream';
+import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_process';
+import { pipeline, Readable, type Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { isatty } from 'node:tty';
 import { EXIT, type ExitCode } from '../../node/src/cli/exit-code.ts';
 import { CommandFailure } from '../../node/src/cli/failure.ts';
 import type { CommandLine, OptionSpec } from '../../node/src/cli/command-line.ts';
+import { KubectlStderr } from './kubectl-stderr.ts';
+import { withoutKubercDefaults } from './kuberc.ts';
 
 /** Passed on as they are. */
 export const KUBECTL_OPTIONS: readonly OptionSpec[] = [
@@ -26,16 +29,18 @@ export const KUBECTL_OPTIONS: readonly OptionSpec[] = [
 
 /** Leaves time for a login in the browser. */
 const REQUEST_MS_MAX = 120_000;
-/** Of a long output, the end has the reason. */
-const ERROR_CHARACTERS_MAX = 4_096;
-/** kubectl's own log, which repeats its error. */
-const LOG_LINE = /^[IWE]\d{4} .*\n/gm;
+/** After a prompt of a credential plugin. A device code is commonly valid for this long. */
+const LOGIN_MS_MAX = 900_000;
+/** A credential plugin, or the browser that it has opened, can keep standard error open after kubectl's exit. */
+const STDERR_LINGER_MS = 1_000;
 const WRITING_VERBS = new Set(['create', 'patch', 'delete', 'exec']);
 
 const children = new Set<ChildProcess>();
 process.once('exit', () => {
   for (const child of children) child.kill();
 });
+
+type KubectlProcess = ChildProcessByStdio<Writable | null, Readable, Readable>;
 
 export interface Running {
   readonly stdout: Readable;
@@ -46,47 +51,44 @@ export interface Running {
 
 export class Kubectl {
   readonly #options: readonly string[];
+  readonly #showPrompt: (text: string) => void;
+  #environment: NodeJS.ProcessEnv | undefined;
 
-  constructor(line: CommandLine) {
+  /** `showPrompt` gets what a credential plugin prints while kubectl waits for it. */
+  constructor(line: CommandLine, showPrompt: (text: string) => void) {
     this.#options = KUBECTL_OPTIONS.flatMap(({ name }) =>
       line.texts(name).map((value) => `--${name}=${value}`),
     );
+    this.#showPrompt = showPrompt;
   }
 
   /** Without a time limit. A `--namespace` in `args` overrides the user's. */
-  start([verb = '', ...args]: readonly string[], input?: Readable): Running {
-    const child = spawn('kubectl', [verb, ...this.#options, ...args]);
+  start([verb = '', ...args]: readonly string[], input?: Readable, onPrompt?: () => void): Running {
+    this.#environment ??= withoutKubercDefaults(process.env);
+    // A credential plugin may ask for a password only if it has the terminal.
+    const stdin = input !== undefined ? 'pipe' : isatty(0) ? 'inherit' : 'ignore';
+    const child = spawn('kubectl', [verb, ...this.#options, ...args], {
+      env: this.#environment,
+      stdio: [stdin, 'pipe', 'pipe'],
+    }) as KubectlProcess;
     children.add(child);
     // If the input breaks off, kubectl fails and says why.
-    pipeline(input ?? Readable.from([]), child.stdin, () => undefined);
-    let errors = '';
-    child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
-      errors = (errors + chunk).slice(-ERROR_CHARACTERS_MAX);
-    });
-    const ended = new Promise<CommandFailure | undefined>((resolve) => {
-      child.once('error', ({ message }) =>
-        resolve(
-          new CommandFailure(EXIT.usage, `kubectl can't be started: ${message}`, 'put kubectl on the PATH'),
-        ),
-      );
-      child.once('close', (code) => {
-        children.delete(child);
-        const reason = errors.replace(LOG_LINE, '').trim() || 'no answer in time';
-        resolve(
-          code === 0 ? undefined : new CommandFailure(exitCodeOf(verb, reason), `kubectl ${verb}: ${reason}`),
-        );
-      });
+    if (input !== undefined && child.stdin !== null) pipeline(input, child.stdin, () => undefined);
+    const ended = endOf(child, verb, (prompt) => {
+      this.#showPrompt(prompt);
+      onPrompt?.();
     });
     return { stdout: child.stdout, ended, stop: () => void child.kill() };
   }
 
   /** Its output. `input` is sent as JSON. Throws `CommandFailure`. */
   async run(args: readonly string[], input?: object): Promise<string> {
-    const running = this.start(
-      args,
-      input === undefined ? undefined : Readable.from([JSON.stringify(input)]),
-    );
-    const timer = setTimeout(running.stop, REQUEST_MS_MAX);
+    const json = input === undefined ? undefined : Readable.from([JSON.stringify(input)]);
+    const running = this.start(args, json, () => {
+      clearTimeout(timer);
+      timer = setTimeout(running.stop, LOGIN_MS_MAX);
+    });
+    let timer = setTimeout(running.stop, REQUEST_MS_MAX);
     try {
       return await outputOf(running);
     } finally {
@@ -113,6 +115,29 @@ export async function outputOf({ stdout, ended }: Running): Promise<string> {
 export function asFailure(error: unknown): CommandFailure {
   if (error instanceof CommandFailure) return error;
   throw error;
+}
+
+function endOf(child: KubectlProcess, verb: string, showPrompt: (text: string) => void): Running['ended'] {
+  const stderr = new KubectlStderr(showPrompt);
+  child.stderr.setEncoding('utf8').on('data', (chunk: string) => stderr.add(chunk));
+  child.once('exit', () => {
+    stderr.exited();
+    setTimeout(() => child.stderr.destroy(), STDERR_LINGER_MS).unref();
+  });
+  return new Promise((resolve) => {
+    child.once('error', ({ message }) =>
+      resolve(
+        new CommandFailure(EXIT.usage, `kubectl can't be started: ${message}`, 'put kubectl on the PATH'),
+      ),
+    );
+    child.once('close', (code) => {
+      children.delete(child);
+      const reason = stderr.unseen || (child.killed ? '' : stderr.lastShown) || 'no answer in time';
+      resolve(
+        code === 0 ? undefined : new CommandFailure(exitCodeOf(verb, reason), `kubectl ${verb}: ${reason}`),
+      );
+    });
+  });
 }
 
 function exitCodeOf(verb: string, reason: string): ExitCode {

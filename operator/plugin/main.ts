@@ -20,7 +20,8 @@ try {
   } else {
     json = parsed.json;
     const output = new Output(json, PROCESS_STREAMS);
-    process.exitCode = await parsed.command.run({ ...parsed, output, kubectl: new Kubectl(parsed.line) });
+    const kubectl = new Kubectl(parsed.line, PROCESS_STREAMS.error);
+    process.exitCode = await parsed.command.run({ ...parsed, output, kubectl });
   }
 } catch (error) {
   process.exitCode = reportFailure(PLUGIN.name, error, json);

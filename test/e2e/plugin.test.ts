@@ -13,12 +13,25 @@ const PAGE = readFileSync(new URL('../../docs/kubectl-plugin.md', import.meta.ur
 /** A slow machine has elections. */
 const ELECTION = /no ?leader|not the leader|CLUSTERDOWN|UNKNOWNOUTCOME/i;
 const EXAMPLE_TIME = '2026-03-01T14:30:00Z';
+/** Each of these defaults would break a command of the plugin. */
+const KUBERC = dump({
+  apiVersion: 'kubectl.config.k8s.io/v1beta1',
+  kind: 'Preference',
+  defaults: [
+    ['delete', 'interactive', 'true'],
+    ['create', 'dry-run', 'server'],
+    ['patch', 'dry-run', 'server'],
+    ['get', 'all-namespaces', 'true'],
+    ['logs', 'prefix', 'true'],
+  ].map(([command, name, value]) => ({ command, options: [{ name, default: value }] })),
+});
 
 story('kubectl paxoskv does what its page says', async (world) => {
   const { namespace, context } = world;
   const folder = scratchFolder(context);
+  writeFileSync(path.join(folder, 'kuberc'), KUBERC);
   const start = (line: string): Started =>
-    startIn(context, folder, ['sh', '-c', `exec kubectl paxoskv ${line} -n ${namespace.name}`]);
+    startIn(context, folder, ['sh', '-c', `KUBERC=kuberc exec kubectl paxoskv ${line} -n ${namespace.name}`]);
   const run = async (line: string, attempts = 3): Promise<string> => {
     const said = await start(line).ended;
     if (said.code !== 0 && ELECTION.test(said.out + said.error) && attempts > 1)

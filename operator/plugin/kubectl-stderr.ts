@@ -1,0 +1,51 @@
+/**
+ * A credential plugin shares the standard error of kubectl. Its prompts must reach the user at once, whereas
+ * an error of kubectl belongs to the command that called it, which may handle or explain it. Their wording
+ * does not tell them apart, but their timing does: kubectl exits after an error, and waits after a prompt.
+ */
+
+/** How long kubectl must go on running after a text for that text to be shown. */
+const WAITING_MS = 500;
+/** Of a long output, the end has the reason. */
+const CHARACTERS_MAX = 4_096;
+/** An entry of kubectl's own log, which repeats its error. A value of several lines is enclosed in `<>`. */
+const LOG_ENTRY = /^[IWE]\d{4} .*\n(?:(?:\t| >).*\n)*/gm;
+
+export class KubectlStderr {
+  readonly #show: (text: string) => void;
+  #held = '';
+  #lastShown = '';
+  #timer: NodeJS.Timeout | undefined;
+  #hasExited = false;
+
+  constructor(show: (text: string) => void) {
+    this.#show = show;
+  }
+
+  add(chunk: string): void {
+    this.#held = (this.#held + chunk).replace(LOG_ENTRY, '').slice(-CHARACTERS_MAX);
+    // If this process was busy, it must first learn of an exit that has happened meanwhile.
+    this.#timer ??= setTimeout(() => setImmediate(() => this.#showHeld()), WAITING_MS).unref();
+  }
+
+  exited(): void {
+    this.#hasExited = true;
+  }
+
+  /** The text that the user has not seen. */
+  get unseen(): string {
+    return this.#held.trim();
+  }
+
+  /** The reason of a failure if kubectl was so slow to exit that its error has been shown. */
+  get lastShown(): string {
+    return this.#lastShown.trim();
+  }
+
+  #showHeld(): void {
+    this.#timer = undefined;
+    if (this.#hasExited || this.#held === '') return;
+    this.#show(this.#held);
+    [this.#lastShown, this.#held] = [this.#held, ''];
+  }
+}
