@@ -1,77 +1,86 @@
 /**
- * Starts a program with a Node.js that can run it: this one if it is new enough, else the one that the npm
- * package `node` has put beside PaxosKV, as in a checkout. Plain JavaScript without dependencies, for
- * whatever Node.js the machine has.
+ * Starts a program with this Node.js if it is new enough, and otherwise with a newer one. This folder is plain
+ * JavaScript without dependencies, for whatever Node.js the machine has.
  */
-import { spawn } from 'node:child_process';
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import module from 'node:module';
 import path from 'node:path';
-import { isatty } from 'node:tty';
 
-/** As `engines` in package.json says. */
+/** As `config.oldestNode` in package.json says. */
 const [MAJOR, MINOR] = [24, 12];
+const EXIT_USAGE = 2;
 
 /**
  * @param {string} name of the command, for errors
  * @param {string} program its file below `node`, without the extension
- * @param {() => void} [prepare] runs first, once the version of Node.js is known to be new enough
+ * @param {object} [options]
+ * @param {() => void} [options.prepare] runs first, once the version of Node.js is known to be new enough
+ * @param {boolean} [options.endsWithNpm] whether the program ends when the npm that started it is gone
  */
-export async function launch(name, program, prepare) {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  const args = [...process.execArgv, ...process.argv.slice(1)];
-  if (major < MAJOR || (major === MAJOR && minor < MINOR)) {
-    runWithOtherNode(name, args);
+export async function launch(name, program, { prepare, endsWithNpm = false } = {}) {
+  // Checkouts have the sources, images and installed packages have `dist`.
+  const file = [`../${program}.ts`, `../../dist/${program}.js`]
+    .map((each) => new URL(each, import.meta.url))
+    .find((each) => existsSync(each));
+  if (file === undefined) {
+    fail(
+      name,
+      'this installation was not built, because npm was not allowed to run its scripts',
+      'install it again and allow scripts, or install a tarball of "npm pack", which needs none',
+    );
+  }
+  if (!isNewEnough(process.versions.node)) {
+    await runWithNewerNode(name, endsWithNpm);
     return;
   }
   prepare?.();
+  if (process.env.PAXOSKV_LAUNCHER_PID !== undefined) (await import('./relay.mjs')).endWithLauncher();
   enableCompileCache();
-  // Checkouts have the sources, images and installed packages have `dist`.
-  const source = new URL(`../${program}.ts`, import.meta.url);
-  await import(existsSync(source) ? source.href : `../../dist/${program}.js`);
+  await import(file.href);
   // Node.js would wait until the exit, which a killed replica never reaches.
   module.flushCompileCache();
 }
 
-/**
- * Not in Node.js's default place, the shared temporary directory, where another user could plant code. A
- * cache that can't be written stays off.
- */
-function enableCompileCache() {
+/** @param {string} version */
+function isNewEnough(version) {
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  return major > MAJOR || (major === MAJOR && minor >= MINOR);
+}
+
+/** Never the shared temporary directory, where another user could plant code. */
+function cacheFolder() {
   const { HOME, XDG_CACHE_HOME } = process.env;
   const caches = XDG_CACHE_HOME || (HOME && path.join(HOME, '.cache'));
-  if (!caches) return;
+  return caches ? path.resolve(caches, 'paxoskv') : undefined;
+}
+
+/** A cache that can't be written stays off. */
+function enableCompileCache() {
+  const folder = cacheFolder();
+  if (folder === undefined) return;
   // In the environment, so that the replicas of a local cluster have it, too.
-  process.env.NODE_COMPILE_CACHE ||= path.join(caches, 'paxoskv');
+  process.env.NODE_COMPILE_CACHE ||= folder;
   module.enableCompileCache();
 }
 
-/** @param {string} name @param {readonly string[]} args */
-function runWithOtherNode(name, args) {
-  const node = (module.createRequire(import.meta.url).resolve.paths('node') ?? [])
-    .map((folder) => path.join(folder, 'node/bin/node'))
-    .find((file) => existsSync(file));
-  if (node === undefined || realpathSync(node) === process.execPath) {
-    console.error(
-      `${name}: Node.js ${MAJOR}.${MINOR} or newer is needed, this is ${process.versions.node}\n` +
-        `  try: install a newer Node.js, or run "npm install node@${MAJOR}" where PaxosKV is installed ("npm ci" in a checkout)`,
-    );
-    process.exitCode = 2;
-    return;
+/** @param {string} name @param {boolean} endsWithNpm */
+async function runWithNewerNode(name, endsWithNpm) {
+  const { downloadedNode, installedNode, NodeUnavailable } = await import('./newer-node.mjs');
+  const { relayTo } = await import('./relay.mjs');
+  const need = `Node.js ${MAJOR}.${MINOR} or newer is needed, this is ${process.versions.node}`;
+  try {
+    const node =
+      installedNode(isNewEnough) ??
+      (await downloadedNode(cacheFolder(), (text) => console.error(`${name}: ${need}. ${text}`)));
+    relayTo(node, endsWithNpm);
+  } catch (error) {
+    if (!(error instanceof NodeUnavailable)) throw error;
+    fail(name, `${need}, and ${error.message}`, `${error.hint}, or install Node.js ${MAJOR}`);
   }
-  const child = spawn(node, args, { stdio: 'inherit' });
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
-    process.on(signal, () => {
-      // A terminal sends Ctrl-C to both processes.
-      if (signal !== 'SIGINT' || ![0, 1, 2].some(isatty)) child.kill(signal);
-    });
-  }
-  child.on('error', (error) => {
-    console.error(`${name}: ${node} can't be started: ${error.message}`);
-    process.exitCode = 2;
-  });
-  child.on('exit', (code, signal) => {
-    process.exitCode = code ?? 1;
-    if (signal !== null) process.removeAllListeners(signal).kill(process.pid, signal);
-  });
+}
+
+/** @param {string} name @param {string} message @param {string} hint @returns {never} */
+function fail(name, message, hint) {
+  console.error(`${name}: ${message}\n  try: ${hint}`);
+  process.exit(EXIT_USAGE);
 }

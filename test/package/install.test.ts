@@ -3,10 +3,12 @@
  * dependencies and for other versions of Node.js.
  */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { after, before, test, type TestContext } from 'node:test';
+import { after, before, describe, test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { addressesOf } from '../../node/local/options.ts';
 import { PAXOSKV_VERSION } from '../../node/src/release.ts';
@@ -16,17 +18,31 @@ import { RespConnection } from '../testing/resp-connection.ts';
 import { Project } from './testing/project.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');
-const OLDEST_NODE = `${manifest.engines.node.replace('>=', '')}.0`;
+const OLDEST_NODE = `${manifest.config.oldestNode}.0`;
 
 const top = mkdtempSync(path.join(tmpdir(), 'paxoskv-package-'));
 const tarball = path.join(top, `paxoskv-${PAXOSKV_VERSION}.tgz`);
 const installed = new Project(path.join(top, 'from-tarball'));
+const node20 = new Project(path.join(top, 'node-20'));
 
 before(() => {
   installed.run(`cd '${ROOT}' && npm pack --pack-destination ${top}`);
   installed.run(`npm install ${tarball}`);
+  installed.run(`npm install --global --prefix ${top}/global ${tarball}`);
+  node20.run('npm install node@20');
 });
 after(() => rmSync(top, { recursive: true }));
+
+function projectOnNode20(name: string): Project {
+  const project = new Project(path.join(top, name));
+  project.node = path.join(node20.directory, 'node_modules/node/bin/node');
+  return project;
+}
+
+function replicaCommand(portBase: number): string {
+  const { redisPort, clusterPort, peerPort, httpPort, adminPort } = addressesOf(portBase, 0);
+  return `paxoskv-replica --dir alone --redis-port ${redisPort} --cluster-port ${clusterPort} --peer-port ${peerPort} --http-port ${httpPort} --admin-port ${adminPort}`;
+}
 
 /** Starts three replicas, writes at one, and reads at the others. */
 async function useCluster(t: TestContext, project: Project): Promise<void> {
@@ -74,10 +90,9 @@ test('each program tells its release and its options, and suggests a misspelt on
 });
 
 test('paxoskv-replica names the packages that traces need, and starts with them and a limit for its heap', async (t) => {
-  const { redisPort, clusterPort, peerPort, httpPort, adminPort } = addressesOf(await freePortBase(1), 0);
-  const ports = `--redis-port ${redisPort} --cluster-port ${clusterPort} --peer-port ${peerPort} --http-port ${httpPort} --admin-port ${adminPort}`;
+  const portBase = await freePortBase(1);
   // No request is made, so no trace is sent.
-  const command = `paxoskv-replica --dir alone ${ports} --traces-endpoint http://127.0.0.1:${httpPort}`;
+  const command = `${replicaCommand(portBase)} --traces-endpoint http://127.0.0.1:${addressesOf(portBase, 0).httpPort}`;
   const { status, stdout } = installed.attempt(`${command} 2>&1`);
   assert.equal(status, 2);
   installed.run(/npm install '@opentelemetry.*'/.exec(stdout)?.[0] ?? assert.fail(stdout));
@@ -87,24 +102,102 @@ test('paxoskv-replica names the packages that traces need, and starts with them 
 });
 
 test('a global installation puts the programs on the path', () => {
-  installed.run(`npm install --global --prefix ${top}/global ${tarball}`);
   assert.equal(installed.run(`${top}/global/bin/paxoskv-replica --version`), `paxoskv ${PAXOSKV_VERSION}`);
 });
 
-test(`from a git URL, Node.js 20 asks for a newer one, and runs a cluster with ${OLDEST_NODE} beside it`, async (t) => {
-  const old = new Project(path.join(top, 'old-node'));
-  old.run('npm install node@20');
-  const project = new Project(path.join(top, 'from-git'));
-  project.node = path.join(old.directory, 'node_modules/node/bin/node');
+test('with a Node.js that is new enough, nothing downloads another', () => {
+  assert.equal(installed.run('find node_modules cache -type f -name node'), '');
+});
+
+describe('from a tarball, on Node.js 20', () => {
+  let project: Project;
+  const downloads = (): string => project.run('find cache -name node -o -name "download-*"');
+
+  before(() => {
+    project = projectOnNode20('on-node-20');
+    project.run(`npm install --engine-strict --ignore-scripts ${tarball}`);
+  });
+
+  test('a download that fails says why, and leaves nothing behind', async (t) => {
+    const stalled = createServer((socket) => socket.on('error', () => undefined).resume()).listen(
+      0,
+      '127.0.0.1',
+    );
+    await once(stalled, 'listening');
+    t.after(() => stalled.close());
+    const registry = (port: number): string =>
+      `npm_config_registry=http://127.0.0.1:${port} npm_config_noproxy=127.0.0.1 npm_config_cache=${top}/npm`;
+    const stalls = registry((stalled.address() as AddressInfo).port);
+    for (const [settings, reason] of [
+      [registry(await freePortBase(1)), /ECONNREFUSED.*try: check the registry/s],
+      [`${stalls} PAXOSKV_INSTALL_SECONDS=1`, /did not finish within 1 s/],
+      [`XDG_CACHE_HOME=${tarball}`, /try: set XDG_CACHE_HOME/],
+      ['-u HOME -u XDG_CACHE_HOME', /try: set HOME/],
+    ] as const) {
+      const { status, stderr } = project.attempt(`env ${settings} paxosctl --version`);
+      assert.match(stderr, /or newer is needed, this is 20\./);
+      assert.match(stderr, reason);
+      assert.equal(status, 2);
+    }
+    const interrupted = await project.start(t, `env ${stalls} paxosctl --version`, /Downloading/);
+    assert.equal(await interrupted.stop(), 'SIGTERM');
+    assert.equal(downloads(), '');
+  });
+
+  test('two programs can start at once, and later ones need no download', () => {
+    const lines = project.run('paxosctl --version & paxoskv --version && wait $!').split('\n');
+    assert.deepEqual(lines.toSorted(), [`paxosctl ${PAXOSKV_VERSION}`, `paxoskv ${PAXOSKV_VERSION}`]);
+    assert.match(downloads(), /^cache\/paxoskv\/[^/]+\/node$/);
+    assert.equal(project.attempt('paxoskv-replica --version').stderr, '');
+  });
+
+  test('a global installation that was made with a newer Node.js runs, and stays unchanged', () => {
+    assert.equal(project.run(`${top}/global/bin/paxosctl --version`), `paxosctl ${PAXOSKV_VERSION}`);
+    assert.equal(project.run(`find ${top}/global -newer package.json`), '');
+  });
+
+  test('exit codes and signals pass through, and no replica outlives SIGKILL', async (t) => {
+    assert.equal(project.attempt('paxosctl status --endpoints').status, 2);
+    const command = replicaCommand(await freePortBase(1));
+    for (const [signal, end] of [
+      ['SIGINT', 0],
+      ['SIGKILL', 'SIGKILL'],
+      ['SIGTERM', 0],
+    ] as const) {
+      const replica = await project.start(t, command, /\blead/);
+      process.kill(replica.pid, 'SIGUSR2');
+      await replica.prints(/SIGUSR2/);
+      assert.equal(await replica.stop(signal), end);
+    }
+  });
+
+  test('a cluster ends with the npx that started it', async (t) => {
+    const command = `npx --no-install paxoskv --replicas 1 --port-base ${await freePortBase(1)}`;
+    const cluster = await project.start(t, command, /The cluster is ready/);
+    await cluster.stop();
+  });
+
+  test('a package that npm was not allowed to build says so', () => {
+    const { status, stderr } = project.attempt('rm -r node_modules/paxoskv/dist && paxoskv');
+    assert.match(stderr, /was not built.*try: install it again/s);
+    assert.equal(status, 2);
+  });
+});
+
+test(`from a git URL, Node.js 20 runs the programs, and prefers ${OLDEST_NODE} beside it to a download`, async (t) => {
+  const project = projectOnNode20('from-git');
   // With changes that are not committed yet.
   const git = `git -C '${ROOT}' --git-dir ${top}/paxoskv.git --work-tree . -c user.name=test -c user.email=test@example.com`;
   project.run(
     `git init --bare ${top}/paxoskv.git && ${git} add --all && ${git} commit --quiet --no-gpg-sign --message test`,
   );
   project.run(`npm install git+file://${top}/paxoskv.git`);
-  const { status, stderr } = project.attempt('paxoskv --version');
-  assert.equal(status, 2);
-  assert.match(stderr, /or newer is needed, this is 20\..*npm install node@/s);
+  const withEarlierDownload = `XDG_CACHE_HOME=${top}/on-node-20/cache`;
+  assert.equal(
+    project.run(`${withEarlierDownload} npx --no-install paxoskv --version`),
+    `paxoskv ${PAXOSKV_VERSION}`,
+  );
   project.run(`npm install node@${OLDEST_NODE}`);
   await useCluster(t, project);
+  assert.equal(project.run('find cache -name node'), '');
 });

@@ -7,7 +7,7 @@ import { PAXOSKV_VERSION } from '../../node/src/release.ts';
 import { shippedSources } from '../../scripts/dist.ts';
 
 type Manifest = Record<
-  'dependencies' | 'peerDependencies' | 'peerDependenciesMeta' | 'engines',
+  'dependencies' | 'peerDependencies' | 'peerDependenciesMeta' | 'config' | 'devDependencies',
   Record<string, unknown>
 > & { version: string };
 
@@ -46,5 +46,9 @@ test('checkouts and images have the optional packages, in the versions that the 
 test('the programs agree with package.json on the release and on the oldest Node.js', () => {
   assert.equal(manifest.version, PAXOSKV_VERSION);
   const [, major, minor] = /\[MAJOR, MINOR\] = \[(\d+), (\d+)\]/.exec(read('node/bin/launch.mjs')) ?? [];
-  assert.equal(manifest.engines['node'], `>=${major}.${minor}`);
+  assert.equal(manifest.config['oldestNode'], `${major}.${minor}`);
+});
+
+test('the Node.js that the programs download is pinned to one release', () => {
+  assert.match(String(manifest.devDependencies['node']), /^\d+\.\d+\.\d+$/);
 });

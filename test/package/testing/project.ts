@@ -11,8 +11,9 @@ const COMMAND_MS_MAX = 300_000;
 
 export interface Running {
   readonly pid: number;
-  /** Sends SIGTERM, and resolves with the exit code. */
-  stop(): Promise<unknown>;
+  prints(sign: RegExp): Promise<void>;
+  /** Resolves with the exit code or the signal, once every process that shares its output has ended. */
+  stop(signal?: NodeJS.Signals): Promise<unknown>;
 }
 
 export class Project {
@@ -39,20 +40,25 @@ export class Project {
 
   /** Resolves when the program has printed `sign`. */
   async start(t: TestContext, command: string, sign: RegExp): Promise<Running> {
-    const child = spawn('sh', ['-c', `exec ${command} 2>&1`], this.#options);
+    // Without the terminal of the test run, in whose foreground the launcher does not forward SIGINT.
+    const child = spawn('sh', ['-c', `exec ${command} 2>&1`], { ...this.#options, detached: true });
     const closed = once(child, 'close');
-    const stop = async (): Promise<unknown> => {
-      child.kill();
-      return (await inTime(`${command} ends`, closed))[0];
+    const stop = async (signal?: NodeJS.Signals): Promise<unknown> => {
+      child.kill(signal);
+      await inTime(`${command} ends`, closed);
+      return child.exitCode ?? child.signalCode;
     };
-    t.after(stop);
+    t.after(() => stop());
     let output = '';
     child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
-    await eventually(
-      () => `${command} prints ${String(sign)}: ${output}`,
-      () => sign.test(output),
-    );
-    return { pid: child.pid as number, stop };
+    const prints = async (expected: RegExp): Promise<void> => {
+      await eventually(
+        () => `${command} prints ${String(expected)}: ${output}`,
+        () => expected.test(output),
+      );
+    };
+    await prints(sign);
+    return { pid: child.pid as number, prints, stop };
   }
 
   get #options(): { cwd: string; env: NodeJS.ProcessEnv } {
