@@ -31,7 +31,7 @@ export const KUBECTL_OPTIONS: readonly OptionSpec[] = [
 const REQUEST_MS_MAX = 120_000;
 /** After a prompt of a credential plugin. A device code is commonly valid for this long. */
 const LOGIN_MS_MAX = 900_000;
-/** A credential plugin, or the browser that it has opened, can keep standard error open after kubectl's exit. */
+/** A credential plugin, or a browser that it has opened, can keep standard error open after the exit. */
 const STDERR_LINGER_MS = 1_000;
 const WRITING_VERBS = new Set(['create', 'patch', 'delete', 'exec']);
 

@@ -46,7 +46,7 @@ test('the commands of the README create a cluster that is available', { skip }, 
   }
 });
 
-/** Deleting the definition would delete every PaxosCluster, and the cleanup must find only its own objects. */
+/** Deleting the definition would delete every PaxosCluster, and the cleanup must find nothing else. */
 async function mustBeAlone(): Promise<void> {
   const list = (...args: string[]): Promise<string> => mustKubectl(['get', ...args, '--no-headers']);
   await until(

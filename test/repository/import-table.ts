@@ -461,7 +461,12 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   // The operator. Its runtime speaks to any API server about any kind of object.
-  'operator/src/kube': ['node/src/retry/', '@kubernetes/client-node', 'node:'],
+  'operator/src/kube': [
+    'node/src/retry/',
+    '@kubernetes/client-node',
+    '@kubernetes/client-node/dist/config.js',
+    'node:',
+  ],
   'operator/src': [
     'operator/src/',
     'node/src/cli/',
@@ -501,6 +506,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'monitoring/alerts': ['node:'],
   // Manifests are made from the same descriptions that the operator runs by.
   scripts: [
+    'package.json',
     'node/src/',
     'operator/src/resource/',
     'operator/src/controller/cluster-objects.ts',
