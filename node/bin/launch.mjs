@@ -1,6 +1,6 @@
 /**
- * Starts a program with this Node.js if it is new enough, and otherwise with a newer one. This folder is plain
- * JavaScript without dependencies, for whatever Node.js the machine has.
+ * Starts a program with this Node.js if it is new enough, and otherwise with a newer one. This folder is
+ * plain JavaScript without dependencies, for whatever Node.js the machine has.
  */
 import { existsSync } from 'node:fs';
 import module from 'node:module';

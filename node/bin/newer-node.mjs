@@ -134,10 +134,14 @@ async function downloadTo(folder, limitSeconds, signal) {
   return node;
 }
 
-/** @param {string[]} command @param {import('node:child_process').ExecFileOptions} options @param {string} hint */
+/**
+ * @param {string[]} command
+ * @param {import('node:child_process').ExecFileOptions} options
+ * @param {string} hint
+ */
 async function run([program, ...args], options, hint) {
   try {
-    // npm does not end at SIGTERM while it waits for the network.
+    // The program must not write to the folder any more when that is removed.
     await promisify(execFile)(program, args, { ...options, killSignal: 'SIGKILL' });
   } catch (error) {
     const reason = error.killed

@@ -15,7 +15,7 @@ export class KubectlStderr {
   readonly #show: (text: string) => void;
   #held = '';
   #lastShown = '';
-  #timer: NodeJS.Timeout | undefined;
+  #isScheduled = false;
   #hasExited = false;
 
   constructor(show: (text: string) => void) {
@@ -24,8 +24,10 @@ export class KubectlStderr {
 
   add(chunk: string): void {
     this.#held = (this.#held + chunk).replace(LOG_ENTRY, '').slice(-CHARACTERS_MAX);
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
     // If this process was busy, it must first learn of an exit that has happened meanwhile.
-    this.#timer ??= setTimeout(() => setImmediate(() => this.#showHeld()), WAITING_MS).unref();
+    setTimeout(() => setImmediate(() => this.#showHeld()), WAITING_MS).unref();
   }
 
   exited(): void {
@@ -43,7 +45,7 @@ export class KubectlStderr {
   }
 
   #showHeld(): void {
-    this.#timer = undefined;
+    this.#isScheduled = false;
     if (this.#hasExited || this.#held === '') return;
     this.#show(this.#held);
     [this.#lastShown, this.#held] = [this.#held, ''];

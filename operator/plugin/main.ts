@@ -20,7 +20,7 @@ try {
   } else {
     json = parsed.json;
     const output = new Output(json, PROCESS_STREAMS);
-    const kubectl = new Kubectl(parsed.line, PROCESS_STREAMS.error);
+    const kubectl = new Kubectl(parsed.line, (prompt) => PROCESS_STREAMS.error(prompt));
     process.exitCode = await parsed.command.run({ ...parsed, output, kubectl });
   }
 } catch (error) {

@@ -22,6 +22,7 @@ const CLUSTER_OBJECTS = 'pods,persistentvolumeclaims,secrets';
 /** The namespaces of earlier stories end by themselves. */
 const ALONE_MS = 90_000;
 
+const list = (...args: string[]): Promise<string> => mustKubectl(['get', ...args, '--no-headers']);
 const run = promisify(execFile);
 const skip =
   process.env['KUBECONFIG'] === undefined && 'no KUBECONFIG: npm run test:e2e finds or makes a cluster';
@@ -48,7 +49,6 @@ test('the commands of the README create a cluster that is available', { skip }, 
 
 /** Deleting the definition would delete every PaxosCluster, and the cleanup must find nothing else. */
 async function mustBeAlone(): Promise<void> {
-  const list = (...args: string[]): Promise<string> => mustKubectl(['get', ...args, '--no-headers']);
   await until(
     'this story needs a Kubernetes without PaxosKV, and changes nothing otherwise',
     ALONE_MS,

@@ -39,6 +39,11 @@ function projectOnNode20(name: string): Project {
   return project;
 }
 
+/** Variables that point npm to a registry on this machine, with an empty cache. */
+function registry(port: number): string {
+  return `npm_config_registry=http://127.0.0.1:${port} npm_config_noproxy=127.0.0.1 npm_config_cache=${top}/npm`;
+}
+
 function replicaCommand(portBase: number): string {
   const { redisPort, clusterPort, peerPort, httpPort, adminPort } = addressesOf(portBase, 0);
   return `paxoskv-replica --dir alone --redis-port ${redisPort} --cluster-port ${clusterPort} --peer-port ${peerPort} --http-port ${httpPort} --admin-port ${adminPort}`;
@@ -125,8 +130,6 @@ describe('from a tarball, on Node.js 20', () => {
     );
     await once(stalled, 'listening');
     t.after(() => stalled.close());
-    const registry = (port: number): string =>
-      `npm_config_registry=http://127.0.0.1:${port} npm_config_noproxy=127.0.0.1 npm_config_cache=${top}/npm`;
     const stalls = registry((stalled.address() as AddressInfo).port);
     for (const [settings, reason] of [
       [registry(await freePortBase(1)), /ECONNREFUSED.*try: check the registry/s],
