@@ -16,11 +16,14 @@ function archivePodsOf({ archivePods = [] }: ClusterObjects, component: ArchiveC
 
 /** The newest comes first. Evicted pods remain beside their successor, and are left out. */
 export function activeArchiverPods(objects: ClusterObjects): LooseObject[] {
-  const createdAt = ({ metadata }: LooseObject): string => metadata.creationTimestamp ?? '';
   return archivePodsOf(objects, 'archiver')
     .filter((pod) => pod.metadata.deletionTimestamp === undefined)
     .filter((pod) => !['Failed', 'Succeeded'].includes(statusOf(pod).phase ?? ''))
     .toSorted((a, b) => createdAt(b).localeCompare(createdAt(a)));
+}
+
+function createdAt({ metadata }: LooseObject): string {
+  return metadata.creationTimestamp ?? '';
 }
 
 export function writesTo({ metadata }: LooseObject, destination: ArchiveLocation | undefined): boolean {

@@ -15,6 +15,11 @@ function next(backup: object, live?: object, ...templates: object[]) {
   return specOf(nextArchiver(input, input.spec.backup ?? assert.fail(), objects, deployment));
 }
 
+function strategy(from: object, to: object): unknown {
+  const live = next({ destination: from });
+  return next({ destination: to, keep: 3 }, live, live.template).strategy;
+}
+
 test('a bad schedule changes nothing in a running archiver, and does not hold back other settings', () => {
   const live = next({ schedule: '0 2 * * MON-FRI' });
   for (const schedule of ['0 */48 * * *', '*/90 * * * *', '0 22-2 * * *', '0 0 31 2 *']) {
@@ -35,10 +40,6 @@ test('without an earlier valid schedule, the archiver runs with the default', ()
 });
 
 test('the old pod runs until the new one is ready, unless both would mount the same claim', () => {
-  const strategy = (from: object, to: object): unknown => {
-    const live = next({ destination: from });
-    return next({ destination: to, keep: 3 }, live, live.template).strategy;
-  };
   const overlapping = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
   assert.deepEqual(strategy(S3, S3), overlapping);
   assert.deepEqual(strategy(S3, onVolume('a')), overlapping);

@@ -28,8 +28,6 @@ export function nextArchiver(
 ): OwnedObject {
   const pods = activeArchiverPods(objects);
   const { volume } = backup.destination;
-  const hasClaim = ({ metadata }: LooseObject, claimName: string): boolean =>
-    Object.entries(claimLabel(claimName)).every(([key, value]) => metadata.labels?.[key] === value);
   return archiverDeployment(
     input,
     { ...backup, schedule: usableSchedule(backup, live) },
@@ -53,9 +51,14 @@ export function usableSchedule({ schedule }: BackupSpec, deployment: LooseObject
   const running = containerOf(template?.spec)
     ?.args?.find((option) => option.startsWith(SCHEDULE_OPTION))
     ?.slice(SCHEDULE_OPTION.length);
-  const isValid = (text: string | undefined): boolean =>
-    text !== undefined && scheduleFault(text) === undefined;
-  return [schedule, running].find(isValid) ?? DEFAULT_SCHEDULE;
+  return (
+    [schedule, running].find((text) => text !== undefined && scheduleFault(text) === undefined) ??
+    DEFAULT_SCHEDULE
+  );
+}
+
+function hasClaim({ metadata }: LooseObject, claimName: string): boolean {
+  return Object.entries(claimLabel(claimName)).every(([key, value]) => metadata.labels?.[key] === value);
 }
 
 function isReadyAtOnce(pod: LooseObject): boolean {

@@ -133,6 +133,13 @@ test('a refusal of the token service is quoted, unless the last keys are still v
   assert.equal(sts.received.length, 3);
 });
 
+test('an endpoint of a container that gives no keys is named', async (t) => {
+  const { url } = await startServer(t, () => '{}');
+  await assert.rejects(sourceWith(t, { AWS_CONTAINER_CREDENTIALS_FULL_URI: url }).current(), {
+    message: new RegExp(`the container's endpoint ${url} gave none`),
+  });
+});
+
 test('a profile may assume a role, or run a program once', async (t) => {
   const sts = await startServer(t, session);
   const runs = fileWith(t, '');

@@ -5,6 +5,9 @@ import { Proxies } from './proxies.ts';
 const proxyOf = (url: string, environment: Record<string, string>): string | undefined =>
   new Proxies(environment).proxyFor(new URL(url))?.origin;
 
+const isDirect = (host: string, list: string): boolean =>
+  proxyOf(`https://${host}`, { HTTPS_PROXY: 'http://proxy', NO_PROXY: list }) === undefined;
+
 test('each scheme has its proxy, and the variable in lower case comes first', () => {
   const environment = { HTTPS_PROXY: 'http://upper:1', https_proxy: 'me:hush@lower:2\n' };
   assert.equal(proxyOf('https://s3.test', environment), 'http://lower:2');
@@ -13,8 +16,6 @@ test('each scheme has its proxy, and the variable in lower case comes first', ()
 });
 
 test('NO_PROXY names domains, addresses, blocks and ports', () => {
-  const isDirect = (host: string, list: string): boolean =>
-    proxyOf(`https://${host}`, { HTTPS_PROXY: 'http://proxy', NO_PROXY: list }) === undefined;
   for (const list of ['*', 'a, S3.test', '.s3.test', '*.test', 'shop.s3.test:443'])
     assert.ok(isDirect('shop.s3.test', list), list);
   for (const list of ['', ',', '3.test', 'shop', 's3.test:9000', '10.0.0.0/8'])

@@ -5,7 +5,7 @@
 import { devNull } from 'node:os';
 import { EXIT } from '../../../src/cli/exit-code.ts';
 import { CommandFailure, isExpected, refused } from '../../../src/cli/failure.ts';
-import type { Environment } from './environment.ts';
+import { type Environment, variable } from './environment.ts';
 import type { Transport } from './transport.ts';
 
 export interface ProviderSettings {
@@ -27,6 +27,7 @@ const PROVIDER_FAILURE = /^@smithy\/property-provider -> (.*)/s;
 /** These providers were not set up, so their failure explains nothing. */
 const NOT_SET_UP =
   /^(?:Unable to find environment|AWS_PROFILE is set|Skipping SSO|Web identity conf|Profile \S+ (?:did|could) not)/;
+const ALL_FAILED = 'Could not load credentials from any providers';
 const SOURCES_HINT = 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or see docs/backups.md for other ways';
 
 /** Throws `CommandFailure`. */
@@ -49,7 +50,7 @@ export async function providedKeys({
   const reasons = new Set<string>();
   const note = (line: unknown): void => {
     const [, reason] = PROVIDER_FAILURE.exec(String(line)) ?? [];
-    if (reason !== undefined && !NOT_SET_UP.test(reason)) reasons.add(reason);
+    if (reason !== undefined && !NOT_SET_UP.test(reason)) reasons.add(reason.replace(/\.$/, ''));
   };
   // A provider never reads a file of keys twice, so each call makes a new one.
   const provider = defaultProvider({
@@ -80,8 +81,20 @@ export async function providedKeys({
     };
   } catch (error) {
     if (isExpected(error) && !('syscall' in error)) throw error;
-    throw failureOf(error as Error, [...reasons]);
+    throw failureOf(error as Error, [...reasons, ...lastSource(environment)]);
   }
+}
+
+/** The SDK does not log why the last of its sources gave no keys. */
+function lastSource(environment: Environment): string[] {
+  const names = ['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI', 'AWS_CONTAINER_CREDENTIALS_FULL_URI'];
+  const container = variable(environment, ...names);
+  if (container !== undefined)
+    return [
+      `the container's endpoint ${container.value} gave none (with EKS Pod Identity, check the agent and the role)`,
+    ];
+  const isDisabled = (environment['AWS_EC2_METADATA_DISABLED'] ?? 'false') !== 'false';
+  return isDisabled ? [] : ['no instance profile was found'];
 }
 
 function failureOf(
@@ -90,7 +103,7 @@ function failureOf(
 ): CommandFailure {
   const status = error.$metadata?.httpStatusCode;
   if (status === undefined) {
-    const why = error.name === 'CredentialsProviderError' && reasons.length > 0 ? reasons : [error.message];
+    const why = error.message.startsWith(ALL_FAILED) && reasons.length > 0 ? reasons : [error.message];
     return new CommandFailure(EXIT.usage, `no keys for S3: ${why.join('; ')}`, SOURCES_HINT, {
       cause: error,
     });
