@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: ea4f6b897f14f8211acabd0f1d35ecdb0d65fa228587b20230cd97b9199016f0
+# sha256 of the chart's files: da29c939f93d3093a481c5888898de776b2f2b4784d0a154f5ce1f1b56fcf05a
 ---
 apiVersion: v1
 kind: Namespace
@@ -110,8 +110,8 @@ spec:
           description: The leader
         - name: Reason
           type: string
-          jsonPath: .status.conditions[?(@.type=="Available")].reason
-          description: Why clients are served or not
+          jsonPath: .status.reason
+          description: Serving, or what affects clients and what causes it
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -145,6 +145,31 @@ spec:
         - name: Last-Backup
           type: date
           jsonPath: .status.backup.lastBackup.time
+          priority: 1
+        - name: Writable
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Writable")].status
+          description: Whether writes that add data are accepted
+          priority: 1
+        - name: Data
+          type: string
+          jsonPath: .status.usage.data
+          description: The size of the data
+          priority: 1
+        - name: Quota
+          type: string
+          jsonPath: .status.dataQuota
+          description: The data quota in effect
+          priority: 1
+        - name: Memory
+          type: string
+          jsonPath: .status.usage.memory
+          description: Used and allowed memory of the fullest replica
+          priority: 1
+        - name: Disk
+          type: string
+          jsonPath: .status.usage.disk
+          description: Used and total space of the fullest volume
           priority: 1
       subresources:
         status: {}
@@ -3543,6 +3568,14 @@ spec:
                   format: int64
                   minimum: 0
                   maximum: 9007199254740991
+                reason:
+                  description: 'The column REASON: Serving, or what affects clients and what causes it, separated by commas.'
+                  type: string
+                  maxLength: 1024
+                message:
+                  description: The explanation of `reason`, for people.
+                  type: string
+                  maxLength: 32768
                 conditions:
                   description: Conditions of the cluster.
                   type: array
@@ -3750,6 +3783,104 @@ spec:
                   description: 'The data quota in effect: engine.dataQuota, or what the memory of the smallest member allows.'
                   type: string
                   maxLength: 32
+                usage:
+                  description: How full the cluster is. The operator updates the figures when one has changed by a tenth, at most twice a minute. Replicas report them since release 0.3.0.
+                  type: object
+                  required:
+                    - dataBytes
+                    - memoryBytes
+                    - memoryLimitBytes
+                    - diskBytes
+                    - diskSizeBytes
+                    - time
+                  properties:
+                    dataBytes:
+                      description: The size of the data, as the quota counts it.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    memoryBytes:
+                      description: The memory that the replica with the least free memory uses.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    memoryLimitBytes:
+                      description: The memory limit of that replica, or else the memory of its node.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    diskBytes:
+                      description: The used space on the volume with the least free space.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    diskSizeBytes:
+                      description: The size of that volume, or 0 if it is unknown.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    data:
+                      description: The size of the data for people, such as 120Mi.
+                      type: string
+                      maxLength: 32
+                    memory:
+                      description: Used and allowed memory for people, such as 310Mi/1Gi.
+                      type: string
+                      maxLength: 32
+                    disk:
+                      description: Used and total disk space for people, such as 1.2Gi/10Gi.
+                      type: string
+                      maxLength: 32
+                    time:
+                      description: When the replicas reported these figures.
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                podFailures:
+                  description: The last failure of each existing pod that has had one.
+                  type: array
+                  maxItems: 64
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - pod
+                  items:
+                    description: The last container of a pod that has failed.
+                    type: object
+                    required:
+                      - pod
+                      - container
+                      - reason
+                      - exitCode
+                      - time
+                    properties:
+                      pod:
+                        description: The name of the pod.
+                        type: string
+                        maxLength: 253
+                      container:
+                        description: The name of the container.
+                        type: string
+                        maxLength: 253
+                      reason:
+                        description: The reason that the kubelet reports, such as OOMKilled or Error.
+                        type: string
+                        maxLength: 253
+                      exitCode:
+                        description: The exit code.
+                        type: integer
+                        format: int32
+                        minimum: -2147483648
+                        maximum: 2147483647
+                      time:
+                        description: When the container ended.
+                        type: string
+                        format: date-time
+                        maxLength: 40
                 settings:
                   description: Whether spec.databases is in effect.
                   type: object

@@ -221,6 +221,17 @@ test('without an operator', async (t) => {
     assert.deepEqual([health, operator.running], ['Healthy', false]);
   });
 
+  await t.test('status shows how full the cluster is, and that it refuses writes', async () => {
+    succeeded(await kubectl.run('cli demo CONFIG SET maxmemory 1'));
+    const { out } = await eventually('writes are refused', async () => {
+      const said = await kubectl.run('status demo');
+      return said.out.includes('NotWritable') ? said : undefined;
+    });
+    assert.match(out, /Writes: +Writes that add data are refused.*\nData: +\d+ \(quota: 1\)/s);
+    assert.match(out, /MEMORY +DISK\ndemo-0 .* \d+Mi\/[\d.]+\w+ +[\d.]+\w+\/[\d.]+\w+\n/);
+    succeeded(await kubectl.run('cli demo CONFIG SET maxmemory 0'));
+  });
+
   await t.test('status tells a lost quorum from pods that it cannot reach', async () => {
     await cluster.assertSameState();
     await cluster.kill(0, 1);

@@ -50,8 +50,13 @@ function make(tag, className, ...content) {
   return element;
 }
 
+/** @param {ClusterSummary['standing']} standing */
+function isFine(standing) {
+  return standing === 'serves' || standing === 'hibernated';
+}
+
 /** @param {ClusterSummary} cluster */
-function card({ namespace, name, standing, ready, leader, image, conditions }) {
+function card({ namespace, name, standing, ready, leader, image, reason: cause, usage, conditions }) {
   const link = /** @type {HTMLAnchorElement} */ (make('a', '', name));
   link.href = `clusters/${namespace}/${name}/console/`;
   const reasons = conditions.map(({ type, status, reason, message }) =>
@@ -63,8 +68,15 @@ function card({ namespace, name, standing, ready, leader, image, conditions }) {
     'cluster',
     make('h2', '', link),
     make('p', 'facts', namespace),
-    make('p', 'standing', WORDS[standing]),
+    make(
+      'p',
+      'standing',
+      isFine(standing) || cause === ''
+        ? WORDS[standing]
+        : `${WORDS[standing]}: ${cause.replaceAll(',', ', ')}`,
+    ),
     make('p', 'facts', facts.filter((fact) => fact !== '').join(', ')),
+    ...(usage.length === 0 ? [] : [make('p', 'facts', usage.join(', '))]),
     ...reasons,
   );
   element.dataset['standing'] = standing;
@@ -73,7 +85,7 @@ function card({ namespace, name, standing, ready, leader, image, conditions }) {
 
 /** @param {readonly ClusterSummary[]} clusters */
 function overall(clusters) {
-  const wrong = clusters.filter(({ standing }) => standing !== 'serves' && standing !== 'hibernated').length;
+  const wrong = clusters.filter(({ standing }) => !isFine(standing)).length;
   if (clusters.length === 0) return 'There is no PaxosCluster in the namespaces of this operator.';
   if (wrong === 0)
     return `${clusters.length === 1 ? 'The cluster is' : `All ${clusters.length} clusters are`} healthy.`;

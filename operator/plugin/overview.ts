@@ -3,6 +3,7 @@
  * gone.
  */
 import { CommandFailure } from '../../node/src/cli/failure.ts';
+import type { WritesRefused } from '../../node/src/admin-api/capacity.ts';
 import type { MemberStatus } from '../../node/src/admin-api/replica-status.ts';
 import { podName } from '../src/desired/names.ts';
 import { quorumOf } from '../src/plan/cluster-view.ts';
@@ -15,6 +16,7 @@ import { joined, leaderOf, podOf, type Replica } from './survey.ts';
 export type Health =
   | 'Healthy'
   | 'Degraded'
+  | 'NotWritable'
   | 'Hibernated'
   | 'NotBootstrapped'
   | 'NoLeader'
@@ -26,7 +28,17 @@ type ReplicaRow = Readonly<
     'id' | 'role' | 'release' | 'node',
     string | null
   > &
-    Record<'applied' | 'lagSlots' | 'keys' | 'restarts', number | null>
+    Record<
+      | 'applied'
+      | 'lagSlots'
+      | 'keys'
+      | 'restarts'
+      | 'memoryBytes'
+      | 'memoryLimitBytes'
+      | 'diskUsedBytes'
+      | 'diskTotalBytes',
+      number | null
+    >
 >;
 
 export interface Overview {
@@ -37,6 +49,10 @@ export interface Overview {
   readonly image: string;
   readonly leader: string | null;
   readonly voters: { readonly total: number; readonly reachable: number; readonly quorum: number };
+  /** Null if no replica reports it. A quota of 0 means none. */
+  readonly data: { readonly bytes: number; readonly quotaBytes: number } | null;
+  /** Why writes that add data are refused, or null if no ready replica says that they are. */
+  readonly writesRefused: WritesRefused | null;
   readonly replicas: readonly ReplicaRow[];
   /** `running` is null for a user who may not see its pods. */
   readonly operator: { readonly running: boolean | null; readonly observedSpec: boolean };
@@ -72,6 +88,15 @@ export function overviewOf(
     image: spec.image,
     leader: leader?.name ?? null,
     voters: { total: ids.length, reachable, quorum: quorumOf(ids.length) },
+    data:
+      best?.usage === undefined
+        ? null
+        : { bytes: best.usage.dataBytes, quotaBytes: best.dataQuotaBytes ?? 0 },
+    writesRefused:
+      leader?.status.writesRefused ??
+      joined(replicas).find((each) => each.status.ready && each.status.writesRefused !== undefined)?.status
+        .writesRefused ??
+      null,
     replicas: pods.map((pod) =>
       rowOf(
         pod,
@@ -97,10 +122,17 @@ export function overviewOf(
 
 /** `silent` replicas run but can't be asked from here. They may serve clients. */
 function healthOf(
-  { clusterId, leader, voters, replicas }: Pick<Overview, 'clusterId' | 'leader' | 'voters' | 'replicas'>,
+  {
+    clusterId,
+    leader,
+    voters,
+    replicas,
+    writesRefused,
+  }: Pick<Overview, 'clusterId' | 'leader' | 'voters' | 'replicas' | 'writesRefused'>,
   silent: number,
 ): Health {
   if (replicas.length === 0) return 'Hibernated';
+  if (leader !== null && writesRefused !== null) return 'NotWritable';
   if (leader !== null)
     return voters.reachable === voters.total && replicas.every(({ ready }) => ready) ? 'Healthy' : 'Degraded';
   if (clusterId === null) return 'NotBootstrapped';
@@ -129,6 +161,10 @@ function rowOf(
     applied: status?.applied ?? null,
     lagSlots: member?.lagSlots ?? null,
     keys: status?.keys ?? null,
+    memoryBytes: status?.usage?.memoryBytes ?? null,
+    memoryLimitBytes: status?.usage?.memoryLimitBytes ?? null,
+    diskUsedBytes: status?.usage?.diskUsedBytes ?? null,
+    diskTotalBytes: status?.usage?.diskTotalBytes ?? null,
     release: status?.release ?? null,
     restarts:
       replica === undefined

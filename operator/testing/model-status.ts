@@ -37,8 +37,24 @@ export function reportOf(world: World, pod: WorldPod): ReplicaReport | undefined
     ready,
     unreadyReasons: ready ? [] : ['it catches up'],
     version: '0.1.0',
+    usage: USAGE,
   };
 }
+
+const MIB = 1024 * 1024;
+
+/** A replica with little data, under a memory limit of 1Gi. */
+export const USAGE = {
+  dataBytes: 10 * MIB,
+  peakDataBytes: 10 * MIB,
+  safeQuotaBytes: 616 * MIB,
+  configuredQuotaBytes: 0,
+  budgetEnforced: true,
+  memoryBytes: 150 * MIB,
+  memoryLimitBytes: 1024 * MIB,
+  diskUsedBytes: 64 * MIB,
+  diskTotalBytes: 10_240 * MIB,
+} as const;
 
 const STRANGER: ReplicaReport = {
   id: '',

@@ -10,6 +10,7 @@ import type {
 import assert from 'node:assert/strict';
 import type { Action } from '../src/plan/decision.ts';
 import { type ClusterView, viewOf } from '../src/plan/cluster-view.ts';
+import { USAGE } from './model-status.ts';
 import { NO_STATUS } from './world.ts';
 
 export const CLUSTER = 'c'.repeat(32);
@@ -84,6 +85,7 @@ export function reportExample(
     ready: true,
     unreadyReasons: [],
     version: '0.1.0',
+    usage: USAGE,
     ...changes,
   };
 }
@@ -111,6 +113,7 @@ export function healthy(count = 3, changes: Partial<Observed> = {}): Observed {
     deleting: false,
     faults: [],
     spec: { replicas: count, paused: false, rolls: true },
+    memory: {},
     recover: undefined,
     awaitRestore: undefined,
     status: { ...NO_STATUS, clusterId: CLUSTER, bootstrap: { clusterId: CLUSTER, seed: idOf(0) } },

@@ -156,6 +156,7 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
       resourceVersion: String(statusVersion),
       deleting: false,
       faults: [],
+      memory: {},
       awaitRestore: undefined,
       reports,
       missingSecrets: [],
@@ -244,6 +245,8 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
         throw new Error('an intent is a matter of the status');
       case 'startRestore':
         throw new Error('the simulated world has no archive');
+      case 'takeSnapshot':
+        throw new Error('the simulated world has no memory limits');
       case 'deleteStatefulSet':
       case 'deletePendingClaim':
         throw new Error('the simulated world has only one StorageClass');

@@ -177,6 +177,19 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
       ready: '2/3',
       leader: 'shown-1',
       updatedReplicas: 3,
+      reason: 'Serving',
+      dataQuota: '616Mi',
+      usage: {
+        dataBytes: 1,
+        memoryBytes: 1,
+        memoryLimitBytes: 1,
+        diskBytes: 1,
+        diskSizeBytes: 1,
+        data: '12Mi',
+        memory: '150Mi/1Gi',
+        disk: '64Mi/10Gi',
+        time: '2026-11-21T16:53:00Z',
+      },
       conditions: [
         condition('Available', 'True', 'Serving'),
         condition('QuorumAvailable', 'True', 'TwoOfThree'),
@@ -189,6 +202,7 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
     assert.match(row ?? '', /^shown +2\/3 +True +shown-1 +Serving +\d+s *$/);
     const wide = await mustKubectl(['-n', namespace, 'get', 'pxc', 'shown', '-o', 'wide']);
     assert.match(wide, /QUORUM +PROGRESSING +DEGRADED +UPDATED +IMAGE +CLUSTER-ID/);
+    assert.match(wide, /WRITABLE +DATA +QUOTA +MEMORY +DISK *\n.* 12Mi +616Mi +150Mi\/1Gi +64Mi\/10Gi/);
     assert.match(wide, new RegExp(`True .* 3 +paxoskv/node:${VERSION}`));
   });
 });

@@ -8,7 +8,7 @@ story('after all pods are deleted at once, the cluster recovers', async (world) 
   const cluster = await world.createCluster(3);
   const load = await world.load(cluster);
   const { clusterId, members } = (await cluster.read()).status ?? {};
-  await cluster.killAllPods();
+  await cluster.names('QuorumLost', () => cluster.killAllPods());
   await load.progress(300);
   const { status } = await cluster.healthy(BACK_MS);
   assert.equal(status?.clusterId, clusterId);

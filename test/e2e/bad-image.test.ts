@@ -21,6 +21,7 @@ story(
       REPORT_TIMEOUT_MS,
     );
     world.log(`reported: ${degraded.message}`);
+    world.log(await cluster.names('ImagePullBackOff'));
     await load.progress(300);
     const pods = await cluster.pods();
     assert.equal(pods.filter(isReady).length, 2, 'only one pod is affected');
@@ -40,6 +41,7 @@ story('a new cluster starts after its image is corrected', async (world) => {
     ({ status, message }) => status === 'True' && /Image|ErrImage/.test(message),
     REPORT_TIMEOUT_MS,
   );
+  await cluster.names('ImagePullBackOff');
   await cluster.patch({ image: NODE_IMAGE });
   await cluster.healthy(CREATION_TIMEOUT_MS);
 });

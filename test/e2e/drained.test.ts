@@ -11,8 +11,10 @@ story('evictions keep the quorum under load', async (world) => {
   const leader = await cluster.leader();
   const others = ['demo-0', 'demo-1', 'demo-2'].filter((pod) => pod !== leader);
   await load.mark();
-  assert.ok(await world.namespace.evict(leader), 'the first eviction is allowed');
-  assert.ok(!(await world.namespace.evict(others[0] ?? '')), 'a second one is not');
+  await cluster.names('VoterMissing', async () => {
+    assert.ok(await world.namespace.evict(leader), 'the first eviction is allowed');
+    assert.ok(!(await world.namespace.evict(others[0] ?? '')), 'a second one is not');
+  });
   for (const pod of others) {
     await until(`${pod} can be evicted when the others are ready`, BACK_MS, async () =>
       (await world.namespace.evict(pod))

@@ -13,7 +13,7 @@ story(
 
     const first = await cluster.leader();
     await load.mark();
-    await world.namespace.killPod(first);
+    await cluster.names('VoterMissing', () => world.namespace.killPod(first));
     await load.progress(300);
     world.log(
       `the pod ${first} was deleted by force: ${(await load.measurements()).longestGapMs} ms without a write at most`,
@@ -22,7 +22,7 @@ story(
 
     const second = await cluster.leader();
     await load.mark();
-    await world.namespace.crash(second, 'node');
+    await cluster.names('ContainerFailed', () => world.namespace.crash(second, 'node'));
     await load.progress(300);
     world.log(
       `the process of ${second} crashed: ${(await load.measurements()).longestGapMs} ms without a write at most`,

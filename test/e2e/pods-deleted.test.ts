@@ -13,6 +13,7 @@ story('the cluster recovers after many pods are deleted during a rolling update'
   await cluster.patch({ image: OTHER_NODE_IMAGE });
   const startedAt = performance.now();
   let deleted = 0;
+  await cluster.names('QuorumLost', async () => {
   while (performance.now() - startedAt < STORM_MS) {
     const pod = `demo-${Math.floor(Math.random() * 3)}`;
     const how = deleted % 3 === 0 ? ['--grace-period=0', '--force'] : [];
@@ -21,6 +22,7 @@ story('the cluster recovers after many pods are deleted during a rolling update'
     if (accepted) deleted += 1;
     await pause(EVERY_MS);
   }
+  });
   world.log(`${deleted} pods were deleted`);
   await cluster.healthy(BACK_MS);
   await load.progress(100);

@@ -50,6 +50,7 @@ story('the operator reports a lost quorum, and recovers it only on order', async
   assert.equal(event?.type, 'Warning');
 
   await pause(LEFT_ALONE_MS);
+  assert.match(await cluster.names('VolumeLost'), / QuorumLost,VolumeLost /);
   const untouched = await cluster.read();
   assert.equal(
     conditionOf(untouched, 'QuorumAvailable')?.status,

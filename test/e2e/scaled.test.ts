@@ -1,5 +1,6 @@
 /** Scales a cluster under load. */
 import assert from 'node:assert/strict';
+import { watchingLines } from './testing/reason-column.ts';
 import { story } from './testing/story.ts';
 import { until } from './testing/waiting.ts';
 
@@ -10,8 +11,12 @@ story('a cluster is scaled 1→3→5→3 under load', async (world) => {
   const load = await world.load(cluster);
   const { clusterId } = (await cluster.read()).status ?? {};
   for (const replicas of [3, 5, 3]) {
-    await world.namespace.must('scale', 'pxc', cluster.name, `--replicas=${replicas}`);
-    const { status } = await cluster.healthy(SCALED_MS);
+    const { status } = await watchingLines(world.namespace, ['-o', 'wide'], async (lines) => {
+      await world.namespace.must('scale', 'pxc', cluster.name, `--replicas=${replicas}`);
+      const scaled = await cluster.healthy(SCALED_MS);
+      assert.doesNotMatch(lines.join('\n'), /Fail|CrashLoop|Lost/, 'scaling is not reported as a fault');
+      return scaled;
+    });
     const voters = (await cluster.replicas()).filter(({ voter }) => voter === true);
     assert.equal(voters.length, replicas, 'all replicas vote');
     assert.equal(status?.clusterId, clusterId);

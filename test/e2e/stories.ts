@@ -13,6 +13,8 @@ export const STORIES: readonly Story[] = [
   { name: 'scaled', labels: [] },
   { name: 'bad-image', labels: [] },
   { name: 'storage-class', labels: [] },
+  { name: 'out-of-memory', labels: [] },
+  { name: 'writes-refused', labels: [] },
   { name: 'all-pods-lost', labels: ['smoke'] },
   { name: 'pods-deleted', labels: [] },
   { name: 'operator-gone', labels: [] },

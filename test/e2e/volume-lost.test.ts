@@ -36,7 +36,7 @@ story('a claim is deleted with its pod, under load: the replica is replaced', as
     .concat(leader)) {
     const lostId = await idOf(cluster, pod);
     await world.namespace.must('delete', 'pvc', `data-${pod}`, '--wait=false');
-    await world.namespace.must('delete', 'pod', pod, '--wait=false');
+    await cluster.names('VolumeLost', () => world.namespace.must('delete', 'pod', pod, '--wait=false'));
     await healed(world, cluster, pod, lostId);
     world.log(`${pod} lost its claim, ${lostId} was replaced by ${await idOf(cluster, pod)}`);
   }
@@ -50,7 +50,7 @@ story('a volume is wiped in place, under load: the replica is replaced', async (
   const lostId = await idOf(cluster, pod);
   const wipe = `for (const name of fs.readdirSync('/data')) fs.rmSync('/data/' + name, { recursive: true })`;
   await world.namespace.must('exec', pod, '--container=node', '--', 'node', '--eval', wipe);
-  await world.namespace.crash(pod, 'node');
+  await cluster.names('VolumeLost', () => world.namespace.crash(pod, 'node'));
   await healed(world, cluster, pod, lostId);
   world.log(`${pod} was wiped, ${lostId} was replaced by ${await idOf(cluster, pod)}`);
   world.log(await load.assertNothingLost());

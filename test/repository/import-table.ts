@@ -432,7 +432,9 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // What to do next.
   'operator/src/plan': [
     'type node/src/admin-api/archive-status.ts',
+    'type node/src/admin-api/capacity.ts',
     'node/src/admin-api/halt.ts',
+    'node/src/memory/budget.ts',
     'operator/src/resource/',
   ],
   // Asks and tells the replicas; their answers are what the plan reads.

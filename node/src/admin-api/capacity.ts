@@ -4,6 +4,11 @@ import type { ResponseFields } from './response-fields.ts';
 export interface Usage {
   /** The size of the data, as the quota counts it. */
   readonly dataBytes: number;
+  /**
+   * The largest data size since the newest snapshot, which the replica must hold when it restarts. It may be
+   * absent from a start until the next snapshot.
+   */
+  readonly peakDataBytes?: number;
   /** The data size that the smallest member can hold, or 0 until the cluster has agreed on it. */
   readonly safeQuotaBytes: number;
   /** The setting `maxmemory` or the leader's `--data-quota`, or 0 if there is neither. */
@@ -59,6 +64,7 @@ export function parseCapacity(status: ResponseFields): Capacity {
 function parseUsage(fields: ResponseFields): Usage {
   return {
     dataBytes: fields.number('dataBytes'),
+    ...(fields.has('peakDataBytes') ? { peakDataBytes: fields.number('peakDataBytes') } : {}),
     safeQuotaBytes: fields.number('safeQuotaBytes'),
     configuredQuotaBytes: fields.number('configuredQuotaBytes'),
     budgetEnforced: fields.boolean('budgetEnforced'),

@@ -30,8 +30,13 @@ const MEMBERS = [0, 1, 2].map((index) => ({
   roundTripMs: undefined,
 }));
 
+const details = () => ({ snapshots: { peakDataBytes: undefined } });
+
 function described(refusal: WriteRefusal): string {
-  const { writesRefused } = capacityReport({ id: 1, members: MEMBERS, data: DATA, refusal }, MACHINE);
+  const { writesRefused } = capacityReport(
+    { id: 1, members: MEMBERS, data: DATA, refusal, details },
+    MACHINE,
+  );
   return `${writesRefused?.cause}: ${writesRefused?.message}`;
 }
 

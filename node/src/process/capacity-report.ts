@@ -4,6 +4,7 @@ import { memberName } from '../admin-api/member-name.ts';
 import { bytesText } from '../cli/output.ts';
 import { type ReplicaId, replicaText } from '../paxos/ballot.ts';
 import type { DataStatus, FullDatabase, ReplicaStatus } from '../replica/replica-api.ts';
+import type { SnapshotHistory } from '../snapshot/taker.ts';
 
 export interface MachineUsage {
   readonly memoryBytes: number;
@@ -12,7 +13,9 @@ export interface MachineUsage {
   readonly diskTotalBytes: number;
 }
 
-type Status = Pick<ReplicaStatus, 'id' | 'members' | 'data' | 'refusal'>;
+type Status = Pick<ReplicaStatus, 'id' | 'members' | 'data' | 'refusal'> & {
+  readonly details: () => { readonly snapshots: Pick<SnapshotHistory, 'peakDataBytes'> };
+};
 
 /** A message names at most this many databases, so that it fits into a condition or a line of the log. */
 const NAMED_DATABASES_MAX = 3;
@@ -21,8 +24,10 @@ const LIST = new Intl.ListFormat('en-GB');
 
 export function capacityReport(status: Status, machine: MachineUsage): Capacity {
   const { bytes: dataBytes, safeQuotaBytes, configuredQuotaBytes, isBudgetEnforced } = status.data;
+  const { peakDataBytes } = status.details().snapshots;
   const usage = {
     dataBytes,
+    ...(peakDataBytes === undefined ? {} : { peakDataBytes }),
     safeQuotaBytes,
     configuredQuotaBytes,
     budgetEnforced: isBudgetEnforced,

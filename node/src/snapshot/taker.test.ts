@@ -271,3 +271,15 @@ test('applying waits for a snapshot after one command has taken the store far be
   overwrite('y'.repeat(50_000));
   assert.ok(taker.isOutrun);
 });
+
+test('the peak of the data stays until a snapshot no longer holds the deleted data', async () => {
+  const cluster = await Cluster.start();
+  const { taker } = cluster.members[0] ?? assert.fail();
+  await cluster.grow(2_000, true);
+  await cluster.grow(STEP_BYTES);
+  assert.ok((taker.history.peakDataBytes ?? 0) >= 2_000);
+  const taken = toPromise<number>((done) => taker.request(done));
+  await cluster.grow(2 * STEP_BYTES);
+  await taken;
+  assert.equal(taker.history.peakDataBytes, 0);
+});

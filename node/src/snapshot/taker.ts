@@ -38,6 +38,8 @@ interface SnapshotInProgress {
   readonly copies: CopyAllowance;
   /** The data size when it began, which its file hardly exceeds. */
   readonly dataBytes: number;
+  /** The largest data size since it began. */
+  peakDataBytes: number;
   /** The bytes that had been written when memory became tight. */
   tightFromBytes: number | undefined;
   /** The value of `#grownBytes` when it began. */
@@ -75,6 +77,11 @@ export interface SnapshotHistory {
   /** Undefined until a snapshot has been taken. */
   readonly lastDurationMs: number | undefined;
   readonly failuresInRow: number;
+  /**
+   * The largest data size since the newest snapshot, which a restart must hold while it replays the log.
+   * Undefined if the log has entries from before the start of this process.
+   */
+  readonly peakDataBytes: number | undefined;
 }
 
 export class SnapshotTaker {
@@ -83,6 +90,8 @@ export class SnapshotTaker {
   readonly #onTaken: (slot: Slot) => void;
   /** The size of the entries applied since the newest snapshot. */
   #grownBytes: number;
+  /** Infinity while it is unknown. */
+  #peakDataBytes: number;
   /**
    * True if other replicas may be at the same point of their interval. See the comment at the top of this
    * file.
@@ -104,6 +113,7 @@ export class SnapshotTaker {
     this.#parts = parts;
     this.#everyBytes = everyBytes;
     this.#grownBytes = grownBytes;
+    this.#peakDataBytes = grownBytes === 0 ? parts.applier.store.quota.usedBytes : Infinity;
     this.#isSynchronized = parts.snapshots.newest === undefined;
     this.#onTaken = onTaken;
   }
@@ -115,6 +125,7 @@ export class SnapshotTaker {
       runningMs,
       lastDurationMs: this.#lastDurationMs,
       failuresInRow: this.#failuresInRow,
+      peakDataBytes: this.#peakDataBytes === Infinity ? undefined : this.#peakDataBytes,
     };
   }
 
@@ -138,11 +149,16 @@ export class SnapshotTaker {
   /** Records that an entry of this size has been applied. */
   noteApplied(bytes: number): void {
     this.#grownBytes += bytes;
+    const { usedBytes } = this.#parts.applier.store.quota;
+    this.#peakDataBytes = Math.max(this.#peakDataBytes, usedBytes);
+    const current = this.#current;
+    if (current !== undefined) current.peakDataBytes = Math.max(current.peakDataBytes, usedBytes);
   }
 
   /** Restarts the interval, because a snapshot from a peer has replaced the state. */
   noteInstalled(): void {
     this.#grownBytes = 0;
+    this.#peakDataBytes = this.#parts.applier.store.quota.usedBytes;
     this.#isSynchronized = true;
   }
 
@@ -237,6 +253,7 @@ export class SnapshotTaker {
       startedAtMs: nowMs,
       copies: new CopyAllowance(applier.store, this.#parts),
       dataBytes: applier.store.quota.usedBytes,
+      peakDataBytes: applier.store.quota.usedBytes,
       tightFromBytes: undefined,
       grownBytes: this.#grownBytes,
       isOnTime,
@@ -304,6 +321,7 @@ export class SnapshotTaker {
       if (error !== undefined) return this.#failed(current, part, error);
       this.#current = undefined;
       this.#grownBytes = Math.max(0, this.#grownBytes - current.grownBytes);
+      this.#peakDataBytes = current.peakDataBytes;
       // A snapshot that began on time leaves this replica staggered from the others.
       this.#isSynchronized = !current.isOnTime;
       const durationMs = clock.nowMs() - current.startedAtMs;

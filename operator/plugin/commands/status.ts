@@ -3,6 +3,7 @@ import { EXIT, type ExitCode } from '../../../node/src/cli/exit-code.ts';
 import { bytesText, type Column, tableOf } from '../../../node/src/cli/output.ts';
 import { fleetOf } from '../../src/fleet/fleet-view.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
+import { roundedQuantity } from '../../src/resource/quantity.ts';
 import { AdminPorts } from '../admin-ports.ts';
 import { readCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
@@ -13,6 +14,7 @@ import { operatorPods } from '../pods.ts';
 const MEANINGS: Readonly<Record<Health, readonly [ExitCode, string]>> = {
   Healthy: [EXIT.ok, 'all replicas serve'],
   Degraded: [EXIT.ok, 'the cluster serves, but not with all replicas'],
+  NotWritable: [EXIT.ok, 'the cluster serves reads and deletes, but refuses writes that add data'],
   Hibernated: [EXIT.no, 'no pod runs, and the volumes hold all data'],
   NotBootstrapped: [EXIT.no, 'the replicas form no cluster yet'],
   NoLeader: [EXIT.no, 'a quorum runs without a leader. If this lasts, check port 7379 between the pods'],
@@ -34,6 +36,8 @@ const COLUMNS: readonly Column[] = [
   { field: 'release' },
   { field: 'restarts', align: 'right' },
   { field: 'node' },
+  { field: 'memory', align: 'right' },
+  { field: 'disk', align: 'right' },
 ];
 const CONDITION_COLUMNS: readonly Column[] = [
   { field: 'type', heading: 'CONDITION' },
@@ -45,7 +49,7 @@ const CONDITION_COLUMNS: readonly Column[] = [
 export const STATUS: Command = {
   name: 'status',
   operands: [CLUSTER_NAME],
-  summary: 'Show health, replicas and backups',
+  summary: 'Show health, usage, replicas and backups',
   notes:
     'Asks each replica, so it needs neither the operator nor a quorum. Exits with 0 if the cluster serves, with 1 if it does not, with 5 if that is unknown.',
   examples: ['demo', 'demo -n shop -o json'],
@@ -69,15 +73,26 @@ function textOf(overview: Overview, cluster: PaxosCluster): string {
   const head = [
     `Cluster:   ${namespace}/${name}${clusterId === null ? '' : ` (${clusterId})`}`,
     `Health:    ${health}: ${MEANINGS[health][1]}`,
+    ...(overview.writesRefused === null ? [] : [`Writes:    ${overview.writesRefused.message}`]),
     `Leader:    ${recorded === undefined ? (leader ?? '-') : `${recorded}, as the operator last saw it`}`,
     `Voters:    ${voters.total === 0 ? '-' : `${voters.reachable} of ${voters.total} reachable (quorum: ${voters.quorum})`}`,
+    `Data:      ${dataText(overview)}`,
     `Image:     ${image}`,
     `Backups:   ${backupText(overview)}`,
     `Operator:  ${operatorText(overview)}\n`,
   ];
   return [
     head.join('\n'),
-    replicas.length === 0 ? '' : tableOf(replicas, COLUMNS),
+    replicas.length === 0
+      ? ''
+      : tableOf(
+          replicas.map((row) => ({
+            ...row,
+            memory: shareText(row.memoryBytes, row.memoryLimitBytes),
+            disk: shareText(row.diskUsedBytes, row.diskTotalBytes),
+          })),
+          COLUMNS,
+        ),
     replicas.map(({ pod, problem }) => (problem === '' ? '' : `${pod}: ${problem}\n`)).join(''),
     conditions.length === 0
       ? ''
@@ -88,6 +103,18 @@ function textOf(overview: Overview, cluster: PaxosCluster): string {
   ]
     .filter((part) => part !== '')
     .join('\n');
+}
+
+function dataText({ data }: Overview): string {
+  if (data === null) return '-';
+  const quota = data.quotaBytes === 0 ? 'no quota' : `quota: ${roundedQuantity(data.quotaBytes)}`;
+  return `${roundedQuantity(data.bytes)} (${quota})`;
+}
+
+function shareText(usedBytes: number | null, totalBytes: number | null): string | null {
+  return usedBytes === null || totalBytes === null
+    ? null
+    : `${roundedQuantity(usedBytes)}/${roundedQuantity(totalBytes)}`;
 }
 
 function backupText({ backup }: Overview): string {

@@ -20,6 +20,7 @@ import type { KubeObject } from '../kube/kube-object.ts';
 import { openRequest } from '../plan/backup-status.ts';
 import type { Action, Decision, PlannedEvent } from '../plan/decision.ts';
 import type { Observed, RecordedStatus, ReplicaReport } from '../plan/observed.ts';
+import { holdMemoryLimit } from '../plan/steps/memory-limit.ts';
 import {
   type NewMember,
   type ReplicaClient,
@@ -39,6 +40,7 @@ import { isFollowerKnown } from './follower-labels.ts';
 import { LiveArchive } from './live-archive.ts';
 import { applySettings } from './managed-settings.ts';
 import { applyUsers } from './managed-users.ts';
+import { readMemorySettings, withTemplateMemory } from './memory-settings.ts';
 import { missingMonitor } from './optional-kinds.ts';
 import type { ObjectWriter } from './object-writer.ts';
 import type { PodUserResolver } from './pod-user-resolver.ts';
@@ -93,6 +95,8 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
   readonly #cluster: PaxosCluster;
   readonly #transferFailures: number;
   #observation: Observation | undefined;
+  /** Whether, by the last observation, the pod template must not get the memory limit of the spec yet. */
+  #holdsMemoryLimit = false;
 
   /** `cluster`: from the cache. */
   constructor(dependencies: ClusterDependencies, cluster: PaxosCluster, transferFailures: number) {
@@ -125,6 +129,9 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     // Before the replicas are asked, whose reports must be fresh.
     const archive = await new LiveArchive(this.#dependencies, cluster, objects).observe();
     const reports = await this.#reportsOf(objects, credentials);
+    const status = readStatus(cluster.status);
+    const memory = readMemorySettings(spec, objects.statefulSet);
+    this.#holdsMemoryLimit = holdMemoryLimit({ memory, reports, status }) !== undefined;
     const observed: Observed = {
       name,
       resourceVersion: metadata.resourceVersion,
@@ -141,7 +148,8 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       },
       recover: metadata.annotations[RECOVER_ANNOTATION],
       awaitRestore: metadata.annotations[AWAIT_RESTORE_ANNOTATION],
-      status: readStatus(cluster.status),
+      memory,
+      status,
       statefulSet: this.#statefulSet(cluster, objects, credentials),
       ...readPodsAndVolumes(name, objects, spec.storage.size),
       ...archive,
@@ -383,6 +391,8 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
         return await replicas.remove(await this.#endpointFor(action.leaderPod, action), action.id);
       case 'transfer':
         return await replicas.transfer(await this.#endpointFor(action.leaderPod, action), action.to);
+      case 'takeSnapshot':
+        return await replicas.takeSnapshot(await this.#endpointFor(action.pod, action));
       case 'deletePod':
         return await this.#deletePod(action);
       case 'deleteStatefulSet':
@@ -474,7 +484,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const { pods, volumes } = readPodsAndVolumes(metadata.name, objects, spec.storage.size);
     return {
       metadata,
-      spec,
+      spec: this.#holdsMemoryLimit ? withTemplateMemory(spec, objects.statefulSet) : spec,
       surplusVolumesGo: surplusVolumesGo(decided.podCount, { pods, volumes }),
       followerKnown: isFollowerKnown(objects.pods),
       templateStorage: templateStorage(objects.statefulSet),

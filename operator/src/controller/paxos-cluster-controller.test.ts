@@ -205,7 +205,7 @@ suite('PaxosClusterController', () => {
         ({ body }) => `${(body as { spec: { replicas: number } }).spec.replicas} ${String(policyOf(body))}`,
       );
     assert.equal(sets[0], '4 Delete');
-    assert.ok(sets.includes('3 Delete'));
+    assert.ok(sets.includes('3 Delete'), sets.join(', '));
     assert.equal(sets.at(-1), '3 Retain');
     assert.equal(policyOf(server.get(STATEFUL_SET, NAME)), 'Retain');
     await eventually('three volumes', () => server.list(PERSISTENT_VOLUME_CLAIM, NAMESPACE).length === 3);

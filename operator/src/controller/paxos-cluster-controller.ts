@@ -226,8 +226,8 @@ export class PaxosClusterController {
   }
 
   /**
-   * Changes only three conditions: the other fields must survive a spec of a newer release, which this one
-   * cannot read.
+   * Changes only the reason and three conditions: the other fields must survive a spec of a newer release,
+   * which this one cannot read.
    */
   async #reportErrors(resource: LooseObject, faults: readonly string[]): Promise<Reconciled> {
     const status = (resource['status'] ?? {}) as {
@@ -249,6 +249,8 @@ export class PaxosClusterController {
     const others = (status.conditions ?? []).filter(({ type }) => !(type in verdicts));
     await this.#tools.applier.applyStatus(PAXOS_CLUSTER, resource, {
       ...status,
+      reason: 'SpecInvalid',
+      message: faults.join('; '),
       conditions: [...others, ...changed],
     });
     return {};

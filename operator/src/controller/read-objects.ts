@@ -4,6 +4,7 @@ import { DATA_VOLUME } from '../desired/names.ts';
 import { ORDERS_KEY } from '../desired/orders.ts';
 import { KEPT_BY_ARGO_CD, SYNC_OPTIONS } from '../desired/owned-object.ts';
 import {
+  type ContainerFailure,
   type Observed,
   type ObservedPod,
   type ObservedVolume,
@@ -12,6 +13,7 @@ import {
   type RequestedStorage,
 } from '../plan/observed.ts';
 import { parseQuantity } from '../resource/quantity.ts';
+import { statusMessage } from '../resource/status/backup.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 
 export const CLUSTER_ID_ANNOTATION = 'paxoskv.dev/cluster-id';
@@ -19,7 +21,7 @@ export const REPLICA_ID_ANNOTATION = 'paxoskv.dev/replica-id';
 export const REMOVED_REPLICA_ID_ANNOTATION = 'paxoskv.dev/removed-replica-id';
 const REVISION_LABEL = 'controller-revision-hash';
 /** The container that runs the replica. */
-const CONTAINER = 'node';
+export const CONTAINER = 'node';
 
 interface PodStatus {
   readonly phase?: string;
@@ -27,6 +29,7 @@ interface PodStatus {
   readonly conditions?: readonly {
     readonly type: string;
     readonly status: string;
+    readonly reason?: string;
     readonly message?: string;
   }[];
   readonly initContainerStatuses?: readonly ContainerStatus[];
@@ -43,7 +46,12 @@ export interface ContainerStatus {
 interface ContainerState {
   readonly running?: { readonly startedAt?: string };
   readonly waiting?: { readonly reason?: string; readonly message?: string };
-  readonly terminated?: { readonly exitCode?: number; readonly reason?: string; readonly message?: string };
+  readonly terminated?: {
+    readonly exitCode?: number;
+    readonly reason?: string;
+    readonly message?: string;
+    readonly finishedAt?: string;
+  };
 }
 
 /** Undefined for a pod that does not belong to the StatefulSet. */
@@ -53,7 +61,6 @@ function readPod(cluster: string, pod: LooseObject): ObservedPod | undefined {
   if (ordinal === undefined) return undefined;
   const status = statusOf(pod);
   const container = status.containerStatuses?.find(({ name }) => name === CONTAINER);
-  const waitingInit = status.initContainerStatuses?.find(({ state }) => state?.waiting !== undefined);
   const ended = container?.state?.terminated ?? container?.lastState?.terminated;
   const running = container?.state?.running !== undefined;
   return {
@@ -64,17 +71,43 @@ function readPod(cluster: string, pod: LooseObject): ObservedPod | undefined {
     deleting: metadata.deletionTimestamp !== undefined,
     ready: isReady(pod),
     running,
-    waitingReason: running
-      ? sidecarTrouble(status)
-      : (waitingInit?.state?.waiting?.reason ??
-        container?.state?.waiting?.reason ??
-        container?.state?.terminated?.reason ??
-        'Pending'),
+    ...(running ? { waitingReason: sidecarTrouble(status) } : whyWaiting(status, container)),
     exitCode: ended?.exitCode,
+    lastFailure: lastFailure(status),
     sidecars: runningSidecars(status),
     createdMs: Date.parse(metadata.creationTimestamp ?? ''),
     labelledLeader: metadata.labels?.[ROLE_LABEL] === LEADER_ROLE,
   };
+}
+
+function whyWaiting(
+  { initContainerStatuses = [], conditions = [] }: PodStatus,
+  container: ContainerStatus | undefined,
+): Pick<ObservedPod, 'waitingReason' | 'waitingMessage'> {
+  const init = initContainerStatuses.find(({ state }) => state?.waiting !== undefined);
+  const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
+  const { reason = 'Pending', message } =
+    init?.state?.waiting ?? container?.state?.waiting ?? container?.state?.terminated ?? unscheduled ?? {};
+  return {
+    waitingReason: reason,
+    waitingMessage: message === undefined ? undefined : statusMessage(message),
+  };
+}
+
+function lastFailure({
+  initContainerStatuses = [],
+  containerStatuses = [],
+}: PodStatus): ContainerFailure | undefined {
+  const failures = [...initContainerStatuses, ...containerStatuses].flatMap(({ name, state, lastState }) => {
+    const {
+      exitCode = 0,
+      reason = 'Error',
+      finishedAt = '',
+    } = state?.terminated ?? lastState?.terminated ?? {};
+    const endedMs = Date.parse(finishedAt);
+    return exitCode === 0 || Number.isNaN(endedMs) ? [] : [{ container: name, reason, exitCode, endedMs }];
+  });
+  return failures.toSorted((left, right) => right.endedMs - left.endedMs)[0];
 }
 
 function runningSidecars({

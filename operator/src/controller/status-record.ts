@@ -5,9 +5,11 @@
 import { authSecretName } from '../desired/auth-secret.ts';
 import { podSelectorText } from '../desired/labels.ts';
 import { ownAuthSecretName, serviceBindingName } from '../desired/names.ts';
-import type { RecordedStatus, RecoveryLatch } from '../plan/observed.ts';
+import type { RecordedStatus, RecordedUsage, RecoveryLatch } from '../plan/observed.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import { roundedQuantity } from '../resource/quantity.ts';
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
+import type { UsageStatus } from '../resource/status/usage.ts';
 
 /** Times in objects have whole seconds. */
 export function timeText(ms: number): string {
@@ -15,7 +17,7 @@ export function timeText(ms: number): string {
 }
 
 export function readStatus(status: PaxosClusterStatus): RecordedStatus {
-  const { recovery } = status;
+  const { recovery, usage, podFailures, reason, message = '' } = status;
   return {
     observedGeneration: status.observedGeneration,
     clusterId: status.clusterId,
@@ -35,6 +37,13 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
     readyReplicas: status.readyReplicas ?? 0,
     updatedReplicas: status.updatedReplicas ?? 0,
     ...(status.dataQuota === undefined ? {} : { dataQuota: status.dataQuota }),
+    ...(usage === undefined ? {} : { usage: readUsage(usage) }),
+    ...(podFailures === undefined
+      ? {}
+      : {
+          podFailures: podFailures.map(({ time, ...failure }) => ({ ...failure, endedMs: Date.parse(time) })),
+        }),
+    ...(reason === undefined ? {} : { summary: { reason, message } }),
     ...(status.settings === undefined ? {} : { settings: status.settings }),
     ...(status.users === undefined ? {} : { users: status.users }),
     ...(status.backup === undefined ? {} : { backup: status.backup }),
@@ -58,6 +67,27 @@ function readRecovery({ startedAt, ...latch }: RecoveryStatus): RecoveryLatch {
 
 function writtenRecovery({ startedMs, ...latch }: RecoveryLatch): RecoveryStatus {
   return { ...latch, startedAt: timeText(startedMs) };
+}
+
+function readUsage({
+  dataBytes,
+  memoryBytes,
+  memoryLimitBytes,
+  diskBytes,
+  diskSizeBytes,
+  time,
+}: UsageStatus): RecordedUsage {
+  return { dataBytes, memoryBytes, memoryLimitBytes, diskBytes, diskSizeBytes, reportedMs: Date.parse(time) };
+}
+
+function writtenUsage({ reportedMs, ...figures }: RecordedUsage): UsageStatus {
+  return {
+    ...figures,
+    data: roundedQuantity(figures.dataBytes),
+    memory: `${roundedQuantity(figures.memoryBytes)}/${roundedQuantity(figures.memoryLimitBytes)}`,
+    disk: `${roundedQuantity(figures.diskBytes)}/${roundedQuantity(figures.diskSizeBytes)}`,
+    time: timeText(reportedMs),
+  };
 }
 
 /** Adds derived fields, such as the columns of `kubectl get`. */
@@ -94,7 +124,13 @@ export function writtenStatus(
     updatedReplicas: status.updatedReplicas,
     ready: `${status.readyReplicas}/${spec.replicas}`,
     selector: podSelectorText(metadata.name),
+    ...status.summary,
     dataQuota: status.dataQuota,
+    usage: status.usage && writtenUsage(status.usage),
+    podFailures: status.podFailures?.map(({ endedMs, ...failure }) => ({
+      ...failure,
+      time: timeText(endedMs),
+    })),
     settings: status.settings,
     users: status.users,
     backup: status.backup,

@@ -22,6 +22,10 @@ export interface ClusterSummary {
   /** The leader's pod; empty if it is unknown. */
   readonly leader: string;
   readonly image: string;
+  /** The column REASON. */
+  readonly reason: string;
+  /** How full the cluster is, such as `data 12Mi` and `disk 80Mi/1Gi`. Empty until its replicas report it. */
+  readonly usage: readonly string[];
   /** Conditions that report a problem or a change. */
   readonly conditions: readonly ShownCondition[];
 }
@@ -41,6 +45,8 @@ const SHOWN_WHEN_TRUE: ReadonlySet<string> = new Set<ConditionType>([
   'Paused',
   'Hibernated',
 ]);
+/** These are shown only if they are False. They are Unknown with older replicas, or repeat `Available`. */
+const SHOWN_WHEN_FALSE: ReadonlySet<string> = new Set<ConditionType>(['Writable', 'MemorySufficient']);
 const ORDER: readonly Health[] = ['down', 'unknown', 'impaired', 'serves', 'hibernated'];
 
 export function fleetOf(clusters: readonly LooseObject[]): ClusterSummary[] {
@@ -54,7 +60,7 @@ function summaryOf(cluster: LooseObject): ClusterSummary {
   const status = recordOf(cluster['status']);
   const all = Array.isArray(status['conditions']) ? status['conditions'].map(conditionOf) : [];
   const hibernated = all.find(({ type, status: is }) => type === 'Hibernated' && is === 'True');
-  const conditions = all.filter(({ type, status: is }) => (is === 'True') === SHOWN_WHEN_TRUE.has(type));
+  const conditions = all.filter(isShown);
   const { namespace = '', name } = cluster.metadata;
   return {
     namespace,
@@ -63,8 +69,21 @@ function summaryOf(cluster: LooseObject): ClusterSummary {
     ready: textOf(status['ready']),
     leader: textOf(status['leader']),
     image: textOf(recordOf(cluster['spec'])['image']),
+    reason: textOf(status['reason']),
+    usage: usageOf(status),
     conditions: hibernated === undefined ? conditions : [hibernated],
   };
+}
+
+function isShown({ type, status }: ShownCondition): boolean {
+  return SHOWN_WHEN_FALSE.has(type) ? status === 'False' : (status === 'True') === SHOWN_WHEN_TRUE.has(type);
+}
+
+function usageOf(status: Readonly<Record<string, unknown>>): string[] {
+  const { data, memory, disk } = recordOf(status['usage']);
+  return Object.entries({ data, quota: status['dataQuota'], memory, disk }).flatMap(([name, value]) =>
+    typeof value === 'string' ? [`${name} ${value}`] : [],
+  );
 }
 
 function healthOf(all: readonly ShownCondition[], wrong: readonly ShownCondition[]): Health {

@@ -3,10 +3,10 @@
  * step of one rule: the next one observes its effect. Labels, annotations and startup orders are safe at any
  * time and are updated alongside.
  */
-import { backupEvents } from './backup-status.ts';
 import { conditionsOf } from './conditions/conditions.ts';
-import type { Action, Decision, PlannedEvent, Step } from './decision.ts';
-import { isHibernationReason, shouldHibernate } from './hibernation.ts';
+import type { Action, Decision, Step } from './decision.ts';
+import { eventsOf } from './events.ts';
+import { shouldHibernate } from './hibernation.ts';
 import type { Observed } from './observed.ts';
 import { type Plan, type ClusterState, clusterStateOf } from './cluster-state.ts';
 import { statusOf } from './status.ts';
@@ -14,10 +14,11 @@ import { proposeBootstrap } from './steps/bootstrap.ts';
 import { correctStorage } from './steps/correct-storage.ts';
 import { replaceLostVolume } from './steps/replace-lost-volume.ts';
 import { isLeaderReachable, labelLeader } from './steps/leader-label.ts';
+import { holdMemoryLimit } from './steps/memory-limit.ts';
 import { ordersOf, setAside, volumeClaims } from './steps/orders.ts';
 import { podCountOf } from './steps/pod-count.ts';
 import { recover } from './steps/recovery.ts';
-import { restore, restoreEvents } from './steps/restore.ts';
+import { restore } from './steps/restore.ts';
 import { roll } from './steps/rolling-update.ts';
 import { removeTopMember } from './steps/scale-down.ts';
 import { addLearner, promote } from './steps/scale-up.ts';
@@ -79,6 +80,8 @@ function planOf(state: ClusterState): Plan {
             ...(view === undefined ? [] : changesOf(observed, view)),
             correctStorage(observed),
             ...updatesOf(state),
+            // Last, since a snapshot that keeps failing must not hold up other steps.
+            holdMemoryLimit(observed),
           ];
   const steps = proposals.filter((step) => step !== undefined);
   const isRecovering = observed.status.recovery?.done === false;
@@ -123,27 +126,6 @@ function actionsOf({ observed, view }: ClusterState, { step }: Plan): Action[] {
     return [...actions];
   if (view === undefined) return [...actions];
   return [...annotateVolumes(observed, view), ...labelLeader(observed, view), ...actions];
-}
-
-function eventsOf(observed: Observed, { step, waiting }: Plan, next: Decision['status']): PlannedEvent[] {
-  const events = [
-    ...restoreEvents(observed.status.restore, next.restore),
-    ...backupEvents(observed.status, next),
-  ];
-  // A step that is refused or stuck gets one event, not one for each reconcile.
-  const reported = new Set(observed.status.conditions.map(({ message }) => message));
-  if (step?.event !== undefined && step.actions.length > 0)
-    if (step.needsPerson !== true || !reported.has(step.event.message)) events.push(step.event);
-  for (const { event } of waiting)
-    if (event !== undefined && !reported.has(event.message)) events.push(event);
-  const before = new Map(observed.status.conditions.map((condition) => [condition.type, condition]));
-  for (const { type, status, reason, message } of next.conditions) {
-    const last = before.get(type);
-    if (type !== 'QuorumAvailable' || (last?.status === status && last.reason === reason)) continue;
-    if (status === 'True' || isHibernationReason(reason)) events.push({ type: 'Normal', reason, message });
-    else if (status === 'False' && reason !== 'NotFounded') events.push({ type: 'Warning', reason, message });
-  }
-  return events;
 }
 
 function pauseAfter({ view }: ClusterState, actions: readonly Action[], { step, waiting }: Plan): number {

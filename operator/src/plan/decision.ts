@@ -30,6 +30,7 @@ export type Action =
   | { readonly kind: 'promote'; readonly leaderPod: string; readonly id: string }
   | { readonly kind: 'removeMember'; readonly leaderPod: string; readonly id: string }
   | { readonly kind: 'transfer'; readonly leaderPod: string; readonly to: string }
+  | { readonly kind: 'takeSnapshot'; readonly pod: string }
   /** Removes annotations that are undefined. */
   | {
       readonly kind: 'annotateVolume';
@@ -113,5 +114,5 @@ export interface Step {
 
 /** Actions that stop pods or change members or the leader must not follow from a stale cache. */
 export function needsUncachedRead({ kind }: Action): boolean {
-  return kind !== 'annotateVolume' && kind !== 'labelLeader';
+  return kind !== 'annotateVolume' && kind !== 'labelLeader' && kind !== 'takeSnapshot';
 }

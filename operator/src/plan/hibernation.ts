@@ -27,6 +27,7 @@ const NEED_PODS: readonly ConditionType[] = [
   'QuorumAvailable',
   'MembersReady',
   'MembersUpdated',
+  'Writable',
 ];
 /** Reasons that pods cause while they start. */
 const EXPECTED_WHILE_WAKING = new Set(['QuorumLost', 'NoLeader', 'VoterMissing']);

@@ -2,6 +2,7 @@
  * The observed state as plain values: objects of the API server, and the status that each replica has just
  * reported. A replica without a report did not answer the operator. It may still serve clients.
  */
+import type { Capacity } from '../../../node/src/admin-api/capacity.ts';
 import type { Halt } from '../../../node/src/admin-api/halt.ts';
 import type { ArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
 import type { SettingsStatus } from '../resource/status/settings.ts';
@@ -27,6 +28,14 @@ export interface ObjectIdentity {
   readonly uid: string;
 }
 
+export interface ContainerFailure {
+  readonly container: string;
+  /** `OOMKilled` or `Error`. */
+  readonly reason: string;
+  readonly exitCode: number;
+  readonly endedMs: number;
+}
+
 export interface ObservedPod extends ObjectIdentity {
   readonly ordinal: number;
   /** Its label `controller-revision-hash`. */
@@ -39,8 +48,12 @@ export interface ObservedPod extends ObjectIdentity {
   readonly running: boolean;
   /** Why its container does not run, such as `ImagePullBackOff`. */
   readonly waitingReason: string | undefined;
+  /** What the scheduler or the kubelet says about that reason. */
+  readonly waitingMessage?: string | undefined;
   /** Of the last run of its container; undefined if it never ended. */
   readonly exitCode: number | undefined;
+  /** The last time that one of its containers ended with an error. */
+  readonly lastFailure?: ContainerFailure | undefined;
   /** Those that run. */
   readonly sidecars?: readonly { readonly startedMs: number; readonly restarted: boolean }[];
   readonly createdMs: number;
@@ -136,7 +149,7 @@ export interface ReportedMember {
 }
 
 /** The answer of a replica to `GET /v1/status`. */
-export interface ReplicaReport {
+export interface ReplicaReport extends Capacity {
   readonly id: string;
   /** Undefined before it joins one. */
   readonly cluster: string | undefined;
@@ -219,6 +232,26 @@ export interface RecordedMember {
   readonly version: string | undefined;
 }
 
+/** See `resource/status/usage.ts`. */
+export interface RecordedUsage {
+  readonly dataBytes: number;
+  readonly memoryBytes: number;
+  readonly memoryLimitBytes: number;
+  readonly diskBytes: number;
+  readonly diskSizeBytes: number;
+  readonly reportedMs: number;
+}
+
+export interface PodFailure extends ContainerFailure {
+  readonly pod: string;
+}
+
+/** The column REASON, and its explanation. */
+export interface Summary {
+  readonly reason: string;
+  readonly message: string;
+}
+
 /** The status subresource. */
 export interface RecordedStatus {
   readonly observedGeneration: number | undefined;
@@ -234,13 +267,30 @@ export interface RecordedStatus {
   readonly updatedReplicas: number;
   /** The data quota in effect, as a quantity. Absent without one. */
   readonly dataQuota?: string;
+  readonly usage?: RecordedUsage;
+  /** Absent without any. */
+  readonly podFailures?: readonly PodFailure[];
   readonly conditions: readonly RecordedCondition[];
+  /** Derived from the conditions when they are final. */
+  readonly summary?: Summary;
   /** Absent without any. The plan leaves them to the controller. */
   readonly users?: readonly UserStatus[];
   /** The plan leaves this to the controller, too. */
   readonly settings?: SettingsStatus;
   readonly backup?: BackupStatus;
   readonly restore?: RestoreStatus;
+}
+
+/** In bytes. A field is undefined if it is not set. */
+export interface MemorySettings {
+  /** `spec.resources.requests.memory`. */
+  readonly request?: number | undefined;
+  /** `spec.resources.limits.memory`. */
+  readonly limit?: number | undefined;
+  /** `spec.engine.dataQuota`. */
+  readonly quota?: number | undefined;
+  /** The limit in the pod template of the existing StatefulSet, or Infinity if that has none. */
+  readonly templateLimit?: number | undefined;
 }
 
 export interface Observed {
@@ -253,6 +303,7 @@ export interface Observed {
   /** Errors in the spec. */
   readonly faults: readonly string[];
   readonly spec: PlannedSpec;
+  readonly memory: MemorySettings;
   /** The annotation `paxoskv.dev/recover`. */
   readonly recover: string | undefined;
   /**

@@ -116,7 +116,7 @@ suite('conditions', () => {
       reports: new Map(),
       statefulSet: undefined,
     }).status;
-    assert.equal(conditions.length, 14);
+    assert.equal(conditions.length, 16);
     assert.ok(conditions.every(({ observedGeneration }) => observedGeneration === 7));
     const unknown = conditions.filter(({ status }) => status === 'Unknown').map(({ type }) => type);
     assert.deepEqual(unknown, [
@@ -126,6 +126,8 @@ suite('conditions', () => {
       'QuorumAvailable',
       'MembersReady',
       'MembersUpdated',
+      'Writable',
+      'MemorySufficient',
     ]);
   });
 

@@ -7,8 +7,10 @@ import type { Condition } from './decision.ts';
 import type { Observed, RecordedCondition, RecordedMember, RecordedStatus } from './observed.ts';
 import { ordinalOf } from './observed.ts';
 import type { Plan, ClusterState } from './cluster-state.ts';
+import { podFailuresOf } from './pod-trouble.ts';
 import { refusalOf } from './steps/recovery-request.ts';
 import { restoreStatusOf } from './steps/restore.ts';
+import { usageOf } from './usage.ts';
 import type { Member } from './cluster-view.ts';
 
 /** A smaller lag is normal while clients write, and would change the status all the time. */
@@ -23,6 +25,8 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     ({ revision }) => statefulSet?.current === true && revision === statefulSet.updateRevision,
   );
   const dataQuota = view === undefined ? status.dataQuota : quantityOf(view.leader.report?.dataQuotaBytes);
+  const usage = usageOf(state, conditions);
+  const podFailures = podFailuresOf(observed);
   const backup = backupStatusOf(observed);
   const restore = restoreStatusOf(observed, clusterId, plan.step ?? plan.waiting[0]);
   return {
@@ -37,6 +41,8 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     readyReplicas: pods.filter(({ ready }) => ready).length,
     updatedReplicas: updated.length,
     ...(dataQuota === undefined ? {} : { dataQuota }),
+    ...(usage === undefined ? {} : { usage }),
+    ...(podFailures.length === 0 ? {} : { podFailures }),
     ...(status.settings === undefined ? {} : { settings: status.settings }),
     ...(status.users === undefined ? {} : { users: status.users }),
     ...(backup === undefined ? {} : { backup }),

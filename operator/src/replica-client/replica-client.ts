@@ -219,6 +219,14 @@ export class ReplicaClient {
   }
 
   /**
+   * The snapshot goes on if the request times out.
+   * @throws {ReplicaFailure | MayNotAct}
+   */
+  async takeSnapshot(endpoint: ReplicaEndpoint): Promise<void> {
+    await this.#change(endpoint, 'POST', '/v1/snapshot', {});
+  }
+
+  /**
    * Replaces all managed users. Returns the names of the refused users, with the reason for each.
    * @throws {ReplicaFailure | MayNotAct}
    */

@@ -15,12 +15,7 @@ const COLUMNS: readonly Schema[] = [
   { name: 'Ready', type: 'string', jsonPath: '.status.ready', description: 'Ready and desired pods' },
   conditionColumn('Available', 'status', 'Whether clients are served'),
   { name: 'Leader', type: 'string', jsonPath: '.status.leader', description: 'The leader' },
-  {
-    name: 'Reason',
-    type: 'string',
-    jsonPath: '.status.conditions[?(@.type=="Available")].reason',
-    description: 'Why clients are served or not',
-  },
+  textColumn('Reason', 'reason', 'Serving, or what affects clients and what causes it'),
   { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
   {
     ...conditionColumn('QuorumAvailable', 'status', 'Whether a quorum answers'),
@@ -33,15 +28,19 @@ const COLUMNS: readonly Schema[] = [
   { name: 'Image', type: 'string', jsonPath: '.spec.image', priority: 1 },
   { name: 'Cluster-Id', type: 'string', jsonPath: '.status.clusterId', priority: 1 },
   { name: 'Last-Backup', type: 'date', jsonPath: '.status.backup.lastBackup.time', priority: 1 },
+  { ...conditionColumn('Writable', 'status', 'Whether writes that add data are accepted'), priority: 1 },
+  { ...textColumn('Data', 'usage.data', 'The size of the data'), priority: 1 },
+  { ...textColumn('Quota', 'dataQuota', 'The data quota in effect'), priority: 1 },
+  { ...textColumn('Memory', 'usage.memory', 'Used and allowed memory of the fullest replica'), priority: 1 },
+  { ...textColumn('Disk', 'usage.disk', 'Used and total space of the fullest volume'), priority: 1 },
 ];
 
+function textColumn(name: string, field: string, description: string): Schema {
+  return { name, type: 'string', jsonPath: `.status.${field}`, description };
+}
+
 function conditionColumn(type: string, field: 'status' | 'reason', description: string): Schema {
-  return {
-    name: type,
-    type: 'string',
-    jsonPath: `.status.conditions[?(@.type=="${type}")].${field}`,
-    description,
-  };
+  return textColumn(type, `conditions[?(@.type=="${type}")].${field}`, description);
 }
 
 export function customResourceDefinition(): Schema {

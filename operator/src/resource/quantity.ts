@@ -48,6 +48,13 @@ export function wholeUnits(text: string): bigint {
   return dividedUp(thousandths, 1_000n);
 }
 
+/** For people: `36Mi`, `1.5Gi`. */
+export function roundedQuantity(bytes: number): string {
+  const [suffix, power] = [...BINARY].findLast(([, each]) => bytes >= 2 ** Number(each)) ?? ['', 0n];
+  const amount = bytes / 2 ** Number(power);
+  return `${Number(amount.toFixed(amount < 10 ? 1 : 0))}${suffix}`;
+}
+
 function dividedUp(value: bigint, divisor: bigint): bigint {
   return (value + divisor - 1n) / divisor;
 }

@@ -2,6 +2,7 @@
 import type { BackupStatus } from '../../../operator/src/resource/status/backup.ts';
 import type { UserStatus } from '../../../operator/src/resource/status/users.ts';
 import { type KubeObject, type Namespace, isReady, type Pod } from './kube.ts';
+import { lineNaming, watchingLines } from './reason-column.ts';
 import { until } from './waiting.ts';
 
 export interface Condition {
@@ -52,8 +53,6 @@ export interface ReplicaRow {
 /** The endpoint of the replica in its own pod. */
 const OWN_ADMIN_PORT = '127.0.0.1:9379';
 const KIND = 'paxosclusters.paxoskv.dev';
-/** The status must name the cause of a fault within this time. */
-const REPORTED_MS = 60_000;
 const HEALTHY = {
   Available: 'True',
   QuorumAvailable: 'True',
@@ -151,12 +150,11 @@ export class Cluster {
     });
   }
 
-  /** Waits until the column REASON of `kubectl get pxc` has one of these reasons. Returns the line. */
-  async names(...reasons: readonly string[]): Promise<string> {
-    return await until(`kubectl get pxc names ${reasons.join(' or ')}`, REPORTED_MS, async () => {
-      const line = (await this.namespace.must('get', 'pxc', this.name, '--no-headers')).trim();
-      const shown = line.split(/ +/).at(-2)?.split(',') ?? [];
-      return reasons.some((reason) => shown.includes(reason)) ? { done: line } : { yet: line };
+  /** Waits until `kubectl get pxc` names the reason, during or after `fault`. Returns that line. */
+  async names(reason: string, fault: () => Promise<unknown> = async () => undefined): Promise<string> {
+    return await watchingLines(this.namespace, [this.name], async (lines) => {
+      await fault();
+      return await lineNaming(lines, reason);
     });
   }
 

@@ -28,7 +28,7 @@ export interface World {
   readonly namespace: Namespace;
   readonly operator: Operator;
   /** Prints a message with the elapsed time. */
-  log(line: string): void;
+  readonly log: (line: string) => void;
   /** Creates a cluster and waits until it is healthy. */
   createCluster(replicas: number, more?: object): Promise<Cluster>;
   load(cluster: Cluster): Promise<Load>;

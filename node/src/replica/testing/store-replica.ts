@@ -131,6 +131,7 @@ export class StoreReplica implements ReplicaApi {
           runningMs: undefined,
           lastDurationMs: undefined,
           failuresInRow: 0,
+          peakDataBytes: undefined,
           newestBytes: 0,
           served: 0,
           logRetainedBytes: 0,

@@ -9,18 +9,21 @@ import { availability } from './available.ts';
 import { backupsReady } from './backups-ready.ts';
 import { degradation } from './degraded.ts';
 import { membersReady, membersUpdated } from './members.ts';
+import { memorySufficient } from './memory-sufficient.ts';
 import { bootstrapped, monitoringReady, paused, secretsReady, specValid } from './simple-conditions.ts';
 import { progress } from './progressing.ts';
 import { quorumAvailable } from './quorum-available.ts';
 import { storageReady } from './storage-ready.ts';
+import { writable } from './writable.ts';
 
 export function conditionsOf(state: ClusterState, plan: Plan): Condition[] {
   const quorum = quorumAvailable(state);
   const ready = membersReady(state);
   const updated = membersUpdated(state);
   const storage = storageReady(state);
+  const available = availability(state, quorum);
   return withHibernation(state.observed, [
-    availability(state, quorum),
+    available,
     progress(state, plan, [ready, updated, storage]),
     degradation(state, plan, quorum),
     quorum,
@@ -34,5 +37,7 @@ export function conditionsOf(state: ClusterState, plan: Plan): Condition[] {
     paused(state),
     // New conditions come last: scripts may select one by its index.
     backupsReady(state),
+    writable(state, available),
+    memorySufficient(state),
   ]);
 }

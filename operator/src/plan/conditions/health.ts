@@ -1,11 +1,12 @@
 /**
  * Sums up the other conditions as `Ready` and `Stalled`, which Flux, `helm --wait` and other users of kstatus
- * understand.
+ * understand, and as the column REASON.
  */
 import assert from 'node:assert/strict';
 import type { Condition } from '../decision.ts';
 import type { Observed, RecordedCondition, RecordedStatus } from '../observed.ts';
 import { dated } from '../status.ts';
+import { summaryOf } from '../summary.ts';
 
 /** Every start and every rolling update passes through some of these. */
 const PASSING_REASONS = new Set(['VoterMissing', 'PodFailing', 'NoLeader', 'QuorumLost', 'SecretMissing']);
@@ -24,7 +25,11 @@ export function withHealth(status: RecordedStatus, observed: Observed): Recorded
       ? { type: 'Stalled', status: 'False', reason: 'NotStalled', message: 'no lasting failure is known' }
       : { ...lasting, type: 'Stalled', status: 'True' };
   const ready = readiness(others, lasting ?? unfinished(others, observed) ?? troubles[0]);
-  return { ...status, conditions: [...others, dated(ready, observed), dated(stalled, observed)] };
+  return {
+    ...status,
+    conditions: [...others, dated(ready, observed), dated(stalled, observed)],
+    summary: summaryOf(others, observed),
+  };
 }
 
 /** A new spec gets a new deadline: Flux would roll back the very change that repairs a stalled cluster. */

@@ -49,6 +49,9 @@ export function membersReady({ observed, view, clusterId }: ClusterState): Condi
     const message = `surplus members: ${surplus.map(({ id }) => `replica ${id}`).join(', ')}`;
     return { type, status: 'False', reason: 'MemberLeaving', message };
   }
+  const removed = observed.pods.find(({ ordinal, deleting }) => ordinal >= replicas && !deleting);
+  if (removed !== undefined)
+    return { type, status: 'False', reason: 'MemberLeaving', message: `${removed.name} is not a member, and is about to be deleted` };
   return { type, status: 'True', reason: 'AllMembersReady', message: `all ${replicas} members are ready` };
 }
 

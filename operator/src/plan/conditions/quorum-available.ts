@@ -1,4 +1,5 @@
 import type { Condition } from '../decision.ts';
+import { podTrouble } from '../pod-trouble.ts';
 import { quorumRunbook } from '../quorum.ts';
 import type { ClusterState } from '../cluster-state.ts';
 
@@ -45,12 +46,18 @@ export function quorumAvailable({ observed, view, quorum }: ClusterState): Condi
             message: 'the voters are electing a leader',
           };
     }
-    case 'unknown':
+    case 'unknown': {
+      const silent = quorum.silent.length === 0 ? '' : `: no answer from ${quorum.silent.join(', ')}`;
+      const cause =
+        observed.missingSecrets[0] ??
+        podTrouble(observed)?.message ??
+        'If the pods are ready, check the network between them and the operator';
       return {
         type,
         status: 'Unknown',
         reason: 'NoAnswer',
-        message: `too few voters answer the operator${quorum.silent.length === 0 ? '' : `: no answer from ${quorum.silent.join(', ')}`}`,
+        message: `too few voters answer the operator${silent}. ${cause}`,
       };
+    }
   }
 }

@@ -44,6 +44,10 @@ export const CONDITION_TYPES = [
   'BackupsReady',
   /** `spec.hibernated` is set, and all pods are gone. */
   'Hibernated',
+  /** The cluster accepts writes that add data. No other condition depends on this one. */
+  'Writable',
+  /** The data, the quota and the memory limit fit together, and no pod has just run out of memory. */
+  'MemorySufficient',
 ] as const;
 
 export type ConditionType = (typeof CONDITION_TYPES)[number];

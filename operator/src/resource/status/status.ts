@@ -13,7 +13,9 @@ import {
 } from '../schema/description.ts';
 import { BACKUP_STATUS, RESTORE_STATUS } from './backup.ts';
 import { CONDITION, type Condition } from './conditions.ts';
+import { POD_FAILURES } from './pod-failures.ts';
 import { SETTINGS_STATUS } from './settings.ts';
+import { USAGE_STATUS } from './usage.ts';
 import { USER_STATUSES } from './users.ts';
 
 const CONDITIONS_MAX = 32;
@@ -47,6 +49,12 @@ export const STATUS = record(
   'The observed cluster.',
   {
     observedGeneration: optional(integer('The generation of the spec that this status describes.', SLOTS)),
+    reason: optional(
+      text('The column REASON: Serving, or what affects clients and what causes it, separated by commas.', {
+        charactersMax: 1_024,
+      }),
+    ),
+    message: optional(text('The explanation of `reason`, for people.', { charactersMax: 32_768 })),
     conditions: optional(
       list('Conditions of the cluster.', CONDITION, { itemsMax: CONDITIONS_MAX, keys: ['type'] }),
     ),
@@ -101,6 +109,8 @@ export const STATUS = record(
         charactersMax: 32,
       }),
     ),
+    usage: optional(USAGE_STATUS),
+    podFailures: optional(POD_FAILURES),
     settings: optional(SETTINGS_STATUS),
     users: optional(USER_STATUSES),
     backup: optional(BACKUP_STATUS),

@@ -1,0 +1,68 @@
+import { roundedQuantity } from '../../resource/quantity.ts';
+import type { ClusterState } from '../cluster-state.ts';
+import { reportsOf } from '../cluster-view.ts';
+import type { Condition } from '../decision.ts';
+import type { MemorySettings, ReplicaReport } from '../observed.ts';
+import { failureSummary, OOM_KILLED, recentFailures } from '../pod-trouble.ts';
+import { holdMemoryLimit, safeQuotaOf } from '../steps/memory-limit.ts';
+
+/** As in the rule for new resources. */
+const REQUEST_BYTES_MIN = 1_000_000;
+
+type Finding = Omit<Condition, 'type'>;
+
+/** Whether the data, the quota and the memory limit fit together. It is a warning, and affects nothing. */
+export function memorySufficient(state: ClusterState): Condition {
+  return { type: 'MemorySufficient', ...findingOf(state) };
+}
+
+function findingOf({ observed, clusterId, view }: ClusterState): Finding {
+  const killed = recentFailures(observed).find(({ reason }) => reason === OOM_KILLED);
+  if (killed !== undefined) return { status: 'False', ...failureSummary(killed) };
+  const held = holdMemoryLimit(observed);
+  if (held?.needsPerson === true) return { status: 'False', reason: held.reason, message: held.message };
+  const { request = 0 } = observed.memory;
+  if (request > 0 && request < REQUEST_BYTES_MIN) {
+    const message = `spec.resources.requests.memory reserves only ${request} bytes, since the suffix m means thousandths of a byte. For megabytes, write M or Mi`;
+    return { status: 'False', reason: 'RequestTooSmall', message };
+  }
+  if (clusterId === undefined)
+    return { status: 'Unknown', reason: 'NotFounded', message: 'the cluster is not bootstrapped yet' };
+  const report = view?.leader.report ?? reportsOf(observed, clusterId)[0]?.[1];
+  return report === undefined
+    ? { status: 'Unknown', reason: 'NoAnswer', message: 'no replica answers the operator' }
+    : quotaFinding(observed.memory, report);
+}
+
+function quotaFinding({ limit, quota }: MemorySettings, { usage, version }: ReplicaReport): Finding {
+  // Without a limit, replicas plan with the memory of their nodes. They report 0 for "none" and "unknown".
+  const safe = limit === undefined ? usage?.safeQuotaBytes || Infinity : safeQuotaOf(limit);
+  const configured = quota ?? (usage?.configuredQuotaBytes || undefined);
+  const source =
+    limit === undefined ? 'the memory of the smallest node' : `the memory limit of ${roundedQuantity(limit)}`;
+  const allowed = (): string => `the ${roundedQuantity(safe)} of data that ${source} allows`;
+  const isExempt = usage === undefined || (!usage.budgetEnforced && usage.safeQuotaBytes > 0);
+  if (isExempt && (configured === undefined || configured > safe)) {
+    const cause =
+      usage === undefined
+        ? `Release ${version} has no memory budget`
+        : 'This cluster has data from before release 0.3.0, and is exempt from the memory budget';
+    const remedy = `Set spec.engine.dataQuota${safe === Infinity ? '' : ` to at most ${allowed()}`}`;
+    const alternative = usage === undefined ? '' : ', or run CONFIG SET enforce-memory-budget yes';
+    const message = `no quota keeps the data within the memory, so clients can get the pods OOM-killed. ${cause}. ${remedy}${alternative}`;
+    return { status: 'False', reason: 'QuotaNotEnforced', message };
+  }
+  if (configured !== undefined && configured > safe) {
+    const field = quota === undefined ? 'maxmemory' : 'spec.engine.dataQuota';
+    const message = `${field} is ${roundedQuantity(configured)}, but the cluster holds only ${allowed()}. Raise spec.resources.limits.memory, or lower the quota`;
+    return { status: 'False', reason: 'QuotaExceedsMemory', message };
+  }
+  return limit === undefined
+    ? {
+        status: 'True',
+        reason: 'NoMemoryLimit',
+        message:
+          'each replica plans with all memory of its node. Set spec.resources.limits.memory if other pods share the nodes',
+      }
+    : { status: 'True', reason: 'QuotaFits', message: `the quota keeps the cluster within ${allowed()}` };
+}

@@ -1,0 +1,58 @@
+import type { RefusalCause } from '../../../../node/src/admin-api/capacity.ts';
+import { steadyMessage } from '../backup-status.ts';
+import type { ClusterState } from '../cluster-state.ts';
+import type { Condition } from '../decision.ts';
+
+const REFUSALS = {
+  quota: {
+    reason: 'QuotaReached',
+    advice:
+      'Delete keys, set an eviction policy, or raise the quota: spec.engine.dataQuota or spec.databases if you have set one, and otherwise spec.resources.limits.memory',
+  },
+  disk: { reason: 'DiskFull', advice: 'Raise spec.storage.size, or delete keys' },
+  memory: { reason: 'MemoryLow', advice: 'If this recurs, raise spec.resources.limits.memory' },
+} satisfies Record<RefusalCause, { reason: string; advice: string }>;
+
+/** Whether the cluster serves clients, and refuses writes for lack of room. */
+export function refusesWrites({ type, reason }: Pick<Condition, 'type' | 'reason'>): boolean {
+  return type === 'Writable' && Object.values(REFUSALS).some((refusal) => refusal.reason === reason);
+}
+
+/**
+ * Whether writes that add data are accepted. `Ready` must not depend on this: Flux and Helm would roll back
+ * the change that makes room.
+ */
+export function writable({ observed, view }: ClusterState, available: Condition): Condition {
+  const type = 'Writable';
+  if (available.status !== 'True') return { ...available, type };
+  if (view === undefined)
+    return {
+      type,
+      status: 'Unknown',
+      reason: 'NoAnswer',
+      message: 'the leader does not answer the operator',
+    };
+  // A replica that is low on memory refuses only its own clients, and one that is not ready has none.
+  const serving = [view.leader, ...view.members.filter(({ caughtUp }) => caughtUp)];
+  const [refused] = serving.flatMap(({ report }) => report?.writesRefused ?? []);
+  if (refused !== undefined) {
+    const { reason, advice } = REFUSALS[refused.cause];
+    const before = observed.status.conditions.find(
+      (each) => each.type === type && each.observedGeneration === observed.generation,
+    );
+    return {
+      type,
+      status: 'False',
+      reason,
+      message: steadyMessage(`${refused.message} ${advice}`, before?.message),
+    };
+  }
+  return view.leader.report?.usage === undefined
+    ? {
+        type,
+        status: 'Unknown',
+        reason: 'NotReported',
+        message: 'replicas before release 0.3.0 do not report whether they refuse writes',
+      }
+    : { type, status: 'True', reason: 'AcceptsWrites', message: 'the cluster accepts writes' };
+}

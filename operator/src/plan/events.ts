@@ -1,0 +1,44 @@
+/** The events of a reconcile: its steps, and what has changed in the status. */
+import { backupEvents } from './backup-status.ts';
+import type { Plan } from './cluster-state.ts';
+import { refusesWrites } from './conditions/writable.ts';
+import type { Condition, PlannedEvent } from './decision.ts';
+import { isHibernationReason } from './hibernation.ts';
+import type { Observed, RecordedStatus } from './observed.ts';
+import { OOM_KILLED, podFailureEvents } from './pod-trouble.ts';
+import { restoreEvents } from './steps/restore.ts';
+
+export function eventsOf(observed: Observed, { step, waiting }: Plan, next: RecordedStatus): PlannedEvent[] {
+  const events = [
+    ...restoreEvents(observed.status.restore, next.restore),
+    ...backupEvents(observed.status, next),
+    ...podFailureEvents(observed.status, next),
+  ];
+  // A step that is refused or stuck gets one event, not one for each reconcile.
+  const reported = new Set(observed.status.conditions.map(({ message }) => message));
+  if (step?.event !== undefined && step.actions.length > 0)
+    if (step.needsPerson !== true || !reported.has(step.event.message)) events.push(step.event);
+  for (const { event } of waiting)
+    if (event !== undefined && !reported.has(event.message)) events.push(event);
+  for (const condition of next.conditions) {
+    const { status, reason, message } = condition;
+    const last = observed.status.conditions.find((each) => each.type === condition.type);
+    const type = last?.status === status && last.reason === reason ? undefined : eventType(condition, last);
+    if (type !== undefined) events.push({ type, reason, message });
+  }
+  return events;
+}
+
+/** For a condition that has changed. Undefined if the change gets no event. */
+function eventType(condition: Condition, last: Condition | undefined): PlannedEvent['type'] | undefined {
+  const { type, status, reason } = condition;
+  if (type === 'QuorumAvailable') {
+    if (status === 'True' || isHibernationReason(reason)) return 'Normal';
+    return status === 'False' && reason !== 'NotFounded' ? 'Warning' : undefined;
+  }
+  if (refusesWrites(condition)) return 'Warning';
+  if (last !== undefined && refusesWrites(last) && status === 'True') return 'Normal';
+  // These two reasons have events of their own.
+  const isReported = reason === OOM_KILLED || reason === 'LimitBelowData';
+  return type === 'MemorySufficient' && status === 'False' && !isReported ? 'Warning' : undefined;
+}

@@ -1,0 +1,118 @@
+/** Explains why pods do not run, and remembers how they last failed. */
+import { pendingText } from './conditions/storage-ready.ts';
+import type { PlannedEvent } from './decision.ts';
+import type { Observed, ObservedPod, PodFailure, RecordedStatus, Summary } from './observed.ts';
+
+export const OOM_KILLED = 'OOMKilled';
+/** A container that restarts after a failure looks healthy. The status names the failure for this time. */
+const FAILURE_RECENT_MS = 300_000;
+/** A new pod may wait this long for its node and its volume. */
+const SCHEDULING_MS = 20_000;
+const STARTING = new Set(['ContainerCreating', 'PodInitializing']);
+const SCHEDULING = new Set(['Pending', 'Unschedulable']);
+const REPLICA_CONTAINER = 'node';
+const EXIT_REMOVED = 4;
+
+/** Exit codes of a replica: see `node/src/main.ts`. */
+const EXIT_MEANINGS: Readonly<Record<number, string>> = {
+  1: 'the disk failed or cannot be used',
+  2: 'the replica rejects its settings, or its data does not fit its memory limit',
+  3: 'the data directory is damaged or in use',
+  [EXIT_REMOVED]: 'the replica was removed from the cluster',
+  5: 'the disk holds older data than before, or a newer process has the same replica id',
+  6: 'the release is too old for the version that the cluster has agreed on',
+};
+
+/** The trouble of one pod that is not ready. A lack of memory comes first, since it often causes the rest. */
+export function podTrouble(observed: Observed): Summary | undefined {
+  const troubles = observed.pods
+    .toSorted((left, right) => left.ordinal - right.ordinal)
+    .flatMap((pod) => troubleOf(pod, observed) ?? []);
+  return troubles.find(({ reason }) => reason === OOM_KILLED) ?? troubles[0];
+}
+
+/** Undefined if the pod is ready, is still starting, or is about to go. */
+function troubleOf(pod: ObservedPod, observed: Observed): Summary | undefined {
+  const { name, waitingReason, waitingMessage } = pod;
+  const isLeaving = pod.deleting || (pod.exitCode === EXIT_REMOVED && pod.ordinal >= observed.spec.replicas);
+  if (pod.ready || isLeaving) return undefined;
+  const failure = failureOf(pod);
+  const isFailureCurrent =
+    waitingReason !== undefined || (failure !== undefined && isRecent(failure, observed));
+  if (failure?.reason === OOM_KILLED && isFailureCurrent)
+    return { reason: OOM_KILLED, message: failureText(failure) };
+  if (waitingReason === undefined || STARTING.has(waitingReason)) return undefined;
+  if (SCHEDULING.has(waitingReason)) {
+    if (observed.nowMs - pod.createdMs < SCHEDULING_MS) return undefined;
+    const claim = observed.volumes.find(
+      ({ ordinal, pending }) => ordinal === pod.ordinal && pending !== undefined,
+    );
+    // A claim may also be pending because its pod has no node yet.
+    if (claim !== undefined && /volume/i.test(waitingMessage ?? 'volume'))
+      return { reason: 'VolumePending', message: `${name}: ${pendingText(claim)}` };
+  }
+  const meaning = pod.exitCode === undefined ? undefined : EXIT_MEANINGS[pod.exitCode];
+  const detail =
+    meaning === undefined
+      ? waitingMessage === undefined
+        ? ''
+        : `: ${waitingMessage}`
+      : `, exit code ${pod.exitCode}: ${meaning}`;
+  return { reason: reasonOf(waitingReason), message: `${name}: ${waitingReason}${detail}` };
+}
+
+/** The kubelet alternates between two reasons while it retries. The column shows one of them. */
+function reasonOf(waitingReason: string): string {
+  const [reason = waitingReason] = waitingReason.split(' ');
+  if (reason === 'ErrImagePull') return 'ImagePullBackOff';
+  return reason === 'Error' || reason === 'Completed' ? 'CrashLoopBackOff' : reason;
+}
+
+/** A replica that was removed ends on purpose. */
+function failureOf({ name, lastFailure }: ObservedPod): PodFailure | undefined {
+  const isRemoval = lastFailure?.container === REPLICA_CONTAINER && lastFailure.exitCode === EXIT_REMOVED;
+  return lastFailure === undefined || isRemoval ? undefined : { ...lastFailure, pod: name };
+}
+
+export function podFailuresOf({ pods }: Observed): PodFailure[] {
+  return pods
+    .filter(({ deleting }) => !deleting)
+    .toSorted((left, right) => left.ordinal - right.ordinal)
+    .flatMap((pod) => failureOf(pod) ?? []);
+}
+
+export function recentFailures(observed: Observed): PodFailure[] {
+  return podFailuresOf(observed).filter((failure) => isRecent(failure, observed));
+}
+
+function isRecent({ endedMs }: PodFailure, { nowMs }: Observed): boolean {
+  return nowMs - endedMs < FAILURE_RECENT_MS;
+}
+
+export function failureSummary(failure: PodFailure): Summary {
+  return {
+    reason: failure.reason === OOM_KILLED ? OOM_KILLED : 'ContainerFailed',
+    message: failureText(failure),
+  };
+}
+
+function failureText({ pod, container, reason, exitCode }: PodFailure): string {
+  if (reason === OOM_KILLED) {
+    const field =
+      container === REPLICA_CONTAINER || container === 'prepare'
+        ? 'spec.resources.limits.memory'
+        : 'its memory limit';
+    return `${pod}: the container ${container} ran out of memory (OOMKilled). A restart does not solve this: raise ${field}`;
+  }
+  const meaning = container === REPLICA_CONTAINER ? EXIT_MEANINGS[exitCode] : undefined;
+  return `${pod}: the container ${container} ended with exit code ${exitCode}${meaning === undefined ? '' : ` (${meaning})`}. Read its log with "kubectl logs ${pod} -c ${container} --previous"`;
+}
+
+/** One event for each failure. */
+export function podFailureEvents(before: RecordedStatus, next: RecordedStatus): PlannedEvent[] {
+  return (next.podFailures ?? [])
+    .filter(
+      ({ pod, endedMs }) => !before.podFailures?.some((old) => old.pod === pod && old.endedMs === endedMs),
+    )
+    .map((failure) => ({ type: 'Warning', ...failureSummary(failure) }));
+}

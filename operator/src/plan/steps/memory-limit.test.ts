@@ -1,0 +1,103 @@
+/** The expected quotas are those of docs/memory.md: 36 MiB of data at 256Mi, 229 at 512Mi and 616 at 1Gi. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Usage } from '../../../../node/src/admin-api/capacity.ts';
+import { USAGE } from '../../../testing/model-status.ts';
+import { answering, healthy, kindsOf, withPods } from '../../../testing/observed-example.ts';
+import { conditionAfter, eventsAfter, following, statusAfter } from '../../../testing/reconciled-status.ts';
+import { decide } from '../decide.ts';
+import type { MemorySettings, Observed } from '../observed.ts';
+import { holdMemoryLimit } from './memory-limit.ts';
+
+const MIB = 1024 * 1024;
+const LOWERED = { limit: 256 * MIB, templateLimit: 1024 * MIB };
+
+/** All replicas report this usage. Null stands for an earlier release. */
+function cluster(memory: MemorySettings, changes: Partial<Usage> | null = {}): Observed {
+  const reports = [...healthy().reports].map(
+    ([pod, { usage: _, ...report }]) =>
+      [pod, changes === null ? report : { ...report, usage: { ...USAGE, ...changes } }] as const,
+  );
+  return following(healthy(), { ...healthy(), memory, reports: new Map(reports) });
+}
+const holding = (mebibytes: number): Partial<Usage> => ({
+  dataBytes: mebibytes * MIB,
+  peakDataBytes: mebibytes * MIB,
+});
+
+test('a limit below the data is held back and reported once, and other changes are rolled out', () => {
+  const observed = cluster(LOWERED, holding(37));
+  assert.match(
+    statusAfter(observed).summary?.message ?? '',
+    /is 256Mi, which allows 36Mi of data.*keep their limit of 1Gi/,
+  );
+  assert.equal(conditionAfter(observed, 'Stalled').reason, 'LimitBelowData');
+  assert.deepEqual(eventsAfter(observed), ['Warning LimitBelowData']);
+  assert.deepEqual(eventsAfter(following(observed, cluster(LOWERED, holding(90)))), []);
+  assert.deepEqual(kindsOf(decide(withPods(observed, { 2: { revision: 'old' } })).actions), ['deletePod']);
+});
+
+test('so is a first limit, and one for a cluster whose pods are stopped', () => {
+  assert.ok(holdMemoryLimit(cluster({ ...LOWERED, templateLimit: Infinity }, holding(37))));
+  const { status } = decide({ ...cluster(LOWERED, holding(37)), status: healthy().status });
+  assert.ok(holdMemoryLimit({ memory: LOWERED, reports: new Map(), status }));
+});
+
+test('a limit that fits, stays or rises is not held back', () => {
+  assert.equal(holdMemoryLimit(cluster(LOWERED, holding(36))), undefined);
+  for (const templateLimit of [256 * MIB, 200 * MIB, undefined])
+    assert.equal(holdMemoryLimit(cluster({ ...LOWERED, templateLimit }, holding(100))), undefined);
+});
+
+test('a replica that would load deleted data takes a snapshot first', () => {
+  const { peakDataBytes: _, ...unknown } = USAGE;
+  for (const usage of [{ ...USAGE, peakDataBytes: 200 * MIB }, unknown])
+    assert.deepEqual(decide(answering(cluster(LOWERED), { 1: { usage } })).actions, [
+      { kind: 'takeSnapshot', pod: 'demo-1' },
+    ]);
+});
+
+const limit = 512 * MIB;
+const exempt = { budgetEnforced: false };
+const findings: [string, Observed, string, RegExp?][] = [
+  ['the limit sets the quota', cluster({ limit }), 'True QuotaFits', /229Mi of data/],
+  ['there is no limit', cluster({}), 'True NoMemoryLimit'],
+  [
+    'the quota is too large',
+    cluster({ limit, quota: 256 * MIB }),
+    'False QuotaExceedsMemory',
+    /spec\.engine\.dataQuota is 256Mi.*229Mi/,
+  ],
+  [
+    'maxmemory is too large',
+    cluster({}, { configuredQuotaBytes: 700 * MIB }),
+    'False QuotaExceedsMemory',
+    /^maxmemory is 700Mi.*616Mi/,
+  ],
+  [
+    'an upgraded cluster has no quota',
+    cluster({ limit }, exempt),
+    'False QuotaNotEnforced',
+    /at most the 229Mi.*enforce-memory-budget/,
+  ],
+  ['its quota is too large', cluster({ limit, quota: 256 * MIB }, exempt), 'False QuotaNotEnforced'],
+  ['its quota fits', cluster({ limit, quota: 229 * MIB }, exempt), 'True QuotaFits'],
+  ['an earlier release has no quota', cluster({}, null), 'False QuotaNotEnforced', /Release 0\.1\.0/],
+  [
+    'a new cluster has not agreed on its quota yet',
+    cluster({ limit }, { ...exempt, safeQuotaBytes: 0 }),
+    'True QuotaFits',
+  ],
+  ['a stored request is 512m', cluster({ request: 1 }), 'False RequestTooSmall'],
+];
+
+for (const [what, observed, expected, message = /./] of findings) {
+  test(`MemorySufficient is ${expected} when ${what}, and the cluster stays Ready`, () => {
+    const { status, reason, message: text } = conditionAfter(observed, 'MemorySufficient');
+    assert.equal(`${status} ${reason}`, expected);
+    assert.match(text, message);
+    assert.deepEqual(eventsAfter(observed), status === 'False' ? [`Warning ${reason}`] : []);
+    assert.equal(conditionAfter(observed, 'Ready').status, 'True');
+    assert.equal(statusAfter(observed).summary?.reason, 'Serving');
+  });
+}

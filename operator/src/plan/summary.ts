@@ -1,0 +1,85 @@
+/**
+ * The column REASON of `kubectl get pxc`. It names what affects clients and what causes it, as in
+ * `QuorumLost,OOMKilled`, and says `Serving` only if there is neither.
+ */
+import assert from 'node:assert/strict';
+import type { ConditionType } from '../resource/status/conditions.ts';
+import { statusMessage } from '../resource/status/backup.ts';
+import { refusesWrites } from './conditions/writable.ts';
+import type { Condition } from './decision.ts';
+import { isHibernationReason } from './hibernation.ts';
+import type { Observed, Summary } from './observed.ts';
+import { failureSummary, OOM_KILLED, podTrouble, recentFailures } from './pod-trouble.ts';
+
+/** Reasons of `Degraded` that have another cause. */
+const SYMPTOMS = new Set(['VoterMissing', 'PodFailing', 'QuorumLost', 'NoLeader']);
+/** Reasons of `Available` that say only that the operator sees no cluster. A known fault replaces them. */
+const VAGUE = new Set(['NoAnswer', 'NotFounded']);
+
+type Conditions = (type: ConditionType, status: Condition['status']) => Condition | undefined;
+
+export function summaryOf(conditions: readonly Condition[], observed: Observed): Summary {
+  const find: Conditions = (type, status) =>
+    conditions.find((each) => each.type === type && each.status === status);
+  const available = conditions.find(({ type }) => type === 'Available');
+  assert.ok(available, 'the status has every condition');
+  const fault = faultOf(find, observed);
+  const effect = available.status === 'True' ? conditions.find(refusesWrites) : available;
+  const paused = find('Paused', 'True');
+  const parts = [
+    fault !== undefined && VAGUE.has(effect?.reason ?? '') ? undefined : effect,
+    fault ?? activityOf(find, conditions) ?? (effect === undefined ? warningOf(find, observed) : undefined),
+    paused && { ...paused, reason: 'Paused' },
+  ]
+    .filter((part) => part !== undefined)
+    .filter(({ reason }, index, all) => all.findIndex((other) => other.reason === reason) === index);
+  if (parts.length === 0) return { reason: available.reason, message: available.message };
+  return {
+    reason: parts.map(({ reason }) => reason).join(','),
+    message: statusMessage(parts.map(({ message }) => message).join('; ')),
+  };
+}
+
+/** The deepest known cause of a problem. */
+function faultOf(find: Conditions, observed: Observed): Summary | undefined {
+  const degraded = find('Degraded', 'True');
+  const killed = recentFailures(observed).find(({ reason }) => reason === OOM_KILLED);
+  return (
+    find('SpecValid', 'False') ??
+    find('SecretsReady', 'False') ??
+    (degraded === undefined || SYMPTOMS.has(degraded.reason) ? undefined : degraded) ??
+    podTrouble(observed) ??
+    lostVolume(observed) ??
+    (killed && failureSummary(killed))
+  );
+}
+
+function lostVolume({ status: { members, recovery }, reports }: Observed): Summary | undefined {
+  // A recovery gives every pod a new replica on purpose.
+  if (recovery?.done === false) return undefined;
+  const lost = members.flatMap(({ id, pod = '' }) => ((reports.get(pod)?.id ?? id) === id ? [] : [pod]));
+  if (lost.length === 0) return undefined;
+  return {
+    reason: 'VolumeLost',
+    message: `pods that no longer have the volume of their member: ${lost.join(', ')}`,
+  };
+}
+
+/** What the operator is doing, or else what it waits for. */
+function activityOf(find: Conditions, conditions: readonly Condition[]): Summary | undefined {
+  const progressing = find('Progressing', 'True');
+  // Without a step, `Progressing` repeats the reason of a condition that is not met yet.
+  const isStep = !conditions.some(
+    ({ type, reason }) => type !== 'Progressing' && reason === progressing?.reason,
+  );
+  if (progressing !== undefined && (isStep || isHibernationReason(progressing.reason))) return progressing;
+  return find('Degraded', 'True') ?? progressing;
+}
+
+/** Problems that clients do not notice at present. */
+function warningOf(find: Conditions, observed: Observed): Summary | undefined {
+  const [failure] = recentFailures(observed);
+  return (
+    find('BackupsReady', 'False') ?? (failure && failureSummary(failure)) ?? find('MonitoringReady', 'False')
+  );
+}

@@ -1,0 +1,57 @@
+/**
+ * How full the cluster is. The figures change all the time, so the status gets new ones only when they differ
+ * noticeably. An idle cluster then causes no writes.
+ */
+import { reportsOf } from './cluster-view.ts';
+import type { ClusterState } from './cluster-state.ts';
+import type { Condition } from './decision.ts';
+import type { RecordedUsage } from './observed.ts';
+
+const MIB = 1024 * 1024;
+const UPDATE_INTERVAL_MS = 30_000;
+const NOTICEABLE_SHARE = 0.1;
+/** The garbage collections of an idle replica change its memory by less than this. */
+const NOTICEABLE_MEMORY_BYTES = 48 * MIB;
+
+/** Keeps the last figures while no replica reports any. */
+export function usageOf(state: ClusterState, conditions: readonly Condition[]): RecordedUsage | undefined {
+  const { usage: before, conditions: earlier } = state.observed.status;
+  const now = reportedUsage(state);
+  if (now === undefined || before === undefined) return now ?? before;
+  // The figures must explain why writes are refused, or no longer are.
+  const isWritableSame = writableReason(conditions) === writableReason(earlier);
+  const isDue = now.reportedMs - before.reportedMs >= UPDATE_INTERVAL_MS && differNoticeably(now, before);
+  return isDue || !isWritableSame ? now : before;
+}
+
+function reportedUsage({ observed, clusterId, view }: ClusterState): RecordedUsage | undefined {
+  if (clusterId === undefined) return undefined;
+  const all = reportsOf(observed, clusterId).flatMap(([, { usage }]) => usage ?? []);
+  const [memory] = all.toSorted(
+    (a, b) => a.memoryLimitBytes - a.memoryBytes - (b.memoryLimitBytes - b.memoryBytes),
+  );
+  const [disk] = all.toSorted(
+    (a, b) => a.diskTotalBytes - a.diskUsedBytes - (b.diskTotalBytes - b.diskUsedBytes),
+  );
+  if (memory === undefined || disk === undefined) return undefined;
+  return {
+    dataBytes: view?.leader.report?.usage?.dataBytes ?? Math.max(...all.map(({ dataBytes }) => dataBytes)),
+    memoryBytes: memory.memoryBytes,
+    memoryLimitBytes: memory.memoryLimitBytes,
+    diskBytes: disk.diskUsedBytes,
+    diskSizeBytes: disk.diskTotalBytes,
+    reportedMs: observed.nowMs,
+  };
+}
+
+function differNoticeably(now: RecordedUsage, before: RecordedUsage): boolean {
+  const fields = ['dataBytes', 'memoryBytes', 'memoryLimitBytes', 'diskBytes', 'diskSizeBytes'] as const;
+  return fields.some((field) => {
+    const bytesMin = field === 'memoryBytes' ? NOTICEABLE_MEMORY_BYTES : 0;
+    return Math.abs(now[field] - before[field]) > Math.max(bytesMin, before[field] * NOTICEABLE_SHARE);
+  });
+}
+
+function writableReason(conditions: readonly Condition[]): string | undefined {
+  return conditions.find(({ type }) => type === 'Writable')?.reason;
+}

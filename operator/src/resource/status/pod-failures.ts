@@ -1,0 +1,20 @@
+/** The last failure of each pod. */
+import { integer, list, record, required, text, time, type ValueOf } from '../schema/description.ts';
+
+const PODS_MAX = 64;
+const name = (meaning: string) => required(text(meaning, { charactersMax: 253 }));
+
+const POD_FAILURE = record('The last container of a pod that has failed.', {
+  pod: name('The name of the pod.'),
+  container: name('The name of the container.'),
+  reason: name('The reason that the kubelet reports, such as OOMKilled or Error.'),
+  exitCode: required(integer('The exit code.', { min: -(2 ** 31), max: 2 ** 31 - 1 })),
+  time: required(time('When the container ended.')),
+});
+
+export const POD_FAILURES = list('The last failure of each existing pod that has had one.', POD_FAILURE, {
+  itemsMax: PODS_MAX,
+  keys: ['pod'],
+});
+
+export type PodFailureStatus = ValueOf<typeof POD_FAILURE>;
