@@ -130,7 +130,8 @@ async function downloadTo(folder, limitSeconds, signal) {
     );
   }
   const file = await open(node);
-  await file.sync().finally(() => file.close());
+  await file.sync();
+  await file.close();
   return node;
 }
 

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
+import { isatty } from 'node:tty';
 
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'];
 const PARENT_POLL_MS = 200;
@@ -53,7 +54,7 @@ function onceParentIsNot(parent, act) {
 
 /** Whether this process is in the foreground process group of a terminal. */
 function isInForeground() {
-  if (process.platform !== 'linux') return process.stdin.isTTY === true;
+  if (process.platform !== 'linux') return [0, 1, 2].some(isatty);
   const stat = readFileSync('/proc/self/stat', 'utf8');
   const [, , group, , , foregroundGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return group === foregroundGroup;
