@@ -110,3 +110,65 @@ test('readPodsAndVolumes() names a sidecar that keeps a running replica from bei
     },
   ]);
 });
+
+const named = (name: string, fields: object = {}, more: object = {}): LooseObject => ({
+  ...object(fields),
+  metadata: { ...metadata, name, ...more },
+});
+
+test('pods and volumes are read in the same order from any source', () => {
+  const ordinals = [2, 0, 1];
+  const { pods, volumes } = readPodsAndVolumes(
+    'demo',
+    {
+      pods: ordinals.map((each) => named(`demo-${each}`)),
+      claims: ordinals.map((each) => named(`data-demo-${each}`)),
+    },
+    '1Gi',
+  );
+  for (const list of [pods, volumes])
+    assert.deepEqual(
+      list.map(({ ordinal }) => ordinal),
+      [0, 1, 2],
+    );
+});
+
+test('the newest failure of any container is read, also after it has restarted', () => {
+  const ended = (reason: string, exitCode: number, minute: number) => ({
+    terminated: { reason, exitCode, finishedAt: `2026-01-01T00:0${minute}:00Z` },
+  });
+  const status = {
+    initContainerStatuses: [{ name: 'prepare', state: ended('Completed', 0, 3) }],
+    containerStatuses: [
+      { name: 'proxy', state: { running: {} }, lastState: ended('Error', 1, 1) },
+      { name: 'node', state: { running: {} }, lastState: ended('OOMKilled', 137, 2) },
+    ],
+  };
+  const [pod] = readPodsAndVolumes('demo', { pods: [named('demo-0', { status })], claims: [] }, '1Gi').pods;
+  assert.deepEqual(pod?.lastFailure, {
+    container: 'node',
+    reason: 'OOMKilled',
+    exitCode: 137,
+    endedMs: Date.UTC(2026, 0, 1, 0, 2),
+  });
+});
+
+test('only a generated claim without a source is replaceable', () => {
+  const isReplaceable = (more: object, source: object = {}): boolean | undefined => {
+    const fields = {
+      spec: { resources: { requests: { storage: '1Gi' } }, ...source },
+      status: { phase: 'Pending' },
+    };
+    const claims = [named('data-demo-0', fields, more)];
+    return readPodsAndVolumes('demo', { pods: [], claims }, '1Gi').volumes[0]?.pending?.replaceable;
+  };
+  const generated = { labels: { 'app.kubernetes.io/instance': 'demo' } };
+  assert.equal(isReplaceable(generated), true);
+  assert.equal(
+    isReplaceable({ annotations: { 'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false' } }),
+    true,
+  );
+  assert.equal(isReplaceable({ labels: { 'paxoskv.dev/cluster': 'demo' } }), false);
+  for (const source of [{ volumeName: 'kept' }, { dataSource: { name: 'monday' } }])
+    assert.equal(isReplaceable(generated, source), false);
+});

@@ -136,18 +136,29 @@ function sidecarTrouble({
   return `${reason} of the container ${failing.name}`;
 }
 
-/** The pods and volumes of a cluster. */
+/**
+ * The pods and volumes of a cluster, by ordinal. The cache and the API server list them in different orders,
+ * and an action is carried out only if both lead to the same one.
+ */
 export function readPodsAndVolumes(
   cluster: string,
   { pods, claims }: Pick<ClusterObjects, 'pods' | 'claims'>,
   wantedSize: string,
 ): Pick<Observed, 'pods' | 'volumes'> {
   return {
-    pods: pods.map((pod) => readPod(cluster, pod)).filter((pod) => pod !== undefined),
+    pods: pods
+      .map((pod) => readPod(cluster, pod))
+      .filter((pod) => pod !== undefined)
+      .toSorted(byOrdinal),
     volumes: claims
       .map((claim) => readVolume(cluster, claim, wantedSize))
-      .filter((volume) => volume !== undefined),
+      .filter((volume) => volume !== undefined)
+      .toSorted(byOrdinal),
   };
+}
+
+function byOrdinal(left: { readonly ordinal: number }, right: { readonly ordinal: number }): number {
+  return left.ordinal - right.ordinal;
 }
 
 /** Its IP address, once it has one. */

@@ -25,9 +25,7 @@ const EXIT_MEANINGS: Readonly<Record<number, string>> = {
 
 /** The trouble of one pod that is not ready. A lack of memory comes first, since it often causes the rest. */
 export function podTrouble(observed: Observed): Summary | undefined {
-  const troubles = observed.pods
-    .toSorted((left, right) => left.ordinal - right.ordinal)
-    .flatMap((pod) => troubleOf(pod, observed) ?? []);
+  const troubles = observed.pods.flatMap((pod) => troubleOf(pod, observed) ?? []);
   return troubles.find(({ reason }) => reason === OOM_KILLED) ?? troubles[0];
 }
 
@@ -75,10 +73,7 @@ function failureOf({ name, lastFailure }: ObservedPod): PodFailure | undefined {
 }
 
 export function podFailuresOf({ pods }: Observed): PodFailure[] {
-  return pods
-    .filter(({ deleting }) => !deleting)
-    .toSorted((left, right) => left.ordinal - right.ordinal)
-    .flatMap((pod) => failureOf(pod) ?? []);
+  return pods.filter(({ deleting }) => !deleting).flatMap((pod) => failureOf(pod) ?? []);
 }
 
 export function recentFailures(observed: Observed): PodFailure[] {
