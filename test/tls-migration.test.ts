@@ -81,6 +81,15 @@ test('TLS is turned on and off under load, with a quorum throughout', { skip }, 
   assert.equal(status.out.match(/\b(?:leader|follower) /g)?.length, 3, status.out);
   for (const index of [1, 2]) assert.doesNotMatch(cluster.lines(index).join('\n'), /connection refused/);
   await roll(both, [1, 2]);
+  await eventually('a follower redirects each client in its own scheme', async () => {
+    const { adminPort: port } = cluster.address(((await cluster.leader()) + 1) % 3);
+    const request = { method: 'DELETE', path: '/v1/members/00000000000a' };
+    const sent = [undefined, { ca: authority.pem }].map((tls) =>
+      http.send({ host: HOST, port, secret: SECRET, tls }, request),
+    );
+    const locations = (await Promise.all(sent)).map(({ headers }) => headers.location?.split(':')[0]);
+    return locations.join() === 'http,https';
+  });
   for (const index of cluster.indexes) {
     await eventually('all links use TLS', async () => (await open(index))['peer'] === 0);
   }
@@ -115,6 +124,8 @@ test('every port serves both kinds of client, and reports those without TLS', { 
     for (const client of pair) assert.equal(await client.ask('PING'), '+PONG\r\n');
     clients.push(...pair);
   }
+  const shards = (await clients[2]?.ask('CLUSTER', 'SHARDS'))?.replaceAll('\r\n', ' ');
+  assert.match(shards ?? '', new RegExp(` port :${clusterPort} \\$8 tls-port :${clusterPort} `));
   for (const [port, route] of [
     [httpPort, '/v1/kv?prefix=a'],
     [adminPort, '/v1/status'],

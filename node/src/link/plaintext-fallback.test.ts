@@ -89,10 +89,9 @@ test('a certificate that either end rejects causes no attempt in plaintext', { s
   for (const files of [ourFiles, { ...ourFiles, authority: theirs.file }]) {
     const one = await start(t, { id: 1, tls: allowingPlaintext(t, files) });
     const { peer, attempts } = await proxyTo(t, two);
-    one.links.setPeers([peer]);
-    await eventually('several attempts have failed', () => attempts.length >= 3);
-    await eventually('the cause is logged', () => /trust each other's cert/.test(complaints(one).join()));
-    assert.deepEqual(new Set(attempts), new Set(['tls']));
+    const error = await new Promise((resolve) => one.links.probe(HOST, peer.peerPort, resolve));
+    assert.match(String(error), /trust each other's certificates/);
+    assert.deepEqual(attempts, ['tls']);
     await one.close();
   }
 });

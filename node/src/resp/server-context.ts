@@ -50,6 +50,7 @@ export interface ServerContext {
   /** Undefined when clients need no password. */
   readonly passwords: SecretFile | undefined;
   readonly unauthenticated: UnauthenticatedClients;
+  readonly usesTls: boolean;
   /** The port that was bound. */
   readonly port: number;
 }

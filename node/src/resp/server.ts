@@ -88,6 +88,7 @@ export class RespServer implements ServerContext {
   readonly passwords: SecretFile | undefined;
   readonly clientsMax: number;
   readonly unauthenticated: UnauthenticatedClients;
+  readonly usesTls: boolean;
   /** The bound port; 0 before `listen`. */
   port = 0;
   readonly #options: RespServerOptions;
@@ -111,6 +112,7 @@ export class RespServer implements ServerContext {
     this.passwords?.onChange((current) => this.#closeRevokedClients(current));
     this.replica.definitions.onChange('user', () => this.#reviewAccess());
     const { limiter = new ConnectionLimiter(), tls } = options;
+    this.usesTls = tls !== undefined;
     this.clientsMax = Math.min(CLIENTS_MAX, limiter.max);
     this.unauthenticated = new UnauthenticatedClients(this.clientsMax);
     this.#server = createSocketServer(this.#portName, tls, UNSENT_BYTES_MIN, (socket) =>

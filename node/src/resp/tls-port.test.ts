@@ -87,6 +87,30 @@ test('a client without a required certificate can not connect', { skip }, async 
   await assert.rejects(connectWith(shownBy(replicas)).get('a'));
 });
 
+test('while plaintext is allowed, only clients with TLS need a certificate', { skip }, async (t) => {
+  const [replicas, clients] = [new Authority(t), new Authority(t, 'clients')];
+  const tls = new Tls(
+    { ...replicas.replicaFiles(undefined, clients), allowsPlaintext: true },
+    () => undefined,
+  );
+  t.after(() => tls.close());
+  const { port } = await runServer(t, new StoreReplica(), { tls });
+  const ping = (options: object): Promise<string> => {
+    const redis = new Redis({
+      host: '127.0.0.1',
+      port,
+      lazyConnect: true,
+      retryStrategy: () => null,
+      ...options,
+    });
+    t.after(() => redis.disconnect());
+    return redis.on('error', () => undefined).ping();
+  };
+  assert.equal(await ping({}), 'PONG');
+  assert.equal(await ping({ tls: { ca: replicas.pem, ...shownBy(clients) } }), 'PONG');
+  await assert.rejects(ping({ tls: { ca: replicas.pem } }));
+});
+
 test('a client without TLS gets an error at once on a port with TLS', { skip }, async (t) => {
   const server = await runServer(t, new StoreReplica(), { tls: tlsOf(t, new Authority(t)) });
   const client = await RawClient.open(server.port);

@@ -55,7 +55,7 @@ const CLUSTER = onlyOnClusterPort(
       subcommand({
         syntax: 'SHARDS',
         summary: 'Return the one shard and its nodes',
-        run: ({ server }) => clusterShards(server.topology.announced()),
+        run: ({ server }) => clusterShards(server.topology.announced(), server.usesTls),
       }),
       subcommand({
         syntax: 'NODES',
@@ -167,7 +167,8 @@ function clusterSlots(status: ReplicaStatus): ClientReply {
   return [[0, SLOT_LAST, ...nodes]];
 }
 
-function clusterShards(status: ReplicaStatus): ClientReply {
+/** Clients with and without TLS look for different fields, which have the same port number here. */
+function clusterShards(status: ReplicaStatus, usesTls: boolean): ClientReply {
   const master = masterOf(status);
   if (master === undefined) return NO_CLUSTER;
   const nodes = status.members.map(
@@ -175,6 +176,7 @@ function clusterShards(status: ReplicaStatus): ClientReply {
       new MapReply([
         ['id', nodeId(member.id)],
         ['port', member.addresses.clusterPort],
+        ...(usesTls ? [['tls-port', member.addresses.clusterPort] as const] : []),
         ['ip', member.addresses.host],
         ['endpoint', member.addresses.host],
         ['role', member === master ? 'master' : 'replica'],
