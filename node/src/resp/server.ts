@@ -122,7 +122,7 @@ export class RespServer implements ServerContext {
     limiter.guard(this.#server, {
       callers: 'Redis clients',
       max: CLIENTS_MAX,
-      refusal: tls === undefined ? TOO_MANY_CLIENTS : undefined,
+      refusal: tls === undefined ? TOO_MANY_CLIENTS : tls.limitRefusal(() => TOO_MANY_CLIENTS),
       refused: () => {
         this.statistics.connectionsRejected += 1;
         this.observer?.({ kind: 'clientCut', reason: 'too-many' });

@@ -7,6 +7,7 @@ import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { secretsOf } from '../auth/testing/secret-files.ts';
+import { ConnectionLimiter } from '../net/connection-limits.ts';
 import { Authority, withoutOpenssl } from '../tls/testing/certificates.ts';
 import { Tls } from '../tls/tls.ts';
 import { RawClient } from './testing/raw-client.ts';
@@ -109,6 +110,15 @@ test('while plaintext is allowed, only clients with TLS need a certificate', { s
   assert.equal(await ping({}), 'PONG');
   assert.equal(await ping({ tls: { ca: replicas.pem, ...shownBy(clients) } }), 'PONG');
   await assert.rejects(ping({ tls: { ca: replicas.pem } }));
+});
+
+test('while plaintext is allowed, a plaintext client beyond the limit is told so', { skip }, async (t) => {
+  const tls = new Tls({ ...new Authority(t).replicaFiles(), allowsPlaintext: true }, () => undefined);
+  t.after(() => tls.close());
+  const { port } = await runServer(t, new StoreReplica(), { tls, limiter: new ConnectionLimiter(0) });
+  const client = await RawClient.open(port);
+  client.send('PING\r\n');
+  await client.expect('-ERR max number of clients reached\r\n');
 });
 
 test('a client without TLS gets an error at once on a port with TLS', { skip }, async (t) => {

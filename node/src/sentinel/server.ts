@@ -48,7 +48,7 @@ export class SentinelServer {
     limiter.guard(this.#server, {
       callers: 'Sentinel clients',
       max: Math.min(CONNECTIONS_MAX, Math.ceil(limiter.max * CONNECTIONS_SHARE)),
-      refusal: tls === undefined ? TOO_MANY_CLIENTS : undefined,
+      refusal: tls === undefined ? TOO_MANY_CLIENTS : tls.limitRefusal(() => TOO_MANY_CLIENTS),
       refused: () => observer({ kind: 'clientCut', reason: 'too-many' }),
     });
     passwords?.onChange((current) => this.#closeRevokedClients(current));

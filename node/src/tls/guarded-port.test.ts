@@ -18,7 +18,7 @@ async function connectTo(t: TestContext, policy: PlaintextPolicy, handshakeMsMax
   server.on('secureConnection', (socket: Socket) => socket.pipe(socket));
   await once(server.listen(0, HOST), 'listening');
   t.after(() => server.close());
-  return { admitted, client: connect((server.address() as AddressInfo).port, HOST) };
+  return { server, admitted, client: connect((server.address() as AddressInfo).port, HOST) };
 }
 
 test('an admitted plaintext client loses no byte, also if it closes its side at once', async (t) => {
@@ -35,6 +35,13 @@ test('a client that stays silent is admitted as a plaintext client', async (t) =
 
 test('a client that stays silent is disconnected if plaintext is refused', async (t) => {
   const { client } = await connectTo(t, { kind: 'refuse', answer: 'no' }, 5);
+  assert.equal(await text(client), '');
+});
+
+test('a server that closes does not wait for a silent client', async (t) => {
+  const { server, client } = await connectTo(t, ADMIT, NEVER_MS);
+  await once(server, 'connection');
+  await once(server.close(), 'close');
   assert.equal(await text(client), '');
 });
 

@@ -6,11 +6,13 @@ import type { Socket } from 'node:net';
 import type { Server } from 'node:tls';
 
 /** The first byte of a TLS record that begins a handshake. */
-const HANDSHAKE_RECORD = 22;
+export const HANDSHAKE_RECORD = 22;
 /** Four times the connections that the kernel completes while we are busy. */
 const HANDSHAKES_MAX = 2_048;
 /** For a client without TLS to read the error. */
 const ANSWER_MS = 1_000;
+/** A server has no event for the beginning of its close, which would wait for silent connections. */
+const CLOSE_CHECK_MS = 200;
 
 /** What happens to a client without TLS. */
 export type PlaintextPolicy =
@@ -30,7 +32,7 @@ export function guardPort(server: Server, plaintext: PlaintextPolicy, handshakeM
     socket.once('close', () => {
       if (pending.get(name) === socket) pending.delete(name);
     });
-    peekFirstByte(socket, handshakeMsMax, (byte) => {
+    peekFirstByte(server, socket, handshakeMsMax, (byte) => {
       if (byte === HANDSHAKE_RECORD) {
         for (const listener of handshake) listener.call(server, socket);
       } else if (plaintext.kind === 'refuse') {
@@ -50,15 +52,20 @@ export function guardPort(server: Server, plaintext: PlaintextPolicy, handshakeM
 }
 
 /**
- * Leaves the byte in the stream. `done` gets undefined if none arrives in time, and is not called if the
- * connection ends first.
+ * Leaves the byte in the stream. `done` gets undefined if none arrives in time or the server closes. It is not
+ * called if the connection ends first.
  */
-function peekFirstByte(socket: Socket, timeoutMs: number, done: (byte: number | undefined) => void): void {
+function peekFirstByte(
+  server: Server,
+  socket: Socket,
+  timeoutMs: number,
+  done: (byte: number | undefined) => void,
+): void {
   let isWaiting = true;
   const finish = (byte: number | undefined): void => {
     if (!isWaiting || socket.destroyed) return;
     isWaiting = false;
-    clearTimeout(timer);
+    clearInterval(timer);
     socket.off('readable', read).off('end', close).off('error', ignore);
     done(byte);
   };
@@ -70,9 +77,13 @@ function peekFirstByte(socket: Socket, timeoutMs: number, done: (byte: number | 
     finish(bytes[0]);
   };
   const close = (): void => void socket.destroy();
-  // After a long command, timers fire before the sockets are read, where the byte may be waiting.
-  const timer = setTimeout(() => setImmediate(finish, undefined), timeoutMs);
-  socket.once('close', () => clearTimeout(timer));
+  const endMs = performance.now() + timeoutMs;
+  const check = (): void => {
+    // After a long command, timers fire before the sockets are read, where the byte may be waiting.
+    if (!server.listening || performance.now() >= endMs) setImmediate(finish, undefined);
+  };
+  const timer = setInterval(check, Math.min(timeoutMs, CLOSE_CHECK_MS));
+  socket.once('close', () => clearInterval(timer));
   socket.on('error', ignore).on('end', close).on('readable', read);
 }
 

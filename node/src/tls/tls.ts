@@ -10,7 +10,7 @@
 import type { ConnectionOptions, SecureContextOptions, Server, TlsOptions } from 'node:tls';
 import { isIP } from 'node:net';
 import { FileReloader, type Report } from '../config-files/file-reloader.ts';
-import { guardPort, type PlaintextPolicy } from './guarded-port.ts';
+import { guardPort, HANDSHAKE_RECORD, type PlaintextPolicy } from './guarded-port.ts';
 import { PlaintextConnections, type PortName } from './plaintext-connections.ts';
 import { readTlsFiles, TLS_VERSION_MIN, type TlsFileNames, type TlsMaterial } from './tls-files.ts';
 
@@ -78,6 +78,17 @@ export class Tls {
         ? { kind: 'refuse', answer: plainAnswer }
         : { kind: 'admit', onAdmitted: (socket) => plaintext.add(port, socket) };
     guardPort(server, policy, HANDSHAKE_MS_MAX);
+  }
+
+  /**
+   * Adapts the error for clients beyond the connection limit, which are refused before any handshake. Only
+   * plaintext clients can read it.
+   */
+  limitRefusal(
+    refusal: (request: string) => string | undefined,
+  ): ((request: string) => string | undefined) | undefined {
+    if (!this.allowsPlaintext) return undefined;
+    return (request) => (request.charCodeAt(0) === HANDSHAKE_RECORD ? undefined : refusal(request));
   }
 
   /** The options of a connection to another replica. */

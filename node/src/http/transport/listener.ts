@@ -125,7 +125,7 @@ export class HttpListener {
     limiter.guard(this.#server, {
       callers: `${server} connections`,
       max: CONNECTIONS_MAX,
-      refusal: tls === undefined ? refusalWhenFull : undefined,
+      refusal: tls === undefined ? refusalWhenFull : tls.limitRefusal(refusalWhenFull),
       refused: () => observer?.({ kind: 'clientCut', reason: 'too-many' }),
     });
     this.#server.on('upgrade', (request, socket, head) =>
