@@ -194,8 +194,8 @@ export class RealCluster {
   }
 
   /**
-   * Like `restart`, with other credentials. From now on this object uses them for all replicas, and falls back
-   * to plaintext for those without TLS.
+   * Like `restart`, with other credentials. From now on this object uses them for all replicas, and falls
+   * back to plaintext for those without TLS.
    */
   restartWith(index: number, access: CredentialFiles, program = REPLICA_PROGRAM): void {
     this.#supervisor.reconfigure(index, { access, program });

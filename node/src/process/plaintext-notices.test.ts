@@ -4,12 +4,13 @@ import { test } from 'node:test';
 import { PlaintextConnections } from '../tls/plaintext-connections.ts';
 import { logPlaintextConnections } from './plaintext-notices.ts';
 
+const from = (remoteAddress: string) => Object.assign(new PassThrough(), { remoteAddress });
+
 test('an address is logged once for each port, and again later while it stays connected', (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const connections = new PlaintextConnections();
   const lines: string[] = [];
   logPlaintextConnections(connections, (text) => lines.push(text));
-  const from = (remoteAddress: string) => Object.assign(new PassThrough(), { remoteAddress });
   const brief = from('10.0.0.2');
   connections.add('redis', from('10.0.0.1'));
   connections.add('redis', from('10.0.0.1'));

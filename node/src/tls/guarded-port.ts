@@ -52,8 +52,8 @@ export function guardPort(server: Server, plaintext: PlaintextPolicy, handshakeM
 }
 
 /**
- * Leaves the byte in the stream. `done` gets undefined if none arrives in time or the server closes. It is not
- * called if the connection ends first.
+ * Leaves the byte in the stream. `done` gets undefined if none arrives in time or the server closes. It is
+ * not called if the connection ends first.
  */
 function peekFirstByte(
   server: Server,
