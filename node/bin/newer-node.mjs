@@ -22,6 +22,8 @@ const PACKAGE = `node-${PLATFORM === 'darwin-arm64' ? 'bin-' : ''}${PLATFORM}`;
 const VERSIONS = `>=${config.oldestNode} <=${devDependencies.node}`;
 /** With its defaults, npm tries for more than a minute when there is no network. */
 const NPM_OPTIONS = ['--fetch-retries=0', '--fetch-timeout=30000', '--prefer-offline', '--loglevel=error'];
+/** npm prints the stack and the fields of a network error after its message. */
+const NPM_STACK_LINE = /^npm (?:error|ERR!)(?: {3}.*| }|)\n/gm;
 const DOWNLOAD_SECONDS = '300';
 const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
@@ -147,7 +149,7 @@ async function run([program, ...args], options, hint) {
   } catch (error) {
     const reason = error.killed
       ? `it did not finish within ${options.timeout / 1000} s`
-      : error.stderr?.trim() || error.message;
+      : error.stderr?.replace(NPM_STACK_LINE, '').trim() || error.message;
     throw new NodeUnavailable(`${program} failed to provide ${PACKAGE}: ${reason}`, hint);
   }
 }
