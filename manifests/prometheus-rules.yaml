@@ -16,6 +16,8 @@ groups:
         expr: histogram_quantile(0.99, sum by (namespace, job, paxoskv_dev_cluster, command, le) (rate(paxoskv_command_duration_seconds_bucket[5m])))
       - record: paxoskv:disk_free:ratio
         expr: paxoskv_disk_free_bytes / paxoskv_disk_size_bytes
+      - record: paxoskv:disk_headroom:ratio
+        expr: clamp_min(paxoskv_disk_free_bytes - 2 * paxoskv_data_bytes - 35651584, 0) / paxoskv_disk_size_bytes
       - record: paxoskv:data_quota:ratio
         expr: max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes - paxoskv_data_evictable_bytes or paxoskv_data_bytes) / (paxoskv_data_quota_bytes > 0) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
       - record: paxoskv:data_of_memory:ratio
@@ -128,13 +130,13 @@ groups:
           description: 'The replicas have run {{ $value }} releases for 30 minutes: an upgrade is incomplete. Features of the newer release stay off until all replicas run it.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVVersionsDiffer.md
       - alert: PaxosKVDiskNearlyFull
-        expr: paxoskv:disk_free:ratio < 0.15
+        expr: quantile_over_time(0.25, paxoskv:disk_headroom:ratio[10m]) < 0.15
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: The disk of {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} is nearly full
-          description: '{{ $value | humanizePercentage }} of the disk is free. When it is full, the cluster may refuse writes that add data. Reads and deletes still work.'
+          description: '{{ $value | humanizePercentage }} of the disk is free beyond the space that snapshots need. At 0%, the cluster may refuse writes that add data. Reads and deletes still work.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVDiskNearlyFull.md
       - alert: PaxosKVWritesStoppedByDisk
         expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_growth_stopped_by_disk == 1 and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
@@ -163,6 +165,15 @@ groups:
           summary: '{{ $labels.namespace }}/{{ $labels.job }} refuses writes: the data quota is used up'
           description: '{{ $value | humanizePercentage }} of the data quota is used. Writes that add data fail with OOM. Reads and deletes still work.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVQuotaReached.md
+      - alert: PaxosKVSafeQuotaNearlyReached
+        expr: max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes / (paxoskv_data_safe_quota_bytes > 0) > 0.85 unless (paxoskv_data_quota_bytes > 0) <= paxoskv_data_safe_quota_bytes) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The data of {{ $labels.namespace }}/{{ $labels.job }} is outgrowing the memory of its replicas
+          description: The data uses {{ $value | humanizePercentage }} of the safe quota, which this cluster does not enforce. Above it, the kernel may kill the replicas (OOMKilled).
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVSafeQuotaNearlyReached.md
       - alert: PaxosKVMemoryNearlyFull
         expr: paxoskv:data_of_memory:ratio > 0.85 or min_over_time(paxoskv:heap_used:ratio[15m]) > 0.9
         for: 1m
@@ -318,6 +329,15 @@ groups:
           summary: 'PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} has no quorum: reads and writes fail'
           description: 'The operator reports the condition QuorumAvailable as False. It does not repair this automatically, because that could lose writes. Run: kubectl --namespace {{ $labels.namespace }} describe paxoscluster {{ $labels.name }}'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVQuorumUnavailable.md
+      - alert: PaxosKVClusterNotWritable
+        expr: max by (namespace, name) (paxoskv_operator_cluster_condition{type="Writable"}) == 0 and max by (namespace, name) (paxoskv_operator_cluster_condition{type="QuorumAvailable"}) == 1 unless on (namespace, name) label_replace(ALERTS{alertname=~"PaxosKVQuotaReached|PaxosKVWritesStoppedByDisk"}, "name", "$1", "paxoskv_dev_cluster", "(.+)")
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} refuses writes that add data
+          description: 'The condition Writable is False: a database has reached its own quota, a replica is low on memory, or the cluster is full. Reads and deletes still work. Run: kubectl --namespace {{ $labels.namespace }} describe paxoscluster {{ $labels.name }}'
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVClusterNotWritable.md
       - alert: PaxosKVClusterDegraded
         expr: max by (namespace, name) (paxoskv_operator_cluster_condition{type="Degraded"}) == 1
         for: 15m

@@ -1,26 +1,59 @@
-import { CLUSTER_LABELS, ofReplica, REPLICA_LABELS, testAlerts } from './testing/alert-case.ts';
+import {
+  type AlertCase,
+  CLUSTER_LABELS,
+  ofReplica,
+  REPLICA_LABELS,
+  testAlerts,
+} from './testing/alert-case.ts';
 
 const MIB = 1024 * 1024;
 const leads = { series: ofReplica(0, 'paxoskv_is_leader'), well: 1 };
 const quota = { series: ofReplica(0, 'paxoskv_data_quota_bytes'), well: 1_000 * MIB };
 
-testAlerts('capacity', [
-  {
+function diskCase(
+  volume: Record<'sizeMib' | 'dataMib' | 'faultFreeMib' | 'belowFreeMib', number>,
+): AlertCase {
+  return {
     name: 'PaxosKVDiskNearlyFull',
     series: [
-      { series: ofReplica(0, 'paxoskv_disk_size_bytes'), well: 10_000 },
+      { series: ofReplica(0, 'paxoskv_disk_size_bytes'), well: volume.sizeMib * MIB },
+      { series: ofReplica(0, 'paxoskv_data_bytes'), well: volume.dataMib * MIB },
       {
         series: ofReplica(0, 'paxoskv_disk_free_bytes'),
-        well: 5_000,
-        fault: { is: 1_400 },
-        below: { is: 1_500 },
+        well: 0.7 * volume.sizeMib * MIB,
+        fault: { is: volume.faultFreeMib * MIB },
+        below: { is: volume.belowFreeMib * MIB },
       },
     ],
     labels: REPLICA_LABELS,
     summary: 'The disk of demo-0 of shop/demo-peers is nearly full',
     description:
-      '14% of the disk is free. When it is full, the cluster may refuse writes that add data. Reads and deletes still work.',
-  },
+      '14% of the disk is free beyond the space that snapshots need. At 0%, the cluster may refuse writes that add data. Reads and deletes still work.',
+  };
+}
+
+/** While the safe quota is the one in effect, the same data does not raise this alert. */
+function exemptCase(quotaBytes: number): AlertCase {
+  return {
+    name: 'PaxosKVSafeQuotaNearlyReached',
+    series: [
+      leads,
+      { series: ofReplica(0, 'paxoskv_data_safe_quota_bytes'), well: 1_000 * MIB },
+      { series: ofReplica(0, 'paxoskv_data_bytes'), well: 860 * MIB, below: { is: 850 * MIB } },
+      { ...quota, fault: { is: quotaBytes }, below: { is: quotaBytes } },
+    ],
+    labels: CLUSTER_LABELS,
+    summary: 'The data of shop/demo-peers is outgrowing the memory of its replicas',
+    description:
+      'The data uses 86% of the safe quota, which this cluster does not enforce. Above it, the kernel may kill the replicas (OOMKilled).',
+  };
+}
+
+testAlerts('capacity', [
+  diskCase({ sizeMib: 100_000, dataMib: 0, faultFreeMib: 14_034, belowFreeMib: 15_100 }),
+  // Writes stop on these volumes while 17% and 23% are still free.
+  diskCase({ sizeMib: 300, dataMib: 17, faultFreeMib: 110, belowFreeMib: 114 }),
+  diskCase({ sizeMib: 10_000, dataMib: 2_283, faultFreeMib: 6_000, belowFreeMib: 6_110 }),
   {
     name: 'PaxosKVWritesStoppedByDisk',
     series: [
@@ -72,6 +105,8 @@ testAlerts('capacity', [
     description:
       '100.1% of the data quota is used. Writes that add data fail with OOM. Reads and deletes still work.',
   },
+  exemptCase(0),
+  exemptCase(2_000 * MIB),
   {
     name: 'PaxosKVMemoryNearlyFull',
     series: [

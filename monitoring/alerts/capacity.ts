@@ -14,10 +14,12 @@ export const CAPACITY_ALERTS: readonly Alert[] = [
     name: 'PaxosKVDiskNearlyFull',
     severity: 'warning',
     for: '5m',
-    expr: 'paxoskv:disk_free:ratio < 0.15',
+    // The headroom falls as the log grows, dips while a snapshot is written, and then recovers. The quartile
+    // follows the low part of that cycle without the dip, and a snapshot does not restart the timer.
+    expr: 'quantile_over_time(0.25, paxoskv:disk_headroom:ratio[10m]) < 0.15',
     summary: `The disk of ${REPLICA} is nearly full`,
     description:
-      '{{ $value | humanizePercentage }} of the disk is free. When it is full, the cluster may refuse writes that add data. Reads and deletes still work.',
+      '{{ $value | humanizePercentage }} of the disk is free beyond the space that snapshots need. At 0%, the cluster may refuse writes that add data. Reads and deletes still work.',
   },
   {
     name: 'PaxosKVWritesStoppedByDisk',
@@ -46,6 +48,16 @@ export const CAPACITY_ALERTS: readonly Alert[] = [
     summary: `${CLUSTER} refuses writes: the data quota is used up`,
     description:
       '{{ $value | humanizePercentage }} of the data quota is used. Writes that add data fail with OOM. Reads and deletes still work.',
+  },
+  {
+    name: 'PaxosKVSafeQuotaNearlyReached',
+    severity: 'warning',
+    for: '10m',
+    // Only an exempt cluster has no quota, or one above the safe quota. It evicts nothing at the safe quota.
+    expr: `max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes / (paxoskv_data_safe_quota_bytes > 0) > 0.85 unless (paxoskv_data_quota_bytes > 0) <= paxoskv_data_safe_quota_bytes) ${AT_LEADER})`,
+    summary: `The data of ${CLUSTER} is outgrowing the memory of its replicas`,
+    description:
+      'The data uses {{ $value | humanizePercentage }} of the safe quota, which this cluster does not enforce. Above it, the kernel may kill the replicas (OOMKilled).',
   },
   {
     name: 'PaxosKVMemoryNearlyFull',

@@ -35,6 +35,23 @@ testAlerts('status of clusters', [
     description: `The operator reports the condition QuorumAvailable as False. It does not repair this automatically, because that could lose writes. Run: ${DESCRIBE}`,
   },
   {
+    name: 'PaxosKVClusterNotWritable',
+    // Below: the alert about a full disk fires instead.
+    series: [
+      condition('Writable', 1, 0, 0),
+      condition('QuorumAvailable', 1, 1),
+      { series: ofReplica(0, 'paxoskv_is_leader', 'paxoskv_dev_cluster="demo"'), well: 1 },
+      {
+        series: ofReplica(0, 'paxoskv_growth_stopped_by_disk', 'paxoskv_dev_cluster="demo"'),
+        well: 0,
+        below: { is: 1 },
+      },
+    ],
+    labels,
+    summary: 'PaxosCluster shop/demo refuses writes that add data',
+    description: `The condition Writable is False: a database has reached its own quota, a replica is low on memory, or the cluster is full. Reads and deletes still work. Run: ${DESCRIBE}`,
+  },
+  {
     name: 'PaxosKVClusterDegraded',
     series: [condition('Degraded', 0, 1, -1)],
     labels,

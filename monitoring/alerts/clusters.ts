@@ -13,8 +13,14 @@ function condition(type: string): string {
 export const UNLESS_HIBERNATED = `unless on (namespace, name) ${condition('Hibernated')} == 1`;
 
 const ASKS_FOR_MONITOR = 'max by (namespace, name) (paxoskv_operator_cluster_asks_for_monitor)';
-/** Scraped replicas, with the cluster's name under the label that the operator uses. */
-const SCRAPED = 'label_replace(paxoskv_build_info, "name", "$1", "paxoskv_dev_cluster", "(.+)")';
+
+/** Puts the cluster's name in the series of replicas under the label that the operator uses. */
+function named(series: string): string {
+  return `label_replace(${series}, "name", "$1", "paxoskv_dev_cluster", "(.+)")`;
+}
+
+const SCRAPED = named('paxoskv_build_info');
+const REPORTED_AS_FULL = named('ALERTS{alertname=~"PaxosKVQuotaReached|PaxosKVWritesStoppedByDisk"}');
 
 export const CLUSTER_ALERTS: readonly Alert[] = [
   {
@@ -24,6 +30,15 @@ export const CLUSTER_ALERTS: readonly Alert[] = [
     expr: `${condition('QuorumAvailable')} == 0 and ${condition('Bootstrapped')} == 1 ${UNLESS_HIBERNATED}`,
     summary: `${NAMED} has no quorum: reads and writes fail`,
     description: `The operator reports the condition QuorumAvailable as False. It does not repair this automatically, because that could lose writes. Run: ${DESCRIBE}`,
+  },
+  {
+    name: 'PaxosKVClusterNotWritable',
+    severity: 'critical',
+    for: '5m',
+    // This covers the causes that have no alert of their own.
+    expr: `${condition('Writable')} == 0 and ${condition('QuorumAvailable')} == 1 unless on (namespace, name) ${REPORTED_AS_FULL}`,
+    summary: `${NAMED} refuses writes that add data`,
+    description: `The condition Writable is False: a database has reached its own quota, a replica is low on memory, or the cluster is full. Reads and deletes still work. Run: ${DESCRIBE}`,
   },
   {
     name: 'PaxosKVClusterDegraded',

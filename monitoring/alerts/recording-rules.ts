@@ -3,6 +3,9 @@ import { AT_LEADER, type RecordingRule } from './alert.ts';
 
 const VOTERS = 'paxoskv_members{role="voter"}';
 
+/** One log segment, and the margin that a replica adds to the size of a snapshot. */
+const DISK_MARGIN_BYTES = (32 + 2) * 1024 * 1024;
+
 function p99(record: string, metric: string, by: string): RecordingRule {
   return {
     record,
@@ -28,6 +31,12 @@ export const RECORDING_RULES: readonly RecordingRule[] = [
   p99('paxoskv:round_seconds:p99_5m', 'paxoskv_round_duration_seconds', 'pod, instance'),
   p99('paxoskv:command_seconds:p99_5m', 'paxoskv_command_duration_seconds', 'command'),
   { record: 'paxoskv:disk_free:ratio', expr: 'paxoskv_disk_free_bytes / paxoskv_disk_size_bytes' },
+  {
+    // A replica refuses writes rather than let its log take the space for one snapshot, and keeps that
+    // reserve while it writes another. So writes can stop when this reaches 0, however much is free.
+    record: 'paxoskv:disk_headroom:ratio',
+    expr: `clamp_min(paxoskv_disk_free_bytes - 2 * paxoskv_data_bytes - ${DISK_MARGIN_BYTES}, 0) / paxoskv_disk_size_bytes`,
+  },
   {
     record: 'paxoskv:data_quota:ratio',
     // A cache is meant to be full. Older releases have no metric for what can be evicted.

@@ -1,22 +1,28 @@
 /** Full disks, quotas, memory and containers, and logs that no snapshot trims. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { suite, test, type TestContext } from 'node:test';
+import { eventually } from '../../node/src/testing/eventually.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { consoleTells } from '../testing/console-tells.ts';
 import { prometheusMissing } from './testing/real-prometheus.ts';
 import { faultsNoticed, setFaults } from '../testing/machine-faults.ts';
-import { watchedCluster } from './testing/watched-cluster.ts';
+import { type Watched, watchedCluster } from './testing/watched-cluster.ts';
 
 const skip = prometheusMissing();
 const MIB = 1024 * 1024;
 const VALUE_BYTES = 16 * 1024;
 /** A third of it is free when three replicas have their first segments. */
 const DISK_MIB = 300;
+/** The smallest volume that the operator accepts, and too little data for a snapshot to be due. */
+const SMALLEST_DISK_MIB = 256;
+const SMALL_DATA_MIB = 52;
+/** Fills many MiB with few writes. */
+const LARGE_VALUE_BYTES = 256 * 1024;
 /** Soon filled. */
 const MEMORY_MIB = 100;
 const MEMORY_SHARES = [0.75, 0.89] as const;
@@ -25,9 +31,9 @@ const LOG_MIB = 450;
 /** Less than Node.js itself takes. */
 const LITTLE_MIB = 40;
 
-function smallDisk(t: TestContext): string | undefined {
+function smallDisk(t: TestContext, mebibytes = DISK_MIB): string | undefined {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-disk-'));
-  if (spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${DISK_MIB}m`, 'tmpfs', directory]).status !== 0) {
+  if (spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${mebibytes}m`, 'tmpfs', directory]).status !== 0) {
     rmdirSync(directory);
     return undefined;
   }
@@ -39,30 +45,88 @@ function smallDisk(t: TestContext): string | undefined {
 }
 
 /** Writes keys until that share of the quota is used, or one is refused; answers with the last reply. */
-async function fill(cluster: RealCluster, keys: number): Promise<string | undefined> {
+async function fill(
+  cluster: RealCluster,
+  keys: number,
+  valueBytes = VALUE_BYTES,
+): Promise<string | undefined> {
   const connection = await RespConnection.open(cluster.address(0).redisPort);
   let reply: string | undefined = '+OK\r\n';
   for (let count = 0; count < keys && reply === '+OK\r\n'; count += 1) {
-    reply = await connection.ask('SET', `key ${count}`, 'v'.repeat(VALUE_BYTES));
+    reply = await connection.ask('SET', `key ${count}`, 'v'.repeat(valueBytes));
   }
   connection.close();
   return reply;
 }
 
-test('a data quota that fills', { skip }, async (t) => {
-  const { cluster, prometheus } = await watchedCluster(t, 1, { dataQuota: '4MiB' });
-  const most = (4 * MIB) / VALUE_BYTES;
-  await fill(cluster, Math.floor(most * 0.9));
-  await prometheus.fires('PaxosKVQuotaNearlyReached');
-  await consoleTells(t, cluster, 0, 'quota-nearly-used-up');
-  assert.match((await fill(cluster, most)) ?? '', /^-OOM /);
-  await prometheus.fires('PaxosKVQuotaReached');
-  await consoleTells(t, cluster, 0, 'quota-used-up');
-  await prometheus.resolves('PaxosKVQuotaNearlyReached');
-  const connection = await RespConnection.open(cluster.address(0).redisPort);
-  await connection.ask('FLUSHALL');
-  connection.close();
-  await prometheus.resolves('PaxosKVQuotaNearlyReached', 'PaxosKVQuotaReached');
+/** Sets keys until the data takes over 90% of the safe quota. */
+async function nearlyFillSafeQuota(cluster: RealCluster): Promise<void> {
+  const safeBytes = await eventually(
+    'the safe quota is agreed',
+    async () => (await cluster.status(0))?.usage?.safeQuotaBytes || undefined,
+  );
+  assert.equal(
+    await fill(cluster, Math.floor((0.92 * safeBytes) / LARGE_VALUE_BYTES), LARGE_VALUE_BYTES),
+    '+OK\r\n',
+  );
+}
+
+/** Nothing but a warning may fire, and the cluster must still accept writes. */
+async function warnsInTime({ cluster, prometheus }: Watched, name: string): Promise<void> {
+  await prometheus.fires(name);
+  const critical = (await prometheus.firing()).filter(
+    ({ labels }) => labels['severity'] === 'critical' && labels['job'] === 'demo-peers',
+  );
+  assert.deepEqual(critical, []);
+  assert.equal(await fill(cluster, 1), '+OK\r\n');
+}
+
+// These mostly wait for their alerts, so they run together.
+suite('warnings before writes stop', { skip, concurrency: true }, () => {
+  test('a data quota that fills', async (t) => {
+    const { cluster, prometheus } = await watchedCluster(t, 1, { dataQuota: '4MiB' });
+    const most = (4 * MIB) / VALUE_BYTES;
+    await fill(cluster, Math.floor(most * 0.9));
+    await prometheus.fires('PaxosKVQuotaNearlyReached');
+    await consoleTells(t, cluster, 0, 'quota-nearly-used-up');
+    assert.match((await fill(cluster, most)) ?? '', /^-OOM /);
+    await prometheus.fires('PaxosKVQuotaReached');
+    await consoleTells(t, cluster, 0, 'quota-used-up');
+    await prometheus.resolves('PaxosKVQuotaNearlyReached');
+    const connection = await RespConnection.open(cluster.address(0).redisPort);
+    await connection.ask('FLUSHALL');
+    connection.close();
+    await prometheus.resolves('PaxosKVQuotaNearlyReached', 'PaxosKVQuotaReached');
+  });
+
+  test('data near the quota that the memory limit sets', async (t) => {
+    const watched = await watchedCluster(t, 1, { memoryLimit: '256MiB' });
+    await nearlyFillSafeQuota(watched.cluster);
+    await warnsInTime(watched, 'PaxosKVQuotaNearlyReached');
+  });
+
+  test('data near the safe quota of an exempt cluster', async (t) => {
+    const watched = await watchedCluster(t, 1, { memoryLimit: '256MiB' });
+    const connection = await RespConnection.open(watched.cluster.address(0).redisPort);
+    assert.equal(await connection.ask('CONFIG', 'SET', 'enforce-memory-budget', 'no'), '+OK\r\n');
+    connection.close();
+    await nearlyFillSafeQuota(watched.cluster);
+    await warnsInTime(watched, 'PaxosKVSafeQuotaNearlyReached');
+    await consoleTells(t, watched.cluster, 0, 'safe-quota-not-enforced');
+  });
+
+  test('data on a small volume that is still half empty', async (t) => {
+    const disk = smallDisk(t, SMALLEST_DISK_MIB);
+    if (disk === undefined) return t.skip('a file system can not be mounted here: only root may');
+    const watched = await watchedCluster(t, 1, { parent: disk });
+    assert.equal(
+      await fill(watched.cluster, (SMALL_DATA_MIB * MIB) / LARGE_VALUE_BYTES, LARGE_VALUE_BYTES),
+      '+OK\r\n',
+    );
+    await warnsInTime(watched, 'PaxosKVDiskNearlyFull');
+    const { blocks, bavail } = statfsSync(disk);
+    assert(bavail > blocks / 2);
+  });
 });
 
 test('a disk that fills', { skip }, async (t) => {
