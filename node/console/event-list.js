@@ -1,4 +1,4 @@
-/** The recent events of all replicas, newest first, with the replicas' names instead of their ids. */
+/** The recent events of all replicas, newest first. */
 import { byId, make, Rows, setText } from './elements.js';
 
 /** @import {FeedMessage, ShownEvent} from '../src/admin/console/feed-message.ts' */
@@ -8,6 +8,11 @@ const TIME = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digi
 const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 /** Logs have UTC, this page the time zone of the browser. */
 const ZONE = TIME.resolvedOptions().timeZone;
+/**
+ * The peer in the sentences that `recent-events.ts` composes. All other text quotes messages of the log, whose
+ * ids must stay: they may be arguments of a command.
+ */
+const PEER = /(?<=^(?:has a new leader:|connected to|lost its connection to) )[0-9a-f]{12}\b/;
 
 export class EventList {
   /** @type {Rows<Line>} */
@@ -37,7 +42,7 @@ export class EventList {
 
 /** @param {ShownEvent} event @param {ReadonlyMap<string, string>} names @returns {Line} */
 function lineOf({ atMs, by, text }, names) {
-  const words = text.replaceAll(/\b[0-9a-f]{12}\b/g, (id) => (id === by ? 'itself' : (names.get(id) ?? id)));
+  const words = text.replace(PEER, (id) => (id === by ? 'itself' : (names.get(id) ?? id)));
   const at = new Date(atMs);
   return {
     key: `${by} ${atMs} ${text}`,

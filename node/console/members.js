@@ -1,10 +1,10 @@
 /** The members, how they are, and what each of them waits for. */
 import { byId, make, Rows, setAttribute, setText } from './elements.js';
-import { counted, lapse, milliseconds } from './numbers.js';
+import { counted, lapse, milliseconds, size } from './numbers.js';
 
 /** @import {FeedMessage, ShownReplica} from '../src/admin/console/feed-message.ts' */
 
-const COLUMNS = ['Member', 'Role', 'Waits for', 'Lag', 'Link', 'Release'];
+const COLUMNS = ['Member', 'Role', 'Waits for', 'Lag', 'Link', 'Memory', 'Disk', 'Release'];
 
 export class Members {
   /** @type {Rows<ShownReplica>} */
@@ -28,7 +28,8 @@ export class Members {
 
 /** @param {ShownReplica} replica */
 function row({ id }) {
-  const [name, address] = [make('span'), make('small')];
+  const [name, address] = [make('span.host'), make('small.host')];
+  const [memory, disk] = [usageCell('Memory'), usageCell('Disk')];
   const badge = make('span.badge');
   const [waits, lag, link, release, uptime] = [
     make('span'),
@@ -40,28 +41,53 @@ function row({ id }) {
   const element = make(
     'tr',
     { 'data-replica': id },
-    make('td.wide', { 'data-label': 'Member' }, name, address),
+    make('td.wide', { 'data-label': 'Member' }, name, address, make('small.id', {}, id)),
     make('td', { 'data-label': 'Role' }, badge),
     make('td', { 'data-label': 'Waits for' }, waits),
-    make('td', { 'data-label': 'Lag' }, lag),
+    make('td.amount', { 'data-label': 'Lag' }, lag),
     make('td', { 'data-label': 'Link' }, link),
-    make('td', { 'data-label': 'Release' }, release, uptime),
+    memory.element,
+    disk.element,
+    make('td.amount', { 'data-label': 'Release' }, release, uptime),
   );
   return {
     element,
     /** @param {ShownReplica} next */
     show(next) {
       const { report } = next;
-      setText(name, next.isHere ? `${next.name} (this one)` : next.name);
-      setText(address, next.name === next.address ? next.id : `${next.address}, ${next.id}`);
+      setWords(name, next.isHere ? [next.name, ' ', '(this one)'] : [next.name]);
+      setWords(address, next.name === next.address ? [] : next.address.split(/(?<=\.)/));
       const [role, tone] = roleOf(next);
       setText(badge, role);
       setAttribute(badge, 'data-tone', tone);
       setText(waits, next.waitsFor.join('; ') || 'nothing');
       setText(lag, next.lagSlots === undefined ? '–' : counted(next.lagSlots, 'slot'));
       setText(link, linkText(next));
+      memory.show(report?.usage?.memoryBytes, report?.usage?.memoryLimitBytes);
+      disk.show(report?.usage?.diskUsedBytes, report?.usage?.diskTotalBytes);
       setText(release, report === undefined ? '–' : report.release);
       setText(uptime, report === undefined ? '' : `up for ${lapse(report.uptimeMs)}`);
+    },
+  };
+}
+
+/**
+ * Lets a line break only between the words. A browser would break a host name at its hyphens, but not its dots.
+ * @param {HTMLElement} element @param {readonly string[]} words
+ */
+function setWords(element, words) {
+  if (element.textContent === words.join('')) return;
+  element.replaceChildren(...words.map((word) => (word === ' ' ? word : make('span', {}, word))));
+}
+
+/** Releases before 0.3.0 report no usage. @param {string} label */
+function usageCell(label) {
+  const [used, total] = [make('span'), make('small')];
+  return {
+    element: make('td.amount', { 'data-label': label }, used, total),
+    show(usedBytes = 0, totalBytes = 0) {
+      setText(used, totalBytes === 0 ? '–' : size(usedBytes));
+      setText(total, totalBytes === 0 ? '' : `of ${size(totalBytes)}`);
     },
   };
 }

@@ -42,7 +42,8 @@ const FIGURES = [
     'Chosen slot',
     (frame) => [grouped(leading(frame).chosen), `revision ${grouped(leading(frame).revision)}`],
   ],
-  ['keys', 'Keys', (frame) => [grouped(leading(frame).keys), dataText(frame)]],
+  ['keys', 'Keys', (frame) => [grouped(leading(frame).keys), 'in all databases']],
+  ['data', 'Data', (frame) => [size(leading(frame).data.bytes), quotaText(frame)]],
   [
     'commands',
     'Commands',
@@ -86,11 +87,11 @@ function leading(/** @type {FeedMessage} */ { replicas, leader, here }) {
 }
 
 /** @param {FeedMessage} frame */
-function dataText(frame) {
-  const { data } = leading(frame);
-  if (data === undefined) return '';
-  if (data.quotaBytes === 0) return `${size(data.bytes)}, no quota`;
-  return `${size(data.bytes)} of ${size(data.quotaBytes)}`;
+function quotaText(frame) {
+  const { data, usage } = leading(frame);
+  const quota = data.quotaBytes === 0 ? 'no quota' : `quota: ${size(data.quotaBytes)}`;
+  const isExempt = usage !== undefined && !usage.budgetEnforced && usage.safeQuotaBytes > 0;
+  return isExempt ? `${quota}; safe: ${size(usage.safeQuotaBytes)}` : quota;
 }
 
 /** @param {string} ballot */

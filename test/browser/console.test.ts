@@ -262,7 +262,10 @@ suite('the console', { skip: withoutBrowser }, () => {
         `^${away} does not answer\\. The cluster still works, but does not tolerate the loss of another voter\\.$`,
       ),
     );
-    assert.match(await opened.text('#verdict .advice'), /^Restart it with the same disk/);
+    assert.match(
+      await opened.text('#verdict .advice'),
+      /^First find out whether and why it has ended: .*OOMKilled.* Otherwise start it again/,
+    );
     assert.match(await opened.text('#verdict .document'), /docs\/operations\.md#a-replica-is-down$/);
     assert.equal(await opened.attribute('.finding', 'data-level'), 'warning');
     const successor = addressOf(cluster, await cluster.leader());
@@ -282,9 +285,9 @@ suite('the console', { skip: withoutBrowser }, () => {
     assert.equal(await opened.attribute('.finding', 'data-level'), 'critical');
     assert.match(
       await opened.text('#verdict .advice'),
-      /^First look at the console of another replica .* Otherwise restart /,
+      /^First look at the console of another replica .* find out whether and why they have ended/,
     );
-    assert.match(await opened.text('#members tbody'), /a restart/);
+    assert.match(await opened.text('#members tbody'), /a diagnosis/);
     for (const scheme of ['light', 'dark'] as const) {
       await opened.look({ ...DESKTOP, scheme });
       assert.deepEqual(await page.evaluate(lowContrasts, RATIO_MIN), [], scheme);

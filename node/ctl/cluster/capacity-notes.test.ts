@@ -39,9 +39,11 @@ test('the notes say when the safe quota is not enforced, and omit a disk of unkn
   ]);
 });
 
+function refusing(cause: 'disk' | 'memory'): string[] {
+  return capacityNotes(['A', 'B'].map((id) => ({ id, writesRefused: { cause, message: `${id} refuses.` } })));
+}
+
 test('a refusal of the whole cluster is noted once, and a lack of memory for each replica', () => {
-  const refusing = (cause: 'disk' | 'memory') =>
-    capacityNotes(['A', 'B'].map((id) => ({ id, writesRefused: { cause, message: `${id} refuses.` } })));
   assert.match(refusing('disk').join('\n'), /^A refuses\. Enlarge the volume.*$/);
   assert.match(refusing('memory').join('\n'), /^A refuses\. B refuses\. .*raise its memory limit\.$/);
 });

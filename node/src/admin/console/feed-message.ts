@@ -20,7 +20,10 @@ export interface ShownEvent extends RecentEvent {
 }
 
 /** Without what the page does not show. */
-export type ShownStatus = Omit<ConsoleStatus, 'members' | 'removed' | 'recentEvents' | 'databases'>;
+export type ShownStatus = Omit<
+  ConsoleStatus,
+  'members' | 'removed' | 'recentEvents' | 'databases' | 'writesRefused'
+>;
 
 export type ShownReplica = Omit<ReplicaView, 'status'> & {
   readonly report: ShownStatus | undefined;
@@ -73,6 +76,7 @@ function shown({
   removed: _removed,
   recentEvents: _events,
   databases: _databases,
+  writesRefused: _refused,
   ...status
 }: ConsoleStatus): ShownStatus {
   return status;

@@ -154,18 +154,18 @@ const CASES: readonly (readonly [string, World, Finding['level'], string, string
     'shop-2 is 3,000 slots behind the leader.',
   ],
   [
-    "the leader's disk is full",
+    "the disk of an older release's leader is full",
     withAsked(answer(A, { data: { bytes: 10, quotaBytes: 0, diskFull: true } })),
     'critical',
     'disk-full',
-    'The disk of the leader, shop-0, is full. The cluster refuses writes that add data; reads and deletes still work.',
+    'Writes that add data are refused, because the disk of the leader, or of too many followers, is full.',
   ],
   [
-    'the quota is used up',
-    withAsked(answer(A, { data: { bytes: 100, quotaBytes: 100, diskFull: false } })),
+    'the quota is used up at the leader of an older release',
+    withAsked(answer(A, { data: { bytes: 101, quotaBytes: 100, diskFull: false } })),
     'critical',
     'quota-used-up',
-    'The data quota is used up (100 %). The cluster refuses writes that add data; reads and deletes still work.',
+    'Writes that add data are refused, because the data has reached its quota.',
   ],
   [
     'the quota is nearly used up by keys that cannot be evicted',

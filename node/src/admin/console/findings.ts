@@ -1,5 +1,6 @@
 /** The state of a cluster for people: what is wrong and what to do about it, the worst first. */
 import { haltAdvice, haltText } from '../../admin-api/halt.ts';
+import { quotaNearlyReached, refusedWrites, safeQuotaNearlyReached } from './capacity-findings.ts';
 import type { ClusterView, ReplicaView } from './cluster-view.ts';
 import { count, type Finding, type Level, namesOf, type Rule } from './finding.ts';
 import {
@@ -14,8 +15,6 @@ import { LAG_SLOTS_NOTABLE } from './waiting-reasons.ts';
 
 export type { Finding, Level };
 
-/** From here on there is little time left to act. */
-const QUOTA_SHARE_NOTABLE = 0.9;
 /** A disk that takes so long for a batch delays all writes. */
 const FSYNC_MS_NOTABLE = 250;
 /** A disk that is merely busy takes less. */
@@ -31,8 +30,9 @@ const RULES: readonly Rule[] = [
   lostQuorum,
   noLeader,
   blockedWrites,
-  diskFull,
-  quotaReached,
+  refusedWrites,
+  quotaNearlyReached,
+  safeQuotaNearlyReached,
   lostDisks,
   silentMembers,
   unreachableAdminPorts,
@@ -133,40 +133,6 @@ function haltedReplicas({ replicas }: ClusterView): Finding[] {
   ];
 }
 
-function diskFull({ leader }: ClusterView): Finding[] {
-  if (leader?.status?.data.diskFull !== true) return [];
-  return [
-    {
-      code: 'disk-full',
-      level: 'critical',
-      sentence: `The disk of the leader, ${leader.name}, is full. The cluster refuses writes that add data; reads and deletes still work.`,
-      advice: 'Delete keys or enlarge the volume. Writes then work again without a restart.',
-      document: 'limits.md',
-    },
-  ];
-}
-
-function quotaReached({ here, leader }: ClusterView): Finding[] {
-  const { bytes: allBytes, evictableBytes = 0, quotaBytes } = leader?.status?.data ?? here.data;
-  // A cache is meant to be full.
-  const bytes = allBytes - evictableBytes;
-  if (quotaBytes === 0 || bytes < quotaBytes * QUOTA_SHARE_NOTABLE) return [];
-  const isUsedUp = bytes >= quotaBytes;
-  const share = `${Math.floor((bytes / quotaBytes) * 100)} %`;
-  return [
-    {
-      code: isUsedUp ? 'quota-used-up' : 'quota-nearly-used-up',
-      level: isUsedUp ? 'critical' : 'warning',
-      sentence: isUsedUp
-        ? `The data quota is used up (${share}). The cluster refuses writes that add data; reads and deletes still work.`
-        : `${share} of the data quota is used.`,
-      advice:
-        'Delete keys, or restart the replicas with more memory, and raise maxmemory or --data-quota if one is set.',
-      document: 'memory.md',
-    },
-  ];
-}
-
 function lostDisks({ replicas }: ClusterView): Finding[] {
   return replicas
     .filter(({ state }) => state === 'lost')
@@ -176,8 +142,8 @@ function lostDisks({ replicas }: ClusterView): Finding[] {
       subject: id,
       sentence: isElsewhere ? `${name} is missing: ${why}.` : `The disk of ${name} is lost: ${why}.`,
       advice: isElsewhere
-        ? `If ${name} runs at another address, no data is lost. Otherwise replace it: add another replica (paxosctl member add …), wait until it has caught up, remove the lost one (paxosctl member remove ${id}) and promote the new one.`
-        : `On Kubernetes, the operator replaces it. Elsewhere: add the replica that answers there (paxosctl member add …), wait until it has caught up, remove the lost one (paxosctl member remove ${id}) and promote the new one.`,
+        ? `If ${name} runs at another address, no data is lost. Otherwise replace it: add another replica (paxosctl member add ID HOST:PEERPORT), wait until it has caught up, remove the lost one (paxosctl member remove ${id}) and promote the new one.`
+        : `On Kubernetes, the operator replaces it. Elsewhere: add the replica that answers there (paxosctl member add ID HOST:PEERPORT), wait until it has caught up, remove the lost one (paxosctl member remove ${id}) and promote the new one.`,
       document: 'operations.md#replacing-a-replica',
     }));
 }

@@ -56,3 +56,12 @@ test('without a leader there is no finding about a learner', () => {
   const codes = findingsOf(viewWith(status(B, changes), asked, LEADERLESS)).map(({ code }) => code);
   assert.deepEqual(codes, ['no-leader']);
 });
+
+test('the advice for a replica that does not answer asks why it ended before it suggests a start', () => {
+  const one = withAsked([C, SILENT]);
+  const both = withAsked([A, SILENT], [C, SILENT]);
+  for (const { here, asked } of [one, both]) {
+    const advice = findingsOf(viewWith(here, asked))[0]?.advice ?? '';
+    assert.match(advice, /why .* ended: .*kubectl describe pxc.*OOMKilled.*memory limit.* Otherwise start /);
+  }
+});

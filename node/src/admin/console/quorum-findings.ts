@@ -8,6 +8,16 @@ import { count, type Finding, namesOf } from './finding.ts';
 /** An election takes half of it, or less. */
 const ELECTION_MS_MAX = 5_000;
 
+/** A replica that the kernel has killed for its memory is killed again after every restart. */
+function silenceAdvice(silent: readonly ReplicaView[]): string {
+  const [subject, object, disk] =
+    silent.length === 1 ? ['it has', 'it', 'disk'] : ['they have', 'them', 'disks'];
+  return (
+    `find out whether and why ${subject} ended: on Kubernetes with kubectl get pxc and kubectl describe pxc, elsewhere in the logs of the replica and the kernel. ` +
+    `After an out-of-memory kill (OOMKilled), raise the memory limit: a restart alone does not help. Otherwise start ${object} again with the same ${disk}`
+  );
+}
+
 export function lostQuorum({ here, voters, votersAlive, quorum, replicas }: ClusterView): Finding[] {
   if (here.role === 'stranger' || votersAlive >= quorum || voters === 0) return [];
   const away = replicas.filter(({ voter, alive }) => voter && !alive);
@@ -17,7 +27,7 @@ export function lostQuorum({ here, voters, votersAlive, quorum, replicas }: Clus
       code: 'no-quorum',
       level: 'critical',
       sentence: `No quorum: this replica reaches ${votersAlive} of ${count(voters, 'voter')} (quorum: ${quorum}). It refuses writes and answers only stale reads.`,
-      advice: `First look at the console of another replica (${consoles}): if it shows a quorum, only this replica is cut off. Otherwise restart ${namesOf(away)} with the same disks; no data is lost in the meantime. Recover by force only if a majority is lost for good.`,
+      advice: `First look at the console of another replica (${consoles}): if it shows a quorum, only this replica is cut off. If ${namesOf(away)} ${away.length === 1 ? 'is' : 'are'} down, ${silenceAdvice(away)}; no data is lost in the meantime. Recover by force only if a majority is lost for good.`,
       document: 'operations.md#recovering-from-a-lost-quorum',
     },
   ];
@@ -87,7 +97,7 @@ function blockedReason({ voters, replicas }: ClusterView, leader: ReplicaView): 
     silent.length === 0
       ? 'The other voters answer, so their disks hang or the network drops large messages.'
       : silent.length === others.length
-        ? `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not answer: restart ${silent.length === 1 ? 'it' : 'them'}, or check for a disk that hangs.`
+        ? `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not answer. First ${silenceAdvice(silent)}.`
         : `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not answer, and the disks of the other voters hang.`;
   return `${cause} Check the disk and the fsync latency of each replica.`;
 }
@@ -106,7 +116,7 @@ export function silentMembers(view: ClusterView): Finding[] {
       code: 'replica-down',
       level: 'warning',
       sentence: `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not answer. ${rest}`,
-      advice: `Restart ${silent.length === 1 ? 'it with the same disk: it catches up' : 'them with the same disks: they catch up'}.`,
+      advice: `First ${silenceAdvice(silent)}: ${silent.length === 1 ? 'it catches' : 'they catch'} up.`,
       document: 'operations.md#a-replica-is-down',
     },
   ];

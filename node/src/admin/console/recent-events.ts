@@ -8,7 +8,7 @@ import type { ReplicaEvent } from '../../events/replica-events.ts';
 /** Each message to the page carries all of them. */
 const EVENTS_MAX = 40;
 /** A sentence may quote another program. */
-const CHARACTERS_MAX = 240;
+const CHARACTERS_MAX = 400;
 
 export interface RecentEvent {
   /** By this machine's clock, in milliseconds since 1970. */
@@ -66,8 +66,11 @@ function sentenceOf(event: ReplicaEvent): string | undefined {
   }
 }
 
+/** Cuts after a clause where possible, so that no part of a command is left that a reader might run. */
 function shortened(text: string): string {
-  return text.length <= CHARACTERS_MAX ? text : `${text.slice(0, CHARACTERS_MAX - 1)}…`;
+  if (text.length <= CHARACTERS_MAX) return text;
+  const kept = text.slice(0, CHARACTERS_MAX - 1);
+  return `${/^.{100,}[.;:] /s.exec(kept)?.[0] ?? kept}…`;
 }
 
 function sizeText(bytes: number): string {

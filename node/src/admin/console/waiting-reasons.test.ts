@@ -29,7 +29,7 @@ const CASES: readonly (readonly [string, Facts, readonly string[]])[] = [
   [
     'does not answer',
     facts({ state: 'silent', alive: false, why: 'no process listens at its address', status: undefined }),
-    ['a restart: no process listens at its address'],
+    ['a diagnosis: no process listens at its address'],
   ],
   [
     'is linked and does not answer',

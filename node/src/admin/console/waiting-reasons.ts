@@ -15,7 +15,7 @@ export function waitsFor({
 }: Omit<ReplicaView, 'waitsFor'>): string[] {
   if (state === 'lost') return [`a replacement: ${why}`];
   if (state === 'refuses') return ['the cluster secret that this replica knows'];
-  if (status === undefined) return [alive ? `its admin port: ${why}` : `a restart: ${why}`];
+  if (status === undefined) return [alive ? `its admin port: ${why}` : `a diagnosis: ${why}`];
   const waits: string[] = [];
   if (status.role === 'candidate') waits.push('the votes of a quorum');
   else if (status.role === 'stranger') waits.push('a cluster to join');

@@ -1,4 +1,5 @@
 /** A cluster of three as a console may see it, and ways to break it. */
+import type { Usage } from '../../admin-api/capacity.ts';
 import type { MemberStatus } from '../../admin-api/replica-status.ts';
 import { type Asked, type ClusterView, viewOf } from '../console/cluster-view.ts';
 import type { OutageDurations } from '../console/outage-timers.ts';
@@ -21,6 +22,20 @@ export function member(id: string, changes: Partial<MemberStatus> = {}): MemberS
 }
 
 export const MEMBERS = [member(A), member(B), member(C)];
+
+const MIB = 1024 * 1024;
+
+/** Releases before 0.3.0 do not report it. */
+export const USAGE: Usage = {
+  dataBytes: 10,
+  safeQuotaBytes: 229 * MIB,
+  configuredQuotaBytes: 0,
+  budgetEnforced: true,
+  memoryBytes: 128 * MIB,
+  memoryLimitBytes: 512 * MIB,
+  diskUsedBytes: 1024 * MIB,
+  diskTotalBytes: 10_240 * MIB,
+};
 
 /** Of a healthy replica; A leads. */
 export function status(id: string, changes: Partial<ConsoleStatus> = {}): ConsoleStatus {
