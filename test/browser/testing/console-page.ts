@@ -20,7 +20,7 @@ export async function openConsole(browser: Browser, cluster: RealCluster, index:
 export async function sentence(opened: OpenPage, pattern: RegExp): Promise<void> {
   let latest = '';
   await eventually(
-    () => `the sentence is ${String(pattern)}: it is "${latest}"`,
+    () => `the sentence is ${String(pattern)}: it is "${latest}" (${opened.complaints.join('; ')})`,
     async () => {
       latest = await opened.text('#verdict .sentence');
       return pattern.test(latest) ? true : undefined;
