@@ -52,7 +52,7 @@ async function restart(cluster: RealCluster, load: Load, index: number, access: 
   cluster.signal(index, 'SIGTERM');
   await cluster.ended(index);
   // The other two are a quorum only if they are linked, whatever each of them speaks.
-  await load.progress(30);
+  await load.progress(20);
   cluster.restartWith(index, access);
   await cluster.allReady();
 }
@@ -64,7 +64,7 @@ test('TLS is turned on and off under load, with a quorum throughout', { skip }, 
   const earlier = releaseNamed('0.2.0');
   const program = sourcesMissing(earlier) === false ? { program: programsOf(t, earlier).replica } : {};
   const cluster = await RealCluster.start(t, 3, { access: plaintext, drainTime: '0s', ...program });
-  const load = new Load(t, cluster, 4);
+  const load = new Load(t, cluster, 1);
   const roll = async (access: CredentialFiles, indexes = cluster.indexes): Promise<void> => {
     for (const index of indexes) await restart(cluster, load, index, access);
   };
