@@ -571,7 +571,7 @@ function logStart(own: string, cutBytes: number): void {
   notice('started', `starting PaxosKV ${PAXOSKV_VERSION} as replica ${own}${limited}`);
   if (access.tls !== undefined) notice('tls', `using TLS: ${access.tls.text}`);
   if (access.tls?.plaintext !== undefined)
-    notice('tls', plaintextWarning(options.access.tls?.clientAuthority !== undefined));
+    notice('plaintext-allowed', plaintextWarning(options.access.tls?.clientAuthority !== undefined));
   if (options.tracesNotice !== undefined) notice('traces-variable-refused', options.tracesNotice);
   if (cutBytes > 0) {
     const text = `removed ${cutBytes} incomplete bytes from the end of the log, which were never synced`;

@@ -43,6 +43,7 @@ export const CONNECTION_OPTIONS: readonly OptionSpec[] = [
   { name: 'tls-ca-file', value: 'FILE', help: 'CA of the replicas' },
   { name: 'tls-cert-file', value: 'FILE', help: 'client certificate' },
   { name: 'tls-key-file', value: 'FILE', help: 'private key of the client certificate' },
+  { name: 'tls-allow-plaintext', help: 'use plaintext for replicas without TLS' },
 ].map((option) => {
   const variable = CONNECTION_VARIABLES[option.name];
   return variable === undefined ? option : { ...option, help: `${option.help} [$${variable}]` };

@@ -52,6 +52,7 @@ export type NoticeName =
   | 'peer-port-failed'
   | 'peer-reached'
   | 'peer-unreachable'
+  | 'plaintext-allowed'
   | 'quarantine-ended'
   | 'quarantined'
   | 'read-failed'

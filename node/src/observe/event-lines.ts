@@ -46,6 +46,7 @@ export const LINE_LEVELS = {
   'read-failed': 'error',
   'request-refused': 'info',
   'script-budget-too-large': 'warn',
+  'plaintext-allowed': 'warn',
   'safe-quota-not-enforced': 'warn',
   'data-quota-overridden': 'warn',
   'memory-low': 'warn',
