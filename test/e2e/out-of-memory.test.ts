@@ -30,7 +30,8 @@ async function fillUntilRefused(
 ): Promise<number> {
   const { values, errors } = await filler.fill(kind, 512);
   assert.ok(errors.length > 0 && errors.every((error) => error.startsWith('-OOM ')), errors.join(''));
-  assert.ok(values * 4_000 > 200 * 1024 * 1024, `only ${values} values fit`);
+  // The quota of 229 MiB also counts keys, and the unused space in the pages of a collection.
+  assert.ok(values * 4_000 > 160 * 1024 * 1024, `only ${values} values fit`);
   await cluster.names('QuotaReached');
   world.log(await world.namespace.must('get', 'pxc', '-o', 'wide'));
   await cluster.healthy(REPORTED_MS);

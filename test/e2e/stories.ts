@@ -6,6 +6,7 @@ export interface Story {
 }
 
 export const STORIES: readonly Story[] = [
+  { name: 'readme', labels: [] },
   { name: 'install', labels: ['smoke'] },
   { name: 'leader-killed', labels: ['smoke'] },
   { name: 'volume-lost', labels: ['smoke'] },
@@ -23,6 +24,7 @@ export const STORIES: readonly Story[] = [
   { name: 'console', labels: [] },
   { name: 'restored', labels: [] },
   { name: 'backups', labels: [] },
+  { name: 'backup-mistakes', labels: [] },
   { name: 'deleted', labels: [] },
   { name: 'drained', labels: [] },
   { name: 'customized', labels: [] },
