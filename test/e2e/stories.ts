@@ -6,7 +6,8 @@ export interface Story {
 }
 
 export const STORIES: readonly Story[] = [
-  { name: 'readme', labels: [] },
+  // First, since it must wait until the clusters of other stories are gone.
+  { name: 'readme', labels: ['smoke'] },
   { name: 'install', labels: ['smoke'] },
   { name: 'leader-killed', labels: ['smoke'] },
   { name: 'volume-lost', labels: ['smoke'] },

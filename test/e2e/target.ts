@@ -9,6 +9,7 @@ import {
   NODE_IMAGE,
   OPERATOR_IMAGE,
   OTHER_NODE_IMAGE,
+  RELEASE_IMAGES,
 } from './images.ts';
 
 const KIND_CLUSTER = 'paxoskv-e2e';
@@ -43,7 +44,7 @@ export function findTarget(): Target | { readonly missing: string } {
 }
 
 function kindCluster(): Target | { readonly missing: string } {
-  const needed = [NODE_IMAGE, OTHER_NODE_IMAGE, OPERATOR_IMAGE];
+  const needed = [NODE_IMAGE, OTHER_NODE_IMAGE, OPERATOR_IMAGE, ...RELEASE_IMAGES];
   const unbuilt = needed.filter((image) => !isBuilt(image));
   if (unbuilt.length > 0) {
     return { missing: `Docker has no ${unbuilt.join(', ')}: build them as the README of test/e2e says.` };
