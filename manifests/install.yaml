@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: da29c939f93d3093a481c5888898de776b2f2b4784d0a154f5ce1f1b56fcf05a
+# sha256 of the chart's files: ffee1de74719b1bb131156e2e0df9637803004f2a430606df311501368fef6d6
 ---
 apiVersion: v1
 kind: Namespace
@@ -1652,7 +1652,7 @@ spec:
                         - host
                       properties:
                         host:
-                          description: A DNS name or an IP address. It enters the certificate from cert-manager.
+                          description: A DNS name or an IP address. It enters the certificate that the operator or cert-manager issues.
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
@@ -1783,7 +1783,7 @@ spec:
                         - host
                       properties:
                         host:
-                          description: A DNS name or an IP address. It enters the certificate from cert-manager.
+                          description: A DNS name or an IP address. It enters the certificate that the operator or cert-manager issues.
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
@@ -1912,7 +1912,7 @@ spec:
                         - host
                       properties:
                         host:
-                          description: A DNS name or an IP address. It enters the certificate from cert-manager.
+                          description: A DNS name or an IP address. It enters the certificate that the operator or cert-manager issues.
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
@@ -2391,9 +2391,12 @@ spec:
                           - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                             message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
                 tls:
-                  description: Makes all ports accept only TLS. An existing cluster cannot add or remove it.
+                  description: Makes all ports use TLS. To add it to an existing cluster or remove it, set allowPlaintext first.
                   type: object
                   properties:
+                    managed:
+                      description: Whether the operator issues and renews the certificate, with an authority of its own. Clients find ca.crt in the binding Secret.
+                      type: boolean
                     secretName:
                       description: A Secret in the same namespace with tls.crt, tls.key and ca.crt. The certificate must name *.<name>-peers.<namespace>.svc and the Services, for servers and clients.
                       type: string
@@ -2435,6 +2438,9 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                                   message: must be an API group such as cert-manager.io
                               default: cert-manager.io
+                    allowPlaintext:
+                      description: Whether all ports also accept connections without TLS, so that clients can move to it one by one. It needs release 0.3.0.
+                      type: boolean
                     clientAuthoritySecretName:
                       description: A Secret with ca.crt. Clients must present a certificate from this authority. By default, they present none.
                       type: string
@@ -2443,8 +2449,11 @@ spec:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
                   x-kubernetes-validations:
-                    - rule: has(self.secretName) != has(self.certManager)
-                      message: must have either secretName or certManager
+                    - rule: '[has(self.secretName), has(self.certManager), (has(self.managed) && self.managed)].exists_one(given, given)'
+                      message: 'must have either secretName or certManager or managed: true'
+                    - rule: (has(self.managed) && self.managed) == (has(oldSelf.managed) && oldSelf.managed)
+                      message: 'must not change while TLS is on, since pods with different authorities cannot connect to each other: set tls.allowPlaintext, remove tls, wait until status.tls is gone, and add tls again'
+                      fieldPath: .managed
                 inheritedMetadata:
                   description: Labels and annotations for all objects of the cluster, including pods and volume claims. A change restarts the pods one at a time.
                   type: object
@@ -3521,11 +3530,17 @@ spec:
                 - rule: self.auth.enabled || !has(self.users) || size(self.users) == 0
                   message: 'must be empty while auth is not enabled, since everybody may do everything then: set auth.enabled to true'
                   fieldPath: .users
+                - rule: '!has(self.tls) || !(has(self.tls.allowPlaintext) && self.tls.allowPlaintext) || !self.image.matches(''node:0[.][12][.]0(@|$)'')'
+                  message: 'must not be true with an image of release 0.1.0 or 0.2.0, whose replicas cannot accept both TLS and plaintext: upgrade spec.image first'
+                  fieldPath: .tls.allowPlaintext
                 - rule: '!has(self.bootstrap) || has(oldSelf.bootstrap)'
                   message: 'must not be added, since a restore never replaces the data of a cluster: create a new PaxosCluster with it'
                   fieldPath: .bootstrap
-                - rule: has(self.tls) == has(oldSelf.tls)
-                  message: 'must not be added or removed, since replicas with and without TLS cannot connect to each other: restore a backup into a new PaxosCluster'
+                - rule: has(oldSelf.tls) || !has(self.tls) || (has(self.tls.allowPlaintext) && self.tls.allowPlaintext)
+                  message: 'must be added with allowPlaintext: true, since clients without TLS would be locked out: remove allowPlaintext when all of them use TLS'
+                  fieldPath: .tls
+                - rule: has(self.tls) || !has(oldSelf.tls) || (has(oldSelf.tls.allowPlaintext) && oldSelf.tls.allowPlaintext)
+                  message: 'must have allowPlaintext: true before it is removed, since clients with TLS would be locked out: set that first, and move the clients to plaintext'
                   fieldPath: .tls
               default:
                 replicas: 3
@@ -3924,6 +3939,38 @@ spec:
                         description: Why it is not ready.
                         type: string
                         maxLength: 1024
+                tls:
+                  description: The state of TLS. It is absent if neither the spec nor a pod has TLS.
+                  type: object
+                  required:
+                    - enabled
+                    - plaintextAllowed
+                    - secretName
+                  properties:
+                    enabled:
+                      description: Whether all pods accept TLS.
+                      type: boolean
+                    plaintextAllowed:
+                      description: Whether any pod accepts connections without TLS.
+                      type: boolean
+                    secretName:
+                      description: The Secret with the certificate and ca.crt.
+                      type: string
+                      maxLength: 253
+                    certificateExpiresAt:
+                      description: When the certificate in this Secret expires.
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    authority:
+                      description: The id of the authority, with tls.managed.
+                      type: string
+                      maxLength: 64
+                    authorityExpiresAt:
+                      description: When the certificate of this authority expires.
+                      type: string
+                      format: date-time
+                      maxLength: 40
                 backup:
                   description: The archive, as the archiver last reported it.
                   type: object

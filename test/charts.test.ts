@@ -223,6 +223,7 @@ describe('the charts, made by Helm', { skip: helmMissing() ?? false }, () => {
     assert.match(podOf({ auth: { secretName: 'given' } }), /"secretKeyRef":{"name":"given"/);
     assert.doesNotMatch(podOf({ auth: { enabled: false } }), /secretKeyRef|"volumes"/);
     assert.match(podOf({ tls: { secretName: 'bought' } }), /"secretName":"bought"/);
+    assert.match(podOf({ tls: { managed: true } }), /"secretName":"here-tls-server"/);
     const certManager = { issuerRef: { name: 'house' } };
     assert.match(podOf({ tls: { certManager } }), /"secretName":"here-tls"/);
   });

@@ -104,7 +104,7 @@ auth:
   secretName: null
 # -- Users with their own passwords and permissions. A user that leaves this list is deleted, with its generated Secret.
 users: null
-# -- Makes all ports accept only TLS. An existing cluster cannot add or remove it. With secretName, certManager, clientAuthoritySecretName.
+# -- Makes all ports use TLS. To add it to an existing cluster or remove it, set allowPlaintext first. With managed, secretName, certManager, allowPlaintext, clientAuthoritySecretName.
 tls: null
 # -- Labels and annotations for all objects of the cluster, including pods and volume claims. A change restarts the pods one at a time. With labels, annotations.
 inheritedMetadata: null

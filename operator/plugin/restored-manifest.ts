@@ -55,7 +55,7 @@ export function restoredManifest(request: RestoreRequest, nowMs: number): object
 }
 
 function tlsOf({ name, origin, tlsSecret }: RestoreRequest): object {
-  const { certManager: _, ...tls } = origin?.spec?.tls ?? {};
+  const { certManager: _, managed: __, ...tls } = origin?.spec?.tls ?? {};
   if (tlsSecret !== undefined) return { tls: { ...tls, secretName: tlsSecret } };
   if (tls.secretName === undefined || origin?.metadata.name === name) return {};
   throw refused(

@@ -4,7 +4,7 @@
 import type { SecureContextOptions } from 'node:tls';
 import { refused } from '../../node/src/cli/failure.ts';
 import { firstSecret } from '../src/desired/cluster-secret.ts';
-import { tlsSecretName } from '../src/desired/names.ts';
+import { trustedSecretName } from '../src/desired/tls-settings.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import type { Kubectl } from './kubectl.ts';
 
@@ -27,12 +27,11 @@ export async function readPassword(kubectl: Kubectl, name: string, key: string):
   return password;
 }
 
-/** Undefined for a cluster without TLS. */
+/** Undefined unless all pods accept TLS. */
 export async function readTls(
   kubectl: Kubectl,
-  { metadata, spec }: PaxosCluster,
+  cluster: PaxosCluster,
 ): Promise<SecureContextOptions | undefined> {
-  if (spec.tls === undefined) return undefined;
-  const secret = await readSecret(kubectl, spec.tls.secretName ?? tlsSecretName(metadata.name));
-  return { ca: secret.get('ca.crt') };
+  const name = trustedSecretName(cluster);
+  return name === undefined ? undefined : { ca: (await readSecret(kubectl, name)).get('ca.crt') };
 }

@@ -25,8 +25,12 @@ export class RespConnection {
     return new RespConnection(socket);
   }
 
-  static async openSecurely(port: number, tls: ConnectionOptions): Promise<RespConnection> {
-    const socket = connectSecurely({ ...tls, port, host: '127.0.0.1' }).setNoDelay(true);
+  static async openSecurely(
+    port: number,
+    tls: ConnectionOptions,
+    host = '127.0.0.1',
+  ): Promise<RespConnection> {
+    const socket = connectSecurely({ ...tls, port, host }).setNoDelay(true);
     await once(socket, 'secureConnect');
     return new RespConnection(socket);
   }

@@ -44,6 +44,6 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- /* The Secret with the certificates; empty without TLS. */}}
 {{- define "paxoskv-cluster.tlsSecretName" -}}
 {{- with .Values.tls }}
-{{- default (printf "%s-tls" (include "paxoskv-cluster.name" $)) .secretName }}
+{{- default (printf "%s-%s" (include "paxoskv-cluster.name" $) (ternary "tls-server" "tls" (default false .managed))) .secretName }}
 {{- end }}
 {{- end }}

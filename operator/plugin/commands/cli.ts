@@ -77,7 +77,7 @@ async function* commandsOf(operands: readonly string[]): AsyncGenerator<Words> {
 
 async function tlsOf({ kubectl, name, line }: Invocation, cluster: PaxosCluster): Promise<Route['tls']> {
   const tls = await readTls(kubectl, cluster);
-  if (cluster.spec.tls?.clientAuthoritySecretName === undefined) return tls;
+  if (tls === undefined || cluster.spec.tls?.clientAuthoritySecretName === undefined) return tls;
   const [cert, key] = [line.text('tls-cert-file'), line.text('tls-key-file')];
   if (cert === undefined || key === undefined)
     throw new CommandFailure(

@@ -1,4 +1,4 @@
-/** Values that this process remembers about each cluster. A new cluster of the same name starts without any. */
+/** What this process remembers about each cluster. A new cluster of the same name starts afresh. */
 import { keyOf, type ObjectName } from '../kube/kube-object.ts';
 import type { PaxosClusterMetadata } from '../resource/paxos-cluster.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Random values that the operator generates and stores in Secrets. If such a Secret is deleted while its value
- * is in use, the operator restores it or reports the loss, because a new value would lock everybody out.
+ * Random values that the operator generates and stores in Secrets. If such a Secret is deleted while its
+ * value is in use, the operator restores it or reports the loss, because a new one would lock everybody out.
  */
 import { CLUSTER_LABEL } from '../desired/labels.ts';
 import type { OwnedObject } from '../desired/owned-object.ts';

@@ -10,6 +10,7 @@ import { podHost } from '../desired/names.ts';
 import { IMAGE_USER } from '../desired/pod-user.ts';
 import { PORTS } from '../desired/ports.ts';
 import { statefulSet as desiredStatefulSet } from '../desired/stateful-set.ts';
+import { NO_TLS } from '../desired/tls-settings.ts';
 import type { OperatorPods, ServedKinds, DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
 import { PERSISTENT_VOLUME_CLAIM, POD, STATEFUL_SET } from '../kube/builtin-kinds.ts';
@@ -38,6 +39,7 @@ import {
 import { dropMisroutedReports } from './drop-misrouted-reports.ts';
 import { isFollowerKnown } from './follower-labels.ts';
 import { LiveArchive } from './live-archive.ts';
+import { authorityFor } from './live-tls.ts';
 import { applySettings } from './managed-settings.ts';
 import { applyUsers } from './managed-users.ts';
 import { readMemorySettings, withTemplateMemory } from './memory-settings.ts';
@@ -156,6 +158,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       reports,
       orders: readOrders(objects.orders),
       missingSecrets: credentials.missing,
+      tls: credentials.tls,
       missingMonitoring: missingMonitor(cluster, this.#dependencies.optionalKinds.served),
       documentation: this.#dependencies.documentation,
       transferFailures: this.#transferFailures,
@@ -229,14 +232,14 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
   ): ReplicaEndpoint | undefined {
     const pod = pods.find(({ metadata }) => metadata.name === podName);
     const address = pod === undefined ? undefined : podAddress(pod);
-    if (address === undefined) return undefined;
+    if (pod === undefined || address === undefined) return undefined;
     const secret = firstSecret(credentials.clusterSecret ?? '');
     return {
       address,
       port: PORTS.admin,
       host: this.#hostOf(podName),
       secret,
-      authority: credentials.authority,
+      authority: authorityFor(pod, credentials.tls),
     };
   }
 
@@ -505,6 +508,7 @@ type Decided = Pick<
   | 'clusterSecret'
   | 'password'
   | 'binding'
+  | 'tls'
   | 'userPasswords'
   | 'podUser'
 >;
@@ -518,6 +522,7 @@ const NOTHING_DECIDED: Decided = {
   orders: {},
   clusterSecret: undefined,
   password: undefined,
+  tls: NO_TLS,
   userPasswords: new Map(),
   podUser: IMAGE_USER,
 };

@@ -1,13 +1,15 @@
 /** Reads what the pods of a cluster were started with, which can differ from the current spec. */
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 
+export type Workload = Pick<ClusterObjects, 'statefulSet' | 'pods'>;
+
 export interface PodSpec {
   readonly containers?: readonly { readonly name: string; readonly args?: readonly string[] }[];
   readonly volumes?: readonly { readonly name: string; readonly secret?: { readonly secretName?: string } }[];
 }
 
 /** The specs of the pods, and that of the template from which further pods are created. */
-export function podSpecs({ statefulSet, pods }: Pick<ClusterObjects, 'statefulSet' | 'pods'>): PodSpec[] {
+export function podSpecs({ statefulSet, pods }: Workload): PodSpec[] {
   return [...(statefulSet === undefined ? [] : [templateSpec(statefulSet)]), ...pods.map(podSpec)];
 }
 
@@ -15,7 +17,7 @@ export function podSpec(pod: LooseObject): PodSpec {
   return pod['spec'] ?? {};
 }
 
-export function templateSpec(statefulSet: LooseObject): PodSpec {
+function templateSpec(statefulSet: LooseObject): PodSpec {
   return (statefulSet['spec'] as { template?: { spec?: PodSpec } } | undefined)?.template?.spec ?? {};
 }
 

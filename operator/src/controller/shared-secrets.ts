@@ -10,7 +10,6 @@ import {
   ownAuthSecretName,
   ownUserSecretName,
   serviceBindingName,
-  tlsSecretName,
 } from '../desired/names.ts';
 import { userSecret } from '../desired/user-secrets.ts';
 import type { DesiredStateInput, UserPassword } from '../desired/desired-state-input.ts';
@@ -20,10 +19,12 @@ import type { ObjectName } from '../kube/kube-object.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { ArchiveLocation } from '../resource/spec/archive-location.ts';
 import { boundPassword } from './bound-password.ts';
-import type { CachedObjects, ClusterObjects } from './cluster-objects.ts';
+import type { CachedObjects } from './cluster-objects.ts';
 import { GeneratedSecrets, type SecretTools, type StoredValue } from './generated-secrets.ts';
+import { LiveTls, type ObservedTls } from './live-tls.ts';
+import { ManagedCertificates } from './managed-certificates.ts';
 import { NamedSecrets } from './named-secrets.ts';
-import { podSpecs, secretVolumes } from './pod-specs.ts';
+import { podSpecs, secretVolumes, type Workload } from './pod-specs.ts';
 import { lackingText } from './secret-data.ts';
 
 const SECRET_BYTES = 32;
@@ -32,59 +33,56 @@ export interface ClusterCredentials extends Pick<
   DesiredStateInput,
   'clusterSecret' | 'password' | 'binding' | 'userPasswords'
 > {
-  /** The authority of the replicas' certificates, in PEM; undefined without TLS. */
-  readonly authority: string | undefined;
+  readonly tls: ObservedTls;
   /** A message for each missing or incomplete Secret. */
   readonly missing: readonly string[];
 }
 
-type Workload = Pick<ClusterObjects, 'statefulSet' | 'pods'>;
+type Served = PaxosCluster & Pick<DesiredStateInput, 'tls'>;
 
 export class SharedSecrets {
   readonly #cached: CachedObjects;
   readonly #named: NamedSecrets;
   readonly #generated: GeneratedSecrets;
+  readonly #certificates: ManagedCertificates;
 
   constructor(api: KubeApi, cached: CachedObjects, recordEvent: SecretTools['recordEvent']) {
     this.#cached = cached;
     this.#named = new NamedSecrets(api);
-    this.#generated = new GeneratedSecrets({ api, cached, named: this.#named, recordEvent });
+    const tools = { api, cached, named: this.#named, recordEvent };
+    this.#generated = new GeneratedSecrets(tools);
+    this.#certificates = new ManagedCertificates(tools);
   }
 
   /** To be called when the cluster is gone. */
   forget(cluster: ObjectName): void {
     this.#generated.forget(cluster);
+    this.#certificates.forget(cluster);
   }
 
-  async credentialsOf(cluster: PaxosCluster, workload: Workload): Promise<ClusterCredentials> {
+  async credentialsOf(
+    cluster: PaxosCluster,
+    workload: Workload,
+    nowMs = Date.now(),
+  ): Promise<ClusterCredentials> {
     const { namespace, name } = cluster.metadata;
-    const { auth, tls, sentinel, users = [] } = cluster.spec;
+    const { auth, sentinel, users = [] } = cluster.spec;
+    const tools = { named: this.#named, certificates: this.#certificates };
+    const tls = await new LiveTls(tools, cluster, workload, nowMs).observe();
+    const served = { ...cluster, tls };
     const shared = await this.#clusterSecret(cluster, workload);
-    const passwords = await this.#passwords(cluster, workload);
+    const passwords = await this.#passwords(served, workload);
     const ofSentinel = await this.#namedPassword(namespace, sentinel?.secretName);
-    const lacking = [shared.lacking, passwords.lacking, ofSentinel.lacking];
-    let authority: string | undefined;
-    if (tls !== undefined) {
-      const secretName = tls.secretName ?? tlsSecretName(name);
-      const data = await this.#named.read(namespace, secretName);
-      lacking.push(lackingText(secretName, ['tls.crt', 'tls.key', 'ca.crt'], data));
-      authority = data?.['ca.crt'] ?? '';
-      const clients = tls.clientAuthoritySecretName;
-      if (clients !== undefined)
-        lacking.push(lackingText(clients, ['ca.crt'], await this.#named.read(namespace, clients)));
-    }
+    const lacking = [shared.lacking, passwords.lacking, ofSentinel.lacking, ...tls.missing];
     const missing = lacking.filter((message) => message !== undefined);
     const bound = this.#cached.find(SECRET, { namespace, name: serviceBindingName(name) });
-    const binding =
-      missing.length > 0
-        ? undefined
-        : { ...boundPassword(passwords.value ?? '', bound, Date.now()), authority };
+    const binding = missing.length > 0 ? undefined : boundPassword(passwords.value ?? '', bound, nowMs);
     // The pods do not need these, so a missing one holds nothing up.
     const userPasswords = new Map<string, UserPassword>();
     for (const user of users)
-      userPasswords.set(user.name, await this.#userPassword(cluster, user.name, user.secretName));
+      userPasswords.set(user.name, await this.#userPassword(served, user.name, user.secretName));
     const password = auth.secretName === undefined ? passwords.value : undefined;
-    return { clusterSecret: shared.value, password, binding, userPasswords, authority, missing };
+    return { clusterSecret: shared.value, password, binding, userPasswords, tls, missing };
   }
 
   /** Only the operator sends this token, so a new one locks nobody out. */
@@ -123,7 +121,7 @@ export class SharedSecrets {
   }
 
   /** The passwords of the default user, one per line. */
-  async #passwords(cluster: PaxosCluster, workload: Workload): Promise<StoredValue> {
+  async #passwords(cluster: Served, workload: Workload): Promise<StoredValue> {
     const { metadata, spec } = cluster;
     if (!spec.auth.enabled || spec.auth.secretName !== undefined)
       return await this.#namedPassword(metadata.namespace, spec.auth.secretName);
@@ -148,11 +146,7 @@ export class SharedSecrets {
   }
 
   /** Deleting the generated Secret of a user is the documented way to ask for a new password. */
-  async #userPassword(
-    cluster: PaxosCluster,
-    user: string,
-    secretName: string | undefined,
-  ): Promise<UserPassword> {
+  async #userPassword(cluster: Served, user: string, secretName: string | undefined): Promise<UserPassword> {
     const { namespace, name } = cluster.metadata;
     const { value, lacking = '' } =
       secretName === undefined

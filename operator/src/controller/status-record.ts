@@ -46,6 +46,7 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
     ...(reason === undefined ? {} : { summary: { reason, message } }),
     ...(status.settings === undefined ? {} : { settings: status.settings }),
     ...(status.users === undefined ? {} : { users: status.users }),
+    ...(status.tls === undefined ? {} : { tls: status.tls }),
     ...(status.backup === undefined ? {} : { backup: status.backup }),
     ...(status.restore === undefined ? {} : { restore: status.restore }),
     conditions: (status.conditions ?? []).map((condition) => ({
@@ -133,6 +134,7 @@ export function writtenStatus(
     })),
     settings: status.settings,
     users: status.users,
+    tls: status.tls,
     backup: status.backup,
     restore: status.restore,
     binding: isHeldUp || isBoundToAuth ? last?.binding : { name: serviceBindingName(metadata.name) },

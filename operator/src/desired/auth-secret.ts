@@ -27,7 +27,7 @@ export function authSecret(input: DesiredStateInput): OwnedObject | undefined {
 }
 
 export function bindingSecret(
-  input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
+  input: Pick<DesiredStateInput, 'metadata' | 'spec' | 'tls'>,
   name: string,
   username: string,
   password: string,
@@ -45,23 +45,31 @@ interface Login {
 type Entries = Readonly<Record<string, string | undefined>>;
 
 export function connectionEntries(
-  { metadata, spec }: Pick<DesiredStateInput, 'metadata' | 'spec'>,
+  { metadata, tls }: Pick<DesiredStateInput, 'metadata' | 'tls'>,
   login: Login | undefined,
 ): Entries {
   const host = serviceHost(metadata.name, metadata.namespace);
-  const uri = redisUri(spec, login, host, PORTS.redis);
-  return { type: 'redis', provider: 'paxoskv', host, port: String(PORTS.redis), ...login, uri };
+  const uri = redisUri(tls, login, host, PORTS.redis);
+  return {
+    type: 'redis',
+    provider: 'paxoskv',
+    host,
+    port: String(PORTS.redis),
+    ...login,
+    uri,
+    'ca.crt': tls.authority,
+  };
 }
 
 export function redisUri(
-  { tls }: DesiredStateInput['spec'],
+  tls: DesiredStateInput['tls'],
   login: Login | undefined,
   host: string,
   port: number,
 ): string {
   const user =
     login === undefined ? '' : `${login.username}:${encodeURIComponent(secretsIn(login.password)[0] ?? '')}@`;
-  return `${tls === undefined ? 'redis' : 'rediss'}://${user}${hostAndPort(host, port)}`;
+  return `${tls.clients === undefined ? 'redis' : 'rediss'}://${user}${hostAndPort(host, port)}`;
 }
 
 export function secretOf(metadata: OwnedMetadata, entries: Entries): OwnedObject {

@@ -5,12 +5,13 @@ import { certificate } from './certificate.ts';
 import { clientService } from './client-service.ts';
 import { CLUSTER_SECRET_KEY, clusterSecret } from './cluster-secret.ts';
 import { leaderService } from './leader-service.ts';
+import { managedTlsSecret } from './managed-tls-secrets.ts';
 import { monitor } from './monitor.ts';
 import {
   ownAuthSecretName,
   ownUserSecretName,
   readServiceName,
-  tlsSecretName,
+  certManagerSecretName,
   userSecretName,
 } from './names.ts';
 import { networkPolicy } from './network-policy.ts';
@@ -35,6 +36,7 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
       : withoutGenerated(clusterSecret(input, input.clusterSecret), CLUSTER_SECRET_KEY),
     withoutGenerated(authSecret(input), PASSWORD_KEY),
     certificate(input),
+    ...input.tls.managedSecrets.map((name) => managedTlsSecret(input, name)),
     orders(input),
     // Network access, and how pods and clients find each other.
     networkPolicy(input),
@@ -78,6 +80,10 @@ export interface ObjectReference {
 export function surplusObjects(input: DesiredStateInput): ObjectReference[] {
   const { name } = input.metadata;
   const { served } = input;
+  // cert-manager may delete the Secret together with the Certificate.
+  const isCertificateMounted =
+    input.tls.pods?.secretName === certManagerSecretName(name) &&
+    input.spec.tls?.secretName !== certManagerSecretName(name);
   const ownPassword = ownAuthSecretName(name);
   const optional: ObjectReference[] = [
     // A spec can name the Secret that the operator generated for an earlier one. It is the user's then.
@@ -87,8 +93,8 @@ export function surplusObjects(input: DesiredStateInput): ObjectReference[] {
     { apiVersion: 'v1', kind: 'Service', name: readServiceName(name) },
     { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', name },
     { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', name },
-    ...(served.certificate
-      ? [{ apiVersion: 'cert-manager.io/v1', kind: 'Certificate', name: tlsSecretName(name) }]
+    ...(served.certificate && !isCertificateMounted
+      ? [{ apiVersion: 'cert-manager.io/v1', kind: 'Certificate', name: certManagerSecretName(name) }]
       : []),
     ...(served.serviceMonitor
       ? [{ apiVersion: 'monitoring.coreos.com/v1', kind: 'ServiceMonitor', name }]

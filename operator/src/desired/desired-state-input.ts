@@ -2,6 +2,7 @@
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { PodUser } from './pod-user.ts';
+import type { ClusterTls } from './tls-settings.ts';
 
 export interface DesiredStateInput {
   readonly metadata: Pick<PaxosCluster['metadata'], 'name' | 'namespace' | 'uid'>;
@@ -23,6 +24,8 @@ export interface DesiredStateInput {
   readonly followerKnown: boolean;
   /** Undefined while a Secret is missing: the binding then stays as it is. */
   readonly binding?: Binding | undefined;
+  /** Objects follow this instead of `spec.tls`, which the pods may not have reached yet. */
+  readonly tls: ClusterTls;
   /** The startup orders, which become JSON. */
   readonly orders: object;
   /** The secret that the replicas share; undefined while it is missing. */
@@ -46,8 +49,6 @@ export interface Binding {
   readonly password: string | undefined;
   /** When a newer password takes its place. */
   readonly changesAt?: string;
-  /** In PEM; undefined without TLS. */
-  readonly authority: string | undefined;
 }
 
 /** What the Secret of a user holds, or why it holds nothing. */

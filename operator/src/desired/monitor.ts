@@ -2,7 +2,7 @@
  * The ServiceMonitor or PodMonitor, with which Prometheus scrapes the admin ports of all pods, ready or not.
  */
 import { CLUSTER_LABEL, podSelector } from './labels.ts';
-import { serviceHost, tlsSecretName } from './names.ts';
+import { serviceHost } from './names.ts';
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
@@ -48,10 +48,10 @@ function monitorOf(input: DesiredStateInput, kind: string, spec: object): OwnedO
   };
 }
 
-function endpoint({ metadata, spec }: DesiredStateInput): object {
+function endpoint({ metadata, spec, tls }: DesiredStateInput): object {
   const plain = { port: 'admin', path: '/metrics', interval: spec.monitoring.interval };
-  if (spec.tls === undefined) return { ...plain, scheme: 'http' };
-  const name = spec.tls.secretName ?? tlsSecretName(metadata.name);
+  if (tls.clients === undefined) return { ...plain, scheme: 'http' };
+  const name = tls.clients.secretName;
   return {
     ...plain,
     scheme: 'https',

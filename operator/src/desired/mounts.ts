@@ -4,14 +4,19 @@
  */
 import { authSecretName, PASSWORD_KEY } from './auth-secret.ts';
 import { CLUSTER_SECRET_KEY } from './cluster-secret.ts';
-import { clusterSecretName, ordersName, tlsSecretName } from './names.ts';
+import { clusterSecretName, ordersName } from './names.ts';
 import { ORDERS_KEY } from './orders.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
+import type { TlsSettings } from './tls-settings.ts';
 
 const directoryOf = (mount: string): string => `/run/paxoskv/${mount}`;
 
 /** Readable by the replica's user and group. */
 const SECRET_MODE = 0o440;
+
+export const TLS_VOLUME = 'tls';
+export const CLIENT_AUTHORITY_VOLUME = 'client-authority';
+export const ALLOW_PLAINTEXT_OPTION = '--tls-allow-plaintext';
 
 export const ORDERS_FILE = `${directoryOf('orders')}/${ORDERS_KEY}`;
 
@@ -22,14 +27,14 @@ export interface Mount {
 }
 
 export function mounts(input: DesiredStateInput): Mount[] {
-  const { metadata, spec } = input;
+  const { metadata, spec, tls } = input;
   const password = authSecretName(input);
   const sentinelPassword = spec.sentinel?.secretName;
   return [
     ordersMount(metadata.name),
     clusterSecretMount(metadata.name),
     ...(password === undefined ? [] : [secretMount('auth', password, { 'password-file': PASSWORD_KEY })]),
-    ...(spec.tls === undefined ? [] : tlsMounts(metadata.name, spec.tls)),
+    ...(tls.pods === undefined ? [] : tlsMounts(tls.pods)),
     ...(sentinelPassword === undefined
       ? []
       : [secretMount('sentinel-auth', sentinelPassword, { 'sentinel-password-file': PASSWORD_KEY })]),
@@ -37,9 +42,11 @@ export function mounts(input: DesiredStateInput): Mount[] {
 }
 
 /** For a client of the admin ports, which needs neither the password nor the authority of clients. */
-export function adminClientMounts({ metadata, spec }: DesiredStateInput): Mount[] {
-  const [certificate] = spec.tls === undefined ? [] : tlsMounts(metadata.name, spec.tls);
-  return [clusterSecretMount(metadata.name), ...(certificate === undefined ? [] : [certificate])];
+export function adminClientMounts({ metadata, tls }: DesiredStateInput): Mount[] {
+  return [
+    clusterSecretMount(metadata.name),
+    ...(tls.clients === undefined ? [] : [certificateMount(tls.clients)]),
+  ];
 }
 
 function clusterSecretMount(cluster: string): Mount {
@@ -48,16 +55,21 @@ function clusterSecretMount(cluster: string): Mount {
   });
 }
 
-function tlsMounts(cluster: string, tls: NonNullable<DesiredStateInput['spec']['tls']>): Mount[] {
-  const own = secretMount('tls', tls.secretName ?? tlsSecretName(cluster), {
+function certificateMount({ secretName }: TlsSettings): Mount {
+  return secretMount(TLS_VOLUME, secretName, {
     'tls-cert-file': 'tls.crt',
     'tls-key-file': 'tls.key',
     'tls-ca-file': 'ca.crt',
   });
+}
+
+function tlsMounts(tls: TlsSettings): Mount[] {
+  const files = certificateMount(tls);
+  const own = tls.allowPlaintext ? { ...files, options: [...files.options, ALLOW_PLAINTEXT_OPTION] } : files;
   const clients = tls.clientAuthoritySecretName;
   return clients === undefined
     ? [own]
-    : [own, secretMount('client-authority', clients, { 'tls-client-ca-file': 'ca.crt' })];
+    : [own, secretMount(CLIENT_AUTHORITY_VOLUME, clients, { 'tls-client-ca-file': 'ca.crt' })];
 }
 
 /** `files`: option → key of the Secret. The pod gets only these keys. */

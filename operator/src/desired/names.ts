@@ -5,7 +5,9 @@ export const leaderServiceName = (cluster: string): string => `${cluster}-leader
 export const readServiceName = (cluster: string): string => `${cluster}-read`;
 export const serviceBindingName = (cluster: string): string => `${cluster}-service-binding`;
 export const clusterSecretName = (cluster: string): string => `${cluster}-cluster-secret`;
-export const tlsSecretName = (cluster: string): string => `${cluster}-tls`;
+export const certManagerSecretName = (cluster: string): string => `${cluster}-tls`;
+export const managedCertificateName = (cluster: string): string => `${cluster}-tls-server`;
+export const managedAuthorityName = (cluster: string): string => `${cluster}-tls-ca`;
 export const ordersName = (cluster: string): string => `${cluster}-orders`;
 export const archiverName = (cluster: string): string => `${cluster}-archiver`;
 export const restorePodName = (cluster: string): string => `${cluster}-restore`;

@@ -1,4 +1,4 @@
-/** The pods' template. Any change restarts all pods, so it depends only on the spec. */
+/** The pods' template. Any change restarts all pods, so it depends only on the spec and the phase of TLS. */
 import { wholeUnits } from '../resource/quantity.ts';
 import { externalAddresses, hostAndPort } from './external-addresses.ts';
 import { objectLabels, podSelector } from './labels.ts';
@@ -83,7 +83,7 @@ function container(input: DesiredStateInput): ReplicaContainer {
       protocol: 'TCP',
     })),
     resources: spec.resources,
-    ...probes(spec.tls === undefined ? 'HTTP' : 'HTTPS'),
+    ...probes(input.tls.pods === undefined ? 'HTTP' : 'HTTPS'),
     securityContext: RESTRICTED,
     volumeMounts: volumeMounts(input),
   };
@@ -101,7 +101,9 @@ function paxosctlVariables(input: DesiredStateInput): { name: string; value: str
       const variable = `PAXOSCTL_${name.toUpperCase().replaceAll('-', '_')}_FILE`;
       return name === '' ? [] : [{ name: variable, value: file }];
     });
-  return [{ name: 'PAXOSCTL_ENDPOINTS', value: `${host}:${PORTS.admin}` }, ...files];
+  const fallback =
+    input.tls.pods?.allowPlaintext === true ? [{ name: 'PAXOSCTL_TLS_ALLOW_PLAINTEXT', value: 'true' }] : [];
+  return [{ name: 'PAXOSCTL_ENDPOINTS', value: `${host}:${PORTS.admin}` }, ...files, ...fallback];
 }
 
 /** Carries out the operator's orders before the replica starts: see `docs/decisions/0031`. */

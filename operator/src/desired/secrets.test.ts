@@ -92,22 +92,20 @@ test('serviceAccount() has no token', () => {
 
 test('serviceBinding() has the authority and a URI for each address', () => {
   const spec = { ...EXTERNAL_SERVICES, tls: { secretName: 'mine' } };
-  assert.deepEqual(
-    textsOf(serviceBinding(inputExample(spec, { binding: { password: '@', authority: 'PEM' } }))),
-    {
-      type: 'redis',
-      provider: 'paxoskv',
-      host: 'demo.shop.svc',
-      port: '6379',
-      username: 'default',
-      password: '@',
-      ssl: 'true',
-      'ca.crt': 'PEM',
-      uri: 'rediss://default:%40@demo.shop.svc:6379',
-      'write-uri': 'rediss://default:%40@demo-leader.shop.svc:6379',
-      'read-uri': 'rediss://default:%40@demo-read.shop.svc:6379',
-      'external-write-uri': 'rediss://default:%40@kv.example.com:443',
-      'external-read-uri': 'rediss://default:%40@[2001:db8::1]:30078',
-    },
-  );
+  const tls = { ...inputExample(spec).tls, authority: 'PEM' };
+  assert.deepEqual(textsOf(serviceBinding(inputExample(spec, { binding: { password: '@' }, tls }))), {
+    type: 'redis',
+    provider: 'paxoskv',
+    host: 'demo.shop.svc',
+    port: '6379',
+    username: 'default',
+    password: '@',
+    ssl: 'true',
+    'ca.crt': 'PEM',
+    uri: 'rediss://default:%40@demo.shop.svc:6379',
+    'write-uri': 'rediss://default:%40@demo-leader.shop.svc:6379',
+    'read-uri': 'rediss://default:%40@demo-read.shop.svc:6379',
+    'external-write-uri': 'rediss://default:%40@kv.example.com:443',
+    'external-read-uri': 'rediss://default:%40@[2001:db8::1]:30078',
+  });
 });

@@ -13,16 +13,16 @@ import { PORTS } from './ports.ts';
 export const CHANGES_AT = 'paxoskv.dev/password-changes-at';
 
 export function serviceBinding(input: DesiredStateInput): OwnedObject | undefined {
-  const { metadata, spec, binding } = input;
+  const { metadata, spec, binding, tls } = input;
   if (binding === undefined) return undefined;
   const { name, namespace } = metadata;
-  const { password, changesAt, authority } = binding;
+  const { password, changesAt } = binding;
   const login = password === undefined ? undefined : { username: 'default', password };
   const inside = (service: string): string =>
-    redisUri(spec, login, serviceHost(service, namespace), PORTS.redis);
+    redisUri(tls, login, serviceHost(service, namespace), PORTS.redis);
   const outside = (service: typeof spec.readService): string | undefined => {
     const address = externalAddress(service);
-    return address && redisUri(spec, login, address.host, address.redisPort);
+    return address && redisUri(tls, login, address.host, address.redisPort);
   };
   const annotations = changesAt === undefined ? {} : { [CHANGES_AT]: changesAt };
   const owned = ownedMetadata(input, serviceBindingName(name), { annotations });
@@ -32,8 +32,7 @@ export function serviceBinding(input: DesiredStateInput): OwnedObject | undefine
     { ...owned, labels },
     {
       ...connectionEntries(input, login),
-      ssl: String(spec.tls !== undefined),
-      'ca.crt': authority,
+      ssl: String(tls.clients !== undefined),
       'write-uri': inside(leaderServiceName(name)),
       'read-uri': spec.readService && inside(readServiceName(name)),
       'external-uri': outside(spec.service),

@@ -6,7 +6,7 @@ import { ownUserSecretName } from './names.ts';
 import type { OwnedObject } from './owned-object.ts';
 
 export function userSecret(
-  input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
+  input: Pick<DesiredStateInput, 'metadata' | 'spec' | 'tls'>,
   user: string,
   password: string,
 ): OwnedObject {

@@ -3,8 +3,9 @@ import type { CachedObjects, LooseObject } from '../controller/cluster-objects.t
 import { isReady, podAddress } from '../controller/read-objects.ts';
 import { CLUSTER_SECRET_KEY, firstSecret } from '../desired/cluster-secret.ts';
 import { LEADER_ROLE, ROLE_LABEL } from '../desired/labels.ts';
-import { clusterSecretName, podHost, tlsSecretName } from '../desired/names.ts';
+import { clusterSecretName, podHost } from '../desired/names.ts';
 import { PORTS } from '../desired/ports.ts';
+import { trustedSecretName } from '../desired/tls-settings.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import { parsePaxosCluster } from '../resource/paxos-cluster.ts';
@@ -53,11 +54,8 @@ export class ReplicaEndpoints {
     if (parsed.kind === 'faulty') return 'its spec is invalid';
     const pods = objects.pods.filter((pod) => podAddress(pod) !== undefined);
     if (pods.length === 0) return 'none of its pods has an IP address';
-    const { tls } = parsed.cluster.spec;
-    const authority =
-      tls === undefined
-        ? undefined
-        : await this.#authority(name.namespace, tls.secretName ?? tlsSecretName(name.name));
+    const trusted = trustedSecretName(parsed.cluster);
+    const authority = trusted === undefined ? undefined : await this.#authority(name.namespace, trusted);
     const secret = this.#secret(name);
     return pods
       .toSorted((a, b) => rankOf(a) - rankOf(b))

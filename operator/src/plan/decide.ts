@@ -22,6 +22,7 @@ import { restore } from './steps/restore.ts';
 import { roll } from './steps/rolling-update.ts';
 import { removeTopMember } from './steps/scale-down.ts';
 import { addLearner, promote } from './steps/scale-up.ts';
+import { blockedTlsChange } from './steps/tls-change.ts';
 import { annotateVolumes } from './steps/annotate-volumes.ts';
 import type { ClusterView } from './cluster-view.ts';
 
@@ -116,7 +117,7 @@ const CHANGE_UNKNOWN: Step = {
 };
 
 function updatesOf({ observed, view, quorum }: ClusterState): (Step | undefined)[] {
-  return observed.spec.rolls ? [roll(observed, view, quorum)] : [];
+  return [observed.spec.rolls ? roll(observed, view, quorum) : undefined, blockedTlsChange(observed)];
 }
 
 function actionsOf({ observed, view }: ClusterState, { step }: Plan): Action[] {

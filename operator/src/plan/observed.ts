@@ -6,6 +6,7 @@ import type { Capacity } from '../../../node/src/admin-api/capacity.ts';
 import type { Halt } from '../../../node/src/admin-api/halt.ts';
 import type { ArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
 import type { SettingsStatus } from '../resource/status/settings.ts';
+import type { TlsStatus } from '../resource/status/tls.ts';
 import type { UserStatus } from '../resource/status/users.ts';
 import type { Condition as ResourceCondition, ConditionType } from '../resource/status/conditions.ts';
 import type { BackupStatus, RestoreStatus } from '../resource/status/backup.ts';
@@ -277,6 +278,7 @@ export interface RecordedStatus {
   readonly users?: readonly UserStatus[];
   /** The plan leaves this to the controller, too. */
   readonly settings?: SettingsStatus;
+  readonly tls?: TlsStatus;
   readonly backup?: BackupStatus;
   readonly restore?: RestoreStatus;
 }
@@ -326,6 +328,11 @@ export interface Observed {
   readonly orders: Orders | undefined;
   /** A message for each missing or incomplete Secret that the spec names. */
   readonly missingSecrets: readonly string[];
+  readonly tls?: {
+    readonly status?: TlsStatus;
+    /** Why the pod template does not get the TLS settings of the spec. */
+    readonly obstacle?: { readonly message: string; readonly needsPerson: boolean } | undefined;
+  };
   /** A message if the API server does not know the monitor of the spec. */
   readonly missingMonitoring: string | undefined;
   /** The base URL of `docs/`, without a slash at the end. */

@@ -45,6 +45,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     ...(podFailures.length === 0 ? {} : { podFailures }),
     ...(status.settings === undefined ? {} : { settings: status.settings }),
     ...(status.users === undefined ? {} : { users: status.users }),
+    ...(observed.tls?.status === undefined ? {} : { tls: observed.tls.status }),
     ...(backup === undefined ? {} : { backup }),
     ...(restore === undefined ? {} : { restore }),
     conditions: conditions.map((condition) => dated(condition, observed)),

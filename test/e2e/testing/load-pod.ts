@@ -36,6 +36,8 @@ type Fate = { readonly kind: 'done'; readonly value: ReplyValue } | { readonly k
 
 const password = process.env['LOAD_PASSWORD'];
 const service = process.env['LOAD_HOST'] ?? 'localhost';
+const ca = process.env['LOAD_AUTHORITY'];
+const tls = ca === undefined ? undefined : { ca, servername: service };
 const clients = Number(process.env['LOAD_CLIENTS'] ?? '4');
 
 /** In all keys, to separate them from those of earlier clients. */
@@ -54,7 +56,8 @@ let registerCalls = 0;
 const state = { stopped: false };
 
 async function open(host: string, port = REDIS_PORT): Promise<RespConnection | undefined> {
-  const opening = RespConnection.open(port, host);
+  const opening =
+    tls === undefined ? RespConnection.open(port, host) : RespConnection.openSecurely(port, tls, host);
   const late = new AbortController();
   const opened = await Promise.race([
     opening.catch(() => undefined),

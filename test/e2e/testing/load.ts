@@ -16,6 +16,8 @@ const PROGRAM: readonly [string, ...string[]] = [
 ];
 /** Without an answer for this time, the cluster does not serve. */
 const PROGRESS_MS = 60_000;
+/** This is longer than a client waits for one answer, and shorter than the restart of a pod and its peers. */
+const OUTAGE_MS = 10_000;
 
 export class Load {
   readonly #cluster: Cluster;
@@ -31,8 +33,9 @@ export class Load {
   }
 
   /** Returns when the first requests are answered. */
-  static async start(cluster: Cluster, service = cluster.name): Promise<Load> {
-    const name = `load-${service}`;
+  static async start(cluster: Cluster, service = cluster.name, { tls = false } = {}): Promise<Load> {
+    const name = `load-${service}${tls ? '-tls' : ''}`;
+    const authority = { secretKeyRef: { name: `${cluster.name}-service-binding`, key: 'ca.crt' } };
     const load = new Load(cluster, name);
     const secretKeyRef = { name: `${cluster.name}-auth`, key: 'password' };
     await startProgramPod(cluster.namespace, {
@@ -41,6 +44,7 @@ export class Load {
       env: [
         { name: 'LOAD_HOST', value: service },
         { name: 'LOAD_PASSWORD', valueFrom: { secretKeyRef } },
+        ...(tls ? [{ name: 'LOAD_AUTHORITY', valueFrom: authority }] : []),
       ],
       readiness: { path: '/progress', port: CONTROL_PORT },
     });
@@ -59,6 +63,12 @@ export class Load {
       const now = await this.measurements();
       return now.done >= before + requests ? { done: now } : { yet: JSON.stringify(now) };
     });
+  }
+
+  /** Since the start or the last mark, no client has been unable to write for longer than a failover. */
+  async assertNoOutage(): Promise<void> {
+    const { longestGapMs } = await this.measurements();
+    assert.ok(longestGapMs < OUTAGE_MS, `a client could not write for ${longestGapMs} ms`);
   }
 
   /** The longest time without an acknowledged write is counted from now on. */

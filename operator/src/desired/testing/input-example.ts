@@ -4,12 +4,14 @@ import { parsePaxosCluster } from '../../resource/paxos-cluster.ts';
 import { faultText } from '../../resource/schema/parse.ts';
 import type { OwnedObject } from '../owned-object.ts';
 import { IMAGE_USER } from '../pod-user.ts';
+import { NO_TLS, wantedTls } from '../tls-settings.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 
 export function inputExample(spec: object = {}, more: Partial<DesiredStateInput> = {}): DesiredStateInput {
   const metadata = { name: 'demo', namespace: 'shop', uid: 'u-1', generation: 1, resourceVersion: '1' };
   const parsed = parsePaxosCluster({ metadata, spec });
   if (parsed.kind === 'faulty') assert.fail(parsed.faults.map(faultText).join('\n'));
+  const tls = wantedTls({ metadata: more.metadata ?? metadata, spec: parsed.cluster.spec });
   return {
     metadata,
     spec: parsed.cluster.spec,
@@ -19,6 +21,7 @@ export function inputExample(spec: object = {}, more: Partial<DesiredStateInput>
     lostVoterCount: 0,
     leaderKnown: true,
     followerKnown: true,
+    tls: { ...NO_TLS, pods: tls, clients: tls },
     orders: { removedReplicas: [] },
     clusterSecret: 'c'.repeat(43),
     password: 'open sesame',

@@ -24,7 +24,7 @@ const EXTERNAL = record(
   'Where clients outside of Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can restart the pods one at a time.',
   {
     host: required(
-      text('A DNS name or an IP address. It enters the certificate from cert-manager.', {
+      text('A DNS name or an IP address. It enters the certificate that the operator or cert-manager issues.', {
         charactersMax: HOST_CHARACTERS_MAX,
         rules: [
           matching(

@@ -25,7 +25,7 @@ import { SCHEDULING } from './scheduling.ts';
 import { SENTINEL } from './sentinel.ts';
 import { READ_SERVICE, SERVICE, WRITE_SERVICE } from './service.ts';
 import { STORAGE } from './storage.ts';
-import { TLS } from './tls.ts';
+import { PLAINTEXT_NEEDS_RELEASE, TLS, TLS_TRANSITIONS } from './tls.ts';
 import { USERS } from './users.ts';
 
 /** A volume holds the log, the current snapshot and the next one while it is written. */
@@ -120,6 +120,7 @@ export const SPEC = record(
         must: 'must be empty while auth is not enabled, since everybody may do everything then: set auth.enabled to true',
         field: 'users',
       },
+      PLAINTEXT_NEEDS_RELEASE,
     ],
     transitions: [
       {
@@ -127,11 +128,7 @@ export const SPEC = record(
         must: 'must not be added, since a restore never replaces the data of a cluster: create a new PaxosCluster with it',
         field: 'bootstrap',
       },
-      {
-        cel: 'has(self.tls) == has(oldSelf.tls)',
-        must: 'must not be added or removed, since replicas with and without TLS cannot connect to each other: restore a backup into a new PaxosCluster',
-        field: 'tls',
-      },
+      ...TLS_TRANSITIONS,
     ],
   },
 );

@@ -1,10 +1,27 @@
 /** Certificates of the replicas. */
-import { choice, defaulted, optional, record, required, text, matching } from '../schema/description.ts';
+import {
+  boolean,
+  choice,
+  defaulted,
+  optional,
+  record,
+  required,
+  type Rule,
+  text,
+  matching,
+  type Transition,
+  type ValueOf,
+} from '../schema/description.ts';
 import { objectName } from '../schema/names.ts';
 
 export const TLS = record(
-  'Makes all ports accept only TLS. An existing cluster cannot add or remove it.',
+  'Makes all ports use TLS. To add it to an existing cluster or remove it, set allowPlaintext first.',
   {
+    managed: optional(
+      boolean(
+        'Whether the operator issues and renews the certificate, with an authority of its own. Clients find ca.crt in the binding Secret.',
+      ),
+    ),
     secretName: optional(
       objectName(
         'A Secret in the same namespace with tls.crt, tls.key and ca.crt. The certificate must name *.<name>-peers.<namespace>.svc and the Services, for servers and clients.',
@@ -32,6 +49,11 @@ export const TLS = record(
         ),
       }),
     ),
+    allowPlaintext: optional(
+      boolean(
+        'Whether all ports also accept connections without TLS, so that clients can move to it one by one. It needs release 0.3.0.',
+      ),
+    ),
     clientAuthoritySecretName: optional(
       objectName(
         'A Secret with ca.crt. Clients must present a certificate from this authority. By default, they present none.',
@@ -41,10 +63,49 @@ export const TLS = record(
   {
     rules: [
       {
-        cel: 'has(self.secretName) != has(self.certManager)',
-        holds: ({ secretName, certManager }) => (secretName === undefined) !== (certManager === undefined),
-        must: 'must have either secretName or certManager',
+        cel: `[has(self.secretName), has(self.certManager), ${isSet('self.managed')}].exists_one(given, given)`,
+        holds: ({ secretName, certManager, managed }) =>
+          [secretName !== undefined, certManager !== undefined, managed === true].filter(Boolean).length ===
+          1,
+        must: 'must have either secretName or certManager or managed: true',
+      },
+    ],
+    transitions: [
+      {
+        cel: `${isSet('self.managed')} == ${isSet('oldSelf.managed')}`,
+        must: 'must not change while TLS is on, since pods with different authorities cannot connect to each other: set tls.allowPlaintext, remove tls, wait until status.tls is gone, and add tls again',
+        field: 'managed',
       },
     ],
   },
 );
+
+/** The images of the releases that cannot accept both TLS and plaintext. */
+const OLD_IMAGE = /node:0[.][12][.]0(@|$)/;
+
+/** A rule of the whole spec. */
+export const PLAINTEXT_NEEDS_RELEASE: Rule<{ readonly image: string; readonly tls?: ValueOf<typeof TLS> }> = {
+  cel: `!has(self.tls) || !${isSet('self.tls.allowPlaintext')} || !self.image.matches('${OLD_IMAGE.source}')`,
+  holds: ({ image, tls }) => tls?.allowPlaintext !== true || !OLD_IMAGE.test(image),
+  must: 'must not be true with an image of release 0.1.0 or 0.2.0, whose replicas cannot accept both TLS and plaintext: upgrade spec.image first',
+  field: 'tls.allowPlaintext',
+};
+
+/** Transition rules of the whole spec. Clients cannot all change at the moment when the pods do. */
+export const TLS_TRANSITIONS: readonly Transition[] = [
+  {
+    cel: `has(oldSelf.tls) || !has(self.tls) || ${isSet('self.tls.allowPlaintext')}`,
+    must: 'must be added with allowPlaintext: true, since clients without TLS would be locked out: remove allowPlaintext when all of them use TLS',
+    field: 'tls',
+  },
+  {
+    cel: `has(self.tls) || !has(oldSelf.tls) || ${isSet('oldSelf.tls.allowPlaintext')}`,
+    must: 'must have allowPlaintext: true before it is removed, since clients with TLS would be locked out: set that first, and move the clients to plaintext',
+    field: 'tls',
+  },
+];
+
+/** A CEL expression for an optional boolean. */
+function isSet(field: string): string {
+  return `(has(${field}) && ${field})`;
+}

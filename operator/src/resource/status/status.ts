@@ -15,6 +15,7 @@ import { BACKUP_STATUS, RESTORE_STATUS } from './backup.ts';
 import { CONDITION, type Condition } from './conditions.ts';
 import { POD_FAILURES } from './pod-failures.ts';
 import { SETTINGS_STATUS } from './settings.ts';
+import { TLS_STATUS } from './tls.ts';
 import { USAGE_STATUS } from './usage.ts';
 import { USER_STATUSES } from './users.ts';
 
@@ -113,6 +114,7 @@ export const STATUS = record(
     podFailures: optional(POD_FAILURES),
     settings: optional(SETTINGS_STATUS),
     users: optional(USER_STATUSES),
+    tls: optional(TLS_STATUS),
     backup: optional(BACKUP_STATUS),
     restore: optional(RESTORE_STATUS),
     binding: optional(

@@ -193,6 +193,7 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
     what: 'a certificate of its own',
     spec: { tls: { secretName: 'mine', clientAuthoritySecretName: 'theirs' } },
   },
+  { what: 'managed TLS beside plaintext', spec: { tls: { managed: true, allowPlaintext: true } } },
   {
     what: 'a certificate from cert-manager',
     spec: { tls: { certManager: { issuerRef: { name: 'ca', kind: 'ClusterIssuer' } } } },
@@ -222,6 +223,7 @@ export interface RefusedUpdate extends Update {
 }
 
 const TLS_OF_ITS_OWN = { tls: { secretName: 'mine' } };
+const TLS_AND_PLAINTEXT = { tls: { managed: true, allowPlaintext: true } };
 
 export const REFUSED_UPDATES: readonly RefusedUpdate[] = [
   {
@@ -243,14 +245,28 @@ export const REFUSED_UPDATES: readonly RefusedUpdate[] = [
     before: {},
     after: TLS_OF_ITS_OWN,
     path: 'spec.tls',
-    must: 'must not be added or removed',
+    must: 'must be added with allowPlaintext: true',
   },
   {
     what: 'TLS switched off',
     before: TLS_OF_ITS_OWN,
     after: {},
     path: 'spec.tls',
-    must: 'must not be added or removed',
+    must: 'must have allowPlaintext: true before it is removed',
+  },
+  {
+    what: 'a managed certificate in place of its own',
+    before: TLS_OF_ITS_OWN,
+    after: { tls: { managed: true } },
+    path: 'spec.tls.managed',
+    must: 'must not change while TLS is on',
+  },
+  {
+    what: 'its own certificate in place of a managed one',
+    before: TLS_AND_PLAINTEXT,
+    after: { tls: { secretName: 'mine', allowPlaintext: true } },
+    path: 'spec.tls.managed',
+    must: 'must not change while TLS is on',
   },
   {
     what: 'an even number of replicas',
@@ -293,5 +309,8 @@ export const ACCEPTED_UPDATES: readonly Update[] = [
     before: {},
     after: { storage: { retentionPolicy: { whenDeleted: 'Delete', whenScaled: 'Retain' } } },
   },
+  { what: 'TLS added beside plaintext', before: {}, after: TLS_AND_PLAINTEXT },
+  { what: 'plaintext switched off', before: TLS_AND_PLAINTEXT, after: { tls: { managed: true } } },
+  { what: 'TLS removed while plaintext is allowed', before: TLS_AND_PLAINTEXT, after: {} },
   { what: 'a password switched off', before: {}, after: { auth: { enabled: false } } },
 ];

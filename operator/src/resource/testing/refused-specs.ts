@@ -429,6 +429,18 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     must: 'must have either secretName or certManager',
   },
   {
+    what: 'a managed certificate and one of its own',
+    spec: { tls: { secretName: 'mine', managed: true } },
+    path: 'spec.tls',
+    must: 'must have either secretName or certManager or managed: true',
+  },
+  {
+    what: 'plaintext beside TLS in an old release',
+    spec: { image: 'paxoskv/node:0.2.0', tls: { managed: true, allowPlaintext: true } },
+    path: 'spec.tls.allowPlaintext',
+    must: 'must not be true with an image of release 0.1.0 or 0.2.0',
+  },
+  {
     what: 'two certificates',
     spec: { tls: { secretName: 'mine', certManager: { issuerRef: { name: 'ca' } } } },
     path: 'spec.tls',

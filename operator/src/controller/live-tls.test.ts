@@ -1,0 +1,229 @@
+/** The objects of a cluster in each phase of TLS, on a fake API server. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { suite, test } from 'node:test';
+import { Authority, withoutOpenssl } from '../../../node/src/tls/testing/certificates.ts';
+import { FakeApiServer } from '../../testing/fake-api-server.ts';
+import { desiredObjects } from '../desired/desired-objects.ts';
+import { podTemplate } from '../desired/pod-template.ts';
+import { inputExample } from '../desired/testing/input-example.ts';
+import { trustedSecretName } from '../desired/tls-settings.ts';
+import { SECRET } from '../kube/builtin-kinds.ts';
+import { KubeApi } from '../kube/kube-api.ts';
+import { parsePaxosCluster, type PaxosCluster } from '../resource/paxos-cluster.ts';
+import { CachedObjects, type LooseObject } from './cluster-objects.ts';
+import { authorityFor } from './live-tls.ts';
+import { dataOf, type SecretData } from './secret-data.ts';
+import { SharedSecrets } from './shared-secrets.ts';
+
+const namespace = 'shop';
+const BOTH = { managed: true, allowPlaintext: true };
+const ONLY = { managed: true };
+const BACKUP = { destination: { volume: { claimName: 'archive' } } };
+const MONITORING = { monitor: 'PodMonitor' };
+
+type Tls = object | undefined;
+
+interface Situation {
+  readonly wanted: Tls;
+  readonly template: Tls;
+  readonly pods: readonly Tls[];
+  readonly release?: string;
+  readonly status?: object;
+  readonly annotations?: object;
+}
+
+function clusterOf({ wanted, release = '0.3.0', status, annotations }: Situation): PaxosCluster {
+  const parsed = parsePaxosCluster({
+    metadata: { name: 'demo', namespace, uid: 'u-1', resourceVersion: '1', annotations },
+    spec: { tls: wanted, backup: BACKUP, monitoring: MONITORING },
+    status: {
+      clusterId: 'c'.repeat(32),
+      members: [{ id: 'a'.repeat(12), role: 'Leader', ready: true, version: release }],
+      ...status,
+    },
+  });
+  return parsed.kind === 'parsed' ? parsed.cluster : assert.fail(JSON.stringify(parsed.faults));
+}
+
+const days = (time = ''): number => Math.round((Date.parse(time) - Date.now()) / 86_400_000);
+const podOf = (tls: Tls): LooseObject => podTemplate(inputExample({ tls })) as LooseObject;
+
+class Operator {
+  readonly server: FakeApiServer;
+  readonly reasons: string[] = [];
+  readonly #secrets: SharedSecrets;
+
+  constructor(server = new FakeApiServer()) {
+    this.server = server;
+    const api = new KubeApi({ transport: server.transport(), fieldManager: 'paxoskv-operator' });
+    this.#secrets = new SharedSecrets(api, new CachedObjects(new Map()), (_, { reason }) => {
+      this.reasons.push(reason);
+    });
+    if (this.secret('demo-auth') !== undefined) return;
+    this.create('demo-auth', { password: 'sesame' });
+    this.create('demo-cluster-secret', { secret: 'shared' });
+  }
+
+  async observe(situation: Situation) {
+    const { template, pods } = situation;
+    const statefulSet = { metadata: {}, spec: { replicas: pods.length, template: podOf(template) } };
+    const cluster = clusterOf(situation);
+    const workload = { statefulSet: statefulSet as unknown as LooseObject, pods: pods.map(podOf) };
+    const credentials = await this.#secrets.credentialsOf(cluster, workload);
+    const objects = desiredObjects({ ...inputExample(), spec: cluster.spec, ...credentials });
+    const find = (kind: string, name: string): LooseObject =>
+      objects.find((each) => each.kind === kind && each.metadata.name === name) as unknown as LooseObject;
+    return { ...credentials, find, cluster };
+  }
+
+  secret(name: string): SecretData | undefined {
+    return dataOf(this.server.find(SECRET, { namespace, name }));
+  }
+
+  create(name: string, values: SecretData): void {
+    const data = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, btoa(value)]));
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { namespace, name }, data };
+    this.server.create(SECRET, secret);
+  }
+}
+
+test('an operator without managed certificates does not load the library that issues them', async () => {
+  await new Operator().observe({ wanted: { secretName: 'mine' }, template: undefined, pods: [] });
+  // The library needs this polyfill, which is loaded together with it.
+  assert.equal('getMetadata' in Reflect, false);
+});
+
+suite('turning TLS on and off', () => {
+  const phases: readonly (readonly [string, Situation, 'off' | 'both' | 'only', boolean])[] = [
+    ['TLS is added', { wanted: BOTH, template: undefined, pods: [undefined, undefined] }, 'both', false],
+    [
+      'plaintext is refused too early',
+      { wanted: ONLY, template: BOTH, pods: [undefined, BOTH] },
+      'both',
+      false,
+    ],
+    ['all pods accept both', { wanted: BOTH, template: BOTH, pods: [BOTH, BOTH] }, 'both', true],
+    ['plaintext is refused', { wanted: ONLY, template: BOTH, pods: [BOTH, BOTH] }, 'only', true],
+    ['TLS is removed too early', { wanted: undefined, template: ONLY, pods: [ONLY, BOTH] }, 'both', true],
+    ['TLS is removed', { wanted: undefined, template: BOTH, pods: [BOTH, BOTH] }, 'off', false],
+    ['a hibernated cluster gets TLS', { wanted: ONLY, template: undefined, pods: [] }, 'only', true],
+  ];
+  for (const [what, situation, mode, isSecure] of phases)
+    test(`when ${what}, the template is "${mode}" and clients use ${isSecure ? 'TLS' : 'plaintext'}`, async () => {
+      const { find, tls, cluster } = await new Operator().observe(situation);
+      const text = (kind: string, name = 'demo'): string => JSON.stringify(find(kind, name));
+      const template = text('StatefulSet');
+      assert.equal(template.includes('--tls-cert-file'), mode !== 'off');
+      assert.equal(template.includes('"scheme":"HTTPS"'), mode !== 'off');
+      assert.equal(template.includes('--tls-allow-plaintext'), mode === 'both');
+      assert.equal(template.includes('PAXOSCTL_TLS_ALLOW_PLAINTEXT'), mode === 'both');
+      assert.ok(!template.includes('demo-tls-ca'));
+      const binding = dataOf(find('Secret', 'demo-service-binding'));
+      const users = {
+        binding: binding?.['ssl'] === 'true' && binding['uri']?.startsWith('rediss:') === true,
+        monitor: text('PodMonitor').includes('"scheme":"https"'),
+        archiver: text('Deployment', 'demo-archiver').includes('--tls-ca-file'),
+        operator: situation.pods.every((pod) => authorityFor(podOf(pod), tls) !== undefined),
+        plugin:
+          trustedSecretName({ ...cluster, status: tls.status ? { tls: tls.status } : {} }) !== undefined,
+      };
+      for (const [user, usesTls] of Object.entries(users)) assert.equal(usesTls, isSecure, user);
+    });
+
+  test('waits for an upgrade of replicas that do not know how to accept both', async () => {
+    const situation = { wanted: BOTH, template: undefined, pods: [undefined], release: '0.2.0' };
+    const { tls } = await new Operator().observe(situation);
+    assert.equal(tls.pods, undefined);
+    assert.match(tls.obstacle?.message ?? '', /release 0\.2\.0.*upgrade spec\.image/);
+  });
+
+  test(
+    'gives pods only a Secret with which they can reach each other',
+    { skip: withoutOpenssl },
+    async (t) => {
+      const [one, other] = [new Authority(t, 'one'), new Authority(t, 'other')];
+      const operator = new Operator();
+      const create = (
+        name: string,
+        issuer: Authority,
+        trusted: Authority[],
+        names = 'DNS:*.demo-peers.shop.svc',
+      ) => {
+        const { certificate, key } = issuer.issue(names);
+        const pem = trusted.map((each) => each.pem.toString()).join('');
+        operator.create(name, {
+          'tls.crt': readFileSync(certificate, 'utf8'),
+          'tls.key': readFileSync(key, 'utf8'),
+          'ca.crt': pem,
+        });
+      };
+      create('old', one, [one]);
+      create('trusting', one, [one, other]);
+      create('new', other, [one, other]);
+      create('misnamed', one, [one], 'DNS:demo');
+      for (const [from, to, obstacle] of [
+        ['old', 'absent', /the Secret absent does not exist/],
+        ['old', 'misnamed', /does not name demo-0\.demo-peers\.shop\.svc/],
+        ['old', 'new', /do not trust each other/],
+        ['old', 'trusting', undefined],
+        ['trusting', 'new', undefined],
+        ['absent', 'new', undefined],
+      ] as const) {
+        const template = { secretName: from };
+        const { tls } = await operator.observe({ wanted: { secretName: to }, template, pods: [template] });
+        assert.equal(tls.pods?.secretName, obstacle === undefined ? to : from);
+        assert.match(tls.obstacle?.message ?? '', obstacle ?? /^$/);
+      }
+    },
+  );
+});
+
+suite('tls.managed', () => {
+  const running = { wanted: ONLY, template: ONLY, pods: [ONLY] };
+
+  test('publishes the authority and the expiry, and retains its Secrets', async () => {
+    const operator = new Operator();
+    const { find, tls, missing } = await operator.observe(running);
+    assert.deepEqual(missing, []);
+    assert.deepEqual(operator.reasons, ['AuthorityCreated', 'CertificateIssued']);
+    for (const name of ['demo-service-binding', 'demo-auth'])
+      assert.equal(dataOf(find('Secret', name))?.['ca.crt'], operator.secret('demo-tls-ca')?.['ca.crt']);
+    for (const name of ['demo-tls-ca', 'demo-tls-server'])
+      assert.equal(find('Secret', name).metadata.ownerReferences, undefined);
+    assert.deepEqual(
+      [days(tls.status?.certificateExpiresAt), days(tls.status?.authorityExpiresAt)],
+      [90, 3_650],
+    );
+  });
+
+  test('restores a deleted authority, or reports it and replaces it only when asked', async () => {
+    const operator = new Operator();
+    const status = { tls: (await operator.observe(running)).tls.status };
+    const authority = operator.secret('demo-tls-ca');
+    const deleteBoth = (): void => {
+      for (const name of ['demo-tls-ca', 'demo-tls-server'])
+        operator.server.delete(SECRET, { namespace, name });
+    };
+    deleteBoth();
+    await operator.observe({ ...running, status });
+    assert.deepEqual(operator.secret('demo-tls-ca'), authority);
+    deleteBoth();
+    const next = new Operator(operator.server);
+    const { missing, tls } = await next.observe({ ...running, status });
+    assert.equal(next.secret('demo-tls-ca'), undefined);
+    const [, name = '', id] =
+      /kubectl annotate --overwrite pxc demo (\S+)=(\w+)/.exec(missing[0] ?? '') ?? [];
+    const asked = { ...running, status: { tls: tls.status }, annotations: { [name]: id } };
+    for (let times = 0; times < 2; times += 1) assert.deepEqual((await next.observe(asked)).missing, []);
+    assert.deepEqual(next.reasons, ['AuthorityReplaced', 'CertificateIssued']);
+  });
+
+  test('does not overwrite a Secret of somebody else', async () => {
+    const operator = new Operator();
+    operator.create('demo-tls-server', { note: 'mine' });
+    const { missing } = await operator.observe(running);
+    assert.match(missing[0] ?? '', /^the Secret demo-tls-server does not belong to this cluster/);
+    assert.deepEqual(operator.secret('demo-tls-server'), { note: 'mine' });
+  });
+});

@@ -1,0 +1,217 @@
+/** Finds out how the pods of a cluster use TLS now, and how its objects may use it next. */
+import { ALLOW_PLAINTEXT_OPTION, CLIENT_AUTHORITY_VOLUME, TLS_VOLUME } from '../desired/mounts.ts';
+import { managedCertificateName, podHost, podName } from '../desired/names.ts';
+import { type ClusterTls, NO_TLS, type TlsSettings, wantedTls } from '../desired/tls-settings.ts';
+import { chooseTls, type TlsChoice, type TlsObstacle } from '../desired/tls-transition.ts';
+import { authorityId, certificatesIn, isTrusted, whyUnusable } from '../pki/certificates.ts';
+import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import { NODE_IMAGE } from '../resource/release.ts';
+import type { TlsStatus } from '../resource/status/tls.ts';
+import type { LooseObject } from './cluster-objects.ts';
+import type { ManagedCertificate, ManagedCertificates } from './managed-certificates.ts';
+import type { NamedSecrets } from './named-secrets.ts';
+import { type PodSpec, podSpec, podSpecs, secretVolumes, type Workload } from './pod-specs.ts';
+import { statusOf } from './read-objects.ts';
+import { lackingText, type SecretData } from './secret-data.ts';
+import { timeText } from './status-record.ts';
+
+const TLS_KEYS = ['tls.crt', 'tls.key', 'ca.crt'];
+/** The releases whose replicas cannot accept both TLS and plaintext. */
+const OLD_RELEASE = /^0\.[12]\./;
+
+export interface ObservedTls extends ClusterTls {
+  readonly status?: TlsStatus;
+  /** Why the pods do not get the settings of the spec. */
+  readonly obstacle?: TlsObstacle | undefined;
+  /** A message for each Secret that is missing, is incomplete or cannot be maintained. */
+  readonly missing: readonly string[];
+}
+
+interface TlsTools {
+  readonly named: NamedSecrets;
+  readonly certificates: ManagedCertificates;
+}
+
+export class LiveTls {
+  readonly #tools: TlsTools;
+  readonly #cluster: PaxosCluster;
+  readonly #workload: Workload;
+  readonly #nowMs: number;
+  readonly #wanted: TlsSettings | undefined;
+  /** The settings of the template, if there is one, and then those of the pods. */
+  readonly #present: readonly (TlsSettings | undefined)[];
+  #managed: ManagedCertificate | undefined;
+
+  constructor(tools: TlsTools, cluster: PaxosCluster, workload: Workload, nowMs: number) {
+    this.#tools = tools;
+    this.#cluster = cluster;
+    this.#workload = workload;
+    this.#nowMs = nowMs;
+    this.#wanted = wantedTls(cluster);
+    this.#present = podSpecs(workload).map(settingsOf);
+  }
+
+  async observe(): Promise<ObservedTls> {
+    const any = this.#wanted ?? this.#present.find((each) => each !== undefined);
+    if (any === undefined) return { ...NO_TLS, missing: [] };
+    if (this.#isManaged())
+      this.#managed = await this.#tools.certificates.maintain(this.#cluster, this.#nowMs);
+    const lacking = await this.#lacking();
+    const isIdle = this.#isIdle();
+    const { settings, obstacle }: TlsChoice = isIdle
+      ? { settings: this.#wanted }
+      : await this.#choose(lacking);
+    const all = isIdle ? [settings] : [settings, ...this.#present];
+    const clients = all.includes(undefined) ? undefined : settings;
+    const { secretName } = settings ?? any;
+    const files = await this.#filesOf(secretName);
+    const problem = this.#wanted === undefined ? undefined : this.#managed?.problem;
+    return {
+      pods: settings,
+      clients,
+      authority: files?.['ca.crt'],
+      managedSecrets: this.#managed?.secretNames ?? [],
+      status: {
+        enabled: clients !== undefined,
+        plaintextAllowed: all.some((each) => each?.allowPlaintext !== false),
+        secretName,
+        ...this.#expiry(secretName, files),
+      },
+      obstacle,
+      missing: problem === undefined ? lacking : [problem, ...lacking],
+    };
+  }
+
+  /** Also after `tls.managed` has left the spec, for as long as a pod needs the certificate. */
+  #isManaged(): boolean {
+    const { metadata, spec, status } = this.#cluster;
+    const isMounted = this.#present.some(
+      (each) => each?.secretName === managedCertificateName(metadata.name),
+    );
+    return spec.tls?.managed === true || (isMounted && status.tls?.authority !== undefined);
+  }
+
+  /** Whether any settings are safe, because the cluster is hibernated or has not started. */
+  #isIdle(): boolean {
+    const { statefulSet, pods } = this.#workload;
+    if (pods.length === 0 && replicasOf(statefulSet) === 0) return true;
+    const isNew = this.#cluster.status.clusterId === undefined;
+    return isNew && pods.every((pod) => statusOf(pod).phase === 'Pending');
+  }
+
+  async #choose(lacking: readonly string[]): Promise<TlsChoice> {
+    const { statefulSet, pods } = this.#workload;
+    const { observedGeneration = 0 } = (statefulSet?.['status'] ?? {}) as { observedGeneration?: number };
+    const isObserved =
+      statefulSet !== undefined && observedGeneration >= (statefulSet.metadata.generation ?? 0);
+    return chooseTls({
+      wanted: this.#wanted,
+      template: this.#present[0],
+      pods: pods.map(tlsOfPod),
+      // During a recovery, pods copy data from each other without a fallback to plaintext.
+      isComplete:
+        isObserved && pods.length >= replicasOf(statefulSet) && this.#cluster.status.recovery?.done !== false,
+      certificateObstacle: await this.#certificateObstacle(lacking),
+      releaseObstacle: releaseObstacle(this.#cluster),
+    });
+  }
+
+  async #certificateObstacle([lacking]: readonly string[]): Promise<TlsObstacle | undefined> {
+    const secretName = this.#wanted?.secretName;
+    if (secretName === undefined || secretName === this.#present[0]?.secretName) return undefined;
+    if (lacking !== undefined)
+      return { message: `the pods keep their TLS settings while ${lacking}`, needsPerson: false };
+    const { name, namespace } = this.#cluster.metadata;
+    const host = podHost(podName(name, 0), name, namespace);
+    const files = (await this.#filesOf(secretName)) ?? {};
+    const refused = (why: string): TlsObstacle => ({
+      message: `the pods do not get the Secret ${secretName}, because ${why}`,
+      needsPerson: true,
+    });
+    const fault = whyUnusable(files, host, this.#nowMs);
+    if (fault !== undefined) return refused(`${fault}: correct the Secret`);
+    for (const other of new Set(this.#present.flatMap((each) => each?.secretName ?? []))) {
+      const theirs = (await this.#filesOf(other)) ?? {};
+      // The new Secret may be what repairs a cluster whose certificate is gone or has expired.
+      if (whyUnusable(theirs, host, this.#nowMs) !== undefined) continue;
+      if (!isTrusted(files, theirs) || !isTrusted(theirs, files))
+        return refused(
+          `it and the Secret ${other} of the running pods do not trust each other: put both authorities into ` +
+            'ca.crt of both Secrets, or turn TLS off and wait until status.tls is gone before you turn it on again',
+        );
+    }
+    return undefined;
+  }
+
+  async #lacking(): Promise<string[]> {
+    if (this.#wanted === undefined) return [];
+    const { secretName, clientAuthoritySecretName: clients } = this.#wanted;
+    return [
+      lackingText(secretName, TLS_KEYS, await this.#filesOf(secretName)),
+      clients === undefined ? undefined : lackingText(clients, ['ca.crt'], await this.#filesOf(clients)),
+    ].filter((message) => message !== undefined);
+  }
+
+  async #filesOf(secretName: string): Promise<SecretData | undefined> {
+    if (this.#isManagedSecret(secretName)) return this.#managed?.files;
+    return await this.#tools.named.read(this.#cluster.metadata.namespace, secretName);
+  }
+
+  #isManagedSecret(secretName: string): boolean {
+    return this.#managed !== undefined && secretName === managedCertificateName(this.#cluster.metadata.name);
+  }
+
+  #expiry(secretName: string, files: SecretData | undefined): Partial<TlsStatus> {
+    const [leaf] = certificatesIn(files?.['tls.crt']);
+    const ofLeaf = leaf === undefined ? {} : { certificateExpiresAt: timeText(leaf.validToDate.getTime()) };
+    if (!this.#isManagedSecret(secretName)) return ofLeaf;
+    const [authority] = certificatesIn(files?.['ca.crt']);
+    if (authority !== undefined) {
+      const authorityExpiresAt = timeText(authority.validToDate.getTime());
+      return { ...ofLeaf, authority: authorityId(authority.publicKey), authorityExpiresAt };
+    }
+    // If both Secrets are lost, only the status shows that clients trust an authority.
+    const published = this.#cluster.status.tls?.authority;
+    return published === undefined ? ofLeaf : { ...ofLeaf, authority: published };
+  }
+}
+
+/** The authority with which the operator verifies this pod, or undefined if it connects without TLS. */
+export function authorityFor(pod: LooseObject, { clients, authority = '' }: ClusterTls): string | undefined {
+  const settings = tlsOfPod(pod);
+  return settings === undefined || (settings.allowPlaintext && clients === undefined) ? undefined : authority;
+}
+
+function tlsOfPod(pod: LooseObject): TlsSettings | undefined {
+  return settingsOf(podSpec(pod));
+}
+
+function settingsOf(spec: PodSpec): TlsSettings | undefined {
+  const volumes = secretVolumes(spec);
+  const secretName = volumes.get(TLS_VOLUME);
+  if (secretName === undefined) return undefined;
+  const replica = spec.containers?.find(({ name }) => name === 'node');
+  return {
+    secretName,
+    clientAuthoritySecretName: volumes.get(CLIENT_AUTHORITY_VOLUME),
+    allowPlaintext: replica?.args?.includes(ALLOW_PLAINTEXT_OPTION) ?? false,
+  };
+}
+
+function replicasOf(statefulSet: LooseObject | undefined): number {
+  return (statefulSet?.['spec'] as { replicas?: number } | undefined)?.replicas ?? 0;
+}
+
+/** A replica exits if it gets an option that it does not know. */
+function releaseObstacle({ spec, status }: PaxosCluster): TlsObstacle | undefined {
+  const releases = (status.members ?? []).flatMap(({ version }) => version ?? []);
+  const old = releases.find((release) => OLD_RELEASE.test(release));
+  if (old !== undefined) {
+    const message = `TLS is not turned on or off while a replica runs release ${old}, which cannot accept both TLS and plaintext: upgrade spec.image to 0.3.0 or later`;
+    // During an upgrade, the obstacle goes away by itself.
+    return { message, needsPerson: false };
+  }
+  if (releases.length > 0 || spec.image === NODE_IMAGE) return undefined;
+  const message = 'waiting for a replica to report release 0.3.0 or later before TLS is turned on or off';
+  return { message, needsPerson: false };
+}

@@ -1,0 +1,166 @@
+/** Keeps the two Secrets of `tls.managed` up to date. `pki/renewal.ts` decides what changes and when. */
+import { certificateHosts } from '../desired/certificate.ts';
+import { CLUSTER_LABEL } from '../desired/labels.ts';
+import { managedTlsSecret } from '../desired/managed-tls-secrets.ts';
+import { managedAuthorityName, managedCertificateName } from '../desired/names.ts';
+import { SECRET } from '../kube/builtin-kinds.ts';
+import { isRefusal } from '../kube/errors.ts';
+import type { ObjectName } from '../kube/kube-object.ts';
+import { authorityKeyIn, nextStep, type PkiChange, type PkiState } from '../pki/renewal.ts';
+import type { PlannedEvent } from '../plan/decision.ts';
+import { REPLACE_AUTHORITY_ANNOTATION } from '../resource/annotations.ts';
+import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import { ClusterMemory } from './cluster-memory.ts';
+import type { LooseObject } from './cluster-objects.ts';
+import type { SecretTools } from './generated-secrets.ts';
+import { dataOf, type SecretData, storeValues } from './secret-data.ts';
+
+/** The longest sequence restores the authority, replaces it and publishes it. */
+const CHANGES_MAX = 4;
+
+type Secrets = Readonly<Record<'authority' | 'server', LooseObject | undefined>>;
+
+export interface ManagedCertificate {
+  /** The data of the replicas' Secret. */
+  readonly files: SecretData | undefined;
+  /** The names of those of the two Secrets that exist and belong to the cluster. */
+  readonly secretNames: readonly string[];
+  /** Why the certificate cannot be issued or renewed. */
+  readonly problem: string | undefined;
+}
+
+export class ManagedCertificates {
+  readonly #tools: SecretTools;
+  /** The last intact data of the authority, by the name of its Secret. */
+  readonly #memory = new ClusterMemory<SecretData>();
+
+  constructor(tools: SecretTools) {
+    this.#tools = tools;
+  }
+
+  forget(cluster: ObjectName): void {
+    this.#memory.forget(cluster);
+  }
+
+  /** Changes nothing if the cluster is paused or being deleted. */
+  async maintain(cluster: PaxosCluster, nowMs: number): Promise<ManagedCertificate> {
+    const { api, cached, recordEvent } = this.#tools;
+    const { namespace, name, deletionTimestamp } = cluster.metadata;
+    const names = { authority: managedAuthorityName(name), server: managedCertificateName(name) };
+    let secrets: Secrets = {
+      authority: cached.find(SECRET, { namespace, name: names.authority }),
+      server: cached.find(SECRET, { namespace, name: names.server }),
+    };
+    const result = (problem?: string): ManagedCertificate => ({
+      files: isForeign(secrets.server, name) ? undefined : dataOf(secrets.server),
+      secretNames: Object.values(secrets).flatMap((secret) =>
+        secret === undefined || isForeign(secret, name) ? [] : [secret.metadata.name],
+      ),
+      problem,
+    });
+    if (
+      takenName(secrets, name) === undefined &&
+      nextStep(this.#stateOf(cluster, secrets, nowMs)).kind === 'none'
+    )
+      return result();
+    // The cache may be stale, and does not have the Secrets of users.
+    secrets = {
+      authority: await api.find<LooseObject>(SECRET, { namespace, name: names.authority }),
+      server: await api.find<LooseObject>(SECRET, { namespace, name: names.server }),
+    };
+    const taken = takenName(secrets, name);
+    if (taken !== undefined) return result(taken);
+    for (let changes = 0; changes < CHANGES_MAX; changes += 1) {
+      const state = this.#stateOf(cluster, secrets, nowMs);
+      const step = nextStep(state);
+      if (step.kind === 'lost') return result(lostText(name, step.id));
+      if (step.kind === 'none' || cluster.spec.paused || deletionTimestamp !== undefined) break;
+      const { carryOut } = await import('../pki/issuer.ts');
+      const { secret, files } = await carryOut(step, state);
+      try {
+        const stored = await storeValues(
+          api,
+          managedTlsSecret(cluster, names[secret]),
+          files,
+          secrets[secret],
+        );
+        secrets = { ...secrets, [secret]: stored };
+      } catch (error) {
+        // For example a quota or an admission policy. Everything else continues.
+        if (!isRefusal(error)) throw error;
+        return result(`the Secret ${names[secret]} cannot be written: ${error.message}`);
+      }
+      recordEvent(cluster, eventOf(step, names[secret]));
+    }
+    return result();
+  }
+
+  /** Also remembers the authority, if it is intact. */
+  #stateOf(cluster: PaxosCluster, secrets: Secrets, nowMs: number): PkiState {
+    const { metadata, status } = cluster;
+    const memory = this.#memory.of(metadata);
+    const name = managedAuthorityName(metadata.name);
+    const authority = dataOf(secrets.authority);
+    if (authority !== undefined && authorityKeyIn(authority) !== undefined) memory.set(name, authority);
+    return {
+      authority,
+      server: dataOf(secrets.server),
+      authorityCopy: memory.get(name),
+      publishedId: status.tls?.authority,
+      replacedId: metadata.annotations[REPLACE_AUTHORITY_ANNOTATION],
+      hosts: certificateHosts(cluster),
+      nowMs,
+    };
+  }
+}
+
+function isForeign(secret: LooseObject | undefined, cluster: string): boolean {
+  return secret !== undefined && secret.metadata.labels?.[CLUSTER_LABEL] !== cluster;
+}
+
+function takenName(secrets: Secrets, cluster: string): string | undefined {
+  const foreign = Object.values(secrets).find((secret) => isForeign(secret, cluster));
+  return (
+    foreign &&
+    `the Secret ${foreign.metadata.name} does not belong to this cluster, and tls.managed needs its name: ` +
+      `delete it, or give it the label ${CLUSTER_LABEL}=${cluster} if it is a backup`
+  );
+}
+
+function lostText(cluster: string, id: string): string {
+  return (
+    `the Secret ${managedAuthorityName(cluster)} is missing or damaged, so the certificate cannot be renewed: ` +
+    'restore it from a backup, or ask for a new authority, which clients must then trust, with ' +
+    `"kubectl annotate --overwrite pxc ${cluster} ${REPLACE_AUTHORITY_ANNOTATION}=${id}"`
+  );
+}
+
+function eventOf(change: PkiChange, secretName: string): PlannedEvent {
+  const event = (type: PlannedEvent['type'], reason: string, text: string): PlannedEvent => ({
+    type,
+    reason,
+    message: `Secret ${secretName}: ${text}`,
+  });
+  switch (change.kind) {
+    case 'createAuthority':
+      return event('Normal', 'AuthorityCreated', 'created a certificate authority');
+    case 'replaceAuthority':
+      return event(
+        'Warning',
+        'AuthorityReplaced',
+        `replaced the authority, because ${change.why}. Clients must load ca.crt again within an hour`,
+      );
+    case 'restoreAuthority':
+      return event('Warning', 'SecretRestored', "restored the same authority from the operator's memory");
+    case 'renewAuthority':
+      return event(
+        'Normal',
+        'AuthorityRenewed',
+        'renewed the certificate of the authority, with the same key',
+      );
+    case 'issue':
+      return event('Normal', 'CertificateIssued', `issued a certificate, because ${change.why}`);
+    case 'publish':
+      return event('Normal', 'TrustUpdated', 'updated the authorities in ca.crt');
+  }
+}
