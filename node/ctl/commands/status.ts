@@ -66,7 +66,7 @@ async function showOnce({ connections, output, signal }: Invocation, before: str
   if (before !== '' && !output.json) output.streams.out(before);
   output.rows(rowsOf(found), COLUMNS);
   output.note(votersText(found));
-  for (const note of capacityNotes(leaderFirst(found))) output.note(note);
+  for (const note of capacityNotes(joinedReplicas(found))) output.note(note);
   const databases = databasesText(found);
   if (databases !== undefined) output.note(databases);
   const progress = found.reached.map(({ status }) => ({ ...status, name: status.id }));
@@ -77,8 +77,12 @@ async function showOnce({ connections, output, signal }: Invocation, before: str
   return EXIT.no;
 }
 
-function leaderFirst({ reached, leader }: Survey): ReplicaStatus[] {
-  return reached.toSorted((a, b) => Number(b === leader) - Number(a === leader)).map(({ status }) => status);
+/** The leader comes first. */
+function joinedReplicas({ reached, leader }: Survey): ReplicaStatus[] {
+  return reached
+    .filter(({ status }) => status.role !== 'stranger')
+    .toSorted((a, b) => Number(b === leader) - Number(a === leader))
+    .map(({ status }) => status);
 }
 
 function votersText({ members, reached }: Survey): string {
