@@ -241,8 +241,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
                           anyOf:
@@ -253,8 +254,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                     limits:
                       description: Upper limits.
                       type: object
@@ -275,8 +277,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
                           anyOf:
@@ -287,8 +290,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                   x-kubernetes-validations:
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
                       message: 'must not request more memory than its limit: lower the request or raise the limit'
@@ -3214,8 +3218,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
                               anyOf:
@@ -3226,8 +3231,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                         limits:
                           description: Upper limits.
                           type: object
@@ -3248,8 +3254,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
                               anyOf:
@@ -3260,8 +3267,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
                           message: 'must not request more memory than its limit: lower the request or raise the limit'

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: ffee1de74719b1bb131156e2e0df9637803004f2a430606df311501368fef6d6
+# sha256 of the chart's files: 4e60762d69264fb08ed7d11a40e8ad2fff6fa12b02852d7e8c08e1d9d85435c5
 ---
 apiVersion: v1
 kind: Namespace
@@ -315,8 +315,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
                           anyOf:
@@ -327,8 +328,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                     limits:
                       description: Upper limits.
                       type: object
@@ -349,8 +351,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
                           anyOf:
@@ -361,8 +364,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                   x-kubernetes-validations:
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
                       message: 'must not request more memory than its limit: lower the request or raise the limit'
@@ -3288,8 +3292,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
                               anyOf:
@@ -3300,8 +3305,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                         limits:
                           description: Upper limits.
                           type: object
@@ -3322,8 +3328,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
                               anyOf:
@@ -3334,8 +3341,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
                           message: 'must not request more memory than its limit: lower the request or raise the limit'

@@ -92,7 +92,11 @@ test('ReplicaClient bootstraps a cluster, changes its members and transfers lead
     ['number', 'number', 'number'],
   );
 
+  await client.takeSnapshot(at(2));
+  assert.equal(await client.dataBytes(at(2)), 0);
+
   await cluster.kill(1);
+  assert.equal(await client.dataBytes(at(1)), Infinity);
   assert.equal(await client.status(at(1)), undefined);
   await assert.rejects(client.promote(at(1), member(2).id), { code: 'no-answer' });
 });

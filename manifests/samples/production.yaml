@@ -25,7 +25,7 @@ spec:
       # No CPU limit: a throttled replica loses elections.
       memory: 4Gi
   engine:
-    # Optional: 4Gi of memory allow 2464Mi. It must be below a third of the volume.
+    # Optional: 4Gi of memory allow 2464Mi. The volume should be five times as large.
     dataQuota: 2Gi
   scheduling:
     # The cluster survives the loss of one zone.

@@ -1,4 +1,5 @@
 /** Evaluates the alerts with a real Prometheus, which scrapes the pods and the operator. */
+import assert from 'node:assert/strict';
 import { prometheusMissing, RealPrometheus, type ScrapeJob } from '../alerts/testing/real-prometheus.ts';
 import { kubectlProxy } from './testing/kubectl-listening.ts';
 import { story, type World } from './testing/story.ts';
@@ -44,6 +45,7 @@ story('alerts fire while the quorum is lost, and resolve afterwards', async (wor
   await world.namespace.must('scale', 'statefulset', 'demo', '--replicas=1');
   for (const { annotations } of await prometheus.fires(...ALERTS))
     world.log(`fires: ${annotations['summary']}`);
+  assert.match(await cluster.names('QuorumLost'), /,Paused /);
   await cluster.patch({ paused: false });
   await cluster.healthy(HEALED_MS);
   await prometheus.resolves(...ALERTS);

@@ -97,6 +97,7 @@ async function change(
       texts.every((text) => found.message.includes(text)),
     WAITS_MS,
   );
+  await cluster.names(reason === 'Archiving' ? 'Serving' : reason);
   world.log(`${reason}: ${message}`);
 }
 

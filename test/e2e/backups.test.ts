@@ -94,6 +94,7 @@ async function restoreFromVolume(world: World, keys: readonly string[]): Promise
     WAITS_MS,
   );
   world.log(message);
+  await cluster.names('RestoreFailed');
   assert.match(message, /2020-01-01/);
   assert.deepEqual(await cluster.pods(), []);
   await cluster.patch({ bootstrap: { recovery: { time: null } } });

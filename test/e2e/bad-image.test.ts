@@ -1,4 +1,7 @@
-/** An image that does not exist does no harm, and correcting the spec is enough. */
+/**
+ * An image that does not exist, or a pod that keeps crashing, does no harm, and correcting the spec is
+ * enough.
+ */
 import assert from 'node:assert/strict';
 import { Cluster, conditionOf } from './testing/cluster.ts';
 import { NODE_IMAGE } from './images.ts';
@@ -44,4 +47,14 @@ story('a new cluster starts after its image is corrected', async (world) => {
   await cluster.names('ImagePullBackOff');
   await cluster.patch({ image: NODE_IMAGE });
   await cluster.healthy(CREATION_TIMEOUT_MS);
+});
+
+story('a rollout stops at a pod that keeps crashing', async (world) => {
+  const cluster = await world.createCluster(3);
+  const env = [{ name: 'NODE_OPTIONS', value: '--no-such-option' }];
+  world.log(await cluster.names('CrashLoopBackOff', () => cluster.patch({ pod: { env } })));
+  assert.equal((await cluster.pods()).filter(isReady).length, 2, 'only one pod is affected');
+  await cluster.patch({ pod: { env: null } });
+  await cluster.healthy(MENDED_MS);
+  await cluster.names('Serving');
 });

@@ -57,6 +57,7 @@ story('the console shows all clusters and each of them, also while a replica is 
     /^demo-2 does not answer\. The cluster still works, but does not tolerate the loss of another voter\.$/,
   );
   await fleetSays(/1 of 1 clusters needs attention, shown first\./);
+  await cluster.names('VoterMissing');
   world.log('both pages report that demo-2 is missing');
   await cluster.patch({ paused: false });
   await cluster.healthy(HEALED_MS);

@@ -51,6 +51,7 @@ story(
         ? { done: true }
         : { yet: `${events.length} events` };
     });
+    await cluster.names('PodsMissing');
     assert.deepEqual(await cluster.pods(), []);
     await mustKubectl([
       'annotate',

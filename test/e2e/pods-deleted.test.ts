@@ -14,14 +14,14 @@ story('the cluster recovers after many pods are deleted during a rolling update'
   const startedAt = performance.now();
   let deleted = 0;
   await cluster.names('QuorumLost', async () => {
-  while (performance.now() - startedAt < STORM_MS) {
-    const pod = `demo-${Math.floor(Math.random() * 3)}`;
-    const how = deleted % 3 === 0 ? ['--grace-period=0', '--force'] : [];
-    // The pod may not exist at the moment.
-    const { accepted } = await world.namespace.run('delete', 'pod', pod, '--wait=false', ...how);
-    if (accepted) deleted += 1;
-    await pause(EVERY_MS);
-  }
+    while (performance.now() - startedAt < STORM_MS) {
+      const pod = `demo-${Math.floor(Math.random() * 3)}`;
+      const how = deleted % 3 === 0 ? ['--grace-period=0', '--force'] : [];
+      // The pod may not exist at the moment.
+      const { accepted } = await world.namespace.run('delete', 'pod', pod, '--wait=false', ...how);
+      if (accepted) deleted += 1;
+      await pause(EVERY_MS);
+    }
   });
   world.log(`${deleted} pods were deleted`);
   await cluster.healthy(BACK_MS);

@@ -30,6 +30,8 @@ export const STORIES: readonly Story[] = [
   { name: 'drained', labels: [] },
   { name: 'customized', labels: [] },
   { name: 'encrypted', labels: [] },
+  { name: 'tls-turned-on', labels: [] },
+  { name: 'tls-turned-off', labels: [] },
   { name: 'users', labels: [] },
   { name: 'plugin', labels: [] },
   { name: 'operator-takeover', labels: [] },

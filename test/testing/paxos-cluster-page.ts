@@ -95,7 +95,7 @@ function innerFields(path: string, node: Node): [string, Field][] {
 
 /** Rules, each with the field that its error names. */
 function rulesOf(node: Node): [string, string | undefined][] {
-  const rules = 'rules' in node ? node.rules.filter(({ cel }) => !PLAIN_RULE.test(cel)) : [];
+  const rules = 'rules' in node ? node.rules.filter(({ cel = '' }) => !PLAIN_RULE.test(cel)) : [];
   const transitions = node.kind === 'record' ? node.transitions : [];
   return [...rules, ...transitions].map(({ must, field }) => [must, field]);
 }

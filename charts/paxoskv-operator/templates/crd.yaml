@@ -248,8 +248,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
                           anyOf:
@@ -260,8 +261,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                     limits:
                       description: Upper limits.
                       type: object
@@ -282,8 +284,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
                           anyOf:
@@ -294,8 +297,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              optionalOldSelf: true
                   x-kubernetes-validations:
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
                       message: 'must not request more memory than its limit: lower the request or raise the limit'
@@ -3221,8 +3225,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
                               anyOf:
@@ -3233,8 +3238,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                         limits:
                           description: Upper limits.
                           type: object
@@ -3255,8 +3261,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
                               anyOf:
@@ -3267,8 +3274,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: '!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity(''0'')) <= 0 || quantity(string(self)).compareTo(quantity(''1M'')) >= 0'
+                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
                           message: 'must not request more memory than its limit: lower the request or raise the limit'

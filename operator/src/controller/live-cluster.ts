@@ -20,8 +20,8 @@ import type { KubeApi } from '../kube/kube-api.ts';
 import type { KubeObject } from '../kube/kube-object.ts';
 import { openRequest } from '../plan/backup-status.ts';
 import type { Action, Decision, PlannedEvent } from '../plan/decision.ts';
-import type { Observed, RecordedStatus, ReplicaReport } from '../plan/observed.ts';
-import { holdMemoryLimit } from '../plan/steps/memory-limit.ts';
+import type { MemorySettings, Observed, RecordedStatus, ReplicaReport } from '../plan/observed.ts';
+import { holdMemoryLimit, isLimitLowered } from '../plan/steps/memory-limit.ts';
 import {
   type NewMember,
   type ReplicaClient,
@@ -132,7 +132,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const archive = await new LiveArchive(this.#dependencies, cluster, objects).observe();
     const reports = await this.#reportsOf(objects, credentials);
     const status = readStatus(cluster.status);
-    const memory = readMemorySettings(spec, objects.statefulSet);
+    const memory = await this.#memoryOf(cluster, objects, credentials, reports);
     this.#holdsMemoryLimit = holdMemoryLimit({ memory, reports, status }) !== undefined;
     const observed: Observed = {
       name,
@@ -223,6 +223,23 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       }),
     );
     return dropMisroutedReports(reports);
+  }
+
+  async #memoryOf(
+    { spec }: PaxosCluster,
+    objects: ClusterObjects,
+    credentials: ClusterCredentials,
+    reports: Observed['reports'],
+  ): Promise<MemorySettings> {
+    const memory = readMemorySettings(spec, objects);
+    if (!isLimitLowered(memory)) return memory;
+    const sizes = await Promise.all(
+      [...reports].map(async ([pod, { usage }]) => {
+        const endpoint = usage === undefined ? this.#endpoint(pod, objects, credentials) : undefined;
+        return endpoint === undefined ? 0 : await this.#dependencies.replicas.dataBytes(endpoint);
+      }),
+    );
+    return { ...memory, olderDataBytes: Math.max(0, ...sizes) };
   }
 
   #endpoint(

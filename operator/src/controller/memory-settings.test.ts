@@ -25,7 +25,7 @@ const { spec } = inputExample({
 
 test('a held template keeps its memory, and gets all other resources of the spec', () => {
   const limited = statefulSet({ requests: { cpu: '1', memory: '1Gi' }, limits: { cpu: '1', memory: '1Gi' } });
-  assert.equal(readMemorySettings(spec, limited).templateLimit, 2 ** 30);
+  assert.equal(readMemorySettings(spec, { statefulSet: limited, pods: [] }).templateLimit, 2 ** 30);
   assert.deepEqual(withTemplateMemory(spec, limited).resources, {
     requests: { cpu: '2', memory: '1Gi' },
     limits: { memory: '1Gi' },
@@ -33,11 +33,22 @@ test('a held template keeps its memory, and gets all other resources of the spec
 });
 
 test('a template without a limit allows any amount, and keeps none', () => {
-  assert.deepEqual(readMemorySettings(spec, statefulSet({})), {
+  assert.deepEqual(readMemorySettings(spec, { statefulSet: statefulSet({}), pods: [] }), {
     request: 200_000_000,
     limit: 2 ** 28,
     quota: undefined,
     templateLimit: Infinity,
+    readyLimit: Infinity,
   });
   assert.deepEqual(withTemplateMemory(spec, statefulSet({})).resources, { requests: { cpu: '2' } });
+});
+
+test('only a ready pod proves that its limit is enough', () => {
+  const pod = (memory: string, status: string): LooseObject => ({
+    ...statefulSet({}),
+    spec: { containers: [{ name: 'node', resources: { limits: { memory } } }] },
+    status: { conditions: [{ type: 'Ready', status }] },
+  });
+  const pods = [pod('1Gi', 'True'), pod('2Gi', 'True'), pod('256Mi', 'False')];
+  assert.equal(readMemorySettings(spec, { statefulSet: undefined, pods }).readyLimit, 2 ** 30);
 });

@@ -2,28 +2,25 @@
 import type { MemorySettings } from '../plan/observed.ts';
 import { wholeUnits } from '../resource/quantity.ts';
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
-import type { LooseObject } from './cluster-objects.ts';
-import { CONTAINER } from './read-objects.ts';
+import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
+import { CONTAINER, isReady } from './read-objects.ts';
 
 type Resources = PaxosClusterSpec['resources'];
 
-interface TemplateFields {
-  readonly template?: {
-    readonly spec?: {
-      readonly containers?: readonly { readonly name: string; readonly resources?: Resources }[];
-    };
-  };
+interface PodFields {
+  readonly containers?: readonly { readonly name: string; readonly resources?: Resources }[];
 }
 
 export function readMemorySettings(
   { resources, engine }: PaxosClusterSpec,
-  statefulSet: LooseObject | undefined,
+  { statefulSet, pods }: Pick<ClusterObjects, 'statefulSet' | 'pods'>,
 ): MemorySettings {
   return {
     request: bytesOf(resources.requests?.memory),
     limit: bytesOf(resources.limits?.memory),
     quota: bytesOf(engine.dataQuota),
-    templateLimit: statefulSet && (bytesOf(templateResources(statefulSet).limits?.memory) ?? Infinity),
+    templateLimit: statefulSet && limitOf(templateSpec(statefulSet)),
+    readyLimit: Math.min(...pods.filter(isReady).map((pod) => limitOf(pod['spec']))),
   };
 }
 
@@ -32,7 +29,7 @@ export function withTemplateMemory(
   spec: PaxosClusterSpec,
   statefulSet: LooseObject | undefined,
 ): PaxosClusterSpec {
-  const kept = templateResources(statefulSet);
+  const kept = replicaResources(templateSpec(statefulSet));
   const amounts = (kind: keyof Resources): Resources => {
     const { memory: _, ...others } = spec.resources[kind] ?? {};
     const memory = kept[kind]?.memory;
@@ -42,9 +39,17 @@ export function withTemplateMemory(
   return { ...spec, resources: { ...amounts('requests'), ...amounts('limits') } };
 }
 
-function templateResources(statefulSet: LooseObject | undefined): Resources {
-  const { template } = (statefulSet?.['spec'] ?? {}) as TemplateFields;
-  return template?.spec?.containers?.find(({ name }) => name === CONTAINER)?.resources ?? {};
+function templateSpec(statefulSet: LooseObject | undefined): unknown {
+  return (statefulSet?.['spec'] as { template?: { spec?: unknown } } | undefined)?.template?.spec;
+}
+
+function replicaResources(podSpec: unknown): Resources {
+  const { containers = [] } = (podSpec ?? {}) as PodFields;
+  return containers.find(({ name }) => name === CONTAINER)?.resources ?? {};
+}
+
+function limitOf(podSpec: unknown): number {
+  return bytesOf(replicaResources(podSpec).limits?.memory) ?? Infinity;
 }
 
 function bytesOf(quantity: string | undefined): number | undefined {

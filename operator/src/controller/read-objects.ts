@@ -3,6 +3,7 @@ import { LEADER_ROLE, ROLE_LABEL, TRACKING_LABEL } from '../desired/labels.ts';
 import { DATA_VOLUME } from '../desired/names.ts';
 import { ORDERS_KEY } from '../desired/orders.ts';
 import { KEPT_BY_ARGO_CD, SYNC_OPTIONS } from '../desired/owned-object.ts';
+import { STORAGE_CLASS_ANNOTATION } from '../desired/stateful-set.ts';
 import {
   type ContainerFailure,
   type Observed,
@@ -11,6 +12,7 @@ import {
   ordinalOf,
   type Orders,
   type RequestedStorage,
+  type TemplateStorage,
 } from '../plan/observed.ts';
 import { parseQuantity } from '../resource/quantity.ts';
 import { statusMessage } from '../resource/status/backup.ts';
@@ -83,12 +85,14 @@ function readPod(cluster: string, pod: LooseObject): ObservedPod | undefined {
 function whyWaiting(
   { initContainerStatuses = [], conditions = [] }: PodStatus,
   container: ContainerStatus | undefined,
-): Pick<ObservedPod, 'waitingReason' | 'waitingMessage'> {
+): Pick<ObservedPod, 'waitingReason' | 'waitingMessage' | 'neverStarted'> {
   const init = initContainerStatuses.find(({ state }) => state?.waiting !== undefined);
   const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
   const { reason = 'Pending', message } =
     init?.state?.waiting ?? container?.state?.waiting ?? container?.state?.terminated ?? unscheduled ?? {};
+  const [first] = initContainerStatuses;
   return {
+    neverStarted: first?.state?.waiting !== undefined && first.lastState?.terminated === undefined,
     waitingReason: reason,
     waitingMessage: message === undefined ? undefined : statusMessage(message),
   };
@@ -275,11 +279,12 @@ export function readOrders(configMap: LooseObject | undefined): Orders | undefin
 }
 
 /** What the claim template of the StatefulSet requests. */
-export function templateStorage(statefulSet: LooseObject | undefined): RequestedStorage | undefined {
+export function templateStorage(statefulSet: LooseObject | undefined): TemplateStorage | undefined {
   const { volumeClaimTemplates } = (statefulSet?.['spec'] ?? {}) as {
     volumeClaimTemplates?: readonly ClaimFields[];
   };
-  return requestedStorage(volumeClaimTemplates?.[0] ?? {});
+  const storage = requestedStorage(volumeClaimTemplates?.[0] ?? {});
+  return storage && { ...storage, askedClass: statefulSet?.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] };
 }
 
 function requestedStorage({ spec }: ClaimFields): RequestedStorage | undefined {

@@ -189,7 +189,8 @@ suite('reconcileCluster()', () => {
     });
     assert.equal(result.refused?.action.kind, 'deletePod');
     assert.deepEqual(result.done, []);
-    assert.deepEqual(events, []);
+    // The status has changed nevertheless.
+    assert.deepEqual(events, ['QuorumFollowsLeader']);
     assert.equal(statuses.length, 1);
   });
 

@@ -73,8 +73,9 @@ export async function reconcileCluster(
   if (isComplete && actionEvent !== undefined) writer.recordEvent(actionEvent);
   if (!isDeepStrictEqual(nextStatus, observed.status))
     await writer.writeStatus(nextStatus, observed.resourceVersion);
+  // These tell of changes in the status, which the next reconcile no longer sees.
+  for (const event of events) if (event !== actionEvent) writer.recordEvent(event);
   if (failure !== undefined) throw failure.error;
-  if (isComplete) for (const event of events) if (event !== actionEvent) writer.recordEvent(event);
   await writer.requestBackup?.(status);
   const isRefused = refusals.length > 0;
   return {

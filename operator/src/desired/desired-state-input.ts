@@ -35,7 +35,11 @@ export interface DesiredStateInput {
   /** Of the users in the spec, by name. */
   readonly userPasswords: ReadonlyMap<string, UserPassword>;
   /** What the immutable claim template of the existing StatefulSet requests. */
-  readonly templateStorage: Pick<PaxosClusterSpec['storage'], 'size' | 'storageClassName'> | undefined;
+  readonly templateStorage:
+    | (Pick<PaxosClusterSpec['storage'], 'size' | 'storageClassName'> & {
+        readonly askedClass?: string | undefined;
+      })
+    | undefined;
   readonly podUser: PodUser;
   /** The operator's pods, for the NetworkPolicy; undefined if it runs outside of Kubernetes. */
   readonly operator: OperatorPods | undefined;

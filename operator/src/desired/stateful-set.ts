@@ -10,12 +10,18 @@ import type { DesiredStateInput } from './desired-state-input.ts';
 
 const REVISIONS_KEPT = 5;
 
+/**
+ * The StorageClass of the spec when the StatefulSet was created, or an empty string for the default. The
+ * claim template does not tell, since an admission policy may have changed it.
+ */
+export const STORAGE_CLASS_ANNOTATION = 'paxoskv.dev/storage-class';
+
 export function statefulSet(input: DesiredStateInput): OwnedObject {
   const { metadata, spec } = input;
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
-    metadata: ownedMetadata(input, metadata.name),
+    metadata: ownedMetadata(input, metadata.name, { annotations: askedClass(input) }),
     spec: {
       replicas: input.podCount,
       serviceName: peerServiceName(metadata.name),
@@ -32,6 +38,13 @@ export function statefulSet(input: DesiredStateInput): OwnedObject {
       volumeClaimTemplates: [claimTemplate(input)],
     },
   };
+}
+
+/** A StatefulSet of an earlier release does not get the annotation. */
+function askedClass({ spec, templateStorage }: DesiredStateInput): Record<string, string> {
+  const name =
+    templateStorage === undefined ? (spec.storage.storageClassName ?? '') : templateStorage.askedClass;
+  return name === undefined ? {} : { [STORAGE_CLASS_ANNOTATION]: name };
 }
 
 /**

@@ -236,7 +236,11 @@ test('a cluster that refuses writes needs attention, and shows how full it is', 
   const usage = { data: '36Mi', memory: '190Mi/256Mi', disk: '80Mi/1Gi' };
   const conditions = [condition('Available', 'True'), condition('Writable', 'False')];
   const [full, older] = fleetOf([
-    cluster('older', [condition('Available', 'True'), condition('Writable', 'Unknown')]),
+    cluster('older', [
+      condition('Available', 'True'),
+      condition('Writable', 'Unknown'),
+      condition('MemorySufficient', 'False'),
+    ]),
     { ...cluster('full', []), status: { conditions, usage, dataQuota: '36Mi', reason: 'QuotaReached' } },
   ]);
   assert.deepEqual([full?.standing, full?.reason, older?.standing], ['impaired', 'QuotaReached', 'serves']);

@@ -65,7 +65,7 @@ function summaryOf(cluster: LooseObject): ClusterSummary {
   return {
     namespace,
     name,
-    standing: hibernated === undefined ? healthOf(all, conditions) : 'hibernated',
+    standing: hibernated === undefined ? healthOf(all, conditions, textOf(status['reason'])) : 'hibernated',
     ready: textOf(status['ready']),
     leader: textOf(status['leader']),
     image: textOf(recordOf(cluster['spec'])['image']),
@@ -86,11 +86,14 @@ function usageOf(status: Readonly<Record<string, unknown>>): string[] {
   );
 }
 
-function healthOf(all: readonly ShownCondition[], wrong: readonly ShownCondition[]): Health {
+function healthOf(all: readonly ShownCondition[], shown: readonly ShownCondition[], reason: string): Health {
   const available = all.find(({ type }) => type === 'Available');
   if (available?.status === 'False') return 'down';
   if (available?.status !== 'True') return 'unknown';
-  return wrong.length === 0 ? 'serves' : 'impaired';
+  // That condition is a warning. The reason names it if it affects the cluster.
+  const isFine =
+    shown.every(({ type }) => type === 'MemorySufficient') && (reason === '' || reason === 'Serving');
+  return isFine ? 'serves' : 'impaired';
 }
 
 function conditionOf(value: unknown): ShownCondition {

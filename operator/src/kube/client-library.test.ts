@@ -24,7 +24,10 @@ test('the operator loads neither the generated API clients nor their HTTP librar
   const main = path.join(import.meta.dirname, '../main.ts');
   const loaded = execFileSync(process.execPath, [preload, main, '--version'], { encoding: 'utf8' });
   assert.match(loaded, /client-node\/dist\/config\.js$/m);
-  assert.deepEqual(loaded.match(/.*(?:client-node\/dist\/(?:gen\/(?!rxjsStub)|index)|node_modules\/undici\/).*/g), null);
+  assert.deepEqual(
+    loaded.match(/.*(?:client-node\/dist\/(?:gen\/(?!rxjsStub)|index)|node_modules\/undici\/).*/g),
+    null,
+  );
 });
 
 test('reads the service account of a pod', async (t) => {

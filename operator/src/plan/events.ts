@@ -6,6 +6,7 @@ import type { Condition, PlannedEvent } from './decision.ts';
 import { isHibernationReason } from './hibernation.ts';
 import type { Observed, RecordedStatus } from './observed.ts';
 import { OOM_KILLED, podFailureEvents } from './pod-trouble.ts';
+import { LIMIT_BELOW_DATA } from './steps/memory-limit.ts';
 import { restoreEvents } from './steps/restore.ts';
 
 export function eventsOf(observed: Observed, { step, waiting }: Plan, next: RecordedStatus): PlannedEvent[] {
@@ -39,6 +40,6 @@ function eventType(condition: Condition, last: Condition | undefined): PlannedEv
   if (refusesWrites(condition)) return 'Warning';
   if (last !== undefined && refusesWrites(last) && status === 'True') return 'Normal';
   // These two reasons have events of their own.
-  const isReported = reason === OOM_KILLED || reason === 'LimitBelowData';
+  const isReported = reason === OOM_KILLED || reason === LIMIT_BELOW_DATA;
   return type === 'MemorySufficient' && status === 'False' && !isReported ? 'Warning' : undefined;
 }

@@ -49,6 +49,8 @@ export interface ObservedPod extends ObjectIdentity {
   readonly running: boolean;
   /** Why its container does not run, such as `ImagePullBackOff`. */
   readonly waitingReason: string | undefined;
+  /** None of its containers has ever run. */
+  readonly neverStarted?: boolean;
   /** What the scheduler or the kubelet says about that reason. */
   readonly waitingMessage?: string | undefined;
   /** Of the last run of its container; undefined if it never ended. */
@@ -95,6 +97,14 @@ export interface RequestedStorage {
   readonly storageClassName?: string;
 }
 
+export interface TemplateStorage extends RequestedStorage {
+  /**
+   * The class of the spec when the StatefulSet was created, or an empty string for the default. Undefined if
+   * an earlier release has created it.
+   */
+  readonly askedClass?: string | undefined;
+}
+
 /** A claim that was never bound to a volume. */
 export interface PendingClaim extends RequestedStorage {
   readonly createdMs: number;
@@ -135,7 +145,7 @@ export interface ObservedStatefulSet extends ObjectIdentity {
    */
   readonly current: boolean;
   /** Its claim template, which cannot change after the StatefulSet is created. */
-  readonly claimTemplate?: (RequestedStorage & { readonly createdMs: number }) | undefined;
+  readonly claimTemplate?: (TemplateStorage & { readonly createdMs: number }) | undefined;
 }
 
 /** A member of the cluster, as reported by another one. */
@@ -293,6 +303,10 @@ export interface MemorySettings {
   readonly quota?: number | undefined;
   /** The limit in the pod template of the existing StatefulSet, or Infinity if that has none. */
   readonly templateLimit?: number | undefined;
+  /** The lowest limit of a ready pod, or Infinity if none has one. */
+  readonly readyLimit?: number | undefined;
+  /** The data size of replicas before 0.3.0, which is read from their metrics when the limit is lowered. */
+  readonly olderDataBytes?: number | undefined;
 }
 
 export interface Observed {

@@ -8,6 +8,8 @@ export const OOM_KILLED = 'OOMKilled';
 const FAILURE_RECENT_MS = 300_000;
 /** A new pod may wait this long for its node and its volume. */
 const SCHEDULING_MS = 20_000;
+/** Time to create a pod, to attach its volume and to pull its image. */
+const CREATION_MS = 45_000;
 const STARTING = new Set(['ContainerCreating', 'PodInitializing']);
 const SCHEDULING = new Set(['Pending', 'Unschedulable']);
 const REPLICA_CONTAINER = 'node';
@@ -57,6 +59,25 @@ function troubleOf(pod: ObservedPod, observed: Observed): Summary | undefined {
         : `: ${waitingMessage}`
       : `, exit code ${pod.exitCode}: ${meaning}`;
   return { reason: reasonOf(waitingReason), message: `${name}: ${waitingReason}${detail}` };
+}
+
+/** A pod that is late without an error of its own. Only events say why, and it may only be slow. */
+export function unstartedPod({ name, pods, statefulSet, status, nowMs }: Observed): Summary | undefined {
+  const late = pods.find(
+    ({ neverStarted, deleting, createdMs }) =>
+      neverStarted === true && !deleting && nowMs - createdMs >= CREATION_MS,
+  );
+  if (late !== undefined) {
+    const message = `${late.name} has no container yet. "kubectl describe pod ${late.name}" shows whether it waits for a volume, a Secret or an image`;
+    return { reason: 'ContainerCreating', message };
+  }
+  const count = statefulSet?.replicas ?? 0;
+  const updated = status.conditions.find(({ type }) => type === 'MembersUpdated');
+  const isLasting = updated?.status === 'False' && nowMs - updated.sinceMs >= CREATION_MS;
+  // The pod of a rolling update is missing for a moment, too, but is back before the next reconcile.
+  if (!isLasting || pods.length >= count || status.replicas >= count) return undefined;
+  const message = `${pods.length} of ${count} pods exist. "kubectl describe statefulset ${name}" shows whether a quota or a policy refuses the others`;
+  return { reason: 'PodsMissing', message };
 }
 
 /** The kubelet alternates between two reasons while it retries. The column shows one of them. */

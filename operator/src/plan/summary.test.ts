@@ -59,6 +59,7 @@ const unstarted = (pod: Partial<ObservedPod>, bound = true): Observed => ({
 });
 const refusing = (cause: 'quota' | 'disk' | 'memory', ordinal = 0, message = 'It has 37 MiB.'): Observed =>
   answering(healthy(), { [ordinal]: { writesRefused: { cause, message } } });
+const podless: Observed = { ...notBootstrapped(), pods: [], reports: new Map() };
 const scalingDown = withPods(
   withMembers(answering(withReplicas(3, healthy(4)), { 3: undefined, 0: { removed: [idOf(3)] } }), [
     zero,
@@ -97,6 +98,18 @@ const cases: [string, Observed, string, RegExp?][] = [
     withoutThird(waiting('ErrImagePull', { waitingMessage: 'no such tag' })),
     'ImagePullBackOff',
     /no such tag/,
+  ],
+  [
+    'a volume cannot be attached',
+    withoutThird(waiting('PodInitializing', { neverStarted: true })),
+    'ContainerCreating',
+    /describe pod demo-2/,
+  ],
+  [
+    'a policy refuses the pods',
+    { ...following(podless, podless), nowMs: NOW_MS + 45_000 },
+    'PodsMissing',
+    /describe statefulset demo/,
   ],
   ['a pod starts', withoutThird(waiting('PodInitializing')), 'VoterMissing'],
   [
@@ -207,7 +220,9 @@ test('refused writes get one event at the start and one at the end, and the clus
   assert.deepEqual(states, ['False', 'True', 'False', 'False']);
   const later = following(full, refusing('disk', 0, 'It has 38 MiB.'));
   assert.deepEqual([eventsAfter(later), statusAfter(later)], [[], later.status]);
-  assert.deepEqual(eventsAfter(following(full, healthy())), ['Normal AcceptsWrites']);
+  const emptied = following(full, healthy());
+  assert.deepEqual(eventsAfter({ ...emptied, nowMs: NOW_MS + 29_000 }), []);
+  assert.deepEqual(eventsAfter({ ...emptied, nowMs: NOW_MS + 30_000 }), ['Normal AcceptsWrites']);
 });
 
 test('a cluster without a quorum is not writable, and one of an earlier release may be', () => {

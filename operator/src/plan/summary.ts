@@ -9,10 +9,11 @@ import { refusesWrites } from './conditions/writable.ts';
 import type { Condition } from './decision.ts';
 import { isHibernationReason } from './hibernation.ts';
 import type { Observed, Summary } from './observed.ts';
-import { failureSummary, OOM_KILLED, podTrouble, recentFailures } from './pod-trouble.ts';
+import { failureSummary, OOM_KILLED, podTrouble, recentFailures, unstartedPod } from './pod-trouble.ts';
+import { LIMIT_BELOW_DATA } from './steps/memory-limit.ts';
 
-/** Reasons of `Degraded` that have another cause. */
-const SYMPTOMS = new Set(['VoterMissing', 'PodFailing', 'QuorumLost', 'NoLeader']);
+/** Reasons of `Degraded` that do not explain a fault. */
+const NOT_CAUSES = new Set(['VoterMissing', 'PodFailing', 'QuorumLost', 'NoLeader', LIMIT_BELOW_DATA]);
 /** Reasons of `Available` that say only that the operator sees no cluster. A known fault replaces them. */
 const VAGUE = new Set(['NoAnswer', 'NotFounded']);
 
@@ -47,10 +48,11 @@ function faultOf(find: Conditions, observed: Observed): Summary | undefined {
   return (
     find('SpecValid', 'False') ??
     find('SecretsReady', 'False') ??
-    (degraded === undefined || SYMPTOMS.has(degraded.reason) ? undefined : degraded) ??
-    podTrouble(observed) ??
+    (degraded === undefined || NOT_CAUSES.has(degraded.reason) ? undefined : degraded) ??
     lostVolume(observed) ??
-    (killed && failureSummary(killed))
+    podTrouble(observed) ??
+    (killed && failureSummary(killed)) ??
+    unstartedPod(observed)
   );
 }
 

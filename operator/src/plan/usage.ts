@@ -38,8 +38,9 @@ function reportedUsage({ observed, clusterId, view }: ClusterState): RecordedUsa
     dataBytes: view?.leader.report?.usage?.dataBytes ?? Math.max(...all.map(({ dataBytes }) => dataBytes)),
     memoryBytes: memory.memoryBytes,
     memoryLimitBytes: memory.memoryLimitBytes,
-    diskBytes: disk.diskUsedBytes,
-    diskSizeBytes: disk.diskTotalBytes,
+    // Some file systems claim exabytes, which the status cannot hold.
+    diskBytes: Math.min(disk.diskUsedBytes, Number.MAX_SAFE_INTEGER),
+    diskSizeBytes: Math.min(disk.diskTotalBytes, Number.MAX_SAFE_INTEGER),
     reportedMs: observed.nowMs,
   };
 }

@@ -2,7 +2,12 @@
 import { ResponseFields, MalformedResponse } from '../../../node/src/admin-api/response-fields.ts';
 import { parseArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
 import { BUSY_HEADER } from '../../../node/src/admin-api/busy-header.ts';
-import { HttpClient, type HttpRequest, type HttpTarget } from '../../../node/src/admin-api/http-client.ts';
+import {
+  HttpClient,
+  type HttpRequest,
+  type HttpResponse,
+  type HttpTarget,
+} from '../../../node/src/admin-api/http-client.ts';
 import { parseProblem } from '../../../node/src/admin-api/problem.ts';
 import {
   type MemberAddresses,
@@ -219,6 +224,24 @@ export class ReplicaClient {
   }
 
   /**
+   * The data size from the metrics, for a replica whose status does not have it. Returns Infinity if the
+   * replica does not tell, since any size is possible then.
+   */
+  async dataBytes(endpoint: ReplicaEndpoint): Promise<number> {
+    try {
+      const { body } = await this.#request(endpoint, {
+        method: 'GET',
+        path: '/metrics',
+        timeoutMs: this.#timeouts.statusMs,
+      });
+      return Number(/^paxoskv_data_bytes(?:\{.*\})? (\S+)$/m.exec(body.toString())?.[1] ?? Infinity);
+    } catch (error) {
+      if (error instanceof ReplicaFailure) return Infinity;
+      throw error;
+    }
+  }
+
+  /**
    * The snapshot goes on if the request times out.
    * @throws {ReplicaFailure | MayNotAct}
    */
@@ -300,18 +323,17 @@ export class ReplicaClient {
       content === undefined
         ? {}
         : { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(content) };
+    const { status, body } = await this.#request(endpoint, { method, path, ...limit, ...json });
+    return { status, body: parseJsonBody(body) };
+  }
+
+  async #request(endpoint: ReplicaEndpoint, request: HttpRequest): Promise<HttpResponse> {
     try {
-      const { status, body } = await this.#http.send(targetOf(endpoint), {
-        method,
-        path,
-        ...limit,
-        ...json,
-      });
-      return { status, body: parseJsonBody(body) };
+      return await this.#http.send(targetOf(endpoint), request);
     } catch (cause) {
       // The request is invalid and was not sent, for example because the secret does not fit into a header.
       if (cause instanceof TypeError) throw cause;
-      const reason = limit.signal?.aborted === true ? 'the request timed out' : (cause as Error).message;
+      const reason = request.signal?.aborted === true ? 'the request timed out' : (cause as Error).message;
       throw new ReplicaFailure('no-answer', `${endpoint.host} does not answer: ${reason}`, { cause });
     }
   }

@@ -101,3 +101,10 @@ test('parsePaxosCluster() tells all faults at once, each with what was written',
     ].join('\n'),
   );
 });
+
+test('a CPU request above its limit is a fault, which the API server cannot find', () => {
+  const metadata = { name: 'demo', namespace: 'shop', uid: 'u', resourceVersion: '1' };
+  const kindOf = (resources: object): string => parsePaxosCluster({ metadata, spec: { resources } }).kind;
+  assert.equal(kindOf({ requests: { cpu: 1.5 }, limits: { cpu: '1400m' } }), 'faulty');
+  assert.equal(kindOf({ requests: { cpu: 1.5, memory: '512m' }, limits: { cpu: '1500m' } }), 'parsed');
+});

@@ -4,6 +4,7 @@ import type { Observed } from '../observed.ts';
 import { podTrouble } from '../pod-trouble.ts';
 import type { Plan, ClusterState } from '../cluster-state.ts';
 import { memberName, reportsOf } from '../cluster-view.ts';
+import { LIMIT_BELOW_DATA } from '../steps/memory-limit.ts';
 import { retiredClusters } from '../steps/orders.ts';
 
 /** Whether a voter is missing or a person must act. */
@@ -13,7 +14,9 @@ export function degradation(
   quorum: Condition,
 ): Condition {
   const type = 'Degraded';
-  const stuck = [step, ...waiting].find((each) => each?.needsPerson === true);
+  // A limit that is held back harms nothing, and must not hide a fault.
+  const held = waiting.find(({ reason }) => reason === LIMIT_BELOW_DATA);
+  const stuck = [step, ...waiting].find((each) => each?.needsPerson === true && each !== held);
   if (stuck !== undefined) return { type, status: 'True', reason: stuck.reason, message: stuck.message };
   if (cluster.kind === 'conflict') {
     const message = `the pods and volumes belong to different clusters: ${cluster.clusterIds.join(', ')}. Remove those that do not belong to this PaxosCluster`;
@@ -53,6 +56,7 @@ export function degradation(
     };
   }
   if (trouble !== undefined) return { type, status: 'True', reason: 'PodFailing', message: trouble };
+  if (held !== undefined) return { type, status: 'True', reason: held.reason, message: held.message };
   if (view === undefined) return { type, status: 'Unknown', reason: quorum.reason, message: quorum.message };
   return {
     type,

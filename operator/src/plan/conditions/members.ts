@@ -51,7 +51,12 @@ export function membersReady({ observed, view, clusterId }: ClusterState): Condi
   }
   const removed = observed.pods.find(({ ordinal, deleting }) => ordinal >= replicas && !deleting);
   if (removed !== undefined)
-    return { type, status: 'False', reason: 'MemberLeaving', message: `${removed.name} is not a member, and is about to be deleted` };
+    return {
+      type,
+      status: 'False',
+      reason: 'MemberLeaving',
+      message: `${removed.name} is not a member, and is about to be deleted`,
+    };
   return { type, status: 'True', reason: 'AllMembersReady', message: `all ${replicas} members are ready` };
 }
 

@@ -3,6 +3,9 @@ import { steadyMessage } from '../backup-status.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
 
+/** A queue at its quota accepts and refuses writes many times a second. The status changes less often. */
+const REFUSAL_MS_MIN = 30_000;
+
 const REFUSALS = {
   quota: {
     reason: 'QuotaReached',
@@ -35,11 +38,18 @@ export function writable({ observed, view }: ClusterState, available: Condition)
   // A replica that is low on memory refuses only its own clients, and one that is not ready has none.
   const serving = [view.leader, ...view.members.filter(({ caughtUp }) => caughtUp)];
   const [refused] = serving.flatMap(({ report }) => report?.writesRefused ?? []);
+  const before = observed.status.conditions.find(
+    (each) => each.type === type && each.observedGeneration === observed.generation,
+  );
+  if (
+    refused === undefined &&
+    before !== undefined &&
+    refusesWrites(before) &&
+    observed.nowMs - before.sinceMs < REFUSAL_MS_MIN
+  )
+    return { type, status: 'False', reason: before.reason, message: before.message };
   if (refused !== undefined) {
     const { reason, advice } = REFUSALS[refused.cause];
-    const before = observed.status.conditions.find(
-      (each) => each.type === type && each.observedGeneration === observed.generation,
-    );
     return {
       type,
       status: 'False',

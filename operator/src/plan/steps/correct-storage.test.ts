@@ -102,3 +102,10 @@ for (const [what, observed] of Object.entries({
     assert.deepEqual(decide(observed).actions, []);
   });
 }
+
+test('a class that an admission policy has put into the template is left alone', () => {
+  const { statefulSet, ...observed } = waiting(null, 'standrd');
+  assert.ok(statefulSet?.claimTemplate);
+  const claimTemplate = { ...statefulSet.claimTemplate, askedClass: '' };
+  assert.deepEqual(decide({ ...observed, statefulSet: { ...statefulSet, claimTemplate } }).actions, []);
+});

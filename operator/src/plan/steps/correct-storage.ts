@@ -11,7 +11,7 @@ const REASON = 'CorrectingStorage';
 export function correctStorage({ spec, statefulSet, volumes, pods }: Observed): Step | undefined {
   const template = statefulSet?.claimTemplate;
   if (statefulSet === undefined || template === undefined) return undefined;
-  if (template.storageClassName !== spec.storageClassName) {
+  if ((template.askedClass ?? template.storageClassName ?? '') !== (spec.storageClassName ?? '')) {
     const { name, uid } = statefulSet;
     const message = `replacing the StatefulSet ${name}, so that new claims use ${classText(spec)}`;
     return {

@@ -101,3 +101,33 @@ for (const [what, observed, expected, message = /./] of findings) {
     assert.equal(statusAfter(observed).summary?.reason, 'Serving');
   });
 }
+
+test('a higher limit that has failed can be taken back, although the cluster is full', () => {
+  const takenBack = { limit: 256 * MIB, templateLimit: 65_536 * MIB };
+  const full = { ...holding(37), memoryLimitBytes: 256 * MIB };
+  assert.equal(holdMemoryLimit(cluster({ ...takenBack, readyLimit: 256 * MIB }, full)), undefined);
+  // The only pod is the one that does not start.
+  const { status } = decide({ ...cluster({}, full), status: healthy().status });
+  assert.equal(holdMemoryLimit({ memory: takenBack, reports: new Map(), status }), undefined);
+});
+
+test('the data of an earlier release holds a limit back, too', () => {
+  assert.equal(
+    holdMemoryLimit(cluster({ ...LOWERED, olderDataBytes: 37 * MIB }, null))?.reason,
+    'LimitBelowData',
+  );
+  assert.equal(holdMemoryLimit(cluster({ ...LOWERED, olderDataBytes: 36 * MIB }, null)), undefined);
+});
+
+test('a hibernated cluster wakes with its previous limit', () => {
+  const { spec, ...awake } = cluster(LOWERED);
+  const asleep = { ...awake, spec: { ...spec, hibernated: true }, pods: [], reports: new Map() };
+  assert.equal(holdMemoryLimit(following(asleep, asleep))?.reason, 'WaitingForPods');
+});
+
+test('a held limit does not hide a failing pod', () => {
+  const failing = { ready: false, running: false, waitingReason: 'CrashLoopBackOff' };
+  const observed = withPods(answering(cluster(LOWERED, holding(37)), { 2: undefined }), { 2: failing });
+  assert.equal(statusAfter(observed).summary?.reason, 'CrashLoopBackOff');
+  assert.equal(conditionAfter(observed, 'Degraded').reason, 'VoterMissing');
+});

@@ -5,33 +5,52 @@
 import { memoryBudget } from '../../../../node/src/memory/budget.ts';
 import { roundedQuantity } from '../../resource/quantity.ts';
 import type { Step } from '../decision.ts';
-import type { Observed } from '../observed.ts';
+import { isHibernationReason } from '../hibernation.ts';
+import type { MemorySettings, Observed } from '../observed.ts';
+
+export const LIMIT_BELOW_DATA = 'LimitBelowData';
 
 /** The data size that a replica with this memory limit can hold. */
 export function safeQuotaOf(limitBytes: number): number {
   return memoryBudget({ memoryBytes: limitBytes }).dataBytes;
 }
 
+/** Going back to a limit that a replica runs with, after a higher one has failed, lowers nothing. */
+export function isLimitLowered({ limit, templateLimit, readyLimit = Infinity }: MemorySettings): boolean {
+  return limit !== undefined && templateLimit !== undefined && limit < Math.min(templateLimit, readyLimit);
+}
+
 /** Returns what must happen first, or undefined if the template may get the limit of the spec. */
 export function holdMemoryLimit({
-  memory: { limit, templateLimit },
+  memory,
   reports,
   status,
 }: Pick<Observed, 'memory' | 'reports' | 'status'>): Step | undefined {
-  if (limit === undefined || templateLimit === undefined || limit >= templateLimit) return undefined;
-  const safeBytes = safeQuotaOf(limit);
+  const { limit, templateLimit = Infinity, olderDataBytes = 0 } = memory;
+  if (limit === undefined || !isLimitLowered(memory)) return undefined;
   const usages = [...reports].flatMap(([pod, { usage, cluster }]) =>
     usage === undefined || cluster === undefined ? [] : [{ ...usage, pod }],
   );
-  // A hibernated cluster has only the recorded size.
-  const sizes = usages.length > 0 ? usages.map(({ dataBytes }) => dataBytes) : [status.usage?.dataBytes ?? 0];
-  if (Math.max(...sizes) > safeBytes) {
+  const recorded = reports.size === 0 ? status.usage : undefined;
+  if (recorded !== undefined && recorded.memoryLimitBytes <= limit) return undefined;
+  const safeBytes = safeQuotaOf(limit);
+  if (
+    Math.max(olderDataBytes, recorded?.dataBytes ?? 0, ...usages.map(({ dataBytes }) => dataBytes)) >
+    safeBytes
+  ) {
     const kept =
       templateLimit === Infinity ? 'get no limit' : `keep their limit of ${roundedQuantity(templateLimit)}`;
-    const message = `spec.resources.limits.memory is ${roundedQuantity(limit)}, which allows ${roundedQuantity(safeBytes)} of data, and the cluster has more (status.usage.data). The pods ${kept} until you raise it or delete data`;
-    const reason = 'LimitBelowData';
+    const message = `spec.resources.limits.memory is ${roundedQuantity(limit)}, which allows ${roundedQuantity(safeBytes)} of data, and the cluster has more. The pods ${kept} until you raise it or delete data`;
+    const reason = LIMIT_BELOW_DATA;
     return { reason, message, actions: [], needsPerson: true, event: { type: 'Warning', reason, message } };
   }
+  // The status does not tell how much deleted data the replicas would load.
+  if (reports.size === 0 && status.conditions.some(({ reason }) => isHibernationReason(reason)))
+    return {
+      reason: 'WaitingForPods',
+      message: 'the pods start with their previous memory limit, and report their data first',
+      actions: [],
+    };
   const stale = usages.find(({ peakDataBytes = Infinity }) => peakDataBytes > safeBytes);
   if (stale === undefined) return undefined;
   return {

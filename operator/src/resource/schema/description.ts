@@ -13,8 +13,10 @@ import { parseQuantity } from '../quantity.ts';
  * agree.
  */
 export interface Rule<Value> {
-  /** An expression about `self`. */
-  readonly cel: string;
+  /** An expression about `self`. Absent if it would need a field that CEL cannot read. */
+  readonly cel?: string;
+  /** Whether `cel` also reads `oldSelf`, which is an optional value then. */
+  readonly optionalOldSelf?: true;
   holds(value: Value): boolean;
   /** Follows the name of the field: "must be 1, 3, 5 or 7". */
   readonly must: string;
@@ -223,10 +225,12 @@ function isQuantity(allowsNumbers: boolean): Rule<string> {
 
 /**
  * A rule that earlier releases did not have. The API server applies it only to a value that changes, and the
- * parser ignores it, so that stored resources stay valid.
+ * parser ignores it, so that stored resources stay valid. Ratcheting alone would not do: before Kubernetes
+ * 1.33, a stored value that breaks a rule also blocks every update of the status.
  */
 export function forNewValues(cel: string, must: string): Rule<string> {
-  return { cel, holds: () => true, must };
+  const isUnchanged = '(oldSelf.hasValue() && string(oldSelf.value()) == string(self))';
+  return { cel: `${isUnchanged} || ${cel}`, optionalOldSelf: true, holds: () => true, must };
 }
 
 /** Passes if `self` is not a quantity, which another rule reports. */

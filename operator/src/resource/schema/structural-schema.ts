@@ -85,9 +85,14 @@ function validationsOf(node: Node): Schema[] {
   if (node.kind === 'quantity' && node.numbers === 'any') return [];
   const rules: readonly (Rule<never> | Transition)[] = 'rules' in node ? node.rules : [];
   const transitions = node.kind === 'record' ? node.transitions : [];
-  return [...rules, ...transitions].map(validation);
+  return [...rules, ...transitions].filter(({ cel }) => cel !== undefined).map(validation);
 }
 
-export function validation({ cel, must, field }: Pick<Rule<never>, 'cel' | 'must' | 'field'>): Schema {
-  return { rule: cel, message: must, ...(field === undefined ? {} : { fieldPath: `.${field}` }) };
+export function validation({ cel, must, field, optionalOldSelf }: Omit<Rule<never>, 'holds'>): Schema {
+  return {
+    rule: cel,
+    message: must,
+    ...(field === undefined ? {} : { fieldPath: `.${field}` }),
+    ...(optionalOldSelf === undefined ? {} : { optionalOldSelf }),
+  };
 }

@@ -20,6 +20,7 @@ const AMOUNTS = {
 };
 
 interface Amounts {
+  readonly cpu?: string;
   readonly memory?: string;
   readonly 'ephemeral-storage'?: string;
 }
@@ -32,7 +33,7 @@ export const RESOURCES = record(
   },
   {
     rules: [
-      // CEL cannot read `cpu`. The API server checks it in the pod template, and the status quotes its error.
+      notAbove('cpu'),
       notAbove('memory'),
       notAbove('ephemeral-storage'),
       {
@@ -47,11 +48,13 @@ export const RESOURCES = record(
 
 function notAbove(name: keyof Amounts): Rule<{ readonly requests?: Amounts; readonly limits?: Amounts }> {
   const field = name === 'ephemeral-storage' ? 'ephemeral__dash__storage' : name;
+  const cel =
+    `!has(self.requests) || !has(self.limits) || !has(self.requests.${field}) || !has(self.limits.${field}) || ` +
+    `!isQuantity(string(self.requests.${field})) || !isQuantity(string(self.limits.${field})) || ` +
+    `quantity(string(self.requests.${field})).compareTo(quantity(string(self.limits.${field}))) <= 0`;
   return {
-    cel:
-      `!has(self.requests) || !has(self.limits) || !has(self.requests.${field}) || !has(self.limits.${field}) || ` +
-      `!isQuantity(string(self.requests.${field})) || !isQuantity(string(self.limits.${field})) || ` +
-      `quantity(string(self.requests.${field})).compareTo(quantity(string(self.limits.${field}))) <= 0`,
+    // CEL cannot read `cpu`, so only the operator reports that one.
+    ...(name === 'cpu' ? {} : { cel }),
     holds: ({ requests, limits }) => {
       const [request, limit] = [requests?.[name], limits?.[name]];
       return request === undefined || limit === undefined || notBelow(limit, request);

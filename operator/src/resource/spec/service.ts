@@ -24,15 +24,18 @@ const EXTERNAL = record(
   'Where clients outside of Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can restart the pods one at a time.',
   {
     host: required(
-      text('A DNS name or an IP address. It enters the certificate that the operator or cert-manager issues.', {
-        charactersMax: HOST_CHARACTERS_MAX,
-        rules: [
-          matching(
-            /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$/,
-            'must be a DNS name in lower case or an IP address, without a port, such as kv.example.com',
-          ),
-        ],
-      }),
+      text(
+        'A DNS name or an IP address. It enters the certificate that the operator or cert-manager issues.',
+        {
+          charactersMax: HOST_CHARACTERS_MAX,
+          rules: [
+            matching(
+              /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$/,
+              'must be a DNS name in lower case or an IP address, without a port, such as kv.example.com',
+            ),
+          ],
+        },
+      ),
     ),
     redisPort: optional(
       integer(
