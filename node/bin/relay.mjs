@@ -18,11 +18,13 @@ export function relayTo(node, endsWithNpm) {
   process.execve?.(node, [node, ...args], process.env);
 
   const env = { ...process.env, PAXOSKV_LAUNCHER_PID: String(process.pid) };
-  const child = spawn(node, args, { stdio: 'inherit', env });
+  // A signal to the process group would reach the child twice. It shares the group only to use a terminal.
+  const detached = !isInForeground();
+  const child = spawn(node, args, { stdio: 'inherit', env, detached });
   for (const signal of FORWARDED_SIGNALS) {
     process.on(signal, () => {
       // A terminal sends Ctrl-C to both processes, and a second one would cut the program's cleanup short.
-      if (signal !== 'SIGINT' || !isInForeground()) child.kill(signal);
+      if (detached || signal !== 'SIGINT' || !isInForeground()) child.kill(signal);
     });
   }
   // The program watches its parent for this, which is now the launcher instead of npm's shell.

@@ -174,6 +174,14 @@ describe('from a tarball, on Node.js 20', () => {
     }
   });
 
+  test('a signal to the process group reaches the program once', async (t) => {
+    const replica = await project.start(t, replicaCommand(await freePortBase(1)), /\blead/);
+    const groups = project.run(`cat /proc/[0-9]*/stat 2>/dev/null | sed 's/.*) //' | cut -d ' ' -f 3`);
+    assert.equal(groups.split('\n').filter((group) => Number(group) === replica.pid).length, 1);
+    process.kill(-replica.pid, 'SIGUSR2');
+    await replica.prints(/SIGUSR2/);
+  });
+
   test('a cluster ends with the npx that started it', async (t) => {
     const command = `npx --no-install paxoskv --replicas 1 --port-base ${await freePortBase(1)}`;
     const cluster = await project.start(t, command, /The cluster is ready/);
