@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 4e60762d69264fb08ed7d11a40e8ad2fff6fa12b02852d7e8c08e1d9d85435c5
+# sha256 of the chart's files: bb12a91d7f7f700fae0a4f42968640d3b787f786d0d703e1e5fec63cc7f26a37
 ---
 apiVersion: v1
 kind: Namespace
@@ -315,7 +315,7 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                               optionalOldSelf: true
                         ephemeral-storage:
@@ -328,7 +328,7 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                               optionalOldSelf: true
                     limits:
@@ -351,7 +351,7 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                               optionalOldSelf: true
                         ephemeral-storage:
@@ -364,7 +364,7 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
-                            - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                               message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                               optionalOldSelf: true
                   x-kubernetes-validations:
@@ -3292,7 +3292,7 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
@@ -3305,7 +3305,7 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
@@ -3328,7 +3328,7 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
@@ -3341,7 +3341,7 @@ spec:
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
-                                - rule: (oldSelf.hasValue() && string(oldSelf.value()) == string(self)) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
                                   message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                       x-kubernetes-validations:

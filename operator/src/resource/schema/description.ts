@@ -229,7 +229,7 @@ function isQuantity(allowsNumbers: boolean): Rule<string> {
  * 1.33, a stored value that breaks a rule also blocks every update of the status.
  */
 export function forNewValues(cel: string, must: string): Rule<string> {
-  const isUnchanged = '(oldSelf.hasValue() && string(oldSelf.value()) == string(self))';
+  const isUnchanged = '(oldSelf.hasValue() && oldSelf.value() == self)';
   return { cel: `${isUnchanged} || ${cel}`, optionalOldSelf: true, holds: () => true, must };
 }
 
