@@ -244,3 +244,12 @@ export function viewExample(observed: Observed): ClusterView {
 export function kindsOf(actions: readonly Action[] | undefined): string[] {
   return (actions ?? []).map(({ kind }) => kind);
 }
+
+/** With replicas of a release that reports no usage. */
+export function withoutUsage(observed: Observed): Observed {
+  const reports = [...observed.reports].map(([pod, report]) => {
+    const { usage: _, ...rest } = report;
+    return [pod, rest] as const;
+  });
+  return { ...observed, reports: new Map(reports) };
+}

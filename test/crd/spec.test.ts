@@ -153,15 +153,20 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
     assert.ok(same.accepted, same.stderr);
   });
 
+  const changeStorage = async (storage: object) =>
+    await tryToApply(cluster('classy', { storage, paused: true }));
+
   it('lets the StorageClass change until the cluster is bootstrapped', async () => {
-    const change = async (storage: object) => await tryToApply(cluster('classy', { storage, paused: true }));
     await make('classy', { storage: { storageClassName: 'standrd' } });
     const others = [{ storageClassName: 'standard' }, {}];
-    for (const storage of others) assert.ok((await change(storage)).accepted);
+    for (const storage of others) assert.ok((await changeStorage(storage)).accepted);
     await patchStatus('classy', { clusterId: 'a'.repeat(32) });
     for (const storage of others)
-      assert.match((await change(storage)).stderr, /spec\.storage\.storageClassName.*must not change after/s);
-    assert.ok((await change({ storageClassName: 'standrd', size: '20Gi' })).accepted);
+      assert.match(
+        (await changeStorage(storage)).stderr,
+        /spec\.storage\.storageClassName.*must not change after/s,
+      );
+    assert.ok((await changeStorage({ storageClassName: 'standrd', size: '20Gi' })).accepted);
   });
 
   for (const memory of ['512m', 512]) {

@@ -43,12 +43,13 @@ test('a template without a limit allows any amount, and keeps none', () => {
   assert.deepEqual(withTemplateMemory(spec, statefulSet({})).resources, { requests: { cpu: '2' } });
 });
 
+const pod = (memory: string, status: string): LooseObject => ({
+  ...statefulSet({}),
+  spec: { containers: [{ name: 'node', resources: { limits: { memory } } }] },
+  status: { conditions: [{ type: 'Ready', status }] },
+});
+
 test('only a ready pod proves that its limit is enough', () => {
-  const pod = (memory: string, status: string): LooseObject => ({
-    ...statefulSet({}),
-    spec: { containers: [{ name: 'node', resources: { limits: { memory } } }] },
-    status: { conditions: [{ type: 'Ready', status }] },
-  });
   const pods = [pod('1Gi', 'True'), pod('2Gi', 'True'), pod('256Mi', 'False')];
   assert.equal(readMemorySettings(spec, { statefulSet: undefined, pods }).readyLimit, 2 ** 30);
 });

@@ -118,7 +118,7 @@ const named = (name: string, fields: object = {}, more: object = {}): LooseObjec
 
 test('pods and volumes are read in the same order from any source', () => {
   const ordinals = [2, 0, 1];
-  const { pods, volumes } = readPodsAndVolumes(
+  const read = readPodsAndVolumes(
     'demo',
     {
       pods: ordinals.map((each) => named(`demo-${each}`)),
@@ -126,17 +126,18 @@ test('pods and volumes are read in the same order from any source', () => {
     },
     '1Gi',
   );
-  for (const list of [pods, volumes])
+  for (const list of [read.pods, read.volumes])
     assert.deepEqual(
       list.map(({ ordinal }) => ordinal),
       [0, 1, 2],
     );
 });
 
+const ended = (reason: string, exitCode: number, minute: number) => ({
+  terminated: { reason, exitCode, finishedAt: `2026-01-01T00:0${minute}:00Z` },
+});
+
 test('the newest failure of any container is read, also after it has restarted', () => {
-  const ended = (reason: string, exitCode: number, minute: number) => ({
-    terminated: { reason, exitCode, finishedAt: `2026-01-01T00:0${minute}:00Z` },
-  });
   const status = {
     initContainerStatuses: [{ name: 'prepare', state: ended('Completed', 0, 3) }],
     containerStatuses: [
@@ -153,15 +154,16 @@ test('the newest failure of any container is read, also after it has restarted',
   });
 });
 
-test('only a generated claim without a source is replaceable', () => {
-  const isReplaceable = (more: object, source: object = {}): boolean | undefined => {
-    const fields = {
-      spec: { resources: { requests: { storage: '1Gi' } }, ...source },
-      status: { phase: 'Pending' },
-    };
-    const claims = [named('data-demo-0', fields, more)];
-    return readPodsAndVolumes('demo', { pods: [], claims }, '1Gi').volumes[0]?.pending?.replaceable;
+const isReplaceable = (more: object, source: object = {}): boolean | undefined => {
+  const fields = {
+    spec: { resources: { requests: { storage: '1Gi' } }, ...source },
+    status: { phase: 'Pending' },
   };
+  const claims = [named('data-demo-0', fields, more)];
+  return readPodsAndVolumes('demo', { pods: [], claims }, '1Gi').volumes[0]?.pending?.replaceable;
+};
+
+test('only a generated claim without a source is replaceable', () => {
   const generated = { labels: { 'app.kubernetes.io/instance': 'demo' } };
   assert.equal(isReplaceable(generated), true);
   assert.equal(

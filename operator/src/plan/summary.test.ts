@@ -11,6 +11,7 @@ import {
   UNJOINED,
   volumeExample,
   withMembers,
+  withoutUsage,
   withPods,
   withReplicas,
 } from '../../testing/observed-example.ts';
@@ -227,8 +228,7 @@ test('refused writes get one event at the start and one at the end, and the clus
 
 test('a cluster without a quorum is not writable, and one of an earlier release may be', () => {
   assert.equal(conditionAfter({ ...silent, pods: [] }, 'Writable').status, 'False');
-  const reports = new Map([...healthy().reports].map(([pod, { usage: _, ...report }]) => [pod, report]));
-  const earlier = { ...healthy(), reports };
+  const earlier = withoutUsage(healthy());
   assert.equal(conditionAfter(earlier, 'Writable').status, 'Unknown');
   assert.equal(statusAfter(earlier).summary?.reason, 'Serving');
 });

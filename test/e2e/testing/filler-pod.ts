@@ -31,8 +31,9 @@ async function fill(command: readonly string[], bytes: number): Promise<Filled> 
   const write = async (): Promise<string[]> => {
     const connection = await connect();
     try {
-      while (sent < end) {
-        const pairs = Array.from({ length: VALUES_PER_COMMAND }, () => [`k${(sent += 1)}`, VALUE]);
+      for (let first = sent; first < end; first = sent) {
+        sent += VALUES_PER_COMMAND;
+        const pairs = Array.from({ length: VALUES_PER_COMMAND }, (_, index) => [`k${first + index}`, VALUE]);
         const reply = await connection.ask(...command, ...pairs.flat());
         if (!/^[+:]/.test(reply ?? '')) return [reply ?? 'the connection was closed'];
         acknowledged += VALUES_PER_COMMAND;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Usage } from '../../../../node/src/admin-api/capacity.ts';
 import { USAGE } from '../../../testing/model-status.ts';
-import { answering, healthy, kindsOf, withPods } from '../../../testing/observed-example.ts';
+import { answering, healthy, kindsOf, withoutUsage, withPods } from '../../../testing/observed-example.ts';
 import { conditionAfter, eventsAfter, following, statusAfter } from '../../../testing/reconciled-status.ts';
 import { decide } from '../decide.ts';
 import type { MemorySettings, Observed } from '../observed.ts';
@@ -14,11 +14,9 @@ const LOWERED = { limit: 256 * MIB, templateLimit: 1024 * MIB };
 
 /** All replicas report this usage. Null stands for an earlier release. */
 function cluster(memory: MemorySettings, changes: Partial<Usage> | null = {}): Observed {
-  const reports = [...healthy().reports].map(
-    ([pod, { usage: _, ...report }]) =>
-      [pod, changes === null ? report : { ...report, usage: { ...USAGE, ...changes } }] as const,
-  );
-  return following(healthy(), { ...healthy(), memory, reports: new Map(reports) });
+  const answer = { usage: { ...USAGE, ...changes } };
+  const observed = answering(healthy(3, { memory }), { 0: answer, 1: answer, 2: answer });
+  return following(healthy(), changes === null ? withoutUsage(observed) : observed);
 }
 const holding = (mebibytes: number): Partial<Usage> => ({
   dataBytes: mebibytes * MIB,
