@@ -34,7 +34,7 @@ story('a cluster with TLS starts, replaces a volume, scales and reloads its cert
 
   const lostId = (await cluster.read()).status?.members?.find(({ pod }) => pod === 'demo-1')?.id;
   await namespace.must('delete', 'pvc', 'data-demo-1', '--wait=false');
-  await namespace.must('delete', 'pod', 'demo-1', '--wait=false');
+  await cluster.names('VolumeLost', () => namespace.must('delete', 'pod', 'demo-1', '--wait=false'));
   await until('demo-1 is another replica', HEALED_MS, async () => {
     const members = (await cluster.read()).status?.members ?? [];
     return members.every(({ id }) => id !== lostId) ? { done: true } : { yet: JSON.stringify(members) };
@@ -49,6 +49,7 @@ story('a cluster with TLS starts, replaces a volume, scales and reloads its cert
   const before = await pods();
   const shown = (): Promise<string> => inPod('node', '--eval', SHOW_SERIAL);
   const old = await shown();
+  world.log(await cluster.names('SecretMissing', () => namespace.must('delete', 'secret', CERTIFICATE)));
   await issue();
   // The kubelet updates mounted Secrets about once a minute.
   await until('the new certificate is shown', HEALED_MS, async () =>

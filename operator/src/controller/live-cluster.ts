@@ -5,7 +5,6 @@
 import { randomBytes } from 'node:crypto';
 import { firstClaim, restorePod } from '../desired/archive/restore-pod.ts';
 import { firstSecret } from '../desired/cluster-secret.ts';
-import { LEADER_ROLE, ROLE_LABEL } from '../desired/labels.ts';
 import { podHost } from '../desired/names.ts';
 import { IMAGE_USER } from '../desired/pod-user.ts';
 import { PORTS } from '../desired/ports.ts';
@@ -15,7 +14,7 @@ import type { OperatorPods, ServedKinds, DesiredStateInput } from '../desired/de
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
 import { PERSISTENT_VOLUME_CLAIM, POD, STATEFUL_SET } from '../kube/builtin-kinds.ts';
 import type { EventRecorder } from '../kube/event-recorder.ts';
-import { AlreadyExists, isRefusal, NotFound, Unavailable } from '../kube/errors.ts';
+import { AlreadyExists, isRefusal } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { KubeObject } from '../kube/kube-object.ts';
 import { openRequest } from '../plan/backup-status.ts';
@@ -23,7 +22,6 @@ import type { Action, Decision, PlannedEvent } from '../plan/decision.ts';
 import type { MemorySettings, Observed, RecordedStatus, ReplicaReport } from '../plan/observed.ts';
 import { holdMemoryLimit, isLimitLowered } from '../plan/steps/memory-limit.ts';
 import {
-  type NewMember,
   type ReplicaClient,
   type ReplicaEndpoint,
   ReplicaFailure,
@@ -37,6 +35,7 @@ import {
   PAXOS_CLUSTER,
 } from './cluster-objects.ts';
 import { dropMisroutedReports } from './drop-misrouted-reports.ts';
+import { executeAction } from './execute-action.ts';
 import { isFollowerKnown } from './follower-labels.ts';
 import { LiveArchive } from './live-archive.ts';
 import { authorityFor } from './live-tls.ts';
@@ -47,17 +46,13 @@ import { missingMonitor } from './optional-kinds.ts';
 import type { ObjectWriter } from './object-writer.ts';
 import type { PodUserResolver } from './pod-user-resolver.ts';
 import {
-  CLUSTER_ID_ANNOTATION,
   podAddress,
   readOrders,
   readPodsAndVolumes,
-  REMOVED_REPLICA_ID_ANNOTATION,
-  REPLICA_ID_ANNOTATION,
   surplusVolumesGo,
   templateStorage,
 } from './read-objects.ts';
-import { type ApplyRefusal, Refused } from './refusals.ts';
-import { unlessGone } from './retained-objects.ts';
+import type { ApplyRefusal } from './refusals.ts';
 import type { ClusterCredentials, SharedSecrets } from './shared-secrets.ts';
 import { readStatus, writtenStatus } from './status-record.ts';
 import type { ClusterReader, ClusterWriter } from './reconcile.ts';
@@ -254,15 +249,10 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     return {
       address,
       port: PORTS.admin,
-      host: this.#hostOf(podName),
+      host: podHost(podName, this.#cluster.metadata.name, this.#cluster.metadata.namespace),
       secret,
       authority: authorityFor(pod, credentials.tls),
     };
-  }
-
-  #hostOf(podName: string): string {
-    const { name, namespace } = this.#cluster.metadata;
-    return podHost(podName, name, namespace);
   }
 
   // --- ClusterWriter ------------------------------------------------------------------------------------
@@ -374,74 +364,13 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
   }
 
   async execute(action: Action): Promise<void> {
-    try {
-      await this.#perform(action);
-    } catch (error) {
-      if (error instanceof ReplicaFailure) throw new Refused(action, error.message, { cause: error });
-      throw error;
-    }
-  }
-
-  async #perform(action: Action): Promise<void> {
-    const { api, replicas } = this.#dependencies;
-    const { namespace } = this.#cluster.metadata;
-    switch (action.kind) {
-      case 'recordBootstrap':
-      case 'recordRecovery':
-        throw new Error('intents are recorded in the status');
-      case 'bootstrap': {
-        const members = action.initialMembers.map(({ id, pod }) => this.#newMember(id, pod));
-        return await replicas.bootstrap(
-          await this.#endpointFor(action.pod, action),
-          action.clusterId,
-          action.seed,
-          members,
-        );
-      }
-      case 'startRestore':
-        return await this.#startRestore();
-      case 'addLearner':
-        return await replicas.addLearner(
-          await this.#endpointFor(action.leaderPod, action),
-          this.#newMember(action.id, action.pod),
-        );
-      case 'promote':
-        return await replicas.promote(await this.#endpointFor(action.leaderPod, action), action.id);
-      case 'removeMember':
-        return await replicas.remove(await this.#endpointFor(action.leaderPod, action), action.id);
-      case 'transfer':
-        return await replicas.transfer(await this.#endpointFor(action.leaderPod, action), action.to);
-      case 'takeSnapshot':
-        return await replicas.takeSnapshot(await this.#endpointFor(action.pod, action));
-      case 'deletePod':
-        return await this.#deletePod(action);
-      case 'deleteStatefulSet':
-        return await unlessGone(api.delete(STATEFUL_SET, { ...action.statefulSet, namespace }, 'Orphan'));
-      case 'deletePendingClaim':
-        await unlessGone(api.delete(PERSISTENT_VOLUME_CLAIM, { ...action.claim, namespace }));
-        // The StatefulSet creates the new claim together with the new pod.
-        if (action.pod !== undefined) await unlessGone(api.delete(POD, { ...action.pod, namespace }));
-        return;
-      case 'labelLeader': {
-        const { name, uid } = action.pod;
-        const labels = { [ROLE_LABEL]: action.leads ? LEADER_ROLE : null };
-        await api.patch(POD, { name, namespace }, { metadata: { uid, labels } });
-        return;
-      }
-      case 'annotateVolume': {
-        const { name, uid, resourceVersion } = action.volume;
-        const annotations = {
-          [CLUSTER_ID_ANNOTATION]: action.clusterId ?? null,
-          [REPLICA_ID_ANNOTATION]: action.replicaId ?? null,
-          [REMOVED_REPLICA_ID_ANNOTATION]: action.removedReplicaId ?? null,
-        };
-        await api.patch(
-          PERSISTENT_VOLUME_CLAIM,
-          { name, namespace },
-          { metadata: { uid, resourceVersion, annotations } },
-        );
-      }
-    }
+    const { objects, credentials } = await this.#lastObservation();
+    await executeAction(action, {
+      ...this.#dependencies,
+      cluster: this.#cluster.metadata,
+      endpointOf: (pod) => this.#endpoint(pod, objects, credentials),
+      startRestore: async () => await this.#startRestore(),
+    });
   }
 
   async #startRestore(): Promise<void> {
@@ -458,39 +387,6 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       if (!(error instanceof AlreadyExists)) throw error;
     }
     await api.create(POD, restorePod(input, bootstrap.recovery, cluster.metadata.generation));
-  }
-
-  async #deletePod(action: Extract<Action, { kind: 'deletePod' }>): Promise<void> {
-    const { api } = this.#dependencies;
-    const { name, uid } = action.pod;
-    const identity = { name, namespace: this.#cluster.metadata.namespace, uid };
-    try {
-      await (action.evicts ? api.evict(identity) : api.delete(POD, identity));
-    } catch (error) {
-      if (action.evicts && error instanceof Unavailable)
-        throw new Refused(action, error.message, { cause: error });
-      // It is gone already.
-      if (!(error instanceof NotFound)) throw error;
-    }
-  }
-
-  async #endpointFor(podName: string, action: Action): Promise<ReplicaEndpoint> {
-    const { objects, credentials } = await this.#lastObservation();
-    const endpoint = this.#endpoint(podName, objects, credentials);
-    if (endpoint === undefined) throw new Refused(action, `${podName} has no IP address`);
-    return endpoint;
-  }
-
-  #newMember(id: string, podName: string): NewMember {
-    return {
-      id,
-      host: this.#hostOf(podName),
-      peerPort: PORTS.peer,
-      redisPort: PORTS.redis,
-      clusterPort: PORTS.cluster,
-      httpPort: PORTS.http,
-      adminPort: PORTS.admin,
-    };
   }
 
   async #lastObservation(): Promise<Observation> {

@@ -4,7 +4,8 @@ import type { KubeApi } from '../kube/kube-api.ts';
 import type { LooseObject } from './cluster-objects.ts';
 import { dataOf, type SecretData } from './secret-data.ts';
 
-const PRESENT_AGE_MS = 60_000;
+/** Short enough for the status to report a deleted Secret within a minute. */
+const PRESENT_AGE_MS = 45_000;
 const MISSING_AGE_MS = 5_000;
 
 interface Read {

@@ -1,0 +1,128 @@
+/** Carries out one action of the plan, at a replica or at the API server. */
+import { LEADER_ROLE, ROLE_LABEL } from '../desired/labels.ts';
+import { podHost } from '../desired/names.ts';
+import { PORTS } from '../desired/ports.ts';
+import { PERSISTENT_VOLUME_CLAIM, POD, STATEFUL_SET } from '../kube/builtin-kinds.ts';
+import { NotFound, Unavailable } from '../kube/errors.ts';
+import type { KubeApi } from '../kube/kube-api.ts';
+import type { ObjectName } from '../kube/kube-object.ts';
+import type { Action } from '../plan/decision.ts';
+import {
+  type NewMember,
+  type ReplicaClient,
+  type ReplicaEndpoint,
+  ReplicaFailure,
+} from '../replica-client/replica-client.ts';
+import {
+  CLUSTER_ID_ANNOTATION,
+  REMOVED_REPLICA_ID_ANNOTATION,
+  REPLICA_ID_ANNOTATION,
+} from './read-objects.ts';
+import { Refused } from './refusals.ts';
+import { unlessGone } from './retained-objects.ts';
+
+export interface ActionContext {
+  readonly api: KubeApi;
+  readonly replicas: ReplicaClient;
+  readonly cluster: Required<ObjectName>;
+  /** Undefined while the pod has no IP address. */
+  endpointOf(pod: string): ReplicaEndpoint | undefined;
+  startRestore(): Promise<void>;
+}
+
+/** @throws {Refused} if a replica or a PodDisruptionBudget refuses. */
+export async function executeAction(action: Action, context: ActionContext): Promise<void> {
+  try {
+    await perform(action, context);
+  } catch (error) {
+    if (error instanceof ReplicaFailure) throw new Refused(action, error.message, { cause: error });
+    throw error;
+  }
+}
+
+async function perform(action: Action, context: ActionContext): Promise<void> {
+  const { api, replicas, cluster } = context;
+  const { namespace } = cluster;
+  const at = (pod: string): ReplicaEndpoint => {
+    const endpoint = context.endpointOf(pod);
+    if (endpoint === undefined) throw new Refused(action, `${pod} has no IP address`);
+    return endpoint;
+  };
+  switch (action.kind) {
+    case 'recordBootstrap':
+    case 'recordRecovery':
+      throw new Error('intents are recorded in the status');
+    case 'bootstrap': {
+      const members = action.initialMembers.map(({ id, pod }) => newMember(id, pod, cluster));
+      return await replicas.bootstrap(at(action.pod), action.clusterId, action.seed, members);
+    }
+    case 'startRestore':
+      return await context.startRestore();
+    case 'addLearner':
+      return await replicas.addLearner(at(action.leaderPod), newMember(action.id, action.pod, cluster));
+    case 'promote':
+      return await replicas.promote(at(action.leaderPod), action.id);
+    case 'removeMember':
+      return await replicas.remove(at(action.leaderPod), action.id);
+    case 'transfer':
+      return await replicas.transfer(at(action.leaderPod), action.to);
+    case 'takeSnapshot':
+      return await replicas.takeSnapshot(at(action.pod));
+    case 'deletePod':
+      return await deletePod(action, context);
+    case 'deleteStatefulSet':
+      return await unlessGone(api.delete(STATEFUL_SET, { ...action.statefulSet, namespace }, 'Orphan'));
+    case 'deletePendingClaim':
+      await unlessGone(api.delete(PERSISTENT_VOLUME_CLAIM, { ...action.claim, namespace }));
+      // The StatefulSet creates the new claim together with the new pod.
+      if (action.pod !== undefined) await unlessGone(api.delete(POD, { ...action.pod, namespace }));
+      return;
+    case 'labelLeader': {
+      const { name, uid } = action.pod;
+      const labels = { [ROLE_LABEL]: action.leads ? LEADER_ROLE : null };
+      await api.patch(POD, { name, namespace }, { metadata: { uid, labels } });
+      return;
+    }
+    case 'annotateVolume': {
+      const { name, uid, resourceVersion } = action.volume;
+      const annotations = {
+        [CLUSTER_ID_ANNOTATION]: action.clusterId ?? null,
+        [REPLICA_ID_ANNOTATION]: action.replicaId ?? null,
+        [REMOVED_REPLICA_ID_ANNOTATION]: action.removedReplicaId ?? null,
+      };
+      await api.patch(
+        PERSISTENT_VOLUME_CLAIM,
+        { name, namespace },
+        { metadata: { uid, resourceVersion, annotations } },
+      );
+    }
+  }
+}
+
+async function deletePod(
+  action: Extract<Action, { kind: 'deletePod' }>,
+  { api, cluster }: ActionContext,
+): Promise<void> {
+  const { name, uid } = action.pod;
+  const identity = { name, namespace: cluster.namespace, uid };
+  try {
+    await (action.evicts ? api.evict(identity) : api.delete(POD, identity));
+  } catch (error) {
+    if (action.evicts && error instanceof Unavailable)
+      throw new Refused(action, error.message, { cause: error });
+    // It is gone already.
+    if (!(error instanceof NotFound)) throw error;
+  }
+}
+
+function newMember(id: string, podName: string, { name, namespace }: ActionContext['cluster']): NewMember {
+  return {
+    id,
+    host: podHost(podName, name, namespace),
+    peerPort: PORTS.peer,
+    redisPort: PORTS.redis,
+    clusterPort: PORTS.cluster,
+    httpPort: PORTS.http,
+    adminPort: PORTS.admin,
+  };
+}
