@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: bb12a91d7f7f700fae0a4f42968640d3b787f786d0d703e1e5fec63cc7f26a37
+# sha256 of the chart's files: 075831bef9a07dc3fe4592b1aa25431840421d06dd2e004e924dffe53334fe8d
 ---
 apiVersion: v1
 kind: Namespace
@@ -2455,9 +2455,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: '[has(self.secretName), has(self.certManager), (has(self.managed) && self.managed)].exists_one(given, given)'
                       message: 'must have either secretName or certManager or managed: true'
-                    - rule: (has(self.managed) && self.managed) == (has(oldSelf.managed) && oldSelf.managed)
-                      message: 'must not change while TLS is on, since pods with different authorities cannot connect to each other: set tls.allowPlaintext, remove tls, wait until status.tls is gone, and add tls again'
-                      fieldPath: .managed
                 inheritedMetadata:
                   description: Labels and annotations for all objects of the cluster, including pods and volume claims. A change restarts the pods one at a time.
                   type: object

@@ -5,6 +5,10 @@
  */
 import { randomInt } from 'node:crypto';
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
+import net from 'node:net';
+import { TLSSocket } from 'node:tls';
+import { podSpec, secretVolumes } from '../src/controller/pod-specs.ts';
+import { dataOf, type SecretData } from '../src/controller/secret-data.ts';
 import { PORTS } from '../src/desired/ports.ts';
 import { CONFIG_MAP, PERSISTENT_VOLUME_CLAIM, POD, SECRET, STATEFUL_SET } from '../src/kube/builtin-kinds.ts';
 import type { Kind } from '../src/kube/kind.ts';
@@ -41,7 +45,10 @@ export class WorldInApiServer {
   readonly #network = `127.${randomInt(1, 255)}.${randomInt(0, 255)}`;
   /** By kind and name: the uid that the API server gave to what the world has, and what was written last. */
   readonly #mirrored = new Map<string, { readonly uid: string; written: string }>();
-  readonly #listeners: http.Server[] = [];
+  readonly #listeners: net.Server[] = [];
+  readonly #sockets = new Set<net.Socket>();
+  /** By the name of the pod: the certificate that it was started with, if it uses TLS. */
+  readonly #certificates = new Map<string, SecretData | undefined>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(world: World, server: FakeApiServer, namespace: string) {
@@ -52,9 +59,7 @@ export class WorldInApiServer {
 
   async start(): Promise<void> {
     for (let ordinal = 0; ordinal < ORDINALS_MAX; ordinal += 1) {
-      const listener = http.createServer(
-        (request, response) => void this.#serve(`${NAME}-${ordinal}`, request, response),
-      );
+      const listener = this.#adminPort(`${NAME}-${ordinal}`);
       this.#listeners.push(listener);
       await new Promise<void>((resolve, reject) => {
         listener.once('error', reject);
@@ -66,10 +71,9 @@ export class WorldInApiServer {
 
   async stop(): Promise<void> {
     clearInterval(this.#timer);
-    for (const listener of this.#listeners) {
-      listener.closeAllConnections();
-      await new Promise((resolve) => listener.close(resolve));
-    }
+    const closed = this.#listeners.map((listener) => new Promise((resolve) => listener.close(resolve)));
+    for (const socket of this.#sockets) socket.destroy();
+    await Promise.all(closed);
   }
 
   /** Of the pod of that ordinal. */
@@ -160,7 +164,13 @@ export class WorldInApiServer {
   #createPod(pod: WorldPod): LooseObject {
     const { spec } = this.#find(STATEFUL_SET, NAME) as unknown as SetFields;
     const labels = { ...spec.template.metadata.labels, 'controller-revision-hash': pod.revision };
-    return this.#create(POD, pod.name, labels, spec.template.spec);
+    const live = this.#create(POD, pod.name, labels, spec.template.spec);
+    const secretName = secretVolumes(podSpec(live)).get('tls');
+    this.#certificates.set(
+      pod.name,
+      secretName === undefined ? undefined : dataOf(this.#find(SECRET, secretName)),
+    );
+    return live;
   }
 
   #takeVolume(volume: WorldVolume): void {
@@ -201,7 +211,8 @@ export class WorldInApiServer {
     const { name, uid } = live.metadata;
     const key = `${kind.kind}/${name}`;
     const text = JSON.stringify(status);
-    if (this.#mirrored.get(key)?.written === text) return;
+    const known = this.#mirrored.get(key);
+    if (known?.uid === uid && known.written === text) return;
     this.#server.setStatus(kind, { namespace: this.#namespace, name }, status);
     this.#mirrored.set(key, { uid, written: text });
   }
@@ -217,6 +228,18 @@ export class WorldInApiServer {
   }
 
   // --- The admin ports ----------------------------------------------------------------------------
+
+  #adminPort(name: string): net.Server {
+    const server = http.createServer((request, response) => void this.#serve(name, request, response));
+    return net.createServer({ noDelay: true }, (socket) => {
+      this.#sockets.add(socket);
+      socket.once('close', () => this.#sockets.delete(socket));
+      const files = this.#certificates.get(name);
+      const secure =
+        files && new TLSSocket(socket, { isServer: true, cert: files['tls.crt'], key: files['tls.key'] });
+      server.emit('connection', secure ?? socket);
+    });
+  }
 
   async #serve(name: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
     const pod = this.world.pods.get(name);

@@ -22,6 +22,8 @@ story('TLS that is removed in a hurry goes in two rolling restarts, with a quoru
   const load = await world.load(cluster);
   await cluster.healthy(ROLLED_MS);
   assert.equal(await field('pxc', 'demo', '.status.tls'), '');
+  assert.match(atob(await field('secret', 'demo-service-binding', '.data.uri')), /^redis:/);
+  assert.equal(await field('secret', 'demo-service-binding', '.data.tls-uri'), '');
   assert.doesNotMatch(JSON.stringify(await cluster.pods()), /--tls-/);
   assert.deepEqual(await namespace.events('QuorumLost'), []);
   await load.assertNoOutage();

@@ -29,6 +29,16 @@ story('TLS is turned on under load, and a new certificate restarts no pod', asyn
     );
     assert.ok(value !== '' && (await valueOf(name, key)) === value, `${name} has the same ${key}`);
   };
+  const expectSchemes = async (uri: string, tlsUri: string): Promise<void> => {
+    for (const name of ['demo-service-binding', 'demo-auth']) {
+      const uris = [await valueOf(name, 'uri'), await valueOf(name, 'tls-uri')];
+      assert.deepEqual(
+        uris.map((each) => each.split(':')[0]),
+        [uri, tlsUri],
+        name,
+      );
+    }
+  };
   const cluster = await world.createCluster(3);
   const plain = await world.load(cluster);
   await deleteAndExpectBack('demo-auth', 'password');
@@ -38,7 +48,7 @@ story('TLS is turned on under load, and a new certificate restarts no pod', asyn
   await assert.rejects(cluster.patch({ tls: { managed: true } }), /must be added with allowPlaintext/);
   await cluster.patch({ tls: { managed: true, allowPlaintext: true } });
   await cluster.healthy(ROLLED_MS);
-  assert.match(await valueOf('demo-service-binding', 'uri'), /^rediss:/);
+  await expectSchemes('redis', 'rediss');
   const secure = await Load.start(cluster, cluster.name, { tls: true });
   await plain.assertNoOutage();
   world.log(`the ports accept both; without TLS, ${await plain.assertNothingLost()}`);
@@ -47,6 +57,7 @@ story('TLS is turned on under load, and a new certificate restarts no pod', asyn
   await cluster.healthy(ROLLED_MS);
   const refused = "net.connect(6379).on('data', (data) => console.log(String(data))).end('PING\\r\\n')";
   assert.match(await inPod('node', '--eval', refused), /TLS/);
+  await expectSchemes('rediss', 'rediss');
   world.log('the ports accept only TLS');
 
   const pods = async (): Promise<string[]> => (await cluster.pods()).map(({ metadata }) => metadata.uid);
@@ -56,7 +67,9 @@ story('TLS is turned on under load, and a new certificate restarts no pod', asyn
   // The kubelet updates mounted Secrets about once a minute.
   await until('the certificate names the new Service', ROLLED_MS, async () => {
     const names = await inPod('node', '--eval', SHOW_NAMES);
-    return names.includes('DNS:demo-read') ? { done: true } : { yet: names };
+    return names.includes('DNS:demo-read.') && names.includes('.svc.cluster.local')
+      ? { done: true }
+      : { yet: names };
   });
   await cluster.healthy(ROLLED_MS);
   assert.deepEqual(await pods(), before, 'a new certificate restarts no pod');

@@ -2388,9 +2388,6 @@ spec:
                   x-kubernetes-validations:
                     - rule: '[has(self.secretName), has(self.certManager), (has(self.managed) && self.managed)].exists_one(given, given)'
                       message: 'must have either secretName or certManager or managed: true'
-                    - rule: (has(self.managed) && self.managed) == (has(oldSelf.managed) && oldSelf.managed)
-                      message: 'must not change while TLS is on, since pods with different authorities cannot connect to each other: set tls.allowPlaintext, remove tls, wait until status.tls is gone, and add tls again'
-                      fieldPath: .managed
                 inheritedMetadata:
                   description: Labels and annotations for all objects of the cluster, including pods and volume claims. A change restarts the pods one at a time.
                   type: object

@@ -36,6 +36,15 @@ suite('a generated Secret that is deleted', () => {
     await cluster.event('SecretRestored', /from the Secret demo-service-binding$/);
   });
 
+  test('is not replaced if the StatefulSet and the pods are deleted with it', async () => {
+    const password = cluster.secret('demo-auth')?.['password'];
+    await cluster.whileOperatorIsDown(async () => {
+      await cluster.deleteWorkload();
+      cluster.deleteSecret('demo-auth');
+    });
+    await restored('demo-auth', 'password', password);
+  });
+
   test('is reported if no copy is left, until the user creates it', async () => {
     await cluster.whileOperatorIsDown(() => {
       for (const name of ['demo-auth', 'demo-service-binding', 'demo-cluster-secret'])

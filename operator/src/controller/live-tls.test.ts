@@ -1,5 +1,6 @@
 /** The objects of a cluster in each phase of TLS, on a fake API server. */
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { suite, test } from 'node:test';
 import { Authority, withoutOpenssl } from '../../../node/src/tls/testing/certificates.ts';
@@ -11,10 +12,11 @@ import { trustedSecretName } from '../desired/tls-settings.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
 import { KubeApi } from '../kube/kube-api.ts';
 import { parsePaxosCluster, type PaxosCluster } from '../resource/paxos-cluster.ts';
-import { CachedObjects, type LooseObject } from './cluster-objects.ts';
+import type { LooseObject } from './cluster-objects.ts';
 import { authorityFor } from './live-tls.ts';
 import { dataOf, type SecretData } from './secret-data.ts';
 import { SharedSecrets } from './shared-secrets.ts';
+import { CurrentObjects } from './testing/current-objects.ts';
 
 const namespace = 'shop';
 const BOTH = { managed: true, allowPlaintext: true };
@@ -57,7 +59,7 @@ class Operator {
   constructor(server = new FakeApiServer()) {
     this.server = server;
     const api = new KubeApi({ transport: server.transport(), fieldManager: 'paxoskv-operator' });
-    this.#secrets = new SharedSecrets(api, new CachedObjects(new Map()), (_, { reason }) => {
+    this.#secrets = new SharedSecrets(api, new CurrentObjects(server), (_, { reason }) => {
       this.reasons.push(reason);
     });
     if (this.secret('demo-auth') !== undefined) return;
@@ -88,6 +90,12 @@ class Operator {
   }
 }
 
+function withBinding(): Operator {
+  const operator = new Operator();
+  operator.create('demo-service-binding', { password: 'earlier', 'ca.crt': 'PEM' });
+  return operator;
+}
+
 test('an operator without managed certificates does not load the library that issues them', async () => {
   await new Operator().observe({ wanted: { secretName: 'mine' }, template: undefined, pods: [] });
   // The library needs this polyfill, which is loaded together with it.
@@ -111,7 +119,7 @@ suite('turning TLS on and off', () => {
   ];
   for (const [what, situation, mode, isSecure] of phases)
     test(`when ${what}, the template is "${mode}" and clients use ${isSecure ? 'TLS' : 'plaintext'}`, async () => {
-      const { find, tls, cluster } = await new Operator().observe(situation);
+      const { find, tls, cluster } = await withBinding().observe(situation);
       const text = (kind: string, name = 'demo'): string => JSON.stringify(find(kind, name));
       const template = text('StatefulSet');
       assert.equal(template.includes('--tls-cert-file'), mode !== 'off');
@@ -121,7 +129,7 @@ suite('turning TLS on and off', () => {
       assert.ok(!template.includes('demo-tls-ca'));
       const binding = dataOf(find('Secret', 'demo-service-binding'));
       const users = {
-        binding: binding?.['ssl'] === 'true' && binding['uri']?.startsWith('rediss:') === true,
+        binding: binding?.['tls-uri'] === 'rediss://default:sesame@demo.shop.svc:6379',
         monitor: text('PodMonitor').includes('"scheme":"https"'),
         archiver: text('Deployment', 'demo-archiver').includes('--tls-ca-file'),
         operator: situation.pods.every((pod) => authorityFor(podOf(pod), tls) !== undefined),
@@ -130,6 +138,33 @@ suite('turning TLS on and off', () => {
       };
       for (const [user, usesTls] of Object.entries(users)) assert.equal(usesTls, isSecure, user);
     });
+
+  const uris: readonly (readonly [string, Situation, 'redis' | 'rediss'])[] = [
+    ['a pod lacks TLS', { wanted: ONLY, template: BOTH, pods: [undefined, BOTH] }, 'redis'],
+    ['plaintext is allowed', { wanted: BOTH, template: BOTH, pods: [BOTH, BOTH] }, 'redis'],
+    ['plaintext is about to be refused', { wanted: ONLY, template: BOTH, pods: [BOTH, BOTH] }, 'rediss'],
+    ['plaintext is refused', { wanted: ONLY, template: ONLY, pods: [ONLY, ONLY] }, 'rediss'],
+    ['a pod still refuses plaintext', { wanted: BOTH, template: BOTH, pods: [ONLY, BOTH] }, 'rediss'],
+    ['TLS is removed too early', { wanted: undefined, template: BOTH, pods: [ONLY, BOTH] }, 'rediss'],
+  ];
+  for (const [what, situation, scheme] of uris)
+    test(`when ${what}, uri begins with ${scheme}://`, async () => {
+      const { find } = await withBinding().observe(situation);
+      const [binding, auth] = ['demo-service-binding', 'demo-auth'].map((name) =>
+        dataOf(find('Secret', name)),
+      );
+      for (const uri of [binding?.['uri'], binding?.['write-uri'], auth?.['uri']])
+        assert.equal(uri?.split(':')[0], scheme);
+      assert.equal(binding?.['ssl'], String(scheme === 'rediss'));
+      assert.equal(auth?.['tls-uri'], binding['tls-uri']);
+    });
+
+  test('ignores a volume named tls that a webhook has injected', async () => {
+    const pod = podOf(undefined);
+    (pod['spec'] as { volumes: object[] }).volumes.push({ name: 'tls', secret: { secretName: 'sidecar' } });
+    const { tls } = await new Operator().observe({ wanted: undefined, template: undefined, pods: [] });
+    assert.equal(authorityFor(pod, tls), undefined);
+  });
 
   test('waits for an upgrade of replicas that do not know how to accept both', async () => {
     const situation = { wanted: BOTH, template: undefined, pods: [undefined], release: '0.2.0' };
@@ -179,6 +214,28 @@ suite('turning TLS on and off', () => {
   );
 });
 
+suite('a missing TLS Secret', () => {
+  const gone = { secretName: 'gone' };
+  const running = { wanted: gone, template: gone, pods: [gone] };
+
+  test('does not hold up the binding of clients that use plaintext', async () => {
+    const wanted = { ...gone, allowPlaintext: true };
+    const { binding } = await new Operator().observe({ wanted, template: undefined, pods: [undefined] });
+    assert.equal(binding?.password, 'sesame');
+  });
+
+  test('holds up the binding of clients that need an unknown authority', async () => {
+    assert.equal((await new Operator().observe(running)).binding, undefined);
+  });
+
+  test('leaves the published authority in the Secrets of clients', async () => {
+    const { find } = await withBinding().observe(running);
+    for (const name of ['demo-service-binding', 'demo-auth'])
+      assert.equal(dataOf(find('Secret', name))?.['ca.crt'], 'PEM');
+    assert.equal(dataOf(find('Secret', 'demo-service-binding'))?.['password'], 'sesame');
+  });
+});
+
 suite('tls.managed', () => {
   const running = { wanted: ONLY, template: ONLY, pods: [ONLY] };
 
@@ -217,6 +274,44 @@ suite('tls.managed', () => {
     const asked = { ...running, status: { tls: tls.status }, annotations: { [name]: id } };
     for (let times = 0; times < 2; times += 1) assert.deepEqual((await next.observe(asked)).missing, []);
     assert.deepEqual(next.reasons, ['AuthorityReplaced', 'CertificateIssued']);
+  });
+
+  test('names the Services and pods with and without the cluster domain', async () => {
+    const operator = new Operator();
+    await operator.observe(running);
+    const certificate = new X509Certificate(operator.secret('demo-tls-server')?.['tls.crt'] ?? '');
+    for (const name of ['demo', 'demo-leader', 'demo-0.demo-peers'])
+      for (const host of [`${name}.shop.svc`, `${name}.shop.svc.cluster.local`])
+        assert.ok(certificate.checkHost(host), host);
+  });
+
+  test('keeps the binding up to date while the authority is lost', async () => {
+    const operator = new Operator();
+    await operator.observe(running);
+    operator.server.delete(SECRET, { namespace, name: 'demo-tls-ca' });
+    const { missing, binding } = await new Operator(operator.server).observe(running);
+    assert.deepEqual([missing.length, binding?.password], [1, 'sesame']);
+  });
+
+  test('is not exchanged for another authority while pods run', async () => {
+    const other = new Operator();
+    await other.observe(running);
+    const mine = { secretName: 'mine' };
+    for (const [from, to, secretName] of [
+      [mine, ONLY, 'mine'],
+      [ONLY, mine, 'demo-tls-server'],
+    ] as const) {
+      const operator = new Operator();
+      operator.create('mine', other.secret('demo-tls-server') ?? {});
+      const status = {
+        tls: (await operator.observe({ wanted: from, template: from, pods: [from] })).tls.status,
+      };
+      const { tls } = await operator.observe({ wanted: to, template: from, pods: [from], status });
+      assert.deepEqual([tls.pods?.secretName, tls.obstacle?.needsPerson], [secretName, true]);
+      assert.match(tls.obstacle?.message ?? '', /do not trust each other: turn TLS off/);
+      const hibernated = await operator.observe({ wanted: to, template: from, pods: [], status });
+      assert.notEqual(hibernated.tls.pods?.secretName, secretName);
+    }
   });
 
   test('does not overwrite a Secret of somebody else', async () => {

@@ -1,18 +1,31 @@
 /** Finds out how the pods of a cluster use TLS now, and how its objects may use it next. */
-import { ALLOW_PLAINTEXT_OPTION, CLIENT_AUTHORITY_VOLUME, TLS_VOLUME } from '../desired/mounts.ts';
-import { managedCertificateName, podHost, podName } from '../desired/names.ts';
+import {
+  ALLOW_PLAINTEXT_OPTION,
+  CERTIFICATE_OPTION,
+  CLIENT_AUTHORITY_VOLUME,
+  TLS_VOLUME,
+} from '../desired/mounts.ts';
+import {
+  managedCertificateName,
+  ownAuthSecretName,
+  ownUserSecretName,
+  podHost,
+  podName,
+  serviceBindingName,
+} from '../desired/names.ts';
 import { type ClusterTls, NO_TLS, type TlsSettings, wantedTls } from '../desired/tls-settings.ts';
 import { chooseTls, type TlsChoice, type TlsObstacle } from '../desired/tls-transition.ts';
+import { SECRET } from '../kube/builtin-kinds.ts';
 import { authorityId, certificatesIn, isTrusted, whyUnusable } from '../pki/certificates.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import { NODE_IMAGE } from '../resource/release.ts';
 import type { TlsStatus } from '../resource/status/tls.ts';
-import type { LooseObject } from './cluster-objects.ts';
+import type { CachedObjects, LooseObject } from './cluster-objects.ts';
 import type { ManagedCertificate, ManagedCertificates } from './managed-certificates.ts';
 import type { NamedSecrets } from './named-secrets.ts';
 import { type PodSpec, podSpec, podSpecs, secretVolumes, type Workload } from './pod-specs.ts';
 import { statusOf } from './read-objects.ts';
-import { lackingText, type SecretData } from './secret-data.ts';
+import { dataOf, lackingText, type SecretData } from './secret-data.ts';
 import { timeText } from './status-record.ts';
 
 const TLS_KEYS = ['tls.crt', 'tls.key', 'ca.crt'];
@@ -23,11 +36,19 @@ export interface ObservedTls extends ClusterTls {
   readonly status?: TlsStatus;
   /** Why the pods do not get the settings of the spec. */
   readonly obstacle?: TlsObstacle | undefined;
+  /**
+   * The authorities with which the operator verifies pods. Unlike `authority`, they go with the Secret, so
+   * the operator does not restart pods that could not start again.
+   */
+  readonly trusted?: string | undefined;
+  /** What to do if pods with an earlier Secret, which is gone or unusable, do not answer. */
+  readonly unverifiable?: string | undefined;
   /** A message for each Secret that is missing, is incomplete or cannot be maintained. */
   readonly missing: readonly string[];
 }
 
 interface TlsTools {
+  readonly cached: CachedObjects;
   readonly named: NamedSecrets;
   readonly certificates: ManagedCertificates;
 }
@@ -69,7 +90,10 @@ export class LiveTls {
     return {
       pods: settings,
       clients,
-      authority: files?.['ca.crt'],
+      isRequired: clients !== undefined && all.some((each) => each?.allowPlaintext === false),
+      authority: files?.['ca.crt'] ?? this.#publishedAuthority(),
+      trusted: files?.['ca.crt'],
+      unverifiable: await this.#unverifiable(secretName),
       managedSecrets: this.#managed?.secretNames ?? [],
       status: {
         enabled: clients !== undefined,
@@ -121,26 +145,64 @@ export class LiveTls {
     if (secretName === undefined || secretName === this.#present[0]?.secretName) return undefined;
     if (lacking !== undefined)
       return { message: `the pods keep their TLS settings while ${lacking}`, needsPerson: false };
-    const { name, namespace } = this.#cluster.metadata;
-    const host = podHost(podName(name, 0), name, namespace);
     const files = (await this.#filesOf(secretName)) ?? {};
     const refused = (why: string): TlsObstacle => ({
       message: `the pods do not get the Secret ${secretName}, because ${why}`,
       needsPerson: true,
     });
-    const fault = whyUnusable(files, host, this.#nowMs);
+    const fault = await this.#faultOf(secretName);
     if (fault !== undefined) return refused(`${fault}: correct the Secret`);
     for (const other of new Set(this.#present.flatMap((each) => each?.secretName ?? []))) {
       const theirs = (await this.#filesOf(other)) ?? {};
       // The new Secret may be what repairs a cluster whose certificate is gone or has expired.
-      if (whyUnusable(theirs, host, this.#nowMs) !== undefined) continue;
-      if (!isTrusted(files, theirs) || !isTrusted(theirs, files))
-        return refused(
-          `it and the Secret ${other} of the running pods do not trust each other: put both authorities into ` +
-            'ca.crt of both Secrets, or turn TLS off and wait until status.tls is gone before you turn it on again',
-        );
+      if ((await this.#faultOf(other)) !== undefined) continue;
+      if (isTrusted(files, theirs) && isTrusted(theirs, files)) continue;
+      const isEditable = !this.#isManagedSecret(secretName) && !this.#isManagedSecret(other);
+      return refused(
+        `it and the Secret ${other} of the running pods do not trust each other: ` +
+          (isEditable ? 'put both authorities into ca.crt of both Secrets, or ' : '') +
+          'turn TLS off and wait until status.tls is gone before you turn it on again',
+      );
     }
     return undefined;
+  }
+
+  /** Without their Secret, the operator cannot tell whether such pods have a certificate that it trusts. */
+  async #unverifiable(secretName: string): Promise<string | undefined> {
+    const { pods } = this.#workload;
+    const mountedBy = (pod: LooseObject): string => tlsOfPod(pod)?.secretName ?? secretName;
+    for (const earlier of new Set(pods.map(mountedBy))) {
+      const fault = earlier === secretName ? undefined : await this.#faultOf(earlier);
+      if (fault === undefined) continue;
+      const names = pods.filter((pod) => mountedBy(pod) === earlier).map(({ metadata }) => metadata.name);
+      return (
+        `the operator cannot reach the pods that were started with the Secret ${earlier} (${fault}), so it ` +
+        `cannot move them to the Secret ${secretName} one by one. Restart them together, which interrupts ` +
+        `clients and keeps the data: run "kubectl delete pod ${names.toSorted().join(' ')}", or set ` +
+        'spec.hibernated and remove it when the pods are gone'
+      );
+    }
+    return undefined;
+  }
+
+  /** Says why replicas could not connect to each other with this Secret. */
+  async #faultOf(secretName: string): Promise<string | undefined> {
+    const { name, namespace } = this.#cluster.metadata;
+    const files = await this.#filesOf(secretName);
+    const host = podHost(podName(name, 0), name, namespace);
+    return lackingText(secretName, TLS_KEYS, files) ?? whyUnusable(files ?? {}, host, this.#nowMs);
+  }
+
+  /** The `ca.crt` that clients have. Running pods keep their certificate when its Secret is deleted. */
+  #publishedAuthority(): string | undefined {
+    const {
+      metadata: { name: cluster, namespace },
+      spec: { users = [] },
+    } = this.#cluster;
+    const ofUsers = users.map((user) => ownUserSecretName(cluster, user.name));
+    return [serviceBindingName(cluster), ownAuthSecretName(cluster), ...ofUsers]
+      .map((name) => dataOf(this.#tools.cached.find(SECRET, { namespace, name }))?.['ca.crt'])
+      .find((authority) => authority !== undefined);
   }
 
   async #lacking(): Promise<string[]> {
@@ -177,9 +239,9 @@ export class LiveTls {
 }
 
 /** The authority with which the operator verifies this pod, or undefined if it connects without TLS. */
-export function authorityFor(pod: LooseObject, { clients, authority = '' }: ClusterTls): string | undefined {
+export function authorityFor(pod: LooseObject, { clients, trusted = '' }: ObservedTls): string | undefined {
   const settings = tlsOfPod(pod);
-  return settings === undefined || (settings.allowPlaintext && clients === undefined) ? undefined : authority;
+  return settings === undefined || (settings.allowPlaintext && clients === undefined) ? undefined : trusted;
 }
 
 function tlsOfPod(pod: LooseObject): TlsSettings | undefined {
@@ -189,12 +251,14 @@ function tlsOfPod(pod: LooseObject): TlsSettings | undefined {
 function settingsOf(spec: PodSpec): TlsSettings | undefined {
   const volumes = secretVolumes(spec);
   const secretName = volumes.get(TLS_VOLUME);
-  if (secretName === undefined) return undefined;
-  const replica = spec.containers?.find(({ name }) => name === 'node');
+  const args = spec.containers?.find(({ name }) => name === 'node')?.args ?? [];
+  // A webhook may inject a volume of the same name for a sidecar.
+  const hasCertificate = args.some((arg) => arg.startsWith(`--${CERTIFICATE_OPTION}=`));
+  if (secretName === undefined || !hasCertificate) return undefined;
   return {
     secretName,
     clientAuthoritySecretName: volumes.get(CLIENT_AUTHORITY_VOLUME),
-    allowPlaintext: replica?.args?.includes(ALLOW_PLAINTEXT_OPTION) ?? false,
+    allowPlaintext: args.includes(ALLOW_PLAINTEXT_OPTION),
   };
 }
 

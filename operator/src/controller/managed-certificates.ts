@@ -1,5 +1,5 @@
 /** Keeps the two Secrets of `tls.managed` up to date. `pki/renewal.ts` decides what changes and when. */
-import { certificateHosts } from '../desired/certificate.ts';
+import { managedCertificateHosts } from '../desired/certificate.ts';
 import { CLUSTER_LABEL } from '../desired/labels.ts';
 import { managedTlsSecret } from '../desired/managed-tls-secrets.ts';
 import { managedAuthorityName, managedCertificateName } from '../desired/names.ts';
@@ -108,7 +108,7 @@ export class ManagedCertificates {
       authorityCopy: memory.get(name),
       publishedId: status.tls?.authority,
       replacedId: metadata.annotations[REPLACE_AUTHORITY_ANNOTATION],
-      hosts: certificateHosts(cluster),
+      hosts: managedCertificateHosts(cluster),
       nowMs,
     };
   }

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { Refused } from '../../testing/refused.ts';
+import { serviceBinding } from '../desired/service-binding.ts';
+import { inputExample } from '../desired/testing/input-example.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
 import { AlreadyExists } from '../kube/errors.ts';
 import { KubeApi } from '../kube/kube-api.ts';
@@ -9,6 +11,7 @@ import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import { parsePaxosCluster } from '../resource/paxos-cluster.ts';
 import { CachedObjects } from './cluster-objects.ts';
 import { type ClusterCredentials, SharedSecrets } from './shared-secrets.ts';
+import { CurrentObjects } from './testing/current-objects.ts';
 
 const METADATA = { name: 'demo', namespace: 'shop', uid: 'u-1', generation: 1, resourceVersion: '1' };
 const AUTH = { namespace: 'shop', name: 'demo-auth' };
@@ -36,6 +39,37 @@ const started = (): {
 };
 const dataOf = (server: FakeApiServer): Record<string, string> =>
   (server.get(SECRET, AUTH) as unknown as { data: Record<string, string> }).data;
+
+suite('a bootstrapped cluster without StatefulSet and pods', () => {
+  const bootstrapped = { ...clusterOf(), status: { clusterId: 'c'.repeat(32) } };
+
+  test('gets its deleted Secrets back with the same values', async () => {
+    const { server, access } = started();
+    const first = await access();
+    for (const name of ['demo-auth', 'demo-cluster-secret']) server.delete(SECRET, { ...AUTH, name });
+    assert.deepEqual(await access(bootstrapped), first);
+  });
+
+  test('gets no new values if the old ones are lost', async () => {
+    const { server, access } = started();
+    assert.equal((await access(bootstrapped)).missing.length, 2);
+    assert.deepEqual(server.list(SECRET, 'shop'), []);
+  });
+
+  test('gets a password if it had none, or that of a user', async () => {
+    for (const [auth, password] of [
+      [{ enabled: false }, undefined],
+      [{ secretName: 'mine' }, 'chosen'],
+    ] as const) {
+      const server = new FakeApiServer();
+      server.create(SECRET, serviceBinding(inputExample({ auth }, { binding: { password } })) as never);
+      const api = new KubeApi({ transport: server.transport(), fieldManager: 'paxoskv-operator' });
+      const secrets = new SharedSecrets(api, new CurrentObjects(server), () => {});
+      const credentials = await secrets.credentialsOf(bootstrapped, { statefulSet: undefined, pods: [] });
+      assert.match(credentials.password ?? '', /^[\da-f]{64}$/);
+    }
+  });
+});
 
 suite('SharedSecrets', () => {
   test('generates missing values once', async () => {

@@ -11,6 +11,7 @@ import {
   ownUserSecretName,
   serviceBindingName,
 } from '../desired/names.ts';
+import { PASSWORD_SOURCE } from '../desired/service-binding.ts';
 import { userSecret } from '../desired/user-secrets.ts';
 import type { DesiredStateInput, UserPassword } from '../desired/desired-state-input.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
@@ -19,13 +20,13 @@ import type { ObjectName } from '../kube/kube-object.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { ArchiveLocation } from '../resource/spec/archive-location.ts';
 import { boundPassword } from './bound-password.ts';
-import type { CachedObjects } from './cluster-objects.ts';
+import type { CachedObjects, LooseObject } from './cluster-objects.ts';
 import { GeneratedSecrets, type SecretTools, type StoredValue } from './generated-secrets.ts';
 import { LiveTls, type ObservedTls } from './live-tls.ts';
 import { ManagedCertificates } from './managed-certificates.ts';
 import { NamedSecrets } from './named-secrets.ts';
 import { podSpecs, secretVolumes, type Workload } from './pod-specs.ts';
-import { lackingText } from './secret-data.ts';
+import { dataOf, lackingText } from './secret-data.ts';
 
 const SECRET_BYTES = 32;
 
@@ -67,16 +68,17 @@ export class SharedSecrets {
   ): Promise<ClusterCredentials> {
     const { namespace, name } = cluster.metadata;
     const { auth, sentinel, users = [] } = cluster.spec;
-    const tools = { named: this.#named, certificates: this.#certificates };
+    const tools = { cached: this.#cached, named: this.#named, certificates: this.#certificates };
     const tls = await new LiveTls(tools, cluster, workload, nowMs).observe();
     const served = { ...cluster, tls };
     const shared = await this.#clusterSecret(cluster, workload);
-    const passwords = await this.#passwords(served, workload);
+    const bound = this.#cached.find(SECRET, { namespace, name: serviceBindingName(name) });
+    const passwords = await this.#passwords(served, workload, bound);
     const ofSentinel = await this.#namedPassword(namespace, sentinel?.secretName);
     const lacking = [shared.lacking, passwords.lacking, ofSentinel.lacking, ...tls.missing];
     const missing = lacking.filter((message) => message !== undefined);
-    const bound = this.#cached.find(SECRET, { namespace, name: serviceBindingName(name) });
-    const binding = missing.length > 0 ? undefined : boundPassword(passwords.value ?? '', bound, nowMs);
+    const canConnect = passwords.lacking === undefined && (!tls.isRequired || tls.authority !== undefined);
+    const binding = canConnect ? boundPassword(passwords.value ?? '', bound, nowMs) : undefined;
     // The pods do not need these, so a missing one holds nothing up.
     const userPasswords = new Map<string, UserPassword>();
     for (const user of users)
@@ -114,25 +116,33 @@ export class SharedSecrets {
       key,
       generate: randomSecret,
       build: (value) => clusterSecret(cluster, value),
-      inUse: isUsed(secretName, workload)
-        ? { advice: adviceFor(cluster, 'the replicas', `cluster-secret/${key}`) }
-        : undefined,
+      inUse:
+        isMounted(secretName, workload) || hasLostWorkload(cluster, workload)
+          ? { advice: adviceFor(cluster, 'the replicas', `cluster-secret/${key}`) }
+          : undefined,
     });
   }
 
   /** The passwords of the default user, one per line. */
-  async #passwords(cluster: Served, workload: Workload): Promise<StoredValue> {
+  async #passwords(
+    cluster: Served,
+    workload: Workload,
+    bound: LooseObject | undefined,
+  ): Promise<StoredValue> {
     const { metadata, spec } = cluster;
     if (!spec.auth.enabled || spec.auth.secretName !== undefined)
       return await this.#namedPassword(metadata.namespace, spec.auth.secretName);
     const secretName = ownAuthSecretName(metadata.name);
     const copySecretName = serviceBindingName(metadata.name);
+    const isUsed =
+      isMounted(secretName, workload) ||
+      (hasLostWorkload(cluster, workload) && mayHaveBound(secretName, bound));
     return await this.#generated.valueOf(cluster, {
       secretName,
       key: PASSWORD_KEY,
       generate: randomPassword,
       build: (value) => bindingSecret(cluster, secretName, 'default', value),
-      inUse: isUsed(secretName, workload)
+      inUse: isUsed
         ? { copySecretName, advice: adviceFor(cluster, 'clients', `auth/${PASSWORD_KEY}`) }
         : undefined,
     });
@@ -164,8 +174,20 @@ export class SharedSecrets {
   }
 }
 
-function isUsed(secretName: string, workload: Workload): boolean {
+function isMounted(secretName: string, workload: Workload): boolean {
   return podSpecs(workload).some((spec) => [...secretVolumes(spec).values()].includes(secretName));
+}
+
+/** Without a StatefulSet and pods, nothing shows which Secrets were mounted, but clients still have them. */
+function hasLostWorkload({ status }: PaxosCluster, workload: Workload): boolean {
+  return status.clusterId !== undefined && podSpecs(workload).length === 0;
+}
+
+/** False if the binding shows that clients have no password, or one from another Secret. */
+function mayHaveBound(secretName: string, bound: LooseObject | undefined): boolean {
+  if (bound === undefined) return true;
+  const source = bound.metadata.annotations?.[PASSWORD_SOURCE] ?? secretName;
+  return source === secretName && dataOf(bound)?.[PASSWORD_KEY] !== undefined;
 }
 
 /** Returns undefined before the bootstrap, when nobody relies on the value yet. */

@@ -49,27 +49,22 @@ export function connectionEntries(
   login: Login | undefined,
 ): Entries {
   const host = serviceHost(metadata.name, metadata.namespace);
-  const uri = redisUri(tls, login, host, PORTS.redis);
   return {
     type: 'redis',
     provider: 'paxoskv',
     host,
     port: String(PORTS.redis),
     ...login,
-    uri,
+    uri: redisUri(tls.isRequired, login, host, PORTS.redis),
+    'tls-uri': tls.clients && redisUri(true, login, host, PORTS.redis),
     'ca.crt': tls.authority,
   };
 }
 
-export function redisUri(
-  tls: DesiredStateInput['tls'],
-  login: Login | undefined,
-  host: string,
-  port: number,
-): string {
+export function redisUri(usesTls: boolean, login: Login | undefined, host: string, port: number): string {
   const user =
     login === undefined ? '' : `${login.username}:${encodeURIComponent(secretsIn(login.password)[0] ?? '')}@`;
-  return `${tls.clients === undefined ? 'redis' : 'rediss'}://${user}${hostAndPort(host, port)}`;
+  return `${usesTls ? 'rediss' : 'redis'}://${user}${hostAndPort(host, port)}`;
 }
 
 export function secretOf(metadata: OwnedMetadata, entries: Entries): OwnedObject {

@@ -33,8 +33,17 @@ export function certificate(input: DesiredStateInput): OwnedObject | undefined {
   };
 }
 
-/** The names and IP addresses on a certificate that cert-manager or the operator issues. */
-export function certificateHosts({ metadata, spec }: Pick<DesiredStateInput, 'metadata' | 'spec'>): string[] {
+/**
+ * The names and IP addresses on a certificate that the operator issues. The Certificate lacks the names with
+ * the cluster domain, because adding them would make cert-manager issue it again after an upgrade.
+ */
+export function managedCertificateHosts(cluster: Pick<DesiredStateInput, 'metadata' | 'spec'>): string[] {
+  const hosts = certificateHosts(cluster);
+  const qualified = hosts.filter((host) => host.endsWith('.svc')).map((host) => `${host}.cluster.local`);
+  return [...new Set([...hosts, ...qualified])];
+}
+
+function certificateHosts({ metadata, spec }: Pick<DesiredStateInput, 'metadata' | 'spec'>): string[] {
   const { name: cluster, namespace } = metadata;
   const services = [cluster, leaderServiceName(cluster)];
   if (spec.readService !== undefined) services.push(readServiceName(cluster));

@@ -16,6 +16,7 @@ const SECRET_MODE = 0o440;
 
 export const TLS_VOLUME = 'tls';
 export const CLIENT_AUTHORITY_VOLUME = 'client-authority';
+export const CERTIFICATE_OPTION = 'tls-cert-file';
 export const ALLOW_PLAINTEXT_OPTION = '--tls-allow-plaintext';
 
 export const ORDERS_FILE = `${directoryOf('orders')}/${ORDERS_KEY}`;
@@ -57,7 +58,7 @@ function clusterSecretMount(cluster: string): Mount {
 
 function certificateMount({ secretName }: TlsSettings): Mount {
   return secretMount(TLS_VOLUME, secretName, {
-    'tls-cert-file': 'tls.crt',
+    [CERTIFICATE_OPTION]: 'tls.crt',
     'tls-key-file': 'tls.key',
     'tls-ca-file': 'ca.crt',
   });

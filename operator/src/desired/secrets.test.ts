@@ -76,6 +76,11 @@ test('certificate() has all host names of the replicas', () => {
   for (const name of ['*.demo-peers.shop.svc', 'demo.shop.svc', 'demo-leader.shop.svc', 'localhost']) {
     assert.ok(spec.dnsNames.includes(name), name);
   }
+  assert.doesNotMatch(
+    String(spec.dnsNames),
+    /cluster\.local/,
+    'another name would issue the certificate again',
+  );
   assert.ok(spec.usages.includes('server auth') && spec.usages.includes('client auth'));
   assert.equal(certificate(inputExample({ tls: { secretName: 'mine' } })), undefined);
   assert.equal(certificate({ ...input, served: { ...input.served, certificate: false } }), undefined);
@@ -103,6 +108,7 @@ test('serviceBinding() has the authority and a URI for each address', () => {
     ssl: 'true',
     'ca.crt': 'PEM',
     uri: 'rediss://default:%40@demo.shop.svc:6379',
+    'tls-uri': 'rediss://default:%40@demo.shop.svc:6379',
     'write-uri': 'rediss://default:%40@demo-leader.shop.svc:6379',
     'read-uri': 'rediss://default:%40@demo-read.shop.svc:6379',
     'external-write-uri': 'rediss://default:%40@kv.example.com:443',

@@ -11,6 +11,8 @@ import { ownedMetadata, type OwnedObject } from './owned-object.ts';
 import { PORTS } from './ports.ts';
 
 export const CHANGES_AT = 'paxoskv.dev/password-changes-at';
+/** An annotation with `auth.secretName`. It is absent if the operator has generated the password. */
+export const PASSWORD_SOURCE = 'paxoskv.dev/password-source';
 
 export function serviceBinding(input: DesiredStateInput): OwnedObject | undefined {
   const { metadata, spec, binding, tls } = input;
@@ -19,12 +21,15 @@ export function serviceBinding(input: DesiredStateInput): OwnedObject | undefine
   const { password, changesAt } = binding;
   const login = password === undefined ? undefined : { username: 'default', password };
   const inside = (service: string): string =>
-    redisUri(tls, login, serviceHost(service, namespace), PORTS.redis);
+    redisUri(tls.isRequired, login, serviceHost(service, namespace), PORTS.redis);
   const outside = (service: typeof spec.readService): string | undefined => {
     const address = externalAddress(service);
-    return address && redisUri(tls, login, address.host, address.redisPort);
+    return address && redisUri(tls.isRequired, login, address.host, address.redisPort);
   };
-  const annotations = changesAt === undefined ? {} : { [CHANGES_AT]: changesAt };
+  const annotations = {
+    ...(changesAt === undefined ? {} : { [CHANGES_AT]: changesAt }),
+    ...(spec.auth.secretName === undefined ? {} : { [PASSWORD_SOURCE]: spec.auth.secretName }),
+  };
   const owned = ownedMetadata(input, serviceBindingName(name), { annotations });
   // No Secret has the label by which Argo CD tracks its objects.
   const { [TRACKING_LABEL]: _, ...labels } = owned.labels;
@@ -32,7 +37,7 @@ export function serviceBinding(input: DesiredStateInput): OwnedObject | undefine
     { ...owned, labels },
     {
       ...connectionEntries(input, login),
-      ssl: String(tls.clients !== undefined),
+      ssl: String(tls.isRequired),
       'write-uri': inside(leaderServiceName(name)),
       'read-uri': spec.readService && inside(readServiceName(name)),
       'external-uri': outside(spec.service),

@@ -14,6 +14,8 @@ export interface ClusterTls {
   readonly pods: TlsSettings | undefined;
   /** The same once every pod accepts TLS. Until then it is undefined, and clients use plaintext. */
   readonly clients: TlsSettings | undefined;
+  /** Whether applications must use TLS, because a pod refuses plaintext or is about to. */
+  readonly isRequired: boolean;
   /** The authorities that clients should trust, in PEM. They are published before clients need them. */
   readonly authority: string | undefined;
   /** The names of the existing Secrets of managed TLS. */
@@ -23,6 +25,7 @@ export interface ClusterTls {
 export const NO_TLS: ClusterTls = {
   pods: undefined,
   clients: undefined,
+  isRequired: false,
   authority: undefined,
   managedSecrets: [],
 };

@@ -117,7 +117,7 @@ const CHANGE_UNKNOWN: Step = {
 };
 
 function updatesOf({ observed, view, quorum }: ClusterState): (Step | undefined)[] {
-  return [observed.spec.rolls ? roll(observed, view, quorum) : undefined, blockedTlsChange(observed)];
+  return [observed.spec.rolls ? roll(observed, view, quorum) : undefined, blockedTlsChange(observed, quorum)];
 }
 
 function actionsOf({ observed, view }: ClusterState, { step }: Plan): Action[] {

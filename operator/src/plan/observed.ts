@@ -346,6 +346,8 @@ export interface Observed {
     readonly status?: TlsStatus;
     /** Why the pod template does not get the TLS settings of the spec. */
     readonly obstacle?: { readonly message: string; readonly needsPerson: boolean } | undefined;
+    /** What to do if pods with an earlier Secret, which is gone or unusable, do not answer. */
+    readonly unverifiable?: string | undefined;
   };
   /** A message if the API server does not know the monitor of the spec. */
   readonly missingMonitoring: string | undefined;

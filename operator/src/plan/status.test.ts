@@ -47,6 +47,12 @@ suite('statusOf()', () => {
     );
   });
 
+  test('keeps the release of a member that does not answer while there is no leader', () => {
+    const release = memberOf(healthy(), 2)?.version;
+    assert.ok(release);
+    assert.equal(memberOf(leaderless(healthy()), 2)?.version, release);
+  });
+
   test('shows the quota that the leader reports, and keeps it while there is no leader', () => {
     const status = statusOf(withQuota(616 * 2 ** 20));
     assert.equal(status.dataQuota, '616Mi');

@@ -90,7 +90,7 @@ function recorded(member: Member): RecordedMember {
 
 /** Without a leader, the members are those of the last status, with the current state of their pods. */
 function remembered({ status, reports, pods }: Observed, clusterId: string | undefined): RecordedMember[] {
-  return status.members.map(({ id, pod: name, role }) => {
+  return status.members.map(({ id, pod: name, role, version }) => {
     const pod = pods.find((each) => each.name === name);
     const answer = name === undefined ? undefined : reports.get(name);
     const report = answer?.id === id && answer.cluster === clusterId ? answer : undefined;
@@ -100,7 +100,7 @@ function remembered({ status, reports, pods }: Observed, clusterId: string | und
       role: role === 'Leader' ? 'Voter' : role,
       ready: report?.ready === true && pod?.ready === true,
       lag: undefined,
-      version: report?.version,
+      version: report?.version ?? version,
     };
   });
 }

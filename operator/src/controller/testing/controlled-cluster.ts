@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { PAXOS_CLUSTER, type LooseObject } from '../cluster-objects.ts';
 import { PaxosClusterController } from '../paxos-cluster-controller.ts';
 import { dataOf, type SecretData } from '../secret-data.ts';
-import { EVENT, SECRET } from '../../kube/builtin-kinds.ts';
+import { EVENT, POD, SECRET, STATEFUL_SET } from '../../kube/builtin-kinds.ts';
 import { KubeApi } from '../../kube/kube-api.ts';
 import type { Condition } from '../../resource/status/conditions.ts';
 import type { PaxosClusterStatus } from '../../resource/status/status.ts';
@@ -21,8 +21,13 @@ export class ControlledCluster {
   #machine: WorldInApiServer | undefined;
   #controller: PaxosClusterController | undefined;
 
-  async start(spec: { readonly replicas: number }): Promise<void> {
-    const world = new World({ ...spec, paused: false, image: IMAGE, retainsWhenScaled: false });
+  async start(spec: { readonly replicas: number; readonly tls?: object }): Promise<void> {
+    const world = new World({
+      replicas: spec.replicas,
+      paused: false,
+      image: IMAGE,
+      retainsWhenScaled: true,
+    });
     this.#machine = new WorldInApiServer(world, this.#server, namespace);
     await this.#machine.start();
     const { apiVersion, kind } = PAXOS_CLUSTER;
@@ -38,10 +43,26 @@ export class ControlledCluster {
   }
 
   /** The operator that starts afterwards remembers nothing. */
-  async whileOperatorIsDown(change: () => void): Promise<void> {
+  async whileOperatorIsDown(change: () => void | Promise<void>): Promise<void> {
     await this.#controller?.stop();
-    change();
+    await change();
     await this.#startOperator();
+  }
+
+  async patch(spec: object): Promise<void> {
+    const api = new KubeApi({ transport: this.#server.transport(), fieldManager: 'kubectl' });
+    await api.patch(PAXOS_CLUSTER, NAME, { spec });
+  }
+
+  deletePods(): void {
+    for (const { metadata } of this.#server.list(POD, namespace))
+      this.#server.delete(POD, { namespace, name: metadata.name });
+  }
+
+  /** The volumes stay. */
+  async deleteWorkload(): Promise<void> {
+    this.#server.delete(STATEFUL_SET, NAME);
+    await eventually('the pods are gone', () => this.#server.list(POD, namespace).length === 0);
   }
 
   condition(type: string): Condition | undefined {
@@ -50,7 +71,10 @@ export class ControlledCluster {
   }
 
   async settled(): Promise<void> {
-    await eventually('the cluster is ready', () => this.condition('Ready')?.status === 'True');
+    await eventually(
+      () => `the cluster is ready: ${this.condition('Ready')?.message}`,
+      () => this.condition('Ready')?.status === 'True',
+    );
     assert.deepEqual(this.#machine?.world.violations, []);
   }
 

@@ -70,13 +70,6 @@ export const TLS = record(
         must: 'must have either secretName or certManager or managed: true',
       },
     ],
-    transitions: [
-      {
-        cel: `${isSet('self.managed')} == ${isSet('oldSelf.managed')}`,
-        must: 'must not change while TLS is on, since pods with different authorities cannot connect to each other: set tls.allowPlaintext, remove tls, wait until status.tls is gone, and add tls again',
-        field: 'managed',
-      },
-    ],
   },
 );
 

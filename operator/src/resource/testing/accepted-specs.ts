@@ -255,20 +255,6 @@ export const REFUSED_UPDATES: readonly RefusedUpdate[] = [
     must: 'must have allowPlaintext: true before it is removed',
   },
   {
-    what: 'a managed certificate in place of its own',
-    before: TLS_OF_ITS_OWN,
-    after: { tls: { managed: true } },
-    path: 'spec.tls.managed',
-    must: 'must not change while TLS is on',
-  },
-  {
-    what: 'its own certificate in place of a managed one',
-    before: TLS_AND_PLAINTEXT,
-    after: { tls: { secretName: 'mine', allowPlaintext: true } },
-    path: 'spec.tls.managed',
-    must: 'must not change while TLS is on',
-  },
-  {
     what: 'an even number of replicas',
     before: { replicas: 3 },
     after: { replicas: 4 },
@@ -311,6 +297,11 @@ export const ACCEPTED_UPDATES: readonly Update[] = [
   },
   { what: 'TLS added beside plaintext', before: {}, after: TLS_AND_PLAINTEXT },
   { what: 'plaintext switched off', before: TLS_AND_PLAINTEXT, after: { tls: { managed: true } } },
+  {
+    what: 'a managed certificate in place of its own',
+    before: TLS_OF_ITS_OWN,
+    after: { tls: { managed: true } },
+  },
   { what: 'TLS removed while plaintext is allowed', before: TLS_AND_PLAINTEXT, after: {} },
   { what: 'a password switched off', before: {}, after: { auth: { enabled: false } } },
 ];
