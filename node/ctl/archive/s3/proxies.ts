@@ -5,6 +5,7 @@
 import http from 'node:http';
 import https from 'node:https';
 import { BlockList, isIP } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { InvalidInput } from '../../../src/errors.ts';
 import { type Environment, variable, withoutKeys } from './environment.ts';
 
@@ -15,6 +16,22 @@ export interface Proxy {
   /** Without the user and the password. */
   readonly origin: string;
   readonly agent: http.Agent;
+}
+
+export interface TunnelOptions extends https.RequestOptions {
+  /** Gets the connection to the proxy, which Node.js gives the request only when the tunnel is complete. */
+  readonly onTunnel?: (socket: Duplex) => void;
+}
+
+class TunnelAgent extends https.Agent {
+  override createConnection(
+    options: TunnelOptions,
+    callback?: (error: Error | null, socket: Duplex) => void,
+  ): Duplex | null | undefined {
+    const socket = super.createConnection(options, callback);
+    if (socket) options.onTunnel?.(socket);
+    return socket;
+  }
 }
 
 export class Proxies {
@@ -47,7 +64,7 @@ function proxyOf(environment: Environment, scheme: 'http' | 'https'): Proxy | un
   const options = { keepAlive: true, timeout: IDLE_MS, proxyEnv: { [`${scheme}_proxy`]: url.href } };
   return {
     origin: url.origin,
-    agent: scheme === 'https' ? new https.Agent(options) : new http.Agent(options),
+    agent: scheme === 'https' ? new TunnelAgent(options) : new http.Agent(options),
   };
 }
 

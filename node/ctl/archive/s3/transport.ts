@@ -1,13 +1,14 @@
 /** Sends requests to S3 and to token services: with time limits, and again after failures that may pass. */
-import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import http, { type OutgoingHttpHeaders } from 'node:http';
 import https from 'node:https';
+import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import type { HttpResponse } from '../../../src/admin-api/http-client.ts';
 import { EXIT } from '../../../src/cli/exit-code.ts';
 import { CommandFailure, refused, unreachable } from '../../../src/cli/failure.ts';
 import { readBody } from '../../../src/admin-api/response-body.ts';
-import type { Proxies } from './proxies.ts';
+import type { Proxies, TunnelOptions } from './proxies.ts';
 import { textOf } from './xml.ts';
 
 /** Together well below the 30 s for which a replica waits for the reader of a backup. */
@@ -96,37 +97,54 @@ export class Transport {
   }
 
   async #attempt(service: Service, request: HttpRequest): Promise<HttpResponse | CommandFailure> {
-    const { method, url, headers, body } = request;
-    const proxy = this.#proxies.proxyFor(url);
-    const sent = (url.protocol === 'https:' ? https : http).request(url, {
-      method,
-      headers,
-      agent: proxy?.agent,
-      ...this.#tls,
-      signal: this.#signal,
-      timeout: SILENCE_MS,
-    });
-    const late = setTimeout(
-      () => sent.destroy(new Error(`not complete within ${REQUEST_MS} ms`)),
-      REQUEST_MS,
-    );
-    sent.on('timeout', () => sent.destroy(new Error(`silent for ${SILENCE_MS} ms`)));
+    const proxy = this.#proxies.proxyFor(request.url);
     try {
-      const message = await new Promise<IncomingMessage>((resolve, reject) => {
-        sent.on('response', resolve).on('error', reject).end(body);
-      });
-      const answer = {
-        status: message.statusCode ?? 0,
-        headers: message.headers,
-        body: await readBody(message),
-      };
+      const answer = await exchange(request, { ...this.#tls, agent: proxy?.agent }, this.#signal);
       return service.failureIn(request, answer) ?? answer;
     } catch (error) {
       this.#signal.throwIfAborted();
-      return connectionFailure(error as Error, url, service, proxy?.origin);
-    } finally {
-      clearTimeout(late);
+      return connectionFailure(error as Error, request.url, service, proxy?.origin);
     }
+  }
+}
+
+/**
+ * A request that waits for a tunnel has no socket, so Node.js neither times it out nor reports that it was
+ * destroyed. That is why the limits reject the promise themselves.
+ */
+async function exchange(
+  { method, url, headers, body }: HttpRequest,
+  options: TunnelOptions,
+  signal: AbortSignal,
+): Promise<HttpResponse> {
+  signal.throwIfAborted();
+  let tunnel: Duplex | undefined;
+  const onTunnel = (socket: Duplex): void => void (tunnel = socket);
+  const settings: TunnelOptions = { ...options, method, headers, timeout: SILENCE_MS, onTunnel };
+  const sent = (url.protocol === 'https:' ? https : http).request(url, settings);
+  const { promise, resolve, reject } = Promise.withResolvers<HttpResponse>();
+  const giveUp = (reason: string): void => {
+    reject(new Error(reason));
+    sent.destroy();
+    tunnel?.destroy();
+  };
+  const onSilence = (): void => giveUp(`silent for ${SILENCE_MS} ms`);
+  const onAbort = (): void => giveUp('aborted');
+  const connecting = setTimeout(onSilence, SILENCE_MS);
+  const late = setTimeout(() => giveUp(`not complete within ${REQUEST_MS} ms`), REQUEST_MS);
+  signal.addEventListener('abort', onAbort);
+  try {
+    sent.on('socket', () => clearTimeout(connecting));
+    sent.on('response', (message) => {
+      const status = message.statusCode ?? 0;
+      readBody(message).then((bytes) => resolve({ status, headers: message.headers, body: bytes }), reject);
+    });
+    sent.on('timeout', onSilence).on('error', reject).end(body);
+    return await promise;
+  } finally {
+    clearTimeout(connecting);
+    clearTimeout(late);
+    signal.removeEventListener('abort', onAbort);
   }
 }
 
