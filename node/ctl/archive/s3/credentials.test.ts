@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { temporaryDirectory } from '../../../src/storage/testing/temporary-directory.ts';
@@ -16,7 +16,7 @@ const inMinutes = (minutes: number): string => new Date(Date.now() + minutes * 6
 function sourceWith(t: TestContext, variables: Record<string, string>, ca?: Buffer): CredentialSource {
   const before = process.env;
   const home = temporaryDirectory(t, 'home');
-  const environment = { ...variables, HOME: home, AWS_EC2_METADATA_DISABLED: 'true' };
+  const environment = { HOME: home, ...variables, AWS_EC2_METADATA_DISABLED: 'true' };
   process.env = environment;
   t.after(() => (process.env = before));
   const transport = new Transport(ca ? { ca } : {}, new Proxies(environment), new AbortController().signal);
@@ -27,6 +27,14 @@ function fileWith(t: TestContext, text: string): string {
   const file = path.join(temporaryDirectory(t, 'credentials'), 'file');
   writeFileSync(file, text);
   return file;
+}
+
+/** A home directory with these files in `.aws`. */
+function homeWith(t: TestContext, files: Record<string, string>): string {
+  const home = temporaryDirectory(t, 'home');
+  mkdirSync(path.join(home, '.aws'));
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(home, '.aws', name), text);
+  return home;
 }
 
 const profile = (name: string, id: string, secret = 'hush'): string =>
@@ -103,6 +111,52 @@ test('incomplete settings are refused, and do not lead to another identity', asy
   await refuses({ AWS_WEB_IDENTITY_TOKEN_FILE: fileWith(t, 'token') }, /without AWS_ROLE_ARN/);
   await refuses(webIdentity(`${fileWith(t, '')}-absent`, agent.url), /file-absent/);
   await refuses({ AWS_PROFILE: 'misspelt' }, /profile misspelt/);
+  await refuses({ AWS_ROLE_ARN: ROLE }, /AWS_ROLE_ARN is set without AWS_WEB_IDENTITY_TOKEN_FILE/);
+  for (const name of ['AWS_SHARED_CREDENTIALS_FILE', 'AWS_CONFIG_FILE'])
+    await refuses({ [name]: `${fileWith(t, '')}-absent` }, /file-absent does not exist/);
+  const broken = [
+    { credentials: '[default]\naws_access_key_id = id\naws_secret_key = hush\n' },
+    { credentials: '' },
+    { config: '[default]\ncredential_process = exit 1\n' },
+    { config: `[profile default]\nrole_arn = ${ROLE}\n` },
+  ];
+  for (const files of broken) await refuses({ HOME: homeWith(t, files) }, /profile default gives none/);
+});
+
+test('files that say nothing about the keys of the default profile leave the machine its identity', async (t) => {
+  const { url } = await startServer(t, ofContainer);
+  const HOME = homeWith(t, {
+    credentials: profile('other', 'id'),
+    config: '[default]\nregion = eu-west-1\n',
+  });
+  const source = sourceWith(t, { HOME, AWS_CONTAINER_CREDENTIALS_FULL_URI: url });
+  assert.equal((await source.current()).accessKeyId, 'of-container');
+});
+
+test('a profile that has given keys is not replaced by the machine while its file is rotated', async (t) => {
+  const { url } = await startServer(t, ofContainer);
+  for (const name of ['credentials', 'config']) {
+    const HOME = homeWith(t, { [name]: profile('default', 'old') });
+    const source = sourceWith(t, { HOME, AWS_CONTAINER_CREDENTIALS_FULL_URI: url });
+    assert.equal((await source.current()).accessKeyId, 'old');
+    rmSync(path.join(HOME, '.aws', name));
+    await assert.rejects(source.current(), /profile default gives none/);
+    writeFileSync(path.join(HOME, '.aws', name), profile('default', 'new'));
+    assert.equal((await source.current()).accessKeyId, 'new');
+  }
+});
+
+test('the files of keys that release 0.2.0 accepted still give their keys', async (t) => {
+  const texts = [
+    '[default]\nAWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=hush\n',
+    `\uFEFF${profile('default', 'id')}`,
+    '  [default] ours\nregion =\n  aws_access_key_id = id\n  aws_secret_access_key = hush',
+    profile('default', 'id') + profile('default', 'later'),
+  ];
+  for (const credentials of texts) {
+    const keys = await sourceWith(t, { HOME: homeWith(t, { credentials }), AWS_ROLE_ARN: ROLE }).current();
+    assert.deepEqual(keys, { accessKeyId: 'id', secretAccessKey: 'hush', sessionToken: '' });
+  }
 });
 
 test('temporary keys are renewed before they expire, with the token that the file has then', async (t) => {

@@ -2,10 +2,11 @@
  * Finds the keys for S3 in the order that `docs/backups.md` gives. Files are read at each request, unless
  * the keys from them are temporary.
  */
-import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { EXIT } from '../../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../../src/cli/failure.ts';
+import type { Environment } from './environment.ts';
+import { profileName, storedKeys, textIn } from './profile-files.ts';
 import { type ProvidedKeys, providedKeys, type ProviderSettings } from './sdk-providers.ts';
 
 export interface Credentials {
@@ -29,6 +30,8 @@ export class CredentialSource {
   readonly #places: CredentialPlaces;
   #kept: ProvidedKeys | undefined;
   #renewAtMs = 0;
+  /** From then on, the identity of the machine is never used. */
+  #hadOwnKeys = false;
   /** Concurrent requests share it. */
   #renewal: Promise<ProvidedKeys> | undefined;
 
@@ -43,16 +46,29 @@ export class CredentialSource {
     // The SDK would prefer AWS_PROFILE, and would ignore a key without its secret.
     if (environment['AWS_ACCESS_KEY_ID'] !== undefined)
       return keysOf('the environment', (name) => environment[name]);
-    const { values } =
-      this.#kept !== undefined && Date.now() < this.#renewAtMs
-        ? this.#kept
-        : await (this.#renewal ??= this.#renew().finally(() => (this.#renewal = undefined)));
-    return keysOf(`profile ${environment['AWS_PROFILE'] ?? 'default'}`, (name) => values[name]);
+    const values = this.#storedKeys() ?? (await this.#providedKeys()).values;
+    return keysOf(`profile ${profileName(environment)}`, (name) => values[name]);
+  }
+
+  #storedKeys(): Environment | undefined {
+    const { environment } = this.#places;
+    if (environment['AWS_WEB_IDENTITY_TOKEN_FILE'] !== undefined) return undefined;
+    const values = storedKeys(environment);
+    if (values === undefined) return undefined;
+    this.#hadOwnKeys = true;
+    this.#kept = undefined;
+    return values;
+  }
+
+  async #providedKeys(): Promise<ProvidedKeys> {
+    if (this.#kept !== undefined && Date.now() < this.#renewAtMs) return this.#kept;
+    return await (this.#renewal ??= this.#renew().finally(() => (this.#renewal = undefined)));
   }
 
   async #renew(): Promise<ProvidedKeys> {
     try {
-      this.#kept = await providedKeys(this.#places);
+      this.#kept = await providedKeys(this.#places, this.#hadOwnKeys);
+      this.#hadOwnKeys ||= !this.#kept.isOfMachine;
       this.#renewAtMs = this.#kept.usableUntilMs - RENEW_MS;
     } catch (error) {
       // An outage of the token service is reported only when the keys have expired.
@@ -91,8 +107,4 @@ function keysOf(place: string, valueOf: (name: string) => string | undefined): C
 function mistakeIn(value: string): string | undefined {
   if (/^["'“”‘’].*["'“”‘’]$/.test(value)) return 'quotes around it';
   return /\s[#;](?:\s|$)/.test(value) ? 'a comment after it' : undefined;
-}
-
-function textIn(file: string): string {
-  return existsSync(file) ? readFileSync(file, 'utf8') : '';
 }

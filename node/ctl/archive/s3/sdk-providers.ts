@@ -6,6 +6,7 @@ import { devNull } from 'node:os';
 import { EXIT } from '../../../src/cli/exit-code.ts';
 import { CommandFailure, isExpected, refused } from '../../../src/cli/failure.ts';
 import { type Environment, variable } from './environment.ts';
+import { profileName, signOfProfile } from './profile-files.ts';
 import type { Transport } from './transport.ts';
 
 export interface ProviderSettings {
@@ -20,6 +21,8 @@ export interface ProvidedKeys {
   readonly values: Environment;
   /** 0 for keys from a file, which may change at any time. */
   readonly usableUntilMs: number;
+  /** From the endpoint of a container or the instance profile. */
+  readonly isOfMachine: boolean;
 }
 
 /** How the SDK logs that a provider has failed, before it tries the next. Its final error has no cause. */
@@ -27,15 +30,16 @@ const PROVIDER_FAILURE = /^@smithy\/property-provider -> (.*)/s;
 /** These providers were not set up, so their failure explains nothing. */
 const NOT_SET_UP =
   /^(?:Unable to find environment|AWS_PROFILE is set|Skipping SSO|Web identity conf|Profile \S+ (?:did|could) not)/;
+/** How the SDK marks keys from a profile or a web identity. */
+const OWN_SOURCE = /^CREDENTIALS_(?:PROFILE|PROCESS|ENV_VARS_STS_WEB_ID_TOKEN)/;
 const ALL_FAILED = 'Could not load credentials from any providers';
 const SOURCES_HINT = 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or see docs/backups.md for other ways';
 
-/** Throws `CommandFailure`. */
-export async function providedKeys({
-  environment,
-  region,
-  transport,
-}: ProviderSettings): Promise<ProvidedKeys> {
+/** Throws `CommandFailure`. `hadOwnKeys`: a profile or a web identity has given keys before. */
+export async function providedKeys(
+  { environment, region, transport }: ProviderSettings,
+  hadOwnKeys: boolean,
+): Promise<ProvidedKeys> {
   const hasWebIdentity = environment['AWS_WEB_IDENTITY_TOKEN_FILE'] !== undefined;
   // The SDK would go on to the instance profile, which is another identity.
   if (hasWebIdentity && environment['AWS_ROLE_ARN'] === undefined) {
@@ -45,6 +49,7 @@ export async function providedKeys({
       'set both, or neither',
     );
   }
+  const objection = objectionToMachine(environment, hadOwnKeys);
   // Loading it would slow down the start of every command.
   const { defaultProvider } = await import('@aws-sdk/credential-provider-node');
   const reasons = new Set<string>();
@@ -65,10 +70,8 @@ export async function providedKeys({
   try {
     const keys = await provider();
     const features = Object.keys(('$source' in keys && keys.$source) || {});
-    const profile = hasWebIdentity ? undefined : environment['AWS_PROFILE'];
-    // The SDK has gone on to the identity of the machine, although the user has named another.
-    if (profile !== undefined && !features.some((name) => name.startsWith('CREDENTIALS_PROFILE')))
-      throw new Error(`profile ${profile} gives none: ${[...reasons].join('; ')}`);
+    const isOfMachine = !features.some((name) => OWN_SOURCE.test(name));
+    if (isOfMachine && objection !== undefined) throw new Error([objection, ...reasons].join('; '));
     // A credential_process is not started again for each request.
     const isFromProcess = features.includes('CREDENTIALS_PROCESS');
     return {
@@ -78,11 +81,23 @@ export async function providedKeys({
         AWS_SESSION_TOKEN: keys.sessionToken,
       },
       usableUntilMs: keys.expiration?.getTime() ?? (isFromProcess ? Infinity : 0),
+      isOfMachine,
     };
   } catch (error) {
     if (isExpected(error) && !('syscall' in error)) throw error;
     throw failureOf(error as Error, [...reasons, ...lastSource(environment)]);
   }
+}
+
+/** The SDK goes on to the identity of the machine when the source that the user has set up gives no keys. */
+function objectionToMachine(environment: Environment, hadOwnKeys: boolean): string | undefined {
+  if (environment['AWS_WEB_IDENTITY_TOKEN_FILE'] !== undefined) return 'the web identity gives none';
+  if (environment['AWS_ROLE_ARN'] !== undefined)
+    return 'AWS_ROLE_ARN is set without AWS_WEB_IDENTITY_TOKEN_FILE';
+  const sign = signOfProfile(environment) ?? (hadOwnKeys ? 'it gave keys before' : undefined);
+  return (
+    sign && `profile ${profileName(environment)} gives none, and no later source is used because ${sign}`
+  );
 }
 
 /** The SDK does not log why the last of its sources gave no keys. */
