@@ -159,6 +159,25 @@ test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async
     keepsFilesWhole(destinationAt(`${root}/encrypted`, direct, '--s3-sse', 'AES256')),
   );
 
+  await t.test('an archiver that cannot read its log back does not take over', async (own) => {
+    const [cluster, url] = [await RealCluster.start(own, 1), `${root}/succession`];
+    await (await RunningArchiver.start(own, cluster, ['--to', url], direct)).caughtUp();
+    const unreadable = new Set<string>();
+    let mayDecrypt = false;
+    const newKey = await proxy(t, endpoint, ({ method, url: file = '' }, response) => {
+      if (method === 'PUT') unreadable.add(file);
+      return !mayDecrypt && method === 'GET' && unreadable.has(file) && response.writeHead(403).end();
+    });
+    const successor = await RunningArchiver.start(own, cluster, ['--to', url], { ...keys, ...newKey });
+    const readiness = async (): Promise<number> =>
+      (await fetch(`${successor.url}/livez`, { headers: { 'PaxosKV-Probe': 'readiness' } })).status;
+    await successor.until('reading fails', ({ errors }) => /GET .*status 403/.test(errors.log ?? ''));
+    assert.deepEqual([await readiness(), unreadable.size], [503, 1]);
+    mayDecrypt = true;
+    await successor.until('reading works', ({ errors }) => errors.log === null);
+    assert.equal(await readiness(), 200);
+  });
+
   await t.test('a backup counts only if it reads back whole, and an outage loses nothing', async (own) => {
     let state: 'garbling' | 'down' | 'well' = 'garbling';
     const faulty = await proxy(t, endpoint, ({ method, url = '' }, response) => {

@@ -97,11 +97,11 @@ export class Archiver {
   }
 
   /**
-   * Whether this process has written to the log of an archive that has a backup, so that it can take over
-   * from another archiver. Later failures do not change that.
+   * Whether this process has written and read back a log file in an archive that has a backup, so that it can
+   * take over from another archiver. Later failures do not change that.
    */
   hasWorked(): boolean {
-    this.#hasWorked ||= this.#continued !== undefined && this.#catalog.backups.length > 0;
+    this.#hasWorked ||= this.#follower?.hasReadBack === true && this.#catalog.backups.length > 0;
     return this.#hasWorked;
   }
 

@@ -50,6 +50,7 @@ export class LogFollower {
   #bytes = 0;
   #hasNews = false;
   #written: LogSpan | undefined;
+  #hasReadBack = false;
   /** The newest entry, by which a replica shows that it has the same history. */
   #newest: Entry | undefined;
   #source: ReplicaReader | undefined;
@@ -57,6 +58,11 @@ export class LogFollower {
   constructor(archive: ClusterArchive, events: LogEvents) {
     this.archive = archive;
     this.#events = events;
+  }
+
+  /** Whether a file that it has written could be read. The right to write does not imply that, as under KMS. */
+  get hasReadBack(): boolean {
+    return this.#hasReadBack;
   }
 
   get isFull(): boolean {
@@ -91,11 +97,19 @@ export class LogFollower {
   async flush(): Promise<void> {
     const [span, before] = [this.#span, this.#written];
     if (span === undefined || !this.#hasNews) return;
+    // While reading fails, no more files are added that nobody could restore from.
+    await this.#readBack();
     const bytes = await this.archive.writeLog(span, this.#records);
     this.#written = span;
     this.#beginAfter(span.last, span.timeMs);
-    this.#events.written(bytes);
     if (before?.first === span.first && before.timeMs < span.timeMs) this.#events.superseded(before);
+    await this.#readBack();
+    this.#events.written(bytes);
+  }
+
+  async #readBack(): Promise<void> {
+    if (this.#written !== undefined)
+      this.#hasReadBack ||= (await this.archive.readLog(this.#written)) !== undefined;
   }
 
   async #readFrom(replica: ReplicaReader, isNew: boolean): Promise<boolean | 'trimmed' | NodeError> {
