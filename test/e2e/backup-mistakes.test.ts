@@ -76,7 +76,34 @@ story('bad backup settings leave the working archiver alone', async (world) => {
     const { backup } = (await demo.read()).status ?? {};
     return backup?.destination === `s3://${bucket}/moved` && !(await archiverPods(demo)).includes(first);
   });
+  await mistakesOnOneClaim(world, demo);
 });
+
+async function mistakesOnOneClaim(world: World, demo: Cluster): Promise<void> {
+  await world.namespace.apply({
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name: 'backups' },
+    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+  });
+  const at = (path: string): object => ({ destination: { volume: { claimName: 'backups', path } } });
+  const takesOver = async (path: string): Promise<void> => {
+    await change(world, demo, at(path), 'Archiving');
+    await untilTrue(`only the archiver for ${path} is left`, WAITS_MS, async () => {
+      const { backup } = (await demo.read()).status ?? {};
+      return backup?.destination === `/archive/${path}` && (await archiverPods(demo)).length === 1;
+    });
+  };
+  await takesOver('demo');
+  const [first = ''] = await archiverPods(demo);
+  const { clusterId, backup } = (await demo.read()).status ?? {};
+  const file = `demo/${clusterId}/backups/${backup?.lastBackup?.name}.json`;
+  await change(world, demo, at(file), 'BackupFailed', 'ENOTDIR', 'previous archiver goes on');
+  const resources = { requests: { cpu: '1000' } };
+  await change(world, demo, { ...at('demo'), resources }, 'NoAnswer', 'previous archiver goes on');
+  assert.ok((await archiverPods(demo)).includes(first));
+  await takesOver('moved');
+}
 
 /** Replaces `spec.backup`, and waits until `BackupsReady` has this reason and all of these texts. */
 async function change(

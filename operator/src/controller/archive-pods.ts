@@ -34,6 +34,19 @@ export function isRunning(pod: LooseObject): boolean {
   return containerOf(pod)?.state?.running !== undefined;
 }
 
+/** Whether a pod cannot start while the others, which have the same claim, are running. */
+export function waitsForClaim(pod: LooseObject, others: readonly LooseObject[]): boolean {
+  const scheduled = statusOf(pod).conditions?.find(({ type }) => type === 'PodScheduled');
+  if (scheduled?.message?.includes('ReadWriteOncePod') === true) return true;
+  // Only events tell that a volume is attached to another node.
+  const isMounting = containerOf(pod)?.state?.waiting?.reason === 'ContainerCreating';
+  return isMounting && others.some((other) => nodeOf(other) !== undefined && nodeOf(other) !== nodeOf(pod));
+}
+
+function nodeOf(pod: LooseObject): string | undefined {
+  return (pod['spec'] as { nodeName?: string } | undefined)?.nodeName;
+}
+
 /** Why Kubernetes creates no pod for a Deployment: a quota, an admission policy or a missing account. */
 export function creationFailureOf(deployment: LooseObject | undefined): string | undefined {
   const { conditions = [] } = deployment === undefined ? {} : statusOf(deployment);

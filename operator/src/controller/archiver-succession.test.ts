@@ -5,11 +5,15 @@ import { nextArchiver, scheduleFault } from './archiver-succession.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 
 const S3 = { s3: { bucket: 'backups', secretName: 'keys' } };
+const OVERLAPPING = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
 const onVolume = (claimName: string): object => ({ volume: { claimName } });
 
 /** The spec of the next Deployment, given that of the present one and the templates of the pods that run. */
-function next(backup: object, live?: object, ...templates: object[]) {
-  const input = inputExample({ backup: { destination: S3, ...backup } });
+function next({ image, ...backup }: Record<string, unknown>, live?: object, ...templates: object[]) {
+  const input = inputExample({
+    ...(image === undefined ? {} : { image }),
+    backup: { destination: S3, ...backup },
+  });
   const objects = { archivePods: templates } as unknown as ClusterObjects;
   const deployment = live && ({ spec: live } as unknown as LooseObject);
   return specOf(nextArchiver(input, input.spec.backup ?? assert.fail(), objects, deployment));
@@ -39,16 +43,47 @@ test('without an earlier valid schedule, the archiver runs with the default', ()
     );
 });
 
-test('the old pod runs until the new one is ready, unless both would mount the same claim', () => {
-  const overlapping = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
-  assert.deepEqual(strategy(S3, S3), overlapping);
-  assert.deepEqual(strategy(S3, onVolume('a')), overlapping);
-  assert.deepEqual(strategy(onVolume('a'), S3), overlapping);
-  assert.deepEqual(strategy(onVolume('a'), onVolume('typo')), overlapping);
-  assert.deepEqual(strategy(onVolume('a'), onVolume('a')), { type: 'Recreate' });
+test('the old pod runs until the new one is ready', () => {
+  assert.deepEqual(strategy(S3, S3), OVERLAPPING);
+  assert.deepEqual(strategy(S3, onVolume('a')), OVERLAPPING);
+  assert.deepEqual(strategy(onVolume('a'), S3), OVERLAPPING);
+  assert.deepEqual(strategy(onVolume('a'), onVolume('typo')), OVERLAPPING);
+  assert.deepEqual(strategy(onVolume('a'), onVolume('a')), OVERLAPPING);
 });
 
-test('the pod of an earlier release keeps its probe until the destination changes', () => {
+test('a new pod prefers the node that has its claim, and the old pod stops only if it holds the claim back', () => {
+  const backup = { destination: onVolume('a') };
+  const live = next(backup);
+  assert.partialDeepStrictEqual(live.template.spec.affinity.podAffinity, {
+    preferredDuringSchedulingIgnoredDuringExecution: [
+      {
+        podAffinityTerm: {
+          topologyKey: 'kubernetes.io/hostname',
+          labelSelector: { matchLabels: { 'paxoskv.dev/archive-claim': 'a' } },
+        },
+      },
+    ],
+  });
+  const pod = (creationTimestamp: string, nodeName: string | undefined, status: object): object => ({
+    metadata: { ...live.template.metadata, creationTimestamp },
+    spec: { nodeName },
+    status,
+  });
+  const old = pod('2030-01-01T00:00:00Z', 'one', {});
+  const strategyWith = (node: string | undefined, status: object): string =>
+    next(backup, live, old, pod('2030-01-02T00:00:00Z', node, status)).strategy.type;
+  const waiting = (reason: string): object => ({
+    containerStatuses: [{ name: 'archiver', state: { waiting: { reason } } }],
+  });
+  const unschedulable = (message: string): object => ({ conditions: [{ type: 'PodScheduled', message }] });
+  assert.equal(strategyWith('one', waiting('ContainerCreating')), 'RollingUpdate');
+  assert.equal(strategyWith('two', waiting('ImagePullBackOff')), 'RollingUpdate');
+  assert.equal(strategyWith(undefined, unschedulable('3 Insufficient cpu')), 'RollingUpdate');
+  assert.equal(strategyWith('two', waiting('ContainerCreating')), 'Recreate');
+  assert.equal(strategyWith(undefined, unschedulable('and ReadWriteOncePod access mode')), 'Recreate');
+});
+
+test('the pod of an earlier release keeps its probe until its image or settings change', () => {
   const live = next({});
   const [container] = live.template.spec.containers;
   container.readinessProbe = {
@@ -58,8 +93,13 @@ test('the pod of an earlier release keeps its probe until the destination change
     periodSeconds: 2,
   };
   assert.deepEqual(next({}, live, live.template).template, live.template);
-  const moved = next({ destination: { s3: { ...S3.s3, bucket: 'other' } } }, live, live.template);
-  assert.deepEqual(moved.template.spec.containers[0].readinessProbe.httpGet.httpHeaders, [
-    { name: 'PaxosKV-Probe', value: 'readiness' },
-  ]);
+  const changes = [
+    { destination: { s3: { ...S3.s3, secretName: 'other' } } },
+    { image: 'newer:1' },
+    { keep: 3 },
+  ];
+  for (const change of changes) {
+    const { readinessProbe } = next(change, live, live.template).template.spec.containers[0];
+    assert.deepEqual(readinessProbe.httpGet.httpHeaders, [{ name: 'PaxosKV-Probe', value: 'readiness' }]);
+  }
 });

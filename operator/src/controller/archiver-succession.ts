@@ -4,17 +4,23 @@
  */
 import { parseSchedule } from '../../../node/src/schedule/schedule.ts';
 import { claimLabel } from '../desired/archive/archive-pod.ts';
-import { archiverDeployment } from '../desired/archive/archiver.ts';
+import { archiverDeployment, DESTINATION_ANNOTATION } from '../desired/archive/archiver.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { OwnedObject } from '../desired/owned-object.ts';
 import { type BackupSpec, DEFAULT_SCHEDULE } from '../resource/spec/backup.ts';
-import { activeArchiverPods, writesTo } from './archive-pods.ts';
+import { activeArchiverPods, waitsForClaim } from './archive-pods.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 
 interface Container {
   readonly name: string;
+  readonly image?: string;
   readonly args?: readonly string[];
   readonly readinessProbe?: { readonly httpGet?: { readonly httpHeaders?: unknown } };
+}
+
+interface Template {
+  readonly metadata?: { readonly annotations?: Readonly<Record<string, string>> };
+  readonly spec?: { readonly containers?: readonly Container[] };
 }
 
 const SCHEDULE_OPTION = '--schedule=';
@@ -26,17 +32,13 @@ export function nextArchiver(
   objects: ClusterObjects,
   live: LooseObject | undefined,
 ): OwnedObject {
-  const pods = activeArchiverPods(objects);
-  const { volume } = backup.destination;
-  return archiverDeployment(
-    input,
-    { ...backup, schedule: usableSchedule(backup, live) },
-    {
-      overlaps: volume === undefined || pods.some((pod) => !hasClaim(pod, volume.claimName)),
-      // An upgrade of the operator restarts no pod, so one from an earlier release keeps its probe.
-      provesItself: !pods.some((pod) => writesTo(pod, backup.destination) && isReadyAtOnce(pod)),
-    },
-  );
+  const settings = { ...backup, schedule: usableSchedule(backup, live) };
+  const overlaps = !holdsBackSuccessor(activeArchiverPods(objects), backup.destination.volume?.claimName);
+  // An upgrade of the operator restarts no pod, so a Deployment of an earlier release stays as it is. The
+  // next pod can have the new probe whatever its image is, since earlier releases ignore the header.
+  const earlier = archiverDeployment(input, settings, { overlaps, provesItself: false });
+  if (live !== undefined && isReadyAtOnce(live) && settingsOf(live) === settingsOf(earlier)) return earlier;
+  return archiverDeployment(input, settings, { overlaps, provesItself: true });
 }
 
 /** Names the field, the value and the rule; undefined if the schedule is valid. */
@@ -47,8 +49,7 @@ export function scheduleFault(schedule: string): string | undefined {
 
 /** The first that is valid: the schedule of the spec, that of the Deployment, or the default. */
 export function usableSchedule({ schedule }: BackupSpec, deployment: LooseObject | undefined): string {
-  const { template } = (deployment?.['spec'] ?? {}) as { template?: { spec?: unknown } };
-  const running = containerOf(template?.spec)
+  const running = containerOf(deployment)
     ?.args?.find((option) => option.startsWith(SCHEDULE_OPTION))
     ?.slice(SCHEDULE_OPTION.length);
   return (
@@ -57,16 +58,32 @@ export function usableSchedule({ schedule }: BackupSpec, deployment: LooseObject
   );
 }
 
+function holdsBackSuccessor(pods: readonly LooseObject[], claimName: string | undefined): boolean {
+  const [newest, ...older] = pods;
+  if (claimName === undefined || newest === undefined) return false;
+  return pods.every((pod) => hasClaim(pod, claimName)) && waitsForClaim(newest, older);
+}
+
 function hasClaim({ metadata }: LooseObject, claimName: string): boolean {
   return Object.entries(claimLabel(claimName)).every(([key, value]) => metadata.labels?.[key] === value);
 }
 
-function isReadyAtOnce(pod: LooseObject): boolean {
-  const probe = containerOf(pod['spec'])?.readinessProbe?.httpGet;
+function isReadyAtOnce(deployment: LooseObject): boolean {
+  const probe = containerOf(deployment)?.readinessProbe?.httpGet;
   return probe !== undefined && probe.httpHeaders === undefined;
 }
 
-function containerOf(podSpec: unknown): Container | undefined {
-  const { containers } = (podSpec ?? {}) as { containers?: readonly Container[] };
-  return containers?.find(({ name }) => name === 'archiver');
+/** Only fields that the API server stores as they were given, without defaults or other notation. */
+function settingsOf(deployment: LooseObject | OwnedObject): string {
+  const { image, args } = containerOf(deployment) ?? {};
+  const destination = templateOf(deployment)?.metadata?.annotations?.[DESTINATION_ANNOTATION];
+  return JSON.stringify([image, args, destination]);
+}
+
+function containerOf(deployment: object | undefined): Container | undefined {
+  return templateOf(deployment)?.spec?.containers?.find(({ name }) => name === 'archiver');
+}
+
+function templateOf(deployment: object | undefined): Template | undefined {
+  return (deployment as { spec?: { template?: Template } } | undefined)?.spec?.template;
 }

@@ -90,9 +90,23 @@ function variablesOf(
 }
 
 /**
- * Of an archiver, so that a restore from the same claim finds its node. The value of a label has at most 63
- * characters.
+ * Of an archiver, so that another pod with the same claim finds its node. The value of a label has at most
+ * 63 characters.
  */
 export function claimLabel(claimName: string): Readonly<Record<string, string>> {
   return { 'paxoskv.dev/archive-claim': claimName.slice(-63).replace(/^[-.]+/, '') };
+}
+
+/**
+ * Only one node can mount a ReadWriteOnce volume. Not required, since the archiver may be gone with its
+ * cluster, or its node may have failed.
+ */
+export function besideArchiver(claim: string): object {
+  const podAffinityTerm = {
+    topologyKey: 'kubernetes.io/hostname',
+    labelSelector: { matchLabels: claimLabel(claim) },
+  };
+  return {
+    podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] },
+  };
 }

@@ -11,7 +11,7 @@ import { adminPeers } from '../network-policy.ts';
 import { type OwnedMetadata, ownedMetadata, type OwnedObject } from '../owned-object.ts';
 import { ifGiven } from '../pod-template.ts';
 import { PORTS } from '../ports.ts';
-import { archivePodMetadata, archivePodSpec, claimLabel } from './archive-pod.ts';
+import { archivePodMetadata, archivePodSpec, besideArchiver, claimLabel } from './archive-pod.ts';
 import { archiveAccess, givenOptions } from './location.ts';
 
 export const ARCHIVER_PORT = 9479;
@@ -26,9 +26,12 @@ const OVERLAPPING = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUn
 
 /** How a pod with new settings takes over from the one that runs. */
 export interface Succession {
-  /** The old pod runs until the new one is ready. Two pods on different nodes cannot share a claim. */
+  /** The old pod runs until the new one is ready. */
   readonly overlaps: boolean;
-  /** The new pod is ready only when its destination has a backup, and it has written to the log there. */
+  /**
+   * The new pod starts beside the one that has its claim. It is ready only when its destination has a backup,
+   * and it has written a log file there and read it back.
+   */
   readonly provesItself: boolean;
 }
 
@@ -39,10 +42,7 @@ export function archiverObjects(input: DesiredStateInput): OwnedObject[] {
   return [
     tokenSecret(input),
     ...(networkPolicy.enabled ? [policy(input)] : []),
-    archiverDeployment(input, backup, {
-      overlaps: backup.destination.volume === undefined,
-      provesItself: true,
-    }),
+    archiverDeployment(input, backup, { overlaps: true, provesItself: true }),
     ...monitoring(input),
   ];
 }
@@ -110,6 +110,8 @@ export function archiverDeployment(
     ...adminClientMounts(input),
     secretMount('token', archiverName(name), { 'token-file': TOKEN_KEY }),
   ];
+  const access = archiveAccess(backup.destination, 'to');
+  const affinity = provesItself && volume !== undefined ? besideArchiver(volume.claimName) : {};
   const { labels, annotations } = archivePodMetadata(input, 'archiver');
   return {
     ...objectOf(input, 'Deployment'),
@@ -124,7 +126,7 @@ export function archiverDeployment(
           labels: { ...labels, ...(volume && claimLabel(volume.claimName)) },
           annotations: { ...annotations, [DESTINATION_ANNOTATION]: JSON.stringify(backup.destination) },
         },
-        spec: archivePodSpec(input, { container, mounts, access: archiveAccess(backup.destination, 'to') }),
+        spec: archivePodSpec(input, { container, mounts, access, affinity }),
       },
     },
   };

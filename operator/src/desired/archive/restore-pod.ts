@@ -7,7 +7,7 @@ import type { DesiredStateInput } from '../desired-state-input.ts';
 import { claimName, DATA_VOLUME, podHost, podName, restorePodName } from '../names.ts';
 import { ownedMetadata, type OwnedObject, retainedMetadata } from '../owned-object.ts';
 import { claimSpec } from '../stateful-set.ts';
-import { archivePodMetadata, archivePodSpec, claimLabel } from './archive-pod.ts';
+import { archivePodMetadata, archivePodSpec, besideArchiver } from './archive-pod.ts';
 import { archiveAccess, claimMount, givenOptions } from './location.ts';
 
 /**
@@ -68,20 +68,6 @@ export function restorePod(
       // There is nothing to finish.
       terminationGracePeriodSeconds: 1,
     },
-  };
-}
-
-/**
- * Only one node can mount a ReadWriteOnce volume. Not required, since the archiver may be gone with its
- * cluster.
- */
-function besideArchiver(claim: string): object {
-  const podAffinityTerm = {
-    topologyKey: 'kubernetes.io/hostname',
-    labelSelector: { matchLabels: claimLabel(claim) },
-  };
-  return {
-    podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] },
   };
 }
 
