@@ -9,6 +9,7 @@ import { untilTrue } from './testing/waiting.ts';
 
 const WAITS_MS = 90_000;
 const SCHEDULE = '0 2 * * MON-FRI';
+const at = (path: string): object => ({ destination: { volume: { claimName: 'backups', path } } });
 
 story('bad backup settings leave the working archiver alone', async (world) => {
   if (withoutS3 !== false) {
@@ -86,7 +87,6 @@ async function mistakesOnOneClaim(world: World, demo: Cluster): Promise<void> {
     metadata: { name: 'backups' },
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
   });
-  const at = (path: string): object => ({ destination: { volume: { claimName: 'backups', path } } });
   const takesOver = async (path: string): Promise<void> => {
     await change(world, demo, at(path), 'Archiving');
     await untilTrue(`only the archiver for ${path} is left`, WAITS_MS, async () => {
@@ -98,7 +98,7 @@ async function mistakesOnOneClaim(world: World, demo: Cluster): Promise<void> {
   const [first = ''] = await archiverPods(demo);
   const { clusterId, backup } = (await demo.read()).status ?? {};
   const file = `demo/${clusterId}/backups/${backup?.lastBackup?.name}.json`;
-  await change(world, demo, at(file), 'BackupFailed', 'ENOTDIR', 'previous archiver goes on');
+  await change(world, demo, at(file), 'ArchiverFailing', 'not a file', 'previous archiver goes on');
   const resources = { requests: { cpu: '1000' } };
   await change(world, demo, { ...at('demo'), resources }, 'NoAnswer', 'previous archiver goes on');
   assert.ok((await archiverPods(demo)).includes(first));

@@ -60,7 +60,7 @@ export class LogFollower {
     this.#events = events;
   }
 
-  /** Whether a file that it has written could be read. The right to write does not imply that, as under KMS. */
+  /** Whether it could read a file that it wrote. Under KMS, the right to write does not imply that. */
   get hasReadBack(): boolean {
     return this.#hasReadBack;
   }

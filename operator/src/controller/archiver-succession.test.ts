@@ -7,6 +7,10 @@ import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 const S3 = { s3: { bucket: 'backups', secretName: 'keys' } };
 const OVERLAPPING = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
 const onVolume = (claimName: string): object => ({ volume: { claimName } });
+const waiting = (reason: string): object => ({
+  containerStatuses: [{ name: 'archiver', state: { waiting: { reason } } }],
+});
+const unschedulable = (message: string): object => ({ conditions: [{ type: 'PodScheduled', message }] });
 
 /** The spec of the next Deployment, given that of the present one and the templates of the pods that run. */
 function next({ image, ...backup }: Record<string, unknown>, live?: object, ...templates: object[]) {
@@ -72,10 +76,6 @@ test('a new pod prefers the node that has its claim, and the old pod stops only 
   const old = pod('2030-01-01T00:00:00Z', 'one', {});
   const strategyWith = (node: string | undefined, status: object): string =>
     next(backup, live, old, pod('2030-01-02T00:00:00Z', node, status)).strategy.type;
-  const waiting = (reason: string): object => ({
-    containerStatuses: [{ name: 'archiver', state: { waiting: { reason } } }],
-  });
-  const unschedulable = (message: string): object => ({ conditions: [{ type: 'PodScheduled', message }] });
   assert.equal(strategyWith('one', waiting('ContainerCreating')), 'RollingUpdate');
   assert.equal(strategyWith('two', waiting('ImagePullBackOff')), 'RollingUpdate');
   assert.equal(strategyWith(undefined, unschedulable('3 Insufficient cpu')), 'RollingUpdate');

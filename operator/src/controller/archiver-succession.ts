@@ -80,10 +80,10 @@ function settingsOf(deployment: LooseObject | OwnedObject): string {
   return JSON.stringify([image, args, destination]);
 }
 
-function containerOf(deployment: object | undefined): Container | undefined {
+function containerOf(deployment: LooseObject | OwnedObject | undefined): Container | undefined {
   return templateOf(deployment)?.spec?.containers?.find(({ name }) => name === 'archiver');
 }
 
-function templateOf(deployment: object | undefined): Template | undefined {
-  return (deployment as { spec?: { template?: Template } } | undefined)?.spec?.template;
+function templateOf(deployment: LooseObject | OwnedObject | undefined): Template | undefined {
+  return (deployment?.['spec'] as { template?: Template } | undefined)?.template;
 }
