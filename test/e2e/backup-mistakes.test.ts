@@ -100,7 +100,14 @@ async function mistakesOnOneClaim(world: World, demo: Cluster): Promise<void> {
   const file = `demo/${clusterId}/backups/${backup?.lastBackup?.name}.json`;
   await change(world, demo, at(file), 'ArchiverFailing', 'not a file', 'previous archiver goes on');
   const resources = { requests: { cpu: '1000' } };
-  await change(world, demo, { ...at('demo'), resources }, 'NoAnswer', 'previous archiver goes on');
+  await change(
+    world,
+    demo,
+    { ...at('demo'), resources },
+    'ArchiverFailing',
+    'Insufficient cpu',
+    'previous archiver goes on',
+  );
   assert.ok((await archiverPods(demo)).includes(first));
   await takesOver('moved');
 }

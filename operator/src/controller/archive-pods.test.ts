@@ -27,9 +27,11 @@ test('the last failure of a container stands while it is retried, until it succe
   );
 });
 
-test('a pod has two minutes to start, and any time to run', () => {
+test('a pod has 20 seconds to find a node, two minutes to start, and any time to run', () => {
   const unscheduled = [{ type: 'PodScheduled', status: 'False', message: 'no such claim' }];
-  assert.equal(troubleAfter(119, {}, unscheduled), undefined);
-  assert.equal(troubleAfter(120, {}, unscheduled), 'no such claim');
+  assert.equal(troubleAfter(19, {}, unscheduled), undefined);
+  assert.equal(troubleAfter(20, {}, unscheduled), 'no such claim');
+  assert.equal(troubleAfter(119, {}), undefined);
+  assert.match(troubleAfter(120, {}) ?? '', /does not start/);
   assert.equal(troubleAfter(9_999, { state: { running: {} } }), undefined);
 });

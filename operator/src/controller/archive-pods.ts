@@ -9,6 +9,8 @@ import { type ContainerStatus, statusOf } from './read-objects.ts';
 
 /** For a node, a volume and an image. */
 const START_PATIENCE_MS = 120_000;
+/** Before the scheduler's reason for finding no node is reported. */
+const SCHEDULING_PATIENCE_MS = 20_000;
 
 function archivePodsOf({ archivePods = [] }: ClusterObjects, component: ArchiveComponent): LooseObject[] {
   return archivePods.filter(({ metadata }) => metadata.labels?.[COMPONENT_LABEL] === component);
@@ -79,8 +81,9 @@ export function troubleOf(pod: LooseObject, nowMs: number): string | undefined {
   if (ended?.reason === 'OOMKilled') return 'it ran out of memory: raise its limit';
   if (ended !== undefined && ended.exitCode !== 0) return ended.message ?? `exit code ${ended.exitCode}`;
   if (state?.waiting?.message !== undefined) return state.waiting.message;
-  const isYoung = nowMs - Date.parse(pod.metadata.creationTimestamp ?? '') < START_PATIENCE_MS;
   const scheduled = statusOf(pod).conditions?.find(({ type }) => type === 'PodScheduled');
+  const patienceMs = scheduled?.status === 'False' ? SCHEDULING_PATIENCE_MS : START_PATIENCE_MS;
+  const isYoung = nowMs - Date.parse(pod.metadata.creationTimestamp ?? '') < patienceMs;
   // Waiting does not help a pod whose claim does not exist.
   if (/persistentvolumeclaim "[^"]*" not found/.test(scheduled?.message ?? '')) return scheduled?.message;
   if (isYoung || ended !== undefined || state?.running !== undefined) return undefined;

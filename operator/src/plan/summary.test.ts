@@ -160,6 +160,21 @@ const cases: [string, Observed, string, RegExp?][] = [
     /demo-1, demo-2$/,
   ],
   [
+    'two volumes are lost after an order to recover was refused',
+    following(
+      { ...healthy(), recover: 'demo=demo-0' },
+      {
+        ...answering(healthy(), {
+          1: { ...UNJOINED, id: NEW_REPLICA_ID },
+          2: { ...UNJOINED, id: 'e'.repeat(12) },
+        }),
+        recover: 'demo=demo-0',
+      },
+    ),
+    'QuorumLost,VolumeLost',
+  ],
+  ['an order to recover a healthy cluster', { ...healthy(), recover: 'demo=demo-0' }, 'RecoveryRefused'],
+  [
     'a new pod waits for its node',
     unstarted(waiting('Pending', { createdMs: NOW_MS })),
     'NotFounded,WaitingForPods',

@@ -13,7 +13,14 @@ import { failureSummary, OOM_KILLED, podTrouble, recentFailures, unstartedPod } 
 import { LIMIT_BELOW_DATA } from './steps/memory-limit.ts';
 
 /** Reasons of `Degraded` that do not explain a fault. */
-const NOT_CAUSES = new Set(['VoterMissing', 'PodFailing', 'QuorumLost', 'NoLeader', LIMIT_BELOW_DATA]);
+const NOT_CAUSES = new Set([
+  'VoterMissing',
+  'PodFailing',
+  'QuorumLost',
+  'NoLeader',
+  'RecoveryRefused',
+  LIMIT_BELOW_DATA,
+]);
 /** Reasons of `Available` that say only that the operator sees no cluster. A known fault replaces them. */
 const VAGUE = new Set(['NoAnswer', 'NotFounded']);
 
