@@ -1,8 +1,13 @@
 /** How much processor time some processes have used, from Linux's /proc; unknown elsewhere. */
 import { readFileSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
 
 /** Linux reports in hundredths of a second on every architecture that Node.js runs on. */
 const TICKS_PER_SECOND = 100;
+const QUIET_SAMPLE_MS = 60;
+const QUIET_SAMPLES_MAX = 50;
+/** Idle servers use a tick now and then. */
+const QUIET_SECONDS_MAX = 1.5 / TICKS_PER_SECOND;
 
 /** Seconds in user and system mode, all threads and all processes together. */
 export function cpuSeconds(pids: readonly number[]): number | undefined {
@@ -10,6 +15,18 @@ export function cpuSeconds(pids: readonly number[]): number | undefined {
   let ticks = 0;
   for (const pid of pids) ticks += ticksOf(readFileSync(`/proc/${pid}/stat`, 'latin1'));
   return ticks / TICKS_PER_SECOND;
+}
+
+/**
+ * Waits a few seconds at most until the processes are idle. Followers and snapshots that are behind would
+ * otherwise take the processors from the system whose turn is next.
+ */
+export async function untilQuiet(pids: readonly number[]): Promise<void> {
+  for (let sample = 0; sample < QUIET_SAMPLES_MAX; sample += 1) {
+    const before = cpuSeconds(pids) ?? 0;
+    await pause(QUIET_SAMPLE_MS);
+    if ((cpuSeconds(pids) ?? 0) - before < QUIET_SECONDS_MAX) return;
+  }
 }
 
 /** Fields 14 and 15; the second field is a name in parentheses that may hold anything. */

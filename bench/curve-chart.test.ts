@@ -21,7 +21,11 @@ test('logScale() has two ticks for one value, and none for what has no logarithm
 });
 
 function round(operationsPerSecond: number, p50Ms: number): Measurement {
-  const unknown = { cpuUsPerOperation: undefined, residentBytes: undefined };
+  const unknown = {
+    cpuUsPerOperation: undefined,
+    leaderCpuUsPerOperation: undefined,
+    residentBytes: undefined,
+  };
   return { operations: 1, operationsPerSecond, p50Ms, p99Ms: p50Ms * 2, maxMs: 9, ...unknown };
 }
 

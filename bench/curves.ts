@@ -5,8 +5,10 @@ import type { Measurement, Measurements } from './measure.ts';
 import { medianOf } from './ratios.ts';
 import type { SystemName } from './system.ts';
 
-const NAMES: Readonly<Record<SystemName, string>> = {
+/** Valkey is absent because its writes have no latencies. */
+const NAMES: Readonly<Partial<Record<SystemName, string>>> = {
   paxoskv: 'PaxosKV, 3 replicas',
+  against: 'PaxosKV, the other checkout',
   etcd: 'etcd, 3 members',
   redis: 'redis-server, alone',
   paxoskv_1000_keys: 'PaxosKV, 1,000 keys',
@@ -17,7 +19,7 @@ export function curvesOf(measurements: Measurements, loads: readonly Load[]): re
   return Object.entries(NAMES).flatMap(([system, name]) => {
     const points = loads.flatMap((load) => {
       const rounds = measurements.get(load.name)?.get(system as SystemName) ?? [];
-      const median = (figure: (each: Measurement) => number) => medianOf(rounds.map(figure)) ?? 0;
+      const median = (figure: (each: Measurement) => number | undefined) => medianOf(rounds.map(figure)) ?? 0;
       if (rounds.length === 0) return [];
       return [
         {

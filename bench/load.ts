@@ -19,6 +19,9 @@ export interface Load {
   readonly comparedWith?: string;
 }
 
+/** What the ratios need to know of anything that is measured. */
+export type ComparedLoad = Pick<Load, 'name' | 'comparedWith'>;
+
 /** The values that every system stores. */
 export const VALUE_BYTES = 256;
 /** Puts and gets draw their keys from this many, unless `--keys` names another number. */

@@ -1,37 +1,37 @@
 /**
- * `npm run bench`: PaxosKV beside etcd and redis-server, on this machine, in one run. The figures
+ * `npm run bench`: PaxosKV beside other stores or another checkout, on this machine, in one run. The figures
  * depend on the machine; the ratios depend on it much less.
  */
 import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { optionsOrExit } from '../node/src/cli/command-line.ts';
+import { BULLMQ_LOADS, measureBullmq } from './bullmq.ts';
 import { drawCurves } from './curve-chart.ts';
 import { curvesOf } from './curves.ts';
+import { Lineup } from './lineup.ts';
 import { LOAD_GROUPS } from './load.ts';
-import { measure } from './measure.ts';
+import { measure, type Measurements } from './measure.ts';
 import { parseBenchOptions } from './options.ts';
-import { measureOutages } from './outage.ts';
+import { measureOutages, type Outage, type OutageTimes } from './outage.ts';
 import { describeScenarios } from './overload/scenario-report.ts';
-import { measureScenarios } from './overload/scenarios.ts';
-import { isOnPath } from './processes.ts';
+import { measureScenarios, type ScenarioFigures } from './overload/scenarios.ts';
 import { ratiosOf } from './ratios.ts';
 import { describeResults, plain, resultsRecord } from './report.ts';
-import type { System } from './system.ts';
-import { etcd } from './systems/etcd.ts';
-import { paxoskv, paxoskvWithFewKeys } from './systems/paxoskv.ts';
-import { redis } from './systems/redis.ts';
 
 /** Linux's number for a file system in memory, where a sync costs nothing. */
 const TMPFS_MAGIC = 0x0102_1994;
 
+interface Figures {
+  measurements: Measurements;
+  outageTimes: OutageTimes;
+  scenarioFigures: ScenarioFigures;
+}
+
 const options = optionsOrExit(() => parseBenchOptions(process.argv.slice(2), process.env));
 const dataFolder = path.join(import.meta.dirname, '../data');
 mkdirSync(dataFolder, { recursive: true });
-// All systems write below one directory, so that all of them have the same disk.
 const directory = mkdtempSync(path.join(dataFolder, 'bench-'));
-const systems = [paxoskv(), ...(options.besideFewKeys ? [paxoskvWithFewKeys()] : []), etcd(), redis()].filter(
-  isInstalled,
-);
+const lineup = new Lineup(options, directory, progress);
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => void stopAll().finally(() => process.exit(130)));
@@ -39,57 +39,83 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 
 try {
   if (statfsSync(directory).type === TMPFS_MAGIC) {
-    console.error(`${dataFolder} is in memory: a sync costs nothing there, so these figures mean little.`);
+    progress(`${dataFolder} is in memory: a sync costs nothing there, so these figures mean little.`);
   }
-  for (const system of systems) {
-    console.error(`starting ${system.name}: ${system.setting}`);
-    await system.start(path.join(directory, system.name), options.keys);
-  }
-  const { loads, outages, keys, rounds, runSeconds, scenarios, scenarioSeconds } = options;
-  // First, since loads change what is stored.
-  const outageTimes = await measureOutages(systems, outages, rounds, progress);
-  const measurements = await measure(systems, loads, keys, rounds, runSeconds, progress);
-  const scenarioFigures = await measureScenarios(systems, scenarios, rounds, scenarioSeconds, progress);
-  const ratios = ratiosOf(measurements, loads, outageTimes);
-  const settings = Object.fromEntries(systems.map((system) => [system.name, system.setting]));
-  const record = {
-    ...resultsRecord(
-      measurements,
-      ratios,
-      { keys, rounds, runSeconds, scenarioSeconds, settings },
-      outageTimes,
-    ),
-    scenarios: plain(scenarioFigures),
-  };
-
-  const reports = [describeResults(measurements, ratios, outageTimes), describeScenarios(scenarioFigures)];
-  console.log(`\n${reports.filter((text) => text !== '').join('\n\n')}\n`);
-  const name = `${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
-  keep(`${name}.json`, `${JSON.stringify(record, undefined, 2)}\n`);
-  if (options.curve) keep(`${name}.svg`, drawCurves(curvesOf(measurements, LOAD_GROUPS.curve)));
-  if (options.json) console.log(JSON.stringify(record));
+  report(await measureAll());
 } finally {
   await stopAll();
+}
+
+async function measureAll(): Promise<Figures> {
+  const { loads, outages, keys, restartKeys, rounds, runSeconds, scenarios, scenarioSeconds } = options;
+  const figures: Figures = { measurements: new Map(), outageTimes: new Map(), scenarioFigures: new Map() };
+  const failovers = outages.filter((outage) => outage === 'failover');
+  if (failovers.length + loads.length + scenarios.length > 0) {
+    await lineup.with('loads', keys, async (systems) => {
+      // First, since loads change what is stored.
+      figures.outageTimes = await measureOutages(systems, failovers, rounds, progress);
+      figures.measurements = await measure(systems, loads, keys, rounds, runSeconds, progress);
+      figures.scenarioFigures = await measureScenarios(systems, scenarios, rounds, scenarioSeconds, progress);
+    });
+  }
+  if (options.bullmq) {
+    const jobRates = await measureBullmq(
+      (work) => lineup.with('bullmq', 0, work),
+      options.jobs,
+      rounds,
+      progress,
+    );
+    figures.measurements = new Map([...figures.measurements, ...jobRates]);
+  }
+  const restarts: Outage[] = outages.filter((outage) => outage === 'restart');
+  if (restarts.length > 0) {
+    const times = await lineup.with('restart', restartKeys, (systems) =>
+      measureOutages(systems, restarts, rounds, progress),
+    );
+    figures.outageTimes = new Map([...figures.outageTimes, ...times]);
+  }
+  return figures;
+}
+
+function report({ measurements, outageTimes, scenarioFigures }: Figures): void {
+  const { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds } = options;
+  const { settings } = lineup;
+  const loads = [...options.loads, ...(options.bullmq ? BULLMQ_LOADS : [])];
+  const ratios = ratiosOf(measurements, loads, outageTimes);
+  const setting = { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds, settings };
+  const record = {
+    ...resultsRecord(measurements, ratios, setting, outageTimes),
+    scenarios: plain(scenarioFigures),
+  };
+  const reports = [
+    Object.entries(settings)
+      .map(([name, text]) => `${name}: ${text}`)
+      .join('\n'),
+    describeResults(measurements, ratios, outageTimes),
+    describeScenarios(scenarioFigures),
+  ];
+  console.log(`\n${reports.filter((text) => text !== '').join('\n\n')}\n`);
+
+  const name = `${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
+  // Git ignores the data folder.
+  const folder = options.record ? path.join(import.meta.dirname, 'results') : dataFolder;
+  if (options.record) keep(path.join(folder, `${name}.json`), `${JSON.stringify(record, undefined, 2)}\n`);
+  if (options.curve) {
+    keep(path.join(folder, `${name}.svg`), drawCurves(curvesOf(measurements, LOAD_GROUPS.curve)));
+  }
+  if (options.json) console.log(JSON.stringify(record));
 }
 
 function progress(text: string): void {
   console.error(text);
 }
 
-function isInstalled(system: System): boolean {
-  const missing = system.needs.filter((program) => !isOnPath(program));
-  if (missing.length > 0) console.error(`skipping ${system.name}: no ${missing.join(', ')} on PATH`);
-  return missing.length === 0;
-}
-
-function keep(name: string, text: string): void {
-  const file = path.join(import.meta.dirname, 'results', name);
-  mkdirSync(path.dirname(file), { recursive: true });
+function keep(file: string, text: string): void {
   writeFileSync(file, text);
   console.log(`kept in ${path.relative(process.cwd(), file)}`);
 }
 
 async function stopAll(): Promise<void> {
-  await Promise.all(systems.map((system) => system.stop()));
+  await lineup.stop();
   rmSync(directory, { recursive: true, force: true });
 }

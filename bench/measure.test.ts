@@ -7,7 +7,7 @@ import { cpuSeconds, ticksOf } from './cpu.ts';
 import { keysOf, type Load, LOAD_GROUPS } from './load.ts';
 import { measure } from './measure.ts';
 import { residentBytesOf } from './memory.ts';
-import { isOnPath } from './processes.ts';
+import { isInstalled } from './processes.ts';
 import type { System, SystemName } from './system.ts';
 import { redis } from './systems/redis.ts';
 
@@ -33,7 +33,7 @@ test('keysOf() lets loads with large values draw from fewer keys', () => {
   assert.equal(keysOf(large ?? assert.fail(), 100_000), 64);
 });
 
-const skip = redis().needs.every(isOnPath) ? false : 'redis is not installed';
+const skip = redis().needs.every(isInstalled) ? false : 'redis is not installed';
 
 test('measure() lets a real redis-server meet a load in every round', { skip }, async (t) => {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-bench-'));
@@ -47,7 +47,7 @@ test('measure() lets a real redis-server meet a load in every round', { skip }, 
   const measurements = await measure([system], [load], 1_000, 2, 0.05, () => undefined);
   const rounds = measurements.get('get_c5')?.get('redis') ?? [];
   assert.equal(rounds.length, 2);
-  for (const { operationsPerSecond, p99Ms } of rounds) assert.ok(operationsPerSecond > 0 && p99Ms > 0);
+  for (const { operationsPerSecond, p99Ms = 0 } of rounds) assert.ok(operationsPerSecond > 0 && p99Ms > 0);
 });
 
 test('measure() keeps the figures of the others when a system fails a load', async () => {
@@ -71,4 +71,17 @@ test('measure() keeps the figures of the others when a system fails a load', asy
   assert.deepEqual([...(measurements.get('put_c1')?.keys() ?? [])], ['redis']);
   assert.deepEqual([...(measurements.get('get_c1_follower')?.keys() ?? [])], ['etcd']);
   assert.ok(lines.includes('put_c1, etcd failed and has no figures: Error: no space'), lines.join('\n'));
+});
+
+test('measure() reverses the order of the systems in every second round', async () => {
+  const order: string[] = [];
+  const systems = (['paxoskv', 'against'] as const).map((name): System => ({
+    ...redis(),
+    name,
+    run: () => Promise.resolve({ operationsPerSecond: 100 }),
+  }));
+  await measure(systems, LOAD_GROUPS.put.slice(0, 1), 10, 3, 1, (line) => {
+    order.push(...(/, (\w+): round/.exec(line)?.slice(1) ?? []));
+  });
+  assert.deepEqual(order, ['paxoskv', 'against', 'against', 'paxoskv', 'paxoskv', 'against']);
 });

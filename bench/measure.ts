@@ -2,15 +2,18 @@
  * Lets the systems meet the loads. All of them run all the time, idle but for the one whose turn it is, and
  * they take turns within every round: whatever else the machine does meanwhile, it does to all of them.
  */
-import { cpuSeconds } from './cpu.ts';
+import { cpuSeconds, untilQuiet } from './cpu.ts';
 import { keysOf, type Load, VALUE_BYTES } from './load.ts';
 import { residentBytes } from './memory.ts';
 import type { Disturbances, LoadResult, System, SystemName } from './system.ts';
+import { inTurn } from './turns.ts';
 
 export interface Measurement extends LoadResult, Partial<Disturbances> {
   readonly operations: number;
   /** Of all the system's server processes; undefined where it can't be known. */
   readonly cpuUsPerOperation: number | undefined;
+  /** Of the leader's process alone. It limits the throughput when each server has its own cores. */
+  readonly leaderCpuUsPerOperation: number | undefined;
   /** Of the largest server process, after the run; undefined where it can't be known. */
   readonly residentBytes: number | undefined;
 }
@@ -70,8 +73,10 @@ export async function measure(
       return 'warmed up';
     });
     for (let round = 1; round <= rounds; round += 1) {
-      await forEach(some, async (run) => {
-        const measurement = await measureOnce(run.system, run.load, run.operations, keys);
+      const byLoad = Map.groupBy(some, ({ load }) => load);
+      const turns = [...byLoad.values()].flatMap((each) => inTurn(each, round));
+      await forEach(turns, async (run) => {
+        const measurement = await measureOnce(run.system, () => runRound(run, runSeconds, keys));
         run.measurements.push(measurement);
         return `round ${round} of ${rounds}, ${measurement.operationsPerSecond.toFixed(0)} operations/s`;
       });
@@ -85,6 +90,19 @@ export async function measure(
   );
 }
 
+async function runRound(
+  { system, load, operations }: Run,
+  seconds: number,
+  keys: number,
+): Promise<LoadResult & { operations: number }> {
+  if (load.operation === 'get' || system.writeFor === undefined) {
+    return { ...(await system.run(load, operations, keysOf(load, keys))), operations };
+  }
+  const wholeSeconds = Math.ceil(seconds);
+  const result = await system.writeFor(load, wholeSeconds, keysOf(load, keys));
+  return { ...result, operations: Math.round(result.operationsPerSecond * wholeSeconds) };
+}
+
 /** Answers with operations per second, roughly. */
 async function warmUp(system: System, load: Load, keys: number): Promise<number> {
   if (load.command?.setup !== undefined) {
@@ -94,6 +112,9 @@ async function warmUp(system: System, load: Load, keys: number): Promise<number>
       Math.max(FIRST_OPERATIONS_MIN, timesPerKey * keys),
       keys,
     );
+  }
+  if (load.operation === 'put' && system.writeFor !== undefined) {
+    return (await system.writeFor(load, 1, keysOf(load, keys))).operationsPerSecond;
   }
   const slots = load.clients * load.pipeline;
   const few = Math.max(FIRST_OPERATIONS_MIN, slots * FIRST_OPERATIONS_PER_SLOT);
@@ -105,19 +126,28 @@ async function warmUp(system: System, load: Load, keys: number): Promise<number>
   }
 }
 
-async function measureOnce(
+/** Observes the servers during `run`, and afterwards until they have done the work that it has left. */
+export async function measureOnce(
   system: System,
-  load: Load,
-  operations: number,
-  keys: number,
+  run: () => Promise<LoadResult & { operations: number }>,
 ): Promise<Measurement> {
+  const leader = (await system.leader?.()) ?? 0;
   await system.disturbances?.();
   const pids = system.pids();
-  const before = cpuSeconds(pids);
-  const result = await system.run(load, operations, keysOf(load, keys));
-  const after = cpuSeconds(system.pids());
-  const cpuUsPerOperation =
-    before === undefined || after === undefined ? undefined : ((after - before) * 1e6) / operations;
-  const disturbances = await system.disturbances?.();
-  return { ...result, operations, cpuUsPerOperation, residentBytes: residentBytes(pids), ...disturbances };
+  const before = pids.map((pid) => cpuSeconds([pid]));
+  const result = await run();
+  await untilQuiet(pids);
+  const microseconds = system.pids().map((pid, index) => {
+    const [start, end] = [before[index], cpuSeconds([pid])];
+    const isKnown = start !== undefined && end !== undefined && result.operations > 0;
+    return isKnown ? ((end - start) * 1e6) / result.operations : undefined;
+  });
+  const isKnown = microseconds.every((each) => each !== undefined);
+  return {
+    ...result,
+    cpuUsPerOperation: isKnown ? microseconds.reduce((sum, each) => sum + each, 0) : undefined,
+    leaderCpuUsPerOperation: microseconds[leader],
+    residentBytes: residentBytes(pids),
+    ...(await system.disturbances?.()),
+  };
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import path from 'node:path';
 import { test } from 'node:test';
 import { LOAD_GROUPS, QUICK_LOADS } from './load.ts';
 import { type BenchOptions, parseBenchOptions } from './options.ts';
@@ -13,11 +14,16 @@ function namesOf({ loads }: BenchOptions): string[] {
   return loads.map(({ name }) => name);
 }
 
-test('parseBenchOptions() measures puts, gets and reads at a follower by default', () => {
+test('parseBenchOptions() measures writes, reads, BullMQ and a restart by default, and records nothing', () => {
   const options = parsed();
-  const { put, get, follower } = LOAD_GROUPS;
-  assert.deepEqual(options.loads, [...put, ...get, ...follower]);
-  assert.deepEqual([options.outages, options.rounds, options.runSeconds], [[], 3, 4]);
+  const { put, get, follower, values } = LOAD_GROUPS;
+  assert.deepEqual(options.loads, [...put, ...get, ...follower, values[2]]);
+  assert.deepEqual([options.outages, options.rounds, options.runSeconds], [['restart'], 3, 4]);
+  assert.deepEqual([options.bullmq, options.jobs, options.restartKeys], [true, 8_000, 1_000_000]);
+  assert.deepEqual(
+    [options.peers, options.against, options.record],
+    [['etcd', 'valkey', 'redis'], undefined, false],
+  );
   assert.deepEqual([options.keys, options.besideFewKeys, options.curve], [100_000, false, false]);
 });
 
@@ -40,6 +46,17 @@ test('parseBenchOptions() gives the loads of scenarios ten seconds, unless told 
   const options = parsed('--only', 'overload');
   assert.deepEqual([options.scenarios, options.scenarioSeconds, options.loads], [['overload'], 10, []]);
   assert.equal(parsed('--only', 'fairness', '--seconds', '3').scenarioSeconds, 3);
+});
+
+test('parseBenchOptions() compares two checkouts alone', () => {
+  const argv = ['--against', '..', '--peers', 'none', '--keys', '500', '--seconds', '0.5'];
+  const options = parseBenchOptions(argv, { INIT_CWD: import.meta.dirname });
+  assert.ok(typeof options === 'object');
+  assert.deepEqual([options.against, options.peers], [path.dirname(import.meta.dirname), []]);
+  assert.deepEqual([options.besideFewKeys, options.restartKeys, options.runSeconds], [false, 500, 0.5]);
+  assert.throws(() => parsed('--against', import.meta.dirname), /--against must be a checkout of PaxosKV/);
+  assert.throws(() => parsed('--peers', 'etcd,zookeeper'), /--peers must be a list of .*zookeeper/);
+  assert.throws(() => parsed('--seconds', 'long'), /--seconds must be a number/);
 });
 
 test('parseBenchOptions() names the rule that an option breaks', () => {

@@ -1,6 +1,7 @@
 /** How long clients wait for a write when servers restart or the leader dies. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { System, SystemName } from './system.ts';
+import { inTurn } from './turns.ts';
 
 export const OUTAGES = ['restart', 'failover'] as const;
 export type Outage = (typeof OUTAGES)[number];
@@ -23,7 +24,7 @@ export async function measureOutages(
     const bySystem = new Map<SystemName, number[]>();
     all.set(outage, bySystem);
     for (let round = 1; round <= rounds; round += 1) {
-      for (const system of systems) {
+      for (const system of inTurn(systems, round)) {
         const cause = outage === 'restart' ? system.restart : system.killLeader;
         if (cause === undefined) continue;
         const milliseconds = await cause();

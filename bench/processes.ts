@@ -13,8 +13,10 @@ const START_TIMEOUT_MS = 120_000;
 const GOODBYE_MS = 5_000;
 const POLL_MS = 50;
 
-export function isOnPath(program: string): boolean {
-  return (process.env['PATH'] ?? '').split(path.delimiter).some((folder) => {
+/** `program` is a path, or a name to look for on PATH. */
+export function isInstalled(program: string): boolean {
+  const folders = program.includes(path.sep) ? [''] : (process.env['PATH'] ?? '').split(path.delimiter);
+  return folders.some((folder) => {
     try {
       accessSync(path.join(folder, program), constants.X_OK);
       return true;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Load } from './load.ts';
 import type { Measurement, Measurements } from './measure.ts';
-import { medianOf, ratiosOf } from './ratios.ts';
+import { medianOf, type Ratio, ratiosOf } from './ratios.ts';
 import { describeResults, resultsRecord } from './report.ts';
 import type { SystemName } from './system.ts';
 
@@ -15,12 +15,17 @@ function round(operationsPerSecond: number, p99Ms = 1, cpuUsPerOperation?: numbe
     p99Ms,
     maxMs: 9,
     cpuUsPerOperation,
+    leaderCpuUsPerOperation: cpuUsPerOperation === undefined ? undefined : 5,
     residentBytes,
   };
 }
 
 function measured(...systems: (readonly [SystemName, readonly Measurement[]])[]): Measurements {
   return new Map([['put_c50', new Map(systems)]]);
+}
+
+function steady(value: number): Ratio {
+  return { median: value, lowerQuartile: value, upperQuartile: value, min: value, max: value };
 }
 
 const LOADS: readonly Load[] = [{ name: 'put_c50', operation: 'put', clients: 50, pipeline: 1 }];
@@ -36,11 +41,18 @@ test('medianOf() takes the middle of what is known', () => {
   assert.equal(medianOf([undefined]), undefined);
 });
 
-test('ratiosOf() divides medians and keeps the extremes of the rounds', () => {
+test('ratiosOf() divides round by round, and keeps the median and the spread', () => {
   const ratios = ratiosOf(RESULTS, LOADS);
-  assert.deepEqual(ratios['put_c50_vs_etcd'], { median: 5, min: 2.5, max: 9 });
-  assert.deepEqual(ratios['p99_put_c50_vs_etcd'], { median: 0.5, min: 0.5, max: 0.5 });
-  assert.deepEqual(ratios['cpu_per_put_c50_vs_etcd'], { median: 0.25, min: 0.25, max: 0.25 });
+  assert.deepEqual(ratios['put_c50_vs_etcd'], {
+    median: 4,
+    lowerQuartile: 3.25,
+    upperQuartile: 6.5,
+    min: 2.5,
+    max: 9,
+  });
+  assert.deepEqual(ratios['p99_put_c50_vs_etcd'], steady(0.5));
+  assert.deepEqual(ratios['cpu_per_put_c50_vs_etcd'], steady(0.25));
+  assert.deepEqual(ratios['leader_cpu_per_put_c50_vs_etcd'], steady(1));
 });
 
 test('ratiosOf() has no ratio with a system that was skipped or a figure that is unknown', () => {
@@ -58,21 +70,21 @@ test('ratiosOf() compares loads of PaxosKV with each other, and outages', () => 
     pipeline: 1,
     comparedWith: 'put_c50',
   };
-  const measurements = new Map([...RESULTS, ['put_c5000', new Map([['paxoskv' as const, [round(400)]]])]]);
+  const measurements = new Map([...RESULTS, ['put_c5000', new Map([['paxoskv' as const, [round(300)]]])]]);
   const times = new Map([
     ['paxoskv' as const, [200, 300]],
     ['etcd' as const, [1_000, 1_500]],
   ]);
   const ratios = ratiosOf(measurements, [...LOADS, many], new Map([['failover', times]]));
-  assert.equal(ratios['put_c5000_vs_put_c50']?.median, 0.8);
-  assert.deepEqual(ratios['failover_vs_etcd'], { median: 0.2, min: 0.2, max: 0.2 });
+  assert.equal(ratios['put_c5000_vs_put_c50']?.median, 0.75);
+  assert.deepEqual(ratios['failover_vs_etcd'], steady(0.2));
   assert.equal(ratios['failover_vs_redis'], undefined);
 });
 
 test('resultsRecord() names every ratio, null where it could not be measured', () => {
   const record = resultsRecord(RESULTS, ratiosOf(RESULTS, LOADS), { rounds: 3 });
   const ratios = (JSON.parse(JSON.stringify(record)) as { ratios: Record<string, unknown> }).ratios;
-  assert.equal(ratios['put_c50_vs_etcd'], 5);
+  assert.equal(ratios['put_c50_vs_etcd'], 4);
   assert.equal(ratios['put_c50_vs_redis'], null);
   assert.equal(ratios['cpu_per_put_c50_vs_etcd'], 0.25);
 });
@@ -80,14 +92,15 @@ test('resultsRecord() names every ratio, null where it could not be measured', (
 test('describeResults() prints medians and ratios in columns', () => {
   assert.equal(
     describeResults(RESULTS, ratiosOf(RESULTS, LOADS)),
-    `load      system  ops/s  p50 ms  p99 ms  CPU µs/op  memory MB  max ms  stop ms  leaders lost
-put_c50  paxoskv    500     0.5       2         10          4       9        -             -
-put_c50     etcd    100     0.5       4         40          8       9        -             -
+    `load      system  ops/s  p50 ms  p99 ms  CPU µs/op  leader µs/op  memory MB  max ms  stop ms  leaders lost
+put_c50  paxoskv    500     0.5       2         10             5          4       9        -             -
+put_c50     etcd    100     0.5       4         40             5          8       9        -             -
 
-paxoskv / other          ratio      rounds
-put_c50_vs_etcd              5      2.5..9
-p99_put_c50_vs_etcd        0.5    0.5..0.5
-cpu_per_put_c50_vs_etcd   0.25  0.25..0.25
-memory_put_c50_vs_etcd     0.5    0.5..0.5`,
+paxoskv / other                 ratio  middle half  all rounds
+put_c50_vs_etcd                     4    3.25..6.5      2.5..9
+p99_put_c50_vs_etcd               0.5     0.5..0.5    0.5..0.5
+cpu_per_put_c50_vs_etcd          0.25   0.25..0.25  0.25..0.25
+leader_cpu_per_put_c50_vs_etcd      1         1..1        1..1
+memory_put_c50_vs_etcd            0.5     0.5..0.5    0.5..0.5`,
   );
 });

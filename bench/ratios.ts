@@ -1,12 +1,15 @@
 /** What the figures come to: medians, and how PaxosKV compares with each of the others. */
-import type { Load } from './load.ts';
+import type { ComparedLoad } from './load.ts';
 import type { Measurement, Measurements } from './measure.ts';
 import type { OutageTimes } from './outage.ts';
 import type { SystemName } from './system.ts';
 
 export interface Ratio {
-  /** Ratio of the medians. */
+  /** The median of the rounds' ratios, so that a change in the machine's speed between rounds cancels out. */
   readonly median: number;
+  /** The middle half of the rounds' ratios lies between these two. */
+  readonly lowerQuartile: number;
+  readonly upperQuartile: number;
   /** The lowest and the highest ratio of any one round. */
   readonly min: number;
   readonly max: number;
@@ -22,18 +25,26 @@ const FIGURES: Readonly<Record<string, Figure>> = {
   '': (each) => each.operationsPerSecond,
   p99_: (each) => each.p99Ms,
   cpu_per_: (each) => each.cpuUsPerOperation,
+  leader_cpu_per_: (each) => each.leaderCpuUsPerOperation,
   memory_: (each) => each.residentBytes,
 };
 
-const OTHERS: readonly SystemName[] = ['etcd', 'redis', 'paxoskv_1000_keys'];
+const OTHERS: readonly SystemName[] = [
+  'against',
+  'etcd',
+  'valkey',
+  'valkey_alone',
+  'redis',
+  'paxoskv_1000_keys',
+];
 
 /**
- * Named as in `put_c50_vs_etcd` (operations per second), `p99_put_c50_vs_etcd`, `cpu_per_put_c50_vs_etcd` and
- * `memory_put_c50_vs_etcd`; `failover_vs_etcd` is a ratio of times.
+ * Named as in `put_c50_vs_etcd` (operations per second), `p99_put_c50_vs_etcd`, `cpu_per_put_c50_vs_etcd`,
+ * `leader_cpu_per_put_c50_vs_etcd` and `memory_put_c50_vs_etcd`; `failover_vs_etcd` is a ratio of times.
  */
 export function ratiosOf(
   measurements: Measurements,
-  loads: readonly Load[],
+  loads: readonly ComparedLoad[],
   outageTimes: OutageTimes = new Map(),
 ): Ratios {
   const ratios: Record<string, Ratio | undefined> = {};
@@ -67,9 +78,17 @@ function ratio(above: Figures = [], below: Figures = []): Ratio | undefined {
     const other = below[index];
     return value === undefined || other === undefined || other === 0 ? [] : [value / other];
   });
-  const [numerator, denominator] = [medianOf(above), medianOf(below)];
-  if (rounds.length === 0 || numerator === undefined || denominator === undefined) return undefined;
-  return { median: numerator / denominator, min: Math.min(...rounds), max: Math.max(...rounds) };
+  const median = medianOf(rounds);
+  if (median === undefined) return undefined;
+  const sorted = rounds.toSorted((a, b) => a - b);
+  const half = Math.ceil(sorted.length / 2);
+  return {
+    median,
+    lowerQuartile: medianOf(sorted.slice(0, half)) ?? median,
+    upperQuartile: medianOf(sorted.slice(-half)) ?? median,
+    min: Math.min(...rounds),
+    max: Math.max(...rounds),
+  };
 }
 
 /** Of those that are known; undefined when none is. */

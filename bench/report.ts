@@ -16,6 +16,7 @@ const COLUMNS: Readonly<Record<string, Figure>> = {
   'p50 ms': (each) => each.p50Ms,
   'p99 ms': (each) => each.p99Ms,
   'CPU µs/op': (each) => each.cpuUsPerOperation,
+  'leader µs/op': (each) => each.leaderCpuUsPerOperation,
   'memory MB': (each) => (each.residentBytes === undefined ? undefined : each.residentBytes / MEGABYTE),
 };
 const WORST_COLUMNS: Readonly<Record<string, Figure>> = {
@@ -46,12 +47,21 @@ export function describeResults(
     ]),
   );
   const ratioRows = Object.entries(ratios).flatMap(([name, ratio]) =>
-    ratio === undefined ? [] : [[name, format(ratio.median), `${format(ratio.min)}..${format(ratio.max)}`]],
+    ratio === undefined
+      ? []
+      : [
+          [
+            name,
+            format(ratio.median),
+            range(ratio.lowerQuartile, ratio.upperQuartile),
+            range(ratio.min, ratio.max),
+          ],
+        ],
   );
   return [
     [['load', 'system', ...Object.keys(COLUMNS), ...Object.keys(WORST_COLUMNS)], ...rows],
     [['outage', 'system', 'runs', 'p50 ms', 'p99 ms', 'max ms'], ...outageRows],
-    [['paxoskv / other', 'ratio', 'rounds'], ...ratioRows],
+    [['paxoskv / other', 'ratio', 'middle half', 'all rounds'], ...ratioRows],
   ]
     .filter((table) => table.length > 1)
     .map(textOf)
@@ -98,6 +108,10 @@ export function worstOf(values: readonly (number | undefined)[]): number | undef
 /** The smallest value that so large a part of them does not exceed. */
 export function percentileOf(values: readonly number[], part: number): number | undefined {
   return values.toSorted((a, b) => a - b)[Math.ceil(values.length * part) - 1];
+}
+
+function range(from: number, to: number): string {
+  return `${format(from)}..${format(to)}`;
 }
 
 function rounded(value: number): number {

@@ -5,6 +5,7 @@ import { residentBytes } from '../memory.ts';
 import { until } from '../processes.ts';
 import { percentileOf } from '../report.ts';
 import type { System, SystemName } from '../system.ts';
+import { inTurn } from '../turns.ts';
 import { type BulkLoad, LARGE_VALUES, LONG_SCRIPTS, PIPELINED_ZADDS, WIDE_ZADDS } from './bulk-loads.ts';
 import { type RunningLoad, startClosedLoop, startLightClient, startOpenLoop } from './generators.ts';
 
@@ -64,7 +65,7 @@ export async function measureScenarios(
   const all = new Map<string, Map<SystemName, LoadFigures[]>>();
   for (const scenario of scenarios) {
     for (let round = 1; round <= rounds; round += 1) {
-      for (const system of systems) {
+      for (const system of inTurn(systems, round)) {
         const ports = await system.redisPorts?.();
         if (ports === undefined) continue;
         const steps = scenario === 'overload' ? overload : fairness;

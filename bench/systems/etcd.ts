@@ -47,6 +47,7 @@ export function etcd(): System {
       const member = load.at === 'follower' ? followerOf(leading, members) : leading;
       return await runEtcdBenchmark(member.client.replace('http://', ''), load, operations, keys, GET_KEY);
     },
+    leader: async () => members.indexOf(await leader()),
     async killLeader() {
       const leading = await leader();
       const index = members.indexOf(leading);

@@ -1,9 +1,11 @@
 /** Three replicas as `npm start` runs them. */
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { allReady, clusterStatus, leaderOf } from '../../node/local/cluster-watch.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { describeEvent } from '../../node/local/messages.ts';
 import type { ReplicaProcessEvent } from '../../node/local/replica-process.ts';
-import { REPLICA_PROGRAM, Supervisor, type SupervisorOptions } from '../../node/local/supervisor.ts';
+import type { Supervisor, SupervisorOptions } from '../../node/local/supervisor.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { fill } from '../fill.ts';
 import { untilWritten } from '../outage.ts';
@@ -14,10 +16,20 @@ import { ReplicaMetrics } from './replica-metrics.ts';
 
 const REPLICAS = 3;
 const FEW_KEYS = 1_000;
+const THIS_CHECKOUT = path.join(import.meta.dirname, '../..');
+/** Each checkout starts its replicas itself, because the settings of the runtime are part of a release. */
+export const SUPERVISOR_FILE = 'node/local/supervisor.ts';
+/** As under `npm start`, replicas do not compile their sources again when they restart. */
+const COMPILE_CACHE = path.join(THIS_CHECKOUT, 'node_modules/.cache/bench');
+const INFO_LINE = /^\S+ info /;
 
-/** `program` is the replica's; a test may put a stand-in there. */
-export function paxoskv(program = REPLICA_PROGRAM): System {
-  const cluster = new Cluster(program);
+interface SupervisorModule {
+  readonly Supervisor: typeof Supervisor;
+  readonly REPLICA_PROGRAM: string;
+}
+
+export function paxoskv(checkout = THIS_CHECKOUT): System {
+  const cluster = new Cluster(checkout);
   return {
     name: 'paxoskv',
     needs: [REDIS_BENCHMARK],
@@ -45,6 +57,11 @@ export function paxoskv(program = REPLICA_PROGRAM): System {
   };
 }
 
+export function otherCheckout(checkout: string): System {
+  const system = paxoskv(checkout);
+  return { ...system, name: 'against', setting: `${system.setting}, from ${path.basename(checkout)}` };
+}
+
 /** Shows what many keys cost. */
 export function paxoskvWithFewKeys(): System {
   const system = paxoskv();
@@ -62,24 +79,24 @@ function followerOf(leader: number): number {
 }
 
 class Cluster {
-  readonly #program: string;
+  readonly #checkout: string;
   readonly #metrics = new ReplicaMetrics();
-  #options: SupervisorOptions | undefined;
+  #createSupervisor: (() => Supervisor) | undefined;
   #supervisor: Supervisor | undefined;
-  /** What replicas log while they restart or elect a leader is not shown. */
+  /** What replicas log while they stop, restart or elect a leader is not shown. */
   #isOutage = false;
   /** The replica whose death is part of the outage. */
   #killed: number | undefined;
   #lost: string | undefined;
 
-  constructor(program: string) {
-    this.#program = program;
+  constructor(checkout: string) {
+    this.#checkout = checkout;
   }
 
   async start(directory: string): Promise<void> {
-    // As under `npm start`, replicas do not compile their sources again when they restart.
-    process.env['NODE_COMPILE_CACHE'] ??= `${directory}-compiled`;
-    this.#options = {
+    const file = pathToFileURL(path.join(this.#checkout, SUPERVISOR_FILE));
+    const local = (await import(file.href)) as SupervisorModule;
+    const options: SupervisorOptions = {
       replicas: REPLICAS,
       directory,
       portBase: await freePortBase(REPLICAS),
@@ -87,15 +104,17 @@ class Cluster {
       restart: true,
       crashRoute: false,
       access: NO_CREDENTIALS,
-      program: this.#program,
+      program: local.REPLICA_PROGRAM,
+      environment: { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? COMPILE_CACHE },
     };
-    this.#startReplicas(this.#options);
+    this.#createSupervisor = () => new local.Supervisor(options, (event) => this.#observe(event));
+    this.#startReplicas();
   }
 
   async restart(): Promise<number> {
     this.#isOutage = true;
     await this.#supervisor?.stop();
-    if (this.#options !== undefined) this.#startReplicas(this.#options);
+    this.#startReplicas();
     const milliseconds = await untilWritten(() => fill(this.redisPort(0), 1));
     await this.leader();
     this.#isOutage = false;
@@ -137,18 +156,20 @@ class Cluster {
   }
 
   async stop(): Promise<void> {
+    this.#isOutage = true;
     await this.#supervisor?.stop();
   }
 
-  #startReplicas(options: SupervisorOptions): void {
-    this.#supervisor = new Supervisor(options, (event) => this.#observe(event));
-    this.#supervisor.start();
+  #startReplicas(): void {
+    this.#supervisor = this.#createSupervisor?.();
+    this.#supervisor?.start();
   }
 
   #observe(event: ReplicaProcessEvent): void {
     const text = describeEvent(event);
     if (event.kind === 'died' && event.index !== this.#killed) this.#lost = text;
-    if (event.kind !== 'started' && text !== undefined && !this.#isOutage) console.error(text);
+    const isRoutine = event.kind === 'started' || (event.kind === 'line' && INFO_LINE.test(event.text));
+    if (!isRoutine && text !== undefined && !this.#isOutage) console.error(text);
   }
 
   /** Throws when a replica has ended by itself: no figure of a cluster that lost one counts. */

@@ -1,0 +1,87 @@
+/** Which systems take part in each measurement, and their life from start to stop. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { untilQuiet } from './cpu.ts';
+import type { BenchOptions, Peer } from './options.ts';
+import { isInstalled } from './processes.ts';
+import type { System } from './system.ts';
+import { etcd } from './systems/etcd.ts';
+import { otherCheckout, paxoskv, paxoskvWithFewKeys } from './systems/paxoskv.ts';
+import { redis } from './systems/redis.ts';
+import { valkey, valkeyAlone } from './systems/valkey.ts';
+
+export type Purpose = 'loads' | 'restart' | 'bullmq';
+
+const PEER_SYSTEMS: Readonly<Record<Purpose, Partial<Record<Peer, () => System>>>> = {
+  loads: { etcd, valkey, redis },
+  restart: { redis },
+  // BullMQ never sends `WAITAOF`, so replicas of Valkey would not make its jobs more durable.
+  bullmq: { valkey: valkeyAlone },
+};
+
+export class Lineup {
+  /** By name: how each system that was started is set up. */
+  readonly settings: Record<string, string> = {};
+  readonly #options: BenchOptions;
+  readonly #directory: string;
+  readonly #progress: (text: string) => void;
+  #running: readonly System[] = [];
+
+  /** All systems write below one directory, so that all of them have the same disk. */
+  constructor(options: BenchOptions, directory: string, progress: (text: string) => void) {
+    this.#options = options;
+    this.#directory = directory;
+    this.#progress = progress;
+  }
+
+  /** Starts new systems with so many keys, passes them to `work`, and then stops and deletes them. */
+  async with<T>(
+    purpose: Purpose,
+    keys: number,
+    work: (systems: readonly System[]) => Promise<T>,
+  ): Promise<T> {
+    const directory = mkdtempSync(path.join(this.#directory, `${purpose}-`));
+    const systems = this.#systemsFor(purpose).filter((system) => this.#canStart(system));
+    this.#running = systems;
+    try {
+      // All starts must have ended before a failure stops the systems.
+      const starts = systems.map((system) => this.#start(system, directory, keys));
+      await Promise.allSettled(starts);
+      await Promise.all(starts);
+      await untilQuiet(systems.flatMap((system) => system.pids()));
+      return await work(systems);
+    } finally {
+      await this.stop();
+      rmSync(directory, { recursive: true, force: true });
+    }
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#running.map((system) => system.stop()));
+  }
+
+  #systemsFor(purpose: Purpose): System[] {
+    const { against, besideFewKeys, peers } = this.#options;
+    return [
+      paxoskv(),
+      ...(against === undefined ? [] : [otherCheckout(against)]),
+      ...(besideFewKeys && purpose !== 'bullmq' ? [paxoskvWithFewKeys()] : []),
+      ...peers.flatMap((peer) => PEER_SYSTEMS[purpose][peer]?.() ?? []),
+    ];
+  }
+
+  #canStart({ name, needs }: System): boolean {
+    const missing = needs.filter((program) => !isInstalled(program));
+    if (missing.length > 0) {
+      const hint = name.startsWith('valkey') ? ', or name valkey-server in PAXOSKV_TEST_VALKEY' : '';
+      this.#progress(`skipping ${name}: ${missing.join(', ')} not found; add its folder to PATH${hint}`);
+    }
+    return missing.length === 0;
+  }
+
+  async #start(system: System, directory: string, keys: number): Promise<void> {
+    this.#progress(`starting ${system.name}: ${system.setting}`);
+    this.settings[system.name] = system.setting;
+    await system.start(path.join(directory, system.name), keys);
+  }
+}

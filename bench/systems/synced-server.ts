@@ -1,0 +1,57 @@
+/** A server process of Redis or Valkey that syncs its append-only file before every reply. */
+import { mkdirSync } from 'node:fs';
+import { freePort, runTool, ServerProcess, until } from '../processes.ts';
+
+export const REDIS_CLI = 'redis-cli';
+
+export class SyncedServer {
+  port = 0;
+  readonly #program: string;
+  #args: readonly string[] = [];
+  #process: ServerProcess | undefined;
+
+  constructor(program: string) {
+    this.#program = program;
+  }
+
+  /** Resolves when the server answers. */
+  async start(directory: string, settings: Readonly<Record<string, string | number>> = {}): Promise<void> {
+    mkdirSync(directory, { recursive: true });
+    this.port = await freePort();
+    const values = {
+      '--port': this.port,
+      '--bind': '127.0.0.1',
+      '--dir': directory,
+      '--appendonly': 'yes',
+      '--appendfsync': 'always',
+      '--save': '',
+      // A rewrite in the middle of a run would be another measurement.
+      '--auto-aof-rewrite-percentage': 0,
+      ...settings,
+    };
+    this.#args = Object.entries(values).flat().map(String);
+    this.#process = new ServerProcess(this.#program, this.#args);
+    await until(`${this.#program} answers`, async () => {
+      const answer = await this.ask('PING').catch(() => undefined);
+      return answer === 'PONG' ? true : undefined;
+    });
+  }
+
+  /** Resolves when the new process has been created, which is before it answers. */
+  async restart(): Promise<void> {
+    await this.stop();
+    this.#process = new ServerProcess(this.#program, this.#args);
+  }
+
+  pids(): number[] {
+    return this.#process === undefined ? [] : [this.#process.pid];
+  }
+
+  async ask(...words: readonly string[]): Promise<string> {
+    return (await runTool(REDIS_CLI, ['-p', String(this.port), ...words])).trim();
+  }
+
+  async stop(): Promise<void> {
+    await this.#process?.stop();
+  }
+}

@@ -1,0 +1,36 @@
+/**
+ * Sends writes that count only after `WAITAOF`. This needs Valkey's successor of redis-benchmark, which can
+ * send a sequence of commands and can run for a given time.
+ */
+import { type Load, VALUE_BYTES } from './load.ts';
+import { runTool } from './processes.ts';
+import { parseRedisBenchmark } from './redis-benchmark.ts';
+import type { LoadResult } from './system.ts';
+
+/** The primary and one replica have synced the write, which is a majority of three. There is no timeout. */
+const WAIT_FOR_MAJORITY = ['WAITAOF', '1', '1', '0'];
+
+/**
+ * A pipeline ends with one `WAITAOF`, which covers all of its writes. The result has no latencies, because
+ * the generator takes the time of the first reply of a pipeline.
+ */
+export async function runAwaitedWrites(
+  program: string,
+  port: number,
+  load: Load,
+  seconds: number,
+  keys: number,
+): Promise<LoadResult> {
+  const values = {
+    '-p': port,
+    '-d': load.valueBytes ?? VALUE_BYTES,
+    '-r': keys,
+    '-c': load.clients,
+    '--duration': seconds,
+  };
+  const write = load.command?.words('__data__') ?? ['SET', 'key:__rand_int__', '__data__'];
+  const sequence = [String(load.pipeline), ...write, ';', ...WAIT_FOR_MAJORITY];
+  const args = ['--csv', ...Object.entries(values).flat().map(String), '--', ...sequence];
+  const commandsPerSecond = parseRedisBenchmark(await runTool(program, args)).operationsPerSecond;
+  return { operationsPerSecond: (commandsPerSecond * load.pipeline) / (load.pipeline + 1) };
+}
