@@ -24,7 +24,10 @@ export type DefinitionKind = (typeof DEFINITION_KINDS)[number];
 export type DefinitionImage = readonly [kind: DefinitionKind, name: string, text: string];
 
 /** The read-only part of `Definitions` that servers may use. */
-export type ReadonlyDefinitions = Pick<Definitions, 'get' | 'all' | 'bytesOf' | 'derived' | 'onChange'>;
+export type ReadonlyDefinitions = Pick<
+  Definitions,
+  'get' | 'all' | 'bytesOf' | 'derived' | 'onChange' | 'generation'
+>;
 
 /** Computes something from all definitions of one kind, and from nothing else. */
 export type Derive<Value> = (texts: ReadonlyMap<string, string>) => Value;
@@ -50,6 +53,8 @@ class Table {
 }
 
 export class Definitions {
+  /** Is replaced whenever a definition changes. See `settingsReader`. */
+  generation: object = {};
   readonly #tables: Readonly<Record<DefinitionKind, Table>> = {
     script: new Table(),
     library: new Table(),
@@ -136,7 +141,7 @@ export class Definitions {
       const table = this.#tables[kind];
       this.#grow(kind, -table.bytes);
       table.texts.clear();
-      table.derived.clear();
+      this.#forgetDerived(kind);
       for (const [name, text] of texts) this.restore([kind, name, text]);
     }
     this.#before.clear();
@@ -182,7 +187,7 @@ export class Definitions {
   restore([kind, name, text]: DefinitionImage): void {
     this.#grow(kind, bytesOf(kind, name, text) - bytesOf(kind, name, this.get(kind, name)));
     this.#tables[kind].texts.set(name, text);
-    this.#tables[kind].derived.clear();
+    this.#forgetDerived(kind);
   }
 
   #keep(kind: DefinitionKind): void {
@@ -190,8 +195,13 @@ export class Definitions {
   }
 
   #changed(kind: DefinitionKind): void {
-    this.#tables[kind].derived.clear();
+    this.#forgetDerived(kind);
     if (!this.#isInTransaction) this.#tables[kind].notify();
+  }
+
+  #forgetDerived(kind: DefinitionKind): void {
+    this.#tables[kind].derived.clear();
+    this.generation = {};
   }
 
   #grow(kind: DefinitionKind, bytes: number): void {
@@ -204,6 +214,19 @@ export class Definitions {
     this.#tables[kind].texts.delete(name);
     this.#digest.mixString(name);
   }
+}
+
+/** Like `Definitions.derived`, but without a lookup, for the settings that every write reads. */
+export function settingsReader<Value>(derive: Derive<Value>): (definitions: ReadonlyDefinitions) => Value {
+  let generation: object | undefined;
+  let value: Value;
+  return (definitions) => {
+    if (definitions.generation !== generation) {
+      value = definitions.derived('setting', derive);
+      ({ generation } = definitions);
+    }
+    return value;
+  };
 }
 
 function bytesOf(kind: DefinitionKind, name: string, text: string | undefined): number {

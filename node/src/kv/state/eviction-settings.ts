@@ -3,7 +3,7 @@
  * databases. `settings.ts` validates the values, and this file reads them.
  */
 import { DATABASES_MAX } from '../limits.ts';
-import type { ReadonlyDefinitions } from './definitions.ts';
+import { type ReadonlyDefinitions, settingsReader } from './definitions.ts';
 
 /** In the order in which Redis lists them. */
 export const EVICTION_POLICIES = [
@@ -48,9 +48,8 @@ export interface EvictionSettings {
 }
 
 /** The result is cached until a setting changes, so every write can afford this call. */
-export function evictionSettingsOf(definitions: ReadonlyDefinitions): EvictionSettings {
-  return definitions.derived('setting', readSettings);
-}
+export const evictionSettingsOf: (definitions: ReadonlyDefinitions) => EvictionSettings =
+  settingsReader(readSettings);
 
 export function evictionPolicyOf(definitions: ReadonlyDefinitions, database: number): EvictionPolicy {
   const { databasePolicies, policy } = evictionSettingsOf(definitions);

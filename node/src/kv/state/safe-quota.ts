@@ -5,7 +5,7 @@
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { LIMIT_PREFIX } from './definitions.ts';
+import { LIMIT_PREFIX, settingsReader } from './definitions.ts';
 import { evictionSettingsOf } from './eviction-settings.ts';
 
 /** This name is written in snapshots, so it must never change. */
@@ -26,18 +26,14 @@ export function setSafeQuota({ definitions }: ClusterState, args: readonly strin
   definitions.set('setting', SETTING, args.join(' '));
 }
 
-/** Every write asks for the quota, so the text is parsed only when it has changed. */
-let parsed: { readonly text: string; readonly quota: SafeQuota } | undefined;
+const readSafeQuota = settingsReader((texts): SafeQuota | undefined => {
+  const [bytes, isEnforced] = texts.get(SETTING)?.split(' ') ?? [];
+  return bytes === undefined ? undefined : { bytes: Number(bytes), isEnforced: isEnforced === '1' };
+});
 
 /** Returns undefined until the log has set one. */
 export function loggedSafeQuota({ definitions }: ClusterState): SafeQuota | undefined {
-  const text = definitions.get('setting', SETTING);
-  if (text === undefined) return undefined;
-  if (parsed?.text !== text) {
-    const [bytes, isEnforced] = text.split(' ');
-    parsed = { text, quota: { bytes: Number(bytes), isEnforced: isEnforced === '1' } };
-  }
-  return parsed.quota;
+  return readSafeQuota(definitions);
 }
 
 /** Returns infinity unless a safe quota is enforced. */
