@@ -158,7 +158,7 @@ const memoryGuard = new MemoryGuard(memory, {
   onChange: memoryLowNotices(memory.limitBytes, (text) => notice('memory-low', text)),
 });
 // The replay at startup needs the guard, too, so it does not wait for the ticks of the replica.
-setInterval(memoryGuard.review, TICK_MS).unref();
+const guardAtStartup = setInterval(memoryGuard.review, TICK_MS).unref();
 const incarnation = randomInt(1, 2 ** 48 - 1);
 
 // Opened after the observer, which gets a message when a file changes, and before all other parts, since an
@@ -465,7 +465,12 @@ function run(started: Started, copyCheck: CopyCheck): void {
   const peerLinks = started.failure === undefined && links !== undefined ? [links] : [];
   const adminServer = makeAdminServer(started);
   for (const each of [...clientServers, adminServer]) each.listen(listening);
-  const heart = setInterval(() => running.loop.tick(), TICK_MS);
+  // With one timer for both, an idle process wakes up half as often.
+  clearInterval(guardAtStartup);
+  const heart = setInterval(() => {
+    memoryGuard.review();
+    running.loop.tick();
+  }, TICK_MS);
   bootstrap = makeBootstrap(started);
   memberAddresses = links && makeMemberAddresses(started, links);
   const addressReview = setInterval(() => memberAddresses?.review(), REVIEW_INTERVAL_MS);
