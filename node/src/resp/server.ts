@@ -223,20 +223,21 @@ export class RespServer implements ServerContext {
 
   /**
    * Collects the connections that the replica answers in this turn, so that each writes all its replies at
-   * once.
+   * once, right after the turn.
    */
   readonly #schedule = (connection: Connection): void => {
-    if (this.#due.push(connection) === 1) setImmediate(this.#workDue);
+    if (this.#due.push(connection) === 1) process.nextTick(this.#workDue);
   };
 
   readonly #workDue = (): void => {
     const due = this.#due;
-    const endMs = sliceEndMs(SERVER_SLICE_MS_MIN);
+    // A single connection limits its own work, and a slice would cost another pass of the event loop.
+    const endMs = due.length > 1 ? sliceEndMs(SERVER_SLICE_MS_MIN) : 0;
     let next = 0;
-    while (next < due.length && performance.now() < endMs) {
+    do {
       (due[next] as Connection).work();
       next += 1;
-    }
+    } while (next < due.length && performance.now() < endMs);
     // Connections that were scheduled in the meantime run after the remaining ones.
     this.#due = due.slice(next);
     if (this.#due.length > 0) setImmediate(this.#workDue);
