@@ -129,6 +129,8 @@ export class Store implements StoreScope {
 
 /** Follows the changes of a replica's store, even after a snapshot has replaced that store. */
 export interface StoreListener {
+  /** True while a client waits for changes. */
+  readonly isWatched: boolean;
   /** The store is complete, and the listener's history begins at its revision. */
   attach(store: Store): void;
 }

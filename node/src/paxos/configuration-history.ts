@@ -81,8 +81,10 @@ export class ConfigurationHistory {
   /** Returns the members of every configuration that applies from `slot` on, each in its newest form. */
   membersFrom(slot: Slot): readonly Member[] {
     if (!this.known) return [];
+    const applicable = this.#configurations.slice(this.#indexAt(slot));
+    if (applicable.length === 1) return (applicable[0] as ActiveConfiguration).configuration.members;
     const members = new Map<ReplicaId, Member>();
-    for (const active of this.#configurations.slice(this.#indexAt(slot))) {
+    for (const active of applicable) {
       for (const member of active.configuration.members) members.set(member.id, member);
     }
     return [...members.values()];

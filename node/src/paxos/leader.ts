@@ -10,7 +10,7 @@ import { type Entry, NOOP, type Value } from './entry.ts';
 import { LeaseTerm } from './lease.ts';
 import type { Accepted, HeartbeatReply, ReadIndexRequest } from './message.ts';
 import { newProgress, type Progress } from './progress.ts';
-import { aliveSince, quorumClockMs, quorumHeardAtMs } from './quorum-times.ts';
+import { aliveSince, hasBusyMember, quorumClockMs, quorumHeardAtMs } from './quorum-times.ts';
 import { ReadRounds } from './read-rounds.ts';
 import type { StepBuilder } from './step.ts';
 import { ReplicationStream } from './replication-stream.ts';
@@ -348,6 +348,7 @@ export class Leader {
   waitsForBusyQuorum(nowMs: number): boolean {
     const sinceMs = nowMs - this.#timing.electionMinMs;
     const { progress } = this.#stream;
+    if (!hasBusyMember(progress, sinceMs)) return false;
     const alive = [...aliveSince(this.#self, progress, sinceMs)];
     const idle = alive.filter((id) => (progress.get(id)?.busyAtMs ?? Number.NEGATIVE_INFINITY) < sinceMs);
     return idle.length < alive.length && this.#isQuorumWith(alive) && !this.#isQuorumWith(idle);

@@ -43,3 +43,9 @@ export function aliveSince(self: ReplicaId, answers: Answers, sinceMs: number): 
   }
   return alive;
 }
+
+/** Whether any member has sent a pulse at `sinceMs` or later. */
+export function hasBusyMember(answers: Answers, sinceMs: number): boolean {
+  for (const { busyAtMs } of answers.values()) if (busyAtMs >= sinceMs) return true;
+  return false;
+}

@@ -63,6 +63,12 @@ export class Broker {
     return this.#store.effects.gathered;
   }
 
+  /** Whether a client of this replica subscribes to anything, or tracks keys. */
+  get hasListeners(): boolean {
+    const { channel, pattern, shard } = this.subscriptions.localCounts;
+    return channel + pattern + shard + this.tracking.clients > 0;
+  }
+
   /** While a client runs MONITOR, `effects` includes the commands that a script has called. */
   setMonitored(isMonitored: boolean): void {
     this.#isMonitored = isMonitored;

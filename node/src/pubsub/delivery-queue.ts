@@ -40,6 +40,10 @@ export class DeliveryQueue {
     this.#recipient = recipient;
   }
 
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0;
+  }
+
   /** True if the batch is or will be delivered. */
   take(batch: Published): boolean {
     const order = compareBallots(batch.ballot, this.#ballot);

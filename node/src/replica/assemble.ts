@@ -67,6 +67,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
   const turn: Turn = {
     step: (event) => loop.step(event),
     wake: () => loop.wake(),
+    wakeForReads: () => loop.wakeForReads(),
     releaseStore: (header) => loop.releaseStore(header),
     installSnapshot: (header, store) => loop.installSnapshot(header, store),
     retire: (exit) => loop.retire(exit),

@@ -31,7 +31,7 @@ export interface ClientServiceOptions {
   readonly clock: Clock;
   readonly random: () => number;
   readonly observe: Observer;
-  readonly turn: Pick<Turn, 'step' | 'wake'>;
+  readonly turn: Pick<Turn, 'step' | 'wake' | 'wakeForReads'>;
   readonly core: Pick<Paxos, 'role' | 'leader' | 'patientMs'>;
   readonly applier: Pick<Applier, 'store' | 'applied'>;
   readonly timeKeeper: Pick<TimeKeeper, 'nowMs'>;
@@ -42,7 +42,7 @@ export interface ClientServiceOptions {
   readonly pendingReads: PendingReads;
   readonly waitingReads: WaitingReads;
   readonly staleReads: StaleReads;
-  readonly relay: Pick<MessageRelay, 'publish' | 'broker' | 'pending'>;
+  readonly relay: Pick<MessageRelay, 'publish' | 'broker' | 'pending' | 'awaitsChanges'>;
   readonly flow: FlowControl;
   readonly statusReporter: StatusReporter;
 }
@@ -76,7 +76,7 @@ export class ClientService implements ReplicaApi {
     flow.noteSubmitted(flow.reads, args);
     const sinceMs = waitingSinceMs(sink, token, clock.nowMs());
     pendingReads.add(code, args, waitingReads.wrapSink(code, args, sink), token, sinceMs);
-    turn.wake();
+    turn.wakeForReads();
   }
 
   readStale(code: number, args: readonly string[], sink?: ReplySink, token?: number): Outcome {
@@ -105,6 +105,14 @@ export class ClientService implements ReplicaApi {
   /** The number of writes and reads that await their reply. */
   get pending(): { readonly writes: number; readonly reads: number } {
     return { writes: this.#options.pendingWrites.count, reads: this.#options.pendingReads.count };
+  }
+
+  /** True while a client would notice a delay in applying the log. */
+  get awaitsChanges(): boolean {
+    const { pendingWrites, pendingReads, admission, waitingReads, staleReads, relay } = this.#options;
+    const requests =
+      pendingWrites.count + pendingReads.count + admission.waitingClients.count + waitingReads.count;
+    return requests > 0 || staleReads.isInUse || relay.awaitsChanges;
   }
 
   get #refusesRequests(): boolean {

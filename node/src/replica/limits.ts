@@ -155,3 +155,10 @@ export const SPACE_RETRY_MS = 1_000;
 
 /** How long a query waits for the answer of a peer. Tools commonly time out after a few seconds. */
 export const QUERY_MS_MAX = 1_000;
+
+/**
+ * A follower may leave this much of the log for a later turn. It cannot vote while it applies, so the time is
+ * about that of one round.
+ */
+export const SHORT_BACKLOG_MS = 0.5;
+export const SHORT_BACKLOG_SLOTS = 16;

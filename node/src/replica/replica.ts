@@ -7,6 +7,8 @@
  * 3. It proposes or forwards the queued writes, and starts and runs the queued reads.
  * 4. It starts one disk write for the whole turn. Votes and promises are sent when that write is durable.
  *
+ * Most events only advance a read or a vote. They get a *short turn*, which applies and proposes nothing.
+ *
  *     ClientService ──► queues ──┐                                ┌──► applier ──► replies to writes
  *     PeerRouter ─────► inbox ───┼──► core.step ──► chosen slots ─┤
  *     ticks ─────────────────────┘        │                       └──► reads ────► replies to reads
@@ -31,7 +33,7 @@ export class Replica implements Turn {
   #inbox: Event[] = [];
   #messagesAfterSync: Envelope[] = [];
   #isTurnScheduled = false;
-  /** While this is false, a turn may end as soon as it has drained the inbox. */
+  /** While this is false, a short turn is enough. */
   #needsFullTurn = false;
   /** The last chosen slot that has been handed to the log. */
   #chosenWritten: Slot;
@@ -87,6 +89,10 @@ export class Replica implements Turn {
     else if (!this.#isRedundantVote(event)) this.#scheduleTurn();
   }
 
+  wakeForReads(): void {
+    this.#scheduleTurn();
+  }
+
   wake(): void {
     this.#needsFullTurn = true;
     this.#scheduleTurn();
@@ -116,15 +122,35 @@ export class Replica implements Turn {
   // --- The turn ---------------------------------------------------------------------------------
 
   #turn(): void {
-    const parts = this.#parts;
-    const { core, applier, clients } = parts;
-    if (parts.lifecycle.isClosed) return;
+    const { core, lifecycle } = this.#parts;
+    if (lifecycle.isClosed) return;
     this.#drainInbox();
     this.#options.noteLeader?.(core.supportedLeader);
-    // Many votes change nothing: their slot is already chosen, or they do not complete a quorum yet.
-    if (!this.#needsFullTurn && core.leader === this.#lastLeader) return;
-    this.#needsFullTurn = false;
+    if (this.#needsFullTurn || core.leader !== this.#lastLeader || this.#mustApply) this.#fullTurn();
+    else this.#shortTurn();
+  }
 
+  /**
+   * A follower applies several slots together at less cost, as long as nobody waits for them. The next tick
+   * applies them at the latest.
+   */
+  get #mustApply(): boolean {
+    const { core, applier, applyLoop, clients } = this.#parts;
+    if (applier.applied === core.chosen) return false;
+    const isAwaited = clients.awaitsChanges || this.#options.storeListener?.isWatched === true;
+    return core.role !== 'follower' || isAwaited || !applyLoop.isBacklogShort;
+  }
+
+  #shortTurn(): void {
+    this.#serveReads();
+    this.#flushLog();
+    this.#parts.flowMonitor.endTurn();
+  }
+
+  #fullTurn(): void {
+    const parts = this.#parts;
+    const { core, applier, clients } = parts;
+    this.#needsFullTurn = false;
     if (applier.applied < core.chosen) this.#proposeBeforeApplying();
     // A tick leaves applying to a turn that is already scheduled, so it happens once per event loop pass.
     if (this.#isTurnScheduled || this.#apply()) this.wake();
@@ -141,9 +167,7 @@ export class Replica implements Turn {
     parts.relay.work();
     this.#submitWrites();
     parts.relay.announce(this.step);
-    clients.startReadRound();
-    // After starting the round, because a cluster of one completes it immediately.
-    clients.runReads();
+    this.#serveReads();
     this.#flushLog();
 
     this.#reportLeaderChange();
@@ -153,16 +177,26 @@ export class Replica implements Turn {
     parts.flowMonitor.endTurn();
   }
 
+  #serveReads(): void {
+    const { clients } = this.#parts;
+    clients.startReadRound();
+    // After starting the round, because a cluster of one completes it immediately.
+    clients.runReads();
+  }
+
   #drainInbox(): void {
     if (this.#inbox.length > 0) this.step({ kind: 'time', nowMs: this.#options.clock.nowMs() });
     while (this.#inbox.length > 0) {
       const events = this.#inbox;
       this.#inbox = [];
-      for (const event of events) if (this.step(event)) this.#needsFullTurn = true;
+      for (const event of events) {
+        const isProposal = event.kind === 'message' && event.message.kind === 'accept';
+        if (this.step(event) && !isProposal) this.#needsFullTurn = true;
+      }
     }
   }
 
-  /** Steps the core. Returns true if the step has left work for the rest of the turn. */
+  /** Steps the core. Returns true if the step has left work for the log. */
   readonly step = (event: Event): boolean => {
     const { core, log, clients } = this.#parts;
     const step = core.step(event);
@@ -170,7 +204,7 @@ export class Replica implements Turn {
     for (const write of step.writes) log.append(write);
     for (const envelope of step.messagesAfterSync) this.#messagesAfterSync.push(envelope);
     for (const ready of step.reads) clients.finishReadRound(ready);
-    return step.writes.length + step.messagesAfterSync.length + step.reads.length > 0;
+    return step.writes.length + step.messagesAfterSync.length > 0;
   };
 
   /** Drops a `fetch` while the disk or the applier has a large backlog. The core repeats it later. */
@@ -182,12 +216,11 @@ export class Replica implements Turn {
 
   /** Lets disks and peers work on the next batch while this replica applies the previous one. */
   #proposeBeforeApplying(): void {
-    const { versionUpgrade, relay, links } = this.#parts;
+    const { versionUpgrade, relay } = this.#parts;
     versionUpgrade.review(this.step);
     relay.work();
     this.#submitWrites();
     this.#flushLog();
-    links.flush();
   }
 
   #submitWrites(): void {
@@ -225,7 +258,9 @@ export class Replica implements Turn {
 
   /** Starts the disk write. The messages that depend on it are sent when it is durable. */
   #flushLog(): void {
-    const { core, log, outbox, lifecycle } = this.#parts;
+    const { core, log, links, outbox, lifecycle } = this.#parts;
+    // Proposals leave first, because the disk of a peer is further away than the local one.
+    links.flush();
     const envelopes = this.#messagesAfterSync;
     const { chosen } = core;
     if (envelopes.length > 0 || chosen > this.#chosenWritten) {

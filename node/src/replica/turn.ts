@@ -9,6 +9,8 @@ export interface Turn {
   readonly step: (event: Event) => void;
   /** Schedules a full turn. */
   readonly wake: () => void;
+  /** Schedules a turn that only needs to serve reads. */
+  readonly wakeForReads: () => void;
   /**
    * Continues after the slot of a peer's snapshot, and frees the data until `installSnapshot` replaces it.
    */

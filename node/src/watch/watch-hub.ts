@@ -80,6 +80,10 @@ export class WatchHub implements ChangeListener, StoreListener {
     return this.#revision;
   }
 
+  get isWatched(): boolean {
+    return this.#watches.size > 0;
+  }
+
   get counts(): HubCounts {
     return {
       watches: this.#watches.size,

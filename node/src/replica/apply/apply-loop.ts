@@ -4,11 +4,18 @@
  * until it is complete.
  */
 import type { Observer } from '../../events/replica-events.ts';
-import { valueBytes } from '../../paxos/entry.ts';
+import type { Slot } from '../../paxos/ballot.ts';
+import { type Entry, valueBytes } from '../../paxos/entry.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { DeliveryQueue } from '../../pubsub/delivery-queue.ts';
 import type { Applier } from './applier.ts';
-import { APPLY_MS_MAX, APPLY_WORK_MAX, UNTIMED_WORK_MAX } from '../limits.ts';
+import {
+  APPLY_MS_MAX,
+  APPLY_WORK_MAX,
+  SHORT_BACKLOG_MS,
+  SHORT_BACKLOG_SLOTS,
+  UNTIMED_WORK_MAX,
+} from '../limits.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
 import type { Pacer } from '../../flow/pacing.ts';
 import type { TraceHook } from '../writes/proposer.ts';
@@ -49,6 +56,8 @@ export class ApplyLoop {
   /** The number of bytes by which the backlog exceeds its limit. */
   #excessBytes = 0;
   #appliedBytes = 0;
+  /** The speed of the last turn. */
+  #msPerByte = 0;
 
   constructor(
     core: Paxos,
@@ -77,6 +86,16 @@ export class ApplyLoop {
     return this.#core.window.bytes > backlogBytesMax && (this.#snapshots.delaysApplying || applier.lacksRoom);
   }
 
+  /** True if applying all chosen entries is expected to take so little time that it delays no vote. */
+  get isBacklogShort(): boolean {
+    const { chosen } = this.#core;
+    const { applied } = this.#options.applier;
+    if (chosen - applied > SHORT_BACKLOG_SLOTS || this.#snapshots.delaysApplying) return false;
+    let bytes = 0;
+    for (let slot = applied + 1; slot <= chosen; slot += 1) bytes += valueBytes(this.#entryAt(slot).value);
+    return bytes * this.#msPerByte < SHORT_BACKLOG_MS;
+  }
+
   /** Applies for one turn. Returns true if work remains for another turn. */
   run(): boolean {
     const { applier, applyWorkMax, backlogBytesMax, pacer, clock, observe, traceHook } = this.#options;
@@ -102,6 +121,7 @@ export class ApplyLoop {
     }
     const slot = applier.applied;
     const endMs = clock.nowMs();
+    this.#msPerByte = (endMs - startMs) / Math.max(1, this.#appliedBytes);
     pacer.noteApplied(startMs, endMs, store.work.total - startWork + this.#appliedBytes / COST_BYTES);
     observe({ kind: 'applied', slot, commands, durationMs: endMs - startMs });
     // This comes after `observe`, because observers may read the entries that the core now evicts.
@@ -120,11 +140,16 @@ export class ApplyLoop {
     return work >= this.#endWork && this.#appliedBytes >= this.#excessBytes;
   };
 
+  #entryAt(slot: Slot): Entry {
+    const entry = this.#core.window.get(slot);
+    if (entry === undefined) throw new Error(`ChosenIsHeld: slot ${slot} is chosen and not in the window`);
+    return entry;
+  }
+
   #applyNext(): number {
     const { applier, clock, pendingWrites } = this.#options;
     const slot = applier.applied + 1;
-    const entry = this.#core.window.get(slot);
-    if (entry === undefined) throw new Error(`ChosenIsHeld: slot ${slot} is chosen and not in the window`);
+    const entry = this.#entryAt(slot);
     const batch = applier.applyStep(entry, this.#isTurnOver);
     if (batch === undefined) return 0;
     this.#appliedBytes += valueBytes(entry.value);

@@ -125,6 +125,10 @@ export class WaitingReads {
     }
   }
 
+  get count(): number {
+    return this.#reads.size;
+  }
+
   /** The number of waiting reads that have a timeout. */
   get countWithTimeout(): number {
     return [...this.#reads].filter(({ deadlineMs }) => Number.isFinite(deadlineMs)).length;

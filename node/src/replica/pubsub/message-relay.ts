@@ -87,6 +87,11 @@ export class MessageRelay {
     return this.#pending;
   }
 
+  /** True while applying the log may produce or release a message or an invalidation here. */
+  get awaitsChanges(): boolean {
+    return this.broker.hasListeners || !this.deliveries.isEmpty;
+  }
+
   linkUp(peer: ReplicaId): void {
     this.broker.exchange.linkUp(peer);
     if (this.#core.role === 'leader') this.#sequencer?.linkUp(peer);

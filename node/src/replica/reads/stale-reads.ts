@@ -15,6 +15,9 @@ import { PausedRead } from '../../kv/execution/paused-command.ts';
 /** There is one report per tick, so a lag of more than 5 s is overestimated. */
 const REPORTS_MAX = 500;
 
+/** A client that has read within this time is expected to read again. */
+const IN_USE_MS = 10_000;
+
 type Core = Pick<Paxos, 'role' | 'leader' | 'leadership' | 'lastHeard'>;
 
 export interface StaleReadsOptions {
@@ -36,6 +39,7 @@ export class StaleReads {
   #heardAtMs: number;
   /** The time of the newest report from the leader whose slots are all applied here. */
   #caughtUpAtMs: number;
+  #usedAtMs = Number.NEGATIVE_INFINITY;
   /**
    * The leader's reports that are not applied yet, oldest first. Under load, the newest one is almost never
    * applied, so older ones must be kept.
@@ -83,7 +87,12 @@ export class StaleReads {
     };
   }
 
+  get isInUse(): boolean {
+    return this.#clock.nowMs() - this.#usedAtMs < IN_USE_MS;
+  }
+
   read(code: number, args: readonly string[], sink?: ReplySink, token = 0): Outcome {
+    this.#usedAtMs = this.#clock.nowMs();
     if (this.#core.role === 'unjoined') return new Failure('notDone', 'this replica belongs to no cluster');
     if (this.#applier.failure !== undefined) return new Failure('notDone', 'this replica has halted');
     if (!this.#readiness.wasCaughtUp) {
