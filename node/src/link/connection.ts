@@ -11,7 +11,7 @@ import type { Secret } from '../auth/secret.ts';
 import { bytesOf } from '../codec/bytes.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { NodeError } from '../errors.ts';
-import { readIntoSlabs } from '../net/shared-read-buffer.ts';
+import { FrameReceiver } from './frame-receiver.ts';
 import { FrameSender } from './frame-sender.ts';
 import { parseFirstFrame } from './hello.ts';
 import type { Purpose, Refusal } from './hello.ts';
@@ -93,7 +93,7 @@ export class Connection {
     this.#owner = owner;
     this.#timing = timing;
     this.#queueBytesMax = queueBytesMax;
-    readIntoSlabs(socket);
+    new FrameReceiver(webSocket, socket, facts.dialledHere, (frame) => this.#received(frame, true)).start();
     webSocket.on('message', (data, isBinary) => {
       this.#received(data, isBinary);
     });

@@ -7,15 +7,7 @@ import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import { bytesOf } from '../codec/bytes.ts';
 import { DirectWriter } from '../net/direct-writer.ts';
-
-/** RFC 6455, section 5.2. */
-const FINAL_BINARY = 0x82;
-const MASKED = 0x80;
-const SHORT_LENGTH_FOLLOWS = 126;
-const SHORT_LENGTH_MAX = 0xffff;
-const LONG_LENGTH_FOLLOWS = 127;
-const MASK_BYTES = 4;
-const HEADER_BYTES_MAX = 10 + MASK_BYTES;
+import { HEADER_BYTES_MAX, writeHeader } from './frame-header.ts';
 
 /** Copying more than this would cost as much as a separate system call. */
 const BUFFER_BYTES = 64 * 1024;
@@ -42,7 +34,7 @@ export class FrameSender {
     const isShort = sent === undefined && HEADER_BYTES_MAX + bytes <= BUFFER_BYTES;
     if (this.#length + HEADER_BYTES_MAX + (isShort ? bytes : 0) > BUFFER_BYTES) this.flush();
     if (isShort && this.#length === 0) process.nextTick(this.flush);
-    this.#addHeader(bytes);
+    this.#length = writeHeader(this.#buffer, this.#length, bytes, this.#isClient);
     if (isShort) {
       for (const part of parts) {
         this.#buffer.set(part, this.#length);
@@ -55,22 +47,6 @@ export class FrameSender {
     for (const [index, part] of parts.entries())
       this.#socket.write(part, index === parts.length - 1 ? sent : undefined);
     this.#socket.uncork();
-  }
-
-  #addHeader(bytes: number): void {
-    const buffer = this.#buffer;
-    const masked = this.#isClient ? MASKED : 0;
-    let at = this.#length + 2;
-    buffer[at - 2] = FINAL_BINARY;
-    if (bytes < SHORT_LENGTH_FOLLOWS) buffer[at - 1] = masked | bytes;
-    else if (bytes <= SHORT_LENGTH_MAX) {
-      buffer[at - 1] = masked | SHORT_LENGTH_FOLLOWS;
-      at = buffer.writeUInt16BE(bytes, at);
-    } else {
-      buffer[at - 1] = masked | LONG_LENGTH_FOLLOWS;
-      at = buffer.writeBigUInt64BE(BigInt(bytes), at);
-    }
-    this.#length = this.#isClient ? buffer.writeUInt32BE(0, at) : at;
   }
 
   readonly flush = (): void => {

@@ -4,7 +4,7 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { test } from 'node:test';
 import type { TestContext } from 'node:test';
-import { readIntoSlabs, readWithSharedBuffer } from './shared-read-buffer.ts';
+import { readIntoBuffers, readWithSharedBuffer } from './shared-read-buffer.ts';
 
 /** Both ends of a connection, the accepted one first. */
 async function openPair(context: TestContext): Promise<[Socket, Socket]> {
@@ -55,9 +55,18 @@ test('a socket with the shared buffer can be paused, goes on where it stopped, a
   assert.equal(reply.latin1Slice(), 'a reply after the end of the requests');
 });
 
-test('chunks in slabs share memory and keep their bytes, also while the socket is paused now and then', async (t) => {
+test('a reader gets the bytes in its own buffers, also while the socket is paused now and then', async (t) => {
   const [accepted, client] = await openPair(t);
-  assert.ok(readIntoSlabs(accepted), 'Node.js has the fields of `onread`');
+  const memory = Buffer.alloc(5 * 1024 * 1024);
+  let filled = 0;
+  const isDirect = readIntoBuffers(accepted, {
+    nextBuffer: () => memory.subarray(filled),
+    received(bytes) {
+      filled += bytes;
+      return accepted.push(memory.subarray(filled - bytes, filled));
+    },
+  });
+  assert.ok(isDirect, 'Node.js has the fields of `onread`');
   const chunks: Buffer[] = [];
   accepted.on('data', (chunk: Buffer) => {
     chunks.push(chunk);
@@ -70,5 +79,5 @@ test('chunks in slabs share memory and keep their bytes, also while the socket i
   client.end(sent.subarray(10));
   await once(accepted, 'end');
   assert.ok(Buffer.concat(chunks).equals(sent));
-  assert.ok(chunks[0]?.buffer === chunks[1]?.buffer);
+  assert.ok(memory.subarray(0, filled).equals(sent));
 });

@@ -17,9 +17,6 @@ const BUFFER_FIELD = FIELDS.find(({ description }) => description === 'kBuffer')
 const CALLBACK_FIELD = FIELDS.find(({ description }) => description === 'kBufferCb');
 const NEXT_BUFFER_FIELD = FIELDS.find(({ description }) => description === 'kBufferGen');
 
-/** With this size, at most an eighth of a slab stays unused. */
-const SLAB_BYTES = 8 * BUFFER_BYTES;
-
 interface SocketInternals {
   readonly _handle?: { useUserBuffer?(buffer: Buffer): void } | null;
   [field: symbol]: unknown;
@@ -46,25 +43,28 @@ export function readWithSharedBuffer(socket: Socket, receive: (chunk: Buffer) =>
   return true;
 }
 
+/** A reader that provides the memory for each read. */
+export interface SocketReader {
+  /** Returns the memory for the next read, which must not be empty. */
+  nextBuffer(): Buffer;
+  /** Called when that memory begins with `bytes` new bytes. Returning false stops reading, as `push` does. */
+  received(bytes: number): boolean;
+}
+
 /**
- * Serves readers that keep their chunks for a while. Chunks arrive as 'data' events as usual, but are
- * consecutive slices of larger buffers. Returns false if this version of Node.js still allocates memory for
- * each read.
+ * Reads the socket into the reader's buffers. It emits only the 'data' events that the reader pushes. Returns
+ * false, and never calls the reader, if this version of Node.js still allocates memory for each read.
  */
-export function readIntoSlabs(socket: Socket): boolean {
+export function readIntoBuffers(socket: Socket, reader: SocketReader): boolean {
   const internals = socket as unknown as SocketInternals;
   const handle = internals._handle;
   if (BUFFER_FIELD === undefined || CALLBACK_FIELD === undefined || NEXT_BUFFER_FIELD === undefined)
     return false;
   if (handle?.useUserBuffer === undefined) return false;
-  let free = Buffer.allocUnsafeSlow(SLAB_BYTES);
-  internals[BUFFER_FIELD] = free;
-  internals[NEXT_BUFFER_FIELD] = () => free;
-  internals[CALLBACK_FIELD] = (bytes: number) => {
-    const chunk = free.subarray(0, bytes);
-    free = free.length - bytes < BUFFER_BYTES ? Buffer.allocUnsafeSlow(SLAB_BYTES) : free.subarray(bytes);
-    return socket.push(chunk);
-  };
-  handle.useUserBuffer(free);
+  const first = reader.nextBuffer();
+  internals[BUFFER_FIELD] = first;
+  internals[NEXT_BUFFER_FIELD] = () => reader.nextBuffer();
+  internals[CALLBACK_FIELD] = (bytes: number) => reader.received(bytes);
+  handle.useUserBuffer(first);
   return true;
 }
