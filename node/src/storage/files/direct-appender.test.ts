@@ -8,10 +8,11 @@ import { DIRECT_WRITE_BYTES_MAX, DirectAppender } from './direct-appender.ts';
 import { DiskFiles } from './disk-files.ts';
 import { hasDirectIo } from './file-system.ts';
 import type { File } from './files.ts';
+import { ZEROS } from '../segments/zeros.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { toPromise } from '../to-promise.ts';
 
-test('on ext4 and XFS direct I/O takes a short append, and leaves a long one', async (t) => {
+test('on ext4 and XFS direct I/O takes a short append and the zeros of a segment, and leaves a long append', async (t) => {
   const path = join(temporaryDirectory(t, 'append'), 'log');
   const expected = Buffer.alloc(3 * DIRECT_WRITE_BYTES_MAX).fill('before', 0, 5_000);
   writeFileSync(path, expected);
@@ -29,7 +30,8 @@ test('on ext4 and XFS direct I/O takes a short append, and leaves a long one', a
   const long = [...chunks, ...chunks];
   assert.equal(await toPromise<boolean>((done) => appender.append(5_000, long, done)), false);
   expected.set(Buffer.concat(chunks), 5_000);
-  assert.ok(readFileSync(path).equals(expected));
+  assert.equal(await toPromise<boolean>((done) => appender.append(expected.length, [ZEROS], done)), true);
+  assert.ok(readFileSync(path).equals(Buffer.concat([expected, ZEROS])));
 });
 
 test('a reader sees the same file whichever of its writes were appends, with gaps, repeats and growth', async (t) => {
@@ -61,4 +63,27 @@ test('a reader sees the same file whichever of its writes were appends, with gap
     await toPromise<void>((done) => file.close(done));
   });
   await fc.assert(property);
+});
+
+test('zeros overwrite and extend a file in whole blocks or not, and later appends see them', async (t) => {
+  const directory = temporaryDirectory(t, 'append');
+  const path = join(directory, 'log');
+  for (const [offset, length] of [
+    [0, 4_096],
+    [8_192, 16_384],
+    [8_192, 512],
+    [9_000, 4_096],
+  ] as const) {
+    const expected = Buffer.alloc(Math.max(12_288, offset + length));
+    writeFileSync(path, expected.subarray(0, 12_288));
+    const file = await toPromise<File>((done) => new DiskFiles(directory).open('log', done));
+    const bytes = randomBytes(10_000);
+    await toPromise<void>((done) => file.append(0, [bytes], done));
+    await toPromise<void>((done) => file.write(offset, [ZEROS.subarray(0, length)], done));
+    await toPromise<void>((done) => file.append(10_000, [Buffer.from('next')], done));
+    await toPromise<void>((done) => file.close(done));
+    expected.set(bytes);
+    expected.fill(0, offset, offset + length).write('next', 10_000);
+    assert.ok(readFileSync(path).equals(expected), `${length} zeros at ${offset}`);
+  }
 });

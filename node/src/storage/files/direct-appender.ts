@@ -1,6 +1,6 @@
 /**
- * Appends to a file with direct I/O (O_DIRECT and O_DSYNC), which takes half the processor time of a short
- * write through the page cache.
+ * Appends to a file with direct I/O (O_DIRECT and O_DSYNC), which takes half the processor time of a write
+ * through the page cache, or less.
  *
  * Direct I/O writes whole blocks from aligned memory. A write therefore begins with the existing content of
  * its first block and is padded with zeros, so the disk gets the same blocks as it would from the page cache.
@@ -8,20 +8,32 @@
  */
 import fs from 'node:fs';
 import { bytesOf } from '../../codec/bytes.ts';
+import { ZEROS } from '../segments/zeros.ts';
 import { hasDirectIo } from './file-system.ts';
 import type { Done } from './files.ts';
 
 /** A multiple of the sector size of typical disks. Other disks refuse the write with EINVAL. */
 const BLOCK_BYTES = 4096;
-/** Longer writes are faster through the page cache, and copying them would block the event loop. */
-export const DIRECT_WRITE_BYTES_MAX = 256 * 1024;
+/**
+ * This holds the writes that flow control keeps in flight. Longer ones go through the page cache, because a
+ * copy of them would take much memory and block the event loop.
+ */
+export const DIRECT_WRITE_BYTES_MAX = 4 * 1024 * 1024;
+
+/** True if the chunks are whole blocks of `ZEROS`, which direct I/O can write without a copy. */
+export function areZeroBlocks(offset: number, chunks: readonly Uint8Array[]): boolean {
+  const isZeroBlocks = ({ buffer, byteOffset, length }: Uint8Array): boolean =>
+    buffer === ZEROS.buffer && byteOffset === 0 && length % BLOCK_BYTES === 0;
+  return offset % BLOCK_BYTES === 0 && chunks.length > 0 && chunks.every(isZeroBlocks);
+}
 
 export class DirectAppender {
   readonly #descriptor: number;
-  readonly #fileBytes: number;
-  /** V8 maps whole pages for a buffer that can be resized, so it is aligned. */
-  readonly #memory = new ArrayBuffer(DIRECT_WRITE_BYTES_MAX, { maxByteLength: DIRECT_WRITE_BYTES_MAX });
-  readonly #blocks = new Uint8Array(this.#memory, 0, DIRECT_WRITE_BYTES_MAX);
+  /** The file is at least this long. */
+  #fileBytes: number;
+  /** V8 maps whole pages for a buffer that can be resized, so it is aligned. It grows as writes need it. */
+  readonly #memory = new ArrayBuffer(0, { maxByteLength: DIRECT_WRITE_BYTES_MAX });
+  #blocks = new Uint8Array(0);
   /** The file offset of the block at the start of `#blocks`. Undefined if that block's content is unknown. */
   #blockOffset: number | undefined;
 
@@ -53,11 +65,16 @@ export class DirectAppender {
    * through the page cache.
    */
   append(offset: number, chunks: readonly Uint8Array[], done: Done<boolean>): void {
+    if (areZeroBlocks(offset, chunks)) return this.#writeZeros(offset, chunks, done);
     const end = offset + bytesOf(chunks);
     if (end === offset || roundUp(end) > this.#fileBytes) return done(undefined, false);
     const head = offset % BLOCK_BYTES;
     const start = offset - head;
     if (end - start > DIRECT_WRITE_BYTES_MAX) return done(undefined, false);
+    if (end - start > this.#blocks.length) {
+      this.#memory.resize(roundUp(end - start));
+      this.#blocks = new Uint8Array(this.#memory, 0, this.#memory.byteLength);
+    }
     const isKnown = head === 0 || this.#blockOffset === start;
     this.forget();
     if (isKnown) return this.#write(start, head, chunks, done);
@@ -75,6 +92,16 @@ export class DirectAppender {
   close(done: (error: Error | null) => void): void {
     this.#memory.resize(0);
     fs.close(this.#descriptor, done);
+  }
+
+  #writeZeros(offset: number, chunks: readonly Uint8Array[], done: Done<boolean>): void {
+    const length = bytesOf(chunks);
+    this.forget();
+    fs.writev(this.#descriptor, chunks as NodeJS.ArrayBufferView[], offset, (error, bytes) => {
+      if (error !== null || bytes < length) return done(failureOf(error), false);
+      this.#fileBytes = Math.max(this.#fileBytes, offset + length);
+      done(undefined, true);
+    });
   }
 
   /** The first `head` bytes of `#blocks` are those of the file at `start`. */

@@ -5,11 +5,12 @@
  * write followed by a sync then costs one trip through the thread pool instead of two. That gains nothing on
  * an idle event loop, but with turns of 0.2 ms it doubles the batches per second, because each completion
  * waits for the current turn to end. A newly created file, such as a snapshot, has one sync for many writes
- * instead. Appends bypass the page cache where they can (see `direct-appender.ts`).
+ * instead. Appends, and the zeros of new segments, bypass the page cache where they can (see
+ * `direct-appender.ts`).
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { DirectAppender } from './direct-appender.ts';
+import { areZeroBlocks, DirectAppender } from './direct-appender.ts';
 import type { Done, File, Files } from './files.ts';
 
 /** The chunks per system call. This is below IOV_MAX (1,024), so that a short write is always a prefix. */
@@ -137,7 +138,9 @@ class DiskFile implements File {
   }
 
   write(offset: number, chunks: readonly Uint8Array[], done: Done): void {
-    this.#serialize(() => this.#write(offset, chunks, done));
+    // Whole blocks need no padding, so they can take the path of an append whatever follows them.
+    if (areZeroBlocks(offset, chunks)) this.append(offset, chunks, done);
+    else this.#serialize(() => this.#write(offset, chunks, done));
   }
 
   append(offset: number, chunks: readonly Uint8Array[], done: Done): void {

@@ -1,7 +1,16 @@
 /** Helpers for the zeros that fill the unwritten parts of a log file. */
 
-/** The zeros that are written or compared at once. The buffer must never be modified. */
-export const ZEROS: Uint8Array = new Uint8Array(1024 * 1024);
+const ZEROS_BYTES = 1024 * 1024;
+
+/**
+ * The zeros that are written or compared at once. The buffer must never be modified. V8 maps whole pages for
+ * a buffer that can be resized, so it is aligned for direct I/O.
+ */
+export const ZEROS: Uint8Array = new Uint8Array(
+  new ArrayBuffer(ZEROS_BYTES, { maxByteLength: ZEROS_BYTES }),
+  0,
+  ZEROS_BYTES,
+);
 
 /** True when `bytes[from … to − 1]` holds nothing but zeros. */
 export function isZero(bytes: Uint8Array, from: number, to: number): boolean {
