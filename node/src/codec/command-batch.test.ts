@@ -219,3 +219,27 @@ test('looking ahead finds the short keys of all bundles, part by part, and leave
   }
   assert.equal(keys.join(''), 'ab'.repeat(50));
 });
+
+test('a long bundle becomes a batch without a copy, and a second batch of it leaves the first one unchanged', () => {
+  const writer = new BundleWriter(7);
+  const value = 'v'.repeat(100_000);
+  writer.add(1, ['key', value]);
+  const bundle = writer.seal(1);
+  const headers = [1, 2].map((round) => ({
+    tag: { round, replica: 3 },
+    stampMs: 5,
+    number: 2,
+    expire: false,
+  }));
+  const batches = headers.map((header) => encodeBatch(header, [bundle]).bytes);
+  writer.add(1, ['other', 'w'.repeat(100_000)]);
+  writer.seal(2);
+  assert.ok(batches[0]?.buffer === bundle.buffer);
+  for (const [index, batch] of batches.entries()) {
+    const reader = new BatchReader(batch);
+    assert.deepEqual(reader.header, headers[index]);
+    assert.ok(reader.nextBundle() && reader.nextCommand());
+    assert.deepEqual(reader.args, ['key', value]);
+    assert.equal(reader.nextBundle(), false);
+  }
+});

@@ -38,6 +38,8 @@ export const BUNDLE_HEADER_BYTES = 20;
 const INITIAL_BYTES = 64 * 1024;
 /** A writer keeps a buffer up to this size, which fits a full bundle plus a last command of the same size. */
 const KEPT_BYTES_MAX = 4 * 1024 * 1024;
+/** A bundle of this size is often alone in its batch, so it is allocated with room for the headers. */
+const LONG_BUNDLE_BYTES = 64 * 1024;
 /** This byte precedes a two-byte code. */
 const LONG_CODE = 0;
 const LONG_CODE_BYTES = 3;
@@ -113,8 +115,7 @@ export class BundleWriter {
     writeUint48(target, 4, this.#process);
     writeUint48(target, 10, firstRequest);
     writeUint32(target, 16, this.#count);
-    // Node.js's buffer pool is suitable, because the leader copies the bundle into a batch.
-    const bundle = Buffer.allocUnsafe(this.#offset);
+    const bundle = allocateBundle(this.#offset);
     target.copy(bundle, 0, 0, this.#offset);
     this.#offset = BUNDLE_HEADER_BYTES;
     this.#count = 0;
@@ -127,6 +128,18 @@ export class BundleWriter {
     this.#target.copy(grown, 0, 0, this.#offset);
     this.#target = grown;
   }
+}
+
+/** The batches that were allocated around long bundles, until `encodeBatch` takes them. */
+const SURROUNDING_BATCHES = new WeakMap<Uint8Array, CommandsValue>();
+
+function allocateBundle(bytes: number): Uint8Array {
+  // Node.js's buffer pool is suitable, because the leader copies the bundle into a batch.
+  if (bytes < LONG_BUNDLE_BYTES) return Buffer.allocUnsafe(bytes);
+  const value = allocateCommands(BATCH_HEADER_BYTES + bytes);
+  const bundle = value.bytes.subarray(BATCH_HEADER_BYTES);
+  SURROUNDING_BATCHES.set(bundle, value);
+  return bundle;
 }
 
 /** Returns the process and the requests of a bundle. Throws `Corruption` if its length is wrong. */
@@ -195,7 +208,7 @@ function numberAt(bundle: Uint8Array, offset: number): number {
 }
 
 export function encodeBatch(header: BatchHeader, bundles: readonly Uint8Array[]): CommandsValue {
-  const value = allocateCommands(BATCH_HEADER_BYTES + bytesOf(bundles));
+  const value = takeSurroundingBatch(bundles) ?? copyIntoBatch(bundles);
   const batch = value.bytes;
   batch[0] = BATCH_VERSION;
   writeUint48(batch, 1, header.tag.round);
@@ -203,9 +216,26 @@ export function encodeBatch(header: BatchHeader, bundles: readonly Uint8Array[])
   writeUint48(batch, 13, header.stampMs);
   writeUint48(batch, 19, header.number);
   batch[25] = header.expire ? 1 : 0;
+  return value;
+}
+
+/**
+ * A batch is taken at most once: its bundle may be proposed again with another header while the first batch
+ * is still being sent or written.
+ */
+function takeSurroundingBatch(bundles: readonly Uint8Array[]): CommandsValue | undefined {
+  const [bundle] = bundles;
+  if (bundle === undefined || bundles.length > 1 || bundle.length < LONG_BUNDLE_BYTES) return undefined;
+  const value = SURROUNDING_BATCHES.get(bundle);
+  SURROUNDING_BATCHES.delete(bundle);
+  return value;
+}
+
+function copyIntoBatch(bundles: readonly Uint8Array[]): CommandsValue {
+  const value = allocateCommands(BATCH_HEADER_BYTES + bytesOf(bundles));
   let offset = BATCH_HEADER_BYTES;
   for (const bundle of bundles) {
-    batch.set(bundle, offset);
+    value.bytes.set(bundle, offset);
     offset += bundle.length;
   }
   return value;
