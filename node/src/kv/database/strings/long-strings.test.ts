@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
@@ -261,4 +262,20 @@ test('neither the history of watches nor a long read keeps the data of a release
   assert.equal(heap.deref(), undefined);
   assert.match(reply.take(100), /^-ERR too much data has changed/);
   assert.equal(watched.hub.revision, 1);
+});
+
+test('a string that is written whole can be read, changed and saved, however its pieces fill their nodes', () => {
+  const caller = new Caller();
+  for (const length of [65, 128, 129, 256, 257].flatMap((pieces) => [4094 * pieces, 4094 * pieces - 4093])) {
+    const value = randomBytes(length).latin1Slice();
+    const tail = randomBytes(10_000).latin1Slice();
+    assert.equal(caller.words('SET', 'k', value), OK);
+    assert.equal(caller.words('GETRANGE', 'k', '-5000', '-1'), value.slice(-5000));
+    caller.words('APPEND', 'k', tail);
+    caller.words('SETRANGE', 'k', '4000', tail);
+    const expected = value.slice(0, 4000) + tail + value.slice(14_000) + tail;
+    assert.ok(caller.words('GET', 'k') === expected, `${length} bytes`);
+    const copy = restored(snapshotOf(caller.store));
+    assert.ok(copy.words('GET', 'k') === expected, `${length} bytes in a snapshot`);
+  }
 });

@@ -19,6 +19,7 @@ import type { RecordWriter } from '../record-writer.ts';
 import type { SharedParts } from '../shared-parts.ts';
 import type { DatabaseStorage } from '../storage.ts';
 import { LongStringRecord } from './long-string-record.ts';
+import { buildPieces } from './piece-tree.ts';
 import { PIECE_BYTES, storedValueOf, StringPieces } from './string-pieces.ts';
 
 /** A string that is written as a whole stays in its record up to this length, where it is read fastest. */
@@ -35,6 +36,12 @@ const AFFORDABLE_BYTES_MIN = 8 * 1024 * 1024;
 
 /** A command may exceed the quota, like any other write, if it enlarges a string by no more than this. */
 const UNCHECKED_GROWTH_BYTES = 1024 * 1024;
+
+/**
+ * The record counts these bytes and the pieces count the rest, so that the data size does not depend on how a
+ * string is stored.
+ */
+const PLACE_BYTES = storedValueOf({ root: { page: 0, height: 0, length: 0 }, length: 0 }).length;
 
 export class StoredStrings implements StringStorage {
   readonly #state: ClusterState;
@@ -97,10 +104,10 @@ export class StoredStrings implements StringStorage {
 
   putInPieces(key: string, value: string, expiresAtMs: number): void {
     this.#work.charge(1 + value.length / COPIED_BYTES);
-    const pieces = this.#createPieces(value.length);
-    pieces.append(value);
+    this.#prepareGrowth(value.length - PLACE_BYTES);
+    const place = buildPieces(this.#storage.pages, value);
     const text = value.length <= REPORTED_BYTES_MAX ? value : undefined;
-    this.#writer.put(key, 'pieces', storedValueOf(pieces.place), expiresAtMs, text);
+    this.#writer.put(key, 'pieces', storedValueOf(place), expiresAtMs, text);
   }
 
   putParts(key: string, length: number, parts: Iterable<string>, expiresAtMs: number): void {
@@ -182,10 +189,8 @@ export class StoredStrings implements StringStorage {
 
   /** Returns an empty string, which the caller must fill up to `length` and store. */
   #createPieces(length: number): StringPieces {
-    const pieces = new StringPieces(this.#storage.sequence(), 0);
-    // The record counts the rest, so that the data size does not depend on how a string is stored.
-    this.#prepareGrowth(length - storedValueOf(pieces.place).length);
-    return pieces;
+    this.#prepareGrowth(length - PLACE_BYTES);
+    return new StringPieces(this.#storage.sequence(), 0);
   }
 
   /**

@@ -1,0 +1,42 @@
+/**
+ * Builds the sequence of a whole string from its leaves upwards. Appending the pieces one by one would copy
+ * each of them twice, and rewrite the nodes above it every time. `page-layout.ts` defines the format.
+ */
+import { lengthText } from '../../collections/pages/entry-text.ts';
+import { type Child, prefixAt, wordText } from '../../collections/pages/page-layout.ts';
+import type { Pages } from '../../collections/pages/pages.ts';
+import { PIECE_BYTES, type PiecesPlace } from './string-pieces.ts';
+
+/** A sequence splits a node that has more children than this. */
+const NODE_CHILDREN = 128;
+
+/** The string must not be empty. */
+export function buildPieces(pages: Pages, text: string): PiecesPlace {
+  let level: Child[] = [];
+  for (let at = 0; at < text.length; at += PIECE_BYTES) {
+    const piece = text.slice(at, at + PIECE_BYTES);
+    const prefix = lengthText(piece.length);
+    const page = pages.createLong([prefix, piece], prefix.length + piece.length);
+    level.push({ page, firstLeaf: page, count: 1 });
+  }
+  let height = 0;
+  for (; level.length > 1; height += 1) {
+    const nodes: Child[] = [];
+    for (let at = 0; at < level.length; at += NODE_CHILDREN)
+      nodes.push(createNode(pages, level.slice(at, at + NODE_CHILDREN)));
+    level = nodes;
+  }
+  const { page, count } = level[0] as Child;
+  return { root: { page, height, length: count }, length: text.length };
+}
+
+function createNode(pages: Pages, children: readonly Child[]): Child {
+  let text = '';
+  let entries = 0;
+  for (const { page, firstLeaf, count } of children) {
+    const prefix = prefixAt(pages.locate(firstLeaf), pages.start);
+    text += wordText(page) + wordText(firstLeaf) + wordText(count) + wordText(prefix);
+    entries += count;
+  }
+  return { page: pages.create(text), firstLeaf: (children[0] as Child).firstLeaf, count: entries };
+}
