@@ -29,6 +29,8 @@ export interface MemoryBudget {
   readonly historyBytes: number;
   /** The old versions of data that are kept for snapshots and long reads. */
   readonly copiesBytes: number;
+  /** The garbage that may gather beyond what V8 allows, while large values are written. */
+  readonly garbageBytes: number;
 }
 
 export interface MemoryLimits {
@@ -53,6 +55,10 @@ const DATA_AT: readonly (readonly [limitBytes: number, dataBytes: number])[] = [
 ];
 /** Above the table, the data gets this share of any further memory. The rest allows for fragmentation. */
 const FURTHER_DATA_SHARE = 0.7;
+
+/** From this limit on, a replica trades some memory for speed. The launchers use the same limit. */
+const AMPLE_BYTES = 4 * GIB;
+const AMPLE_GARBAGE_BYTES = 192 * MIB;
 
 /** A part of the working memory, which is what the runtime and the data leave. */
 interface Share {
@@ -88,6 +94,7 @@ export function memoryBudget({ memoryBytes, heapBytes = Infinity }: MemoryLimits
     logCacheBytes: shareOf(memoryBytes, SHARES.logCache),
     historyBytes: shareOf(memoryBytes, SHARES.history),
     copiesBytes: shareOf(memoryBytes, SHARES.copies),
+    garbageBytes: memoryBytes >= AMPLE_BYTES ? AMPLE_GARBAGE_BYTES : 0,
   };
 }
 

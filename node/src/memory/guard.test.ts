@@ -17,6 +17,9 @@ class Process {
   readonly levels: string[] = [];
   readonly guard = new MemoryGuard(memoryBudget({ memoryBytes: 256 * MIB }), {
     memory: {
+      collections: 0,
+      externalBytes: () => 0,
+      setBallast: () => assert.fail('a small replica has no allowance for garbage'),
       residentBytes: () => (this.live + this.garbage) * MIB,
       collect: () => {
         this.garbage = 0;

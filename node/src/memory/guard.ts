@@ -6,6 +6,7 @@
  *     collect ──► high: writers slow down ──► critical: growth is refused before it is proposed
  */
 import type { MemoryBudget } from './budget.ts';
+import { type ExternalMemory, GarbageAllowance } from './garbage-allowance.ts';
 import type { MemoryPressure } from './pressure.ts';
 import type { ProcessMemory } from './process-memory.ts';
 
@@ -33,13 +34,14 @@ const MEASUREMENT_INTERVAL_MS_MAX = 100;
 export type PressureLevel = 'normal' | 'high' | 'critical';
 
 export interface MemoryGuardOptions {
-  readonly memory: Pick<ProcessMemory, 'residentBytes' | 'collect'>;
+  readonly memory: Pick<ProcessMemory, 'residentBytes' | 'collect'> & ExternalMemory;
   readonly nowMs: () => number;
   readonly onChange: (level: PressureLevel, residentBytes: number) => void;
 }
 
 export class MemoryGuard implements MemoryPressure {
   readonly #options: MemoryGuardOptions;
+  readonly #garbage: GarbageAllowance;
   readonly #usableBytes: number;
   readonly #highBytes: number;
   readonly #criticalBytes: number;
@@ -51,8 +53,9 @@ export class MemoryGuard implements MemoryPressure {
   /** The time from which critical memory cannot be blamed on garbage. Undefined while it is not critical. */
   #criticalFromMs: number | undefined;
 
-  constructor({ limitBytes, commandBytes }: MemoryBudget, options: MemoryGuardOptions) {
+  constructor({ limitBytes, commandBytes, garbageBytes }: MemoryBudget, options: MemoryGuardOptions) {
     this.#options = options;
+    this.#garbage = new GarbageAllowance(garbageBytes, options.memory);
     this.#usableBytes = limitBytes - KERNEL_BYTES;
     this.#highBytes = this.#usableBytes - HIGH_COMMANDS * commandBytes;
     this.#criticalBytes = this.#usableBytes - CRITICAL_COMMANDS * commandBytes;
@@ -70,6 +73,7 @@ export class MemoryGuard implements MemoryPressure {
   readonly review = (): void => {
     const { nowMs, memory } = this.#options;
     if (nowMs() < this.#nextMeasurementMs) return;
+    this.#garbage.review(nowMs());
     let bytes = memory.residentBytes();
     const becomesCritical = bytes > this.#criticalBytes && this.#criticalFromMs === undefined;
     if (becomesCritical || this.#isCollectionDue(bytes)) bytes = this.#collect();

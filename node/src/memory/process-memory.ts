@@ -1,7 +1,8 @@
 /** What `MemoryGuard` needs from the operating system and from V8. */
 import { existsSync, openSync, readSync } from 'node:fs';
-import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { BALLAST_PIECE_BYTES, type ExternalMemory } from './garbage-allowance.ts';
 
 const STATUS_FILE = '/proc/self/status';
 /** The lines about memory follow a list of groups, which can be long. */
@@ -13,13 +14,39 @@ const THOROUGH = { type: 'major', execution: 'sync', flavor: 'last-resort' } as 
 
 type Collect = (options?: typeof THOROUGH) => void;
 
-export class ProcessMemory {
+export class ProcessMemory implements ExternalMemory {
   /** The file stays open, so that measuring works when the process has run out of file descriptors. */
   readonly #status = existsSync(STATUS_FILE) ? openSync(STATUS_FILE, 'r') : undefined;
   readonly #buffer = Buffer.alloc(STATUS_BYTES);
   #collect: Collect | undefined;
   /** The largest size of the JavaScript heap since the last thorough collection. */
   #highestHeapBytes = 0;
+  readonly #ballast: ArrayBuffer[] = [];
+  #collections = 0;
+  /** Only a full collection frees an object that is registered here. */
+  readonly #sentinels = new FinalizationRegistry<undefined>(() => {
+    this.#collections += 1;
+    this.#sentinels.register({}, undefined);
+  });
+
+  constructor() {
+    this.#sentinels.register({}, undefined);
+  }
+
+  get collections(): number {
+    return this.#collections;
+  }
+
+  externalBytes(): number {
+    return getHeapStatistics().external_memory;
+  }
+
+  /** V8 maps a buffer that can be resized by itself, so the ballast takes no memory that `malloc` holds. */
+  setBallast(pieces: number): void {
+    for (const piece of this.#ballast.splice(pieces)) piece.transferToFixedLength(0);
+    while (this.#ballast.length < pieces)
+      this.#ballast.push(new ArrayBuffer(BALLAST_PIECE_BYTES, { maxByteLength: BALLAST_PIECE_BYTES }));
+  }
 
   /**
    * Measures the resident memory without mapped files. The kernel evicts those, and the page cache, before it

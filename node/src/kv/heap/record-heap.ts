@@ -40,9 +40,12 @@ const DUE_MASK = (1 << TYPE_SHIFT) - 1;
 const HEADER_UNITS = 8;
 const HEADER_BYTES = HEADER_UNITS * UNIT;
 
-/** In a small store a slab is an eighth of all there is, within these bounds. */
+/**
+ * In a small store a slab is an eighth of all there is, within these bounds. The upper one is 1.5 MiB, from
+ * which the C library maps allocations directly (see `bin/replica-runtime.mjs`).
+ */
 const SLAB_UNITS_MIN = 1024;
-const SLAB_UNITS_MAX = 131_072;
+const SLAB_UNITS_MAX = 196_608;
 const SLAB_SHARE = 8;
 /**
  * The data size does not count the unused end of the newest slab. A slab is therefore only 1/64 of the heap,
@@ -62,14 +65,14 @@ const LARGE_SLAB_UNITS = 33 * 131_072;
 /** A record larger than 1/16 of a slab gets its own slab, so little is wasted at the end of shared slabs. */
 const OWN_SLAB_SHARE = 16;
 /** A record larger than 64 KiB always gets its own slab, because moving it would be slow. */
-const OWN_SLAB_UNITS = SLAB_UNITS_MAX / OWN_SLAB_SHARE;
+const OWN_SLAB_UNITS = 8192;
 /**
  * While long strings are overwritten, empty slabs are kept for reuse up to 1/16 of the heap and 4 MiB. A new
  * slab costs a page fault for each 4 KiB and brings the next full garbage collection closer, which takes more
  * time than filling it. A large heap always keeps one large slab.
  */
 const SPARE_SHARE = 16;
-const SPARE_UNITS_MAX = 4 * SLAB_UNITS_MAX;
+const SPARE_UNITS_MAX = 4 * 131_072;
 
 /** Compaction starts when gaps exceed 1/12 of the heap. */
 const GAPS_SHARE = 12;

@@ -1,0 +1,82 @@
+/**
+ * Lets more garbage gather between two full collections while large values pass through the replica. V8
+ * begins one whenever the memory outside of its heap has grown by 64 MiB. That is every 25 writes of 1 MiB,
+ * and takes a third of their processor time. Its only setting for this would allow garbage in proportion to
+ * the data.
+ *
+ * So the allowance is allocated in advance, as a ballast that is never written and takes no resident memory.
+ * The ballast is given back as garbage takes its place, and V8 sees no growth until it is used up:
+ *
+ *     refill ──► V8 collects ──► garbage replaces the ballast ──► it grows by 32 MiB more ──► refill
+ *
+ * Refilling is what begins the collection, in V8's usual small steps.
+ */
+
+const MIB = 1024 * 1024;
+export const BALLAST_PIECE_BYTES = 16 * MIB;
+/** The growth beyond the ballast that ends a cycle. It is well below V8's own limit. */
+const TRIGGER_BYTES = 32 * MIB;
+/** Garbage that grows more slowly, by 32 MiB per second, causes too few collections to be worth memory. */
+const FAST_BYTES_PER_MS = TRIGGER_BYTES / 1000;
+
+/** The memory outside of the JavaScript heap, as V8 accounts for it. */
+export interface ExternalMemory {
+  /** Includes garbage and the ballast. */
+  externalBytes(): number;
+  /** The number of full collections that have ended. */
+  readonly collections: number;
+  /** Allocates or frees pieces of `BALLAST_PIECE_BYTES` until there are this many. */
+  setBallast(pieces: number): void;
+}
+
+export class GarbageAllowance {
+  readonly #memory: ExternalMemory;
+  readonly #piecesMax: number;
+  #pieces = 0;
+  /** A cycle lasts from one collection to the next. These are the values at its beginning. */
+  #collections = -1;
+  #startMs = 0;
+  #startPieces = 0;
+  /** The lowest memory of this cycle, without the ballast. Anything above it may be garbage. */
+  #lowestBytes = Infinity;
+  #isCollectionAwaited = false;
+
+  constructor(allowedBytes: number, memory: ExternalMemory) {
+    this.#memory = memory;
+    this.#piecesMax = Math.floor(allowedBytes / BALLAST_PIECE_BYTES);
+  }
+
+  /** Call this every few milliseconds. */
+  review(nowMs: number): void {
+    if (this.#piecesMax === 0) return;
+    if (this.#memory.collections !== this.#collections) this.#beginCycle(nowMs);
+    const bytes = this.#memory.externalBytes() - this.#pieces * BALLAST_PIECE_BYTES;
+    this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
+    const grownBytes = bytes - this.#lowestBytes;
+    const triggerBytes = this.#startPieces * BALLAST_PIECE_BYTES + TRIGGER_BYTES;
+    if (nowMs - this.#startMs > Math.max(grownBytes, TRIGGER_BYTES) / FAST_BYTES_PER_MS) {
+      this.#setBallast(0);
+      this.#beginCycle(nowMs);
+    } else if (this.#isCollectionAwaited || grownBytes >= triggerBytes) {
+      this.#isCollectionAwaited = true;
+      this.#setBallast(this.#piecesMax);
+    } else {
+      const left = Math.max(0, this.#startPieces - Math.floor(grownBytes / BALLAST_PIECE_BYTES));
+      this.#setBallast(Math.min(this.#pieces, left));
+    }
+  }
+
+  #beginCycle(nowMs: number): void {
+    this.#collections = this.#memory.collections;
+    this.#startMs = nowMs;
+    this.#startPieces = this.#pieces;
+    this.#lowestBytes = Infinity;
+    this.#isCollectionAwaited = false;
+  }
+
+  #setBallast(pieces: number): void {
+    if (pieces === this.#pieces) return;
+    this.#pieces = pieces;
+    this.#memory.setBallast(pieces);
+  }
+}
