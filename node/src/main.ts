@@ -66,7 +66,7 @@ import { copyOnWriteFileSystem, copyOnWriteWarning } from './storage/files/file-
 import { lockDirectory } from './storage/files/lock.ts';
 import type { WriteAheadLog } from './storage/write-ahead-log.ts';
 import { LogPrinter } from './storage/log-printer.ts';
-import { requireKnownVersion } from './process/stored-version.ts';
+import { requireKnownVersionAtStart } from './process/stored-version.ts';
 import { PORT_NAMES } from './tls/plaintext-connections.ts';
 import { missingPackagesText } from './trace/missing-packages.ts';
 import type { TracingParts } from './trace/open-tracing.ts';
@@ -303,7 +303,7 @@ function start(): void {
   try {
     mkdirSync(options.directory, { recursive: true, mode: DIRECTORY_MODE });
     lockDirectory(options.directory);
-    requireKnownVersion(options.directory);
+    requireKnownVersionAtStart(options.directory);
     copyCheck = new CopyCheck({ ...options, notice });
   } catch (error) {
     refuseDirectory(error as Error);

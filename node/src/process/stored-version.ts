@@ -1,15 +1,16 @@
 /**
  * Checks that this release can read a data directory, without writing to it. A start cannot do that by
- * itself: it removes leftover files, repairs the end of the log and counts the start before it has read
- * everything.
+ * itself: it removes leftover files before it reads the log, and it repairs the end of the log and counts the
+ * start before it reads the snapshot.
  */
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import path from 'node:path';
 import { Corruption } from '../errors.ts';
-import { snapshotName, snapshotSlot } from '../snapshot/file-name.ts';
+import { isWrittenName, receivedSlot, snapshotName, snapshotSlot } from '../snapshot/file-name.ts';
 import { SnapshotVerifier } from '../snapshot/format/snapshot.ts';
-import { segmentName, segmentNumber } from '../storage/segments/segment.ts';
+import { isUnfinishedSegment, segmentName, segmentNumber } from '../storage/segments/segment.ts';
 import { scanSegment } from '../storage/segments/segment-scan.ts';
+import { TRAIL_NAME } from './apply-trail.ts';
 
 /** The header of a snapshot usually takes less than a kilobyte. */
 const HEADER_READ_BYTES = 16 * 1024;
@@ -20,8 +21,37 @@ const HEADER_READ_BYTES = 16 * 1024;
  */
 export function requireKnownVersion(directory: string): void {
   const names = readdirSync(directory);
+  checkSnapshot(directory, names);
+  checkLog(directory, names);
+}
+
+/**
+ * Like `requireKnownVersion`, but avoids reading the log twice. A start that has no leftover files to remove
+ * writes nothing until it has read the whole log, and so throws `NewerData` in time.
+ */
+export function requireKnownVersionAtStart(directory: string): void {
+  const names = readdirSync(directory);
+  checkSnapshot(directory, names);
+  if (hasLeftovers(names)) checkLog(directory, names);
+}
+
+function hasLeftovers(names: readonly string[]): boolean {
+  if (names.filter((name) => snapshotSlot(name) !== undefined).length > 1) return true;
+  return names.some(
+    (name) =>
+      name === TRAIL_NAME ||
+      isWrittenName(name) ||
+      isUnfinishedSegment(name) ||
+      receivedSlot(name) !== undefined,
+  );
+}
+
+function checkSnapshot(directory: string, names: readonly string[]): void {
   const slot = Math.max(0, ...names.map((name) => snapshotSlot(name) ?? 0));
   if (slot > 0) readIntactPart(path.join(directory, snapshotName(slot)), readSnapshotHeader);
+}
+
+function checkLog(directory: string, names: readonly string[]): void {
   let image = Buffer.alloc(0);
   for (const number of names.flatMap((name) => segmentNumber(name) ?? []).toSorted((a, b) => a - b)) {
     readIntactPart(path.join(directory, segmentName(number)), (descriptor) => {
