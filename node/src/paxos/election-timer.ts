@@ -44,8 +44,8 @@ export class ElectionTimer {
   }
 
   /**
-   * Shortens the timeout after the link to the leader has broken, which strongly suggests that it has failed.
-   * If it has not, the replicas that still hear the leader refuse the pre-vote.
+   * Shortens the timeout when there probably is no leader, as after the link to it has broken. If there is
+   * one, the replicas that still hear it refuse the pre-vote.
    */
   shorten(nowMs: number): void {
     this.#atMs = nowMs + this.#timing.heartbeatMs * (0.2 + this.#random());

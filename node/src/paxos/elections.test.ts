@@ -21,6 +21,31 @@ test('a ballot is above everything that was promised before a restart', () => {
   assert.deepEqual(prepare(replica, [B]), ballot(8, A));
 });
 
+test('a restarted replica campaigns soon when it reaches all voters and none of them leads', () => {
+  const loaded = () =>
+    new CoreUnderTest(A, restored({ promised: ballot(1, C) }), () => 0, false, false, -5_000);
+  const preVotes = (replica: CoreUnderTest) => ofKind(replica.tick(100).messages, 'preVote').length;
+  const replica = loaded();
+  replica.linkUp(B);
+  assert.equal(preVotes(replica), 0);
+  replica.linkUp(C);
+  assert.equal(preVotes(replica), 2);
+
+  const follower = loaded();
+  follower.linkUp(C);
+  follower.hear(C, heartbeat(1, C));
+  follower.linkUp(B);
+  assert.equal(preVotes(follower), 0);
+});
+
+test('a restarted replica does not campaign during a lease that it may have granted', () => {
+  const replica = new CoreUnderTest(A, restored({ promised: ballot(1, C) }), () => 0, false, false, -200);
+  replica.linkUp(B);
+  replica.linkUp(C);
+  assert.deepEqual(ofKind(replica.tick(TIMING.leaseMs - 200).messages, 'preVote'), []);
+  assert.equal(ofKind(replica.tick(100).messages, 'preVote').length, 2);
+});
+
 test('a ballot is above every round that was heard of since', () => {
   const replica = new CoreUnderTest(A, restored({ promised: ballot(1, A) }));
   const preVote = ofKind(replica.tick(700).messages, 'preVote')[0]?.message;

@@ -20,7 +20,8 @@ export class LeaderStickiness {
   }
 
   /**
-   * Called at startup. A replica with a promise on disk may have granted a lease that it no longer remembers.
+   * Called at startup, with a time at which the previous process had ended. A replica with a promise on disk
+   * may have granted a lease until then, which it no longer remembers.
    */
   start(nowMs: number, promised: Ballot): void {
     if (promised.round > 0) this.#lease.waitOnce(nowMs);

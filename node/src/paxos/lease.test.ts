@@ -202,6 +202,14 @@ test('a replica that has just started waits one lease: what it granted it does n
   assert.equal(promises(new CoreUnderTest(B, restored()), prepareOf(HIGHER)), true);
 });
 
+test('the time in which a replica loaded its data counts towards that wait', () => {
+  const replica = new CoreUnderTest(B, restored({ promised: LEADER }), () => 0, false, false, -300);
+  replica.tick(TIMING.leaseMs - 350);
+  assert.equal(promises(replica, prepareOf(HIGHER)), false);
+  replica.tick(50);
+  assert.equal(promises(replica, prepareOf(HIGHER)), true);
+});
+
 test('no lease is granted that is longer than what a start waits for', () => {
   const replica = new CoreUnderTest(B, restored({ promised: LEADER }));
   const answer = ofKind(replica.hear(A, heartbeat(LEADER, TIMING.leaseMs + 1)).messages, 'heartbeatReply');

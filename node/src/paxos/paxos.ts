@@ -35,6 +35,11 @@ export interface PaxosOptions extends LeaderOptions {
   readonly windowBytes?: number | undefined;
   /** The directory is a copy: see `Quarantine`. */
   readonly isCopy?: boolean;
+  /**
+   * A time at which the previous process of this replica had certainly ended, and after which it therefore
+   * granted no lease. The default is the time of the first event.
+   */
+  readonly startedAtMs?: number;
 }
 
 /** The role of a replica that follows a leader, or waits for one until its election timeout. */
@@ -68,6 +73,8 @@ export class Paxos {
   #nowMs = 0;
   #clockMs = 0;
   #started = false;
+  /** True after a restart, until this replica has heard of a leader or has made a promise. */
+  #seeksLeader: boolean;
   readonly #linked = new Set<ReplicaId>();
   /**
    * The highest round seen from any replica. The next ballot of this replica is above it, so that no ballot
@@ -88,6 +95,7 @@ export class Paxos {
       this.#quarantine?.isSoleVoter === true ? this.#linked : [],
     );
     this.#roundSeen = this.#acceptor.promised.round;
+    this.#seeksLeader = this.#acceptor.promised.round > 0 && options.isCopy !== true;
     if (options.isCopy === true)
       this.#quarantine = new Quarantine(options.self, this.#acceptor, options.timing);
   }
@@ -275,7 +283,7 @@ export class Paxos {
     this.#started = true;
     if (this.#acceptor.confirmPromise(out)) this.#awaitPromise(out);
     if (this.#resumesAlone) return this.#election.expire(this.#nowMs);
-    this.#leaderStickiness.start(this.#nowMs, this.#acceptor.promised);
+    this.#leaderStickiness.start(this.#options.startedAtMs ?? this.#nowMs, this.#acceptor.promised);
     this.#delayElection();
   }
 
@@ -580,6 +588,14 @@ export class Paxos {
   #onLinkUp(peer: ReplicaId, out: StepBuilder): void {
     this.#linked.add(peer);
     if (this.#role.kind === 'leading') this.#role.onLinkUp(peer, this.#nowMs, out);
+    // A leader greets a new link at once. So if no voter does, as after a restart of all replicas, there is
+    // no leader, and waiting for a whole timeout gains nothing.
+    else if (this.#seeksLeader && this.#reachesAllVoters) this.#election.shorten(this.#nowMs);
+  }
+
+  get #reachesAllVoters(): boolean {
+    const { configurations, chosen } = this.#acceptor;
+    return configurations.otherVotersFrom(chosen + 1, this.#self).every((id) => this.#linked.has(id));
   }
 
   #onLinkDown(peer: ReplicaId): void {
@@ -593,6 +609,7 @@ export class Paxos {
 
   /** Raises the promise, and sends itself a message that arrives once the promise is on disk. */
   #promise(ballot: Ballot, out: StepBuilder): void {
+    this.#seeksLeader = false;
     this.#acceptor.promise(ballot, out);
     this.#leaderStickiness.end();
     this.#awaitPromise(out);
@@ -609,6 +626,7 @@ export class Paxos {
       this.#delayElection();
     }
     if (this.leader !== leader) this.#remoteReads.abandon(out);
+    if (leader !== undefined) this.#seeksLeader = false;
     this.#role = { kind: 'following', leader };
   }
 

@@ -122,7 +122,8 @@ function buildBase(options: ReplicaOptions): Base {
   const { log, applier, pendingWrites } = options;
   const windowBytes = memory.logCacheBytes;
   const isCopy = options.copied !== undefined;
-  const core = new Paxos({ self, timing, lease, random, windowBytes, isCopy }, options.restored);
+  const { startedAtMs, restored } = options;
+  const core = new Paxos({ self, timing, lease, random, windowBytes, isCopy, startedAtMs }, restored);
   const outbox = new Outbox(options.links, observe);
   const connected = new Set<ReplicaId>();
   return {

@@ -30,6 +30,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly cluster: string | undefined;
   /** Set if the data directory is a copy. The replica then starts in quarantine. */
   readonly copied?: CopiedDirectory | undefined;
+  /** See `PaxosOptions.startedAtMs`. */
+  readonly startedAtMs: number;
   readonly log: WriteAheadLog;
   readonly snapshots: Snapshots;
   /** The size of the entries that were replayed after the newest snapshot. */

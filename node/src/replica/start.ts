@@ -29,6 +29,7 @@ export type StartOptions = Omit<
   | 'self'
   | 'cluster'
   | 'start'
+  | 'startedAtMs'
   | 'log'
   | 'snapshots'
   | 'replayedBytes'
@@ -66,7 +67,9 @@ export interface Started {
   readonly failure: ApplyFailure | undefined;
 }
 
+/** No other process may use the files any more: the wait for forgotten leases counts from this call. */
 export function startReplica(options: StartOptions, done: Done<Started>): void {
+  const startedAtMs = options.clock.nowMs();
   Snapshots.open(options.files, (snapshotError, snapshots) => {
     if (snapshotError !== undefined) return fail(done, snapshotError);
     const coveredThrough = snapshots.newest?.slot ?? 0;
@@ -97,6 +100,7 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
               largeScripts,
               pendingWrites,
               replayedBytes: replay.bytes,
+              startedAtMs,
             };
             done(undefined, begin(options, identity, configurations, parts));
           });
@@ -113,7 +117,7 @@ function begin(
   configurations: ConfigurationHistory,
   parts: Pick<
     ReplicaOptions,
-    'log' | 'snapshots' | 'applier' | 'largeScripts' | 'pendingWrites' | 'replayedBytes'
+    'log' | 'snapshots' | 'applier' | 'largeScripts' | 'pendingWrites' | 'replayedBytes' | 'startedAtMs'
   >,
 ): Started {
   const { applier, log } = parts;

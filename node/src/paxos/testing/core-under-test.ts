@@ -24,9 +24,10 @@ export class CoreUnderTest {
     random: () => number = () => 0,
     lease = false,
     isCopy = false,
+    startedAtMs = 0,
   ) {
     this.self = self;
-    this.core = new Paxos({ self, timing: TIMING, random, lease, isCopy }, memory);
+    this.core = new Paxos({ self, timing: TIMING, random, lease, isCopy, startedAtMs }, memory);
     this.step({ kind: 'tick', nowMs: 0, clockMs: 0 });
   }
 
