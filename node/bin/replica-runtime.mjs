@@ -31,7 +31,7 @@ export function applyRuntimeSettings() {
  */
 function allocatorSettings(limitBytes) {
   if (limitBytes >= 4096 * MIB)
-    return { MALLOC_MMAP_THRESHOLD_: String(MIB), MALLOC_TRIM_THRESHOLD_: String(32 * MIB) };
+    return { MALLOC_MMAP_THRESHOLD_: String(1.5 * MIB), MALLOC_TRIM_THRESHOLD_: String(32 * MIB) };
   return {
     MALLOC_MMAP_THRESHOLD_: String(limitBytes >= 1024 * MIB ? 256 * 1024 : 32 * 1024),
     MALLOC_TRIM_THRESHOLD_: String(4 * MIB),
