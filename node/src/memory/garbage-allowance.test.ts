@@ -50,18 +50,27 @@ test('fast garbage is collected less than a third as often, and stays within the
   assert.ok(allowed.garbageMax <= 192 + 64, String(allowed.garbageMax));
 });
 
+test('short bursts with short pauses share the allowance', () => {
+  const runtime = new Runtime(192);
+  for (let burst = 0; burst < 20; burst += 1) {
+    runtime.run(0.5, 200);
+    runtime.run(5, 0);
+  }
+  assert.ok(runtime.collections <= 10, String(runtime.collections));
+});
+
 test('slow garbage gets no allowance', () => {
   const runtime = new Runtime(192);
-  runtime.run(600, 20);
+  runtime.run(600, 50);
   assert.ok(runtime.garbageMax < 65, String(runtime.garbageMax));
 });
 
-test('bursts of any length do not add up, and the ballast is given back after each', () => {
+test('bursts of any length do not add up, and the ballast is given back half a minute after each', () => {
   for (let seconds = 0.1; seconds < 3; seconds += 0.1) {
     const runtime = new Runtime(192);
     for (let burst = 0; burst < 10; burst += 1) {
       runtime.run(seconds, 200);
-      runtime.run(8, 0);
+      runtime.run(31, 0);
       assert.equal(runtime.ballast, 0);
     }
     assert.ok(runtime.garbageMax <= 192 + 64 + 2, `${runtime.garbageMax} with bursts of ${seconds} s`);

@@ -16,8 +16,10 @@ const MIB = 1024 * 1024;
 export const BALLAST_PIECE_BYTES = 16 * MIB;
 /** The growth beyond the ballast that ends a cycle. It is well below V8's own limit. */
 const TRIGGER_BYTES = 32 * MIB;
-/** Garbage that grows more slowly, by 32 MiB per second, causes too few collections to be worth memory. */
-const FAST_BYTES_PER_MS = TRIGGER_BYTES / 1000;
+/** Memory that takes longer to grow by that much causes too few collections to be worth an allowance. */
+const FAST_GROWTH_MS = 500;
+/** The allowance outlasts fast growth by this time, because each new start costs a collection. */
+const LINGER_MS = 30_000;
 
 /** The memory outside of the JavaScript heap, as V8 accounts for it. */
 export interface ExternalMemory {
@@ -33,9 +35,12 @@ export class GarbageAllowance {
   readonly #memory: ExternalMemory;
   readonly #piecesMax: number;
   #pieces = 0;
+  /** The memory and the time from which the rate of growth is measured. */
+  #markBytes = Infinity;
+  #markMs = 0;
+  #wantedUntilMs = -Infinity;
   /** A cycle lasts from one collection to the next. These are the values at its beginning. */
   #collections = -1;
-  #startMs = 0;
   #startPieces = 0;
   /** The lowest memory of this cycle, without the ballast. Anything above it may be garbage. */
   #lowestBytes = Infinity;
@@ -46,29 +51,38 @@ export class GarbageAllowance {
     this.#piecesMax = Math.floor(allowedBytes / BALLAST_PIECE_BYTES);
   }
 
-  /** Call this every few milliseconds. */
-  review(nowMs: number): void {
-    if (this.#piecesMax === 0) return;
-    if (this.#memory.collections !== this.#collections) this.#beginCycle(nowMs);
-    const bytes = this.#memory.externalBytes() - this.#pieces * BALLAST_PIECE_BYTES;
-    this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
-    const grownBytes = bytes - this.#lowestBytes;
-    const triggerBytes = this.#startPieces * BALLAST_PIECE_BYTES + TRIGGER_BYTES;
-    if (nowMs - this.#startMs > Math.max(grownBytes, TRIGGER_BYTES) / FAST_BYTES_PER_MS) {
-      this.#setBallast(0);
-      this.#beginCycle(nowMs);
-    } else if (this.#isCollectionAwaited || grownBytes >= triggerBytes) {
-      this.#isCollectionAwaited = true;
-      this.#setBallast(this.#piecesMax);
-    } else {
-      const left = Math.max(0, this.#startPieces - Math.floor(grownBytes / BALLAST_PIECE_BYTES));
-      this.#setBallast(Math.min(this.#pieces, left));
-    }
+  get isInUse(): boolean {
+    return this.#pieces > 0;
   }
 
-  #beginCycle(nowMs: number): void {
+  /** Call this many times a second, and every few milliseconds while the allowance is in use. */
+  review(nowMs: number): void {
+    if (this.#piecesMax === 0) return;
+    if (this.#memory.collections !== this.#collections) this.#beginCycle();
+    const bytes = this.#memory.externalBytes() - this.#pieces * BALLAST_PIECE_BYTES;
+    this.#measureRate(bytes, nowMs);
+    this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
+    const grownBytes = bytes - this.#lowestBytes;
+    if (nowMs > this.#wantedUntilMs) {
+      this.#startPieces = 0;
+      this.#setBallast(0);
+      return;
+    }
+    this.#isCollectionAwaited ||= grownBytes >= this.#startPieces * BALLAST_PIECE_BYTES + TRIGGER_BYTES;
+    const left = Math.max(0, this.#startPieces - Math.floor(grownBytes / BALLAST_PIECE_BYTES));
+    this.#setBallast(this.#isCollectionAwaited ? this.#piecesMax : Math.min(this.#pieces, left));
+  }
+
+  #measureRate(bytes: number, nowMs: number): void {
+    const isRecent = nowMs - this.#markMs <= FAST_GROWTH_MS;
+    if (isRecent && bytes >= this.#markBytes + TRIGGER_BYTES) this.#wantedUntilMs = nowMs + LINGER_MS;
+    else if (isRecent && bytes > this.#markBytes) return;
+    this.#markBytes = bytes;
+    this.#markMs = nowMs;
+  }
+
+  #beginCycle(): void {
     this.#collections = this.#memory.collections;
-    this.#startMs = nowMs;
     this.#startPieces = this.#pieces;
     this.#lowestBytes = Infinity;
     this.#isCollectionAwaited = false;

@@ -99,6 +99,7 @@ export class MemoryGuard implements MemoryPressure {
   }
 
   #intervalMs(bytes: number): number {
+    if (this.#garbage.isInUse) return MEASUREMENT_INTERVAL_MS;
     const roomBytes = Math.min(this.#highBytes, this.#collectedAboveBytes) - bytes;
     const safeMs = Math.min(roomBytes / GROWTH_BYTES_PER_MS, MEASUREMENT_INTERVAL_MS_MAX);
     return Math.max(safeMs, MEASUREMENT_INTERVAL_MS);
