@@ -3,10 +3,13 @@
 const FINAL_BINARY = 0x82;
 const MASKED = 0x80;
 const SHORT_LENGTH_FOLLOWS = 126;
-const SHORT_LENGTH_MAX = 0xffff;
 const LONG_LENGTH_FOLLOWS = 127;
+/** A short length has 16 bits. */
+const SHORT_LENGTH_MAX = 0xffff;
+/** The mask follows the length. Only the frames of a client have one. */
 const MASK_BYTES = 4;
 
+/** Two fixed bytes, a length of 64 bits, and the mask. */
 export const HEADER_BYTES_MAX = 10 + MASK_BYTES;
 
 /** Returns the offset after the header. The mask is zero: see `zeroMask`. */

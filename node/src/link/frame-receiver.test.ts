@@ -89,11 +89,11 @@ for (const isClient of [true, false]) {
     const { nearSocket, far, farSocket, frames } = await openPair(t, isClient);
     const [masked, mask] = isClient ? [0, []] : [0x80, [0, 0, 0, 0]];
     const payloads = [randomBytes(3), randomBytes(126), randomBytes(1)] as const;
-    const bytes = Buffer.from([
-      ...[0x82, masked | 3, ...mask, ...payloads[0]],
-      ...[0x89, masked | 1, ...mask, 7],
-      ...[0x82, masked | 126, 0, 126, ...mask, ...payloads[1]],
-      ...[0x82, masked | 1, ...mask, ...payloads[2]],
+    const bytes = Buffer.concat([
+      Buffer.of(0x82, masked | 3, ...mask, ...payloads[0]),
+      Buffer.of(0x89, masked | 1, ...mask, 7),
+      Buffer.of(0x82, masked | 126, 0, 126, ...mask, ...payloads[1]),
+      Buffer.of(0x82, masked | 1, ...mask, ...payloads[2]),
     ]);
     for (let cut = 1; cut < bytes.length; cut += 1) {
       const readBytes = nearSocket.bytesRead + cut;

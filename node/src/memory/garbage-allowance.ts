@@ -13,6 +13,7 @@
  */
 
 const MIB = 1024 * 1024;
+/** The ballast is given back in steps of this size, a quarter of the growth that V8 allows. */
 export const BALLAST_PIECE_BYTES = 16 * MIB;
 /** The growth beyond the ballast that ends a cycle. It is well below V8's own limit. */
 const TRIGGER_BYTES = 32 * MIB;

@@ -1,5 +1,6 @@
 /** Helpers for the zeros that fill the unwritten parts of a log file. */
 
+/** This is enough for an efficient write, and takes little memory. */
 const ZEROS_BYTES = 1024 * 1024;
 
 /**
