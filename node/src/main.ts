@@ -92,6 +92,8 @@ const EXIT_RETIRED = { removed: 4, forgot: 5, superseded: 5, outdated: 6 } as co
 setFlagsFromString('--heap-growing-percent=300');
 // V8's own cache would keep the code of scripts that our bounded cache has dropped.
 setFlagsFromString('--no-compilation-cache');
+// Most code runs once per round of consensus. With V8's default of 3,000 it stays slow for many seconds.
+setFlagsFromString('--invocation-count-for-turbofan=1000');
 
 const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));
 const logger = processLogger(options.log);
