@@ -70,7 +70,7 @@ export class CollectionRecord {
   /** Deletes the key. Call it last, when no element is left and all sequences are abandoned. */
   remove(): void {
     if (this.#record !== undefined)
-      return this.keyspace.collections.removeEmptied(this.#record, -this.#memoryBefore);
+      return this.keyspace.collections.removeEmptied(this.#record, this.#memoryBefore);
     const replaced = this.keyspace.find(this.key);
     if (replaced !== undefined) this.keyspace.remove(replaced);
   }

@@ -73,10 +73,11 @@ export class StoredCollections implements CollectionStorage {
     this.#writer.put(key, type, value, expiresAtMs);
   }
 
-  removeEmptied(record: KeyRecord, grownBytes: number): void {
+  removeEmptied(record: KeyRecord, freedBytes: number): void {
     this.#work.charge(1);
-    this.#storage.records.addElementBytes(grownBytes);
-    this.#storage.journal?.countFreed(-grownBytes);
+    // Minus zero is no integer for V8, which would discard all optimized code that uses the totals.
+    if (freedBytes !== 0) this.#storage.records.addElementBytes(-freedBytes);
+    this.#storage.journal?.countFreed(freedBytes);
     this.#writer.remove(record, 'detached');
   }
 }

@@ -162,7 +162,7 @@ export interface CollectionStorage {
   /** Creates a collection, or overwrites a key of any type and its deadline. */
   replace(key: string, type: ValueType, value: string, expiresAtMs?: number): void;
   /** Deletes a collection whose last element is gone, and whose sequences are already released. */
-  removeEmptied(record: KeyRecord, grownBytes: number): void;
+  removeEmptied(record: KeyRecord, freedBytes: number): void;
 }
 
 /** What a command sends to other clients. It is delivered only if the command is not rolled back. */

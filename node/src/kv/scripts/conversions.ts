@@ -84,7 +84,12 @@ function luaOfResp3(reply: DependsOnProtocol): LuaValue {
 }
 
 function listOf(elements: readonly Reply[], protocol: ScriptProtocol): LuaTable {
-  return new LuaTable(elements.map((element) => luaOfReply(element, protocol)));
+  // `map` changes the kind of its result once it is optimized, which deoptimizes all code that reads tables.
+  // oxlint-disable-next-line unicorn/no-new-array -- `Array.from` is slow, and `push` reserves spare places
+  const values = new Array<LuaValue>(elements.length);
+  for (let index = 0; index < values.length; index += 1)
+    values[index] = luaOfReply(elements[index] as Reply, protocol);
+  return new LuaTable(values);
 }
 
 /** Runs no metamethods. */

@@ -6,8 +6,11 @@ import { noteProgress } from '../../liveness/progress-counter.ts';
  */
 export class WorkMeter {
   #counted = 0;
-  /** The work before the last `restartCount`, and the work that only this replica has done. */
-  #uncounted = 0;
+  /**
+   * The work before the last `restartCount`, and the work that only this replica has done. V8 stores minus
+   * zero as a fraction. With 0, the first fraction would discard the optimized code of all commands.
+   */
+  #uncounted = -0;
 
   /** All work so far. It differs between replicas. */
   get total(): number {

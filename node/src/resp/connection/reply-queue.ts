@@ -141,7 +141,7 @@ export class ReplyQueue {
   /** A short reply usually fits into the kernel's buffer, and so needs no memory. */
   #bytesToReserve(name: string, args: readonly string[]): number {
     if (this.#recentBytes < 0) return this.#account?.longReplies.expectedBytes(name, args) ?? 0;
-    return this.#recentBytes > WHOLE_REPLY_BYTES_MAX ? Math.ceil(this.#recentBytes) : 0;
+    return this.#recentBytes > WHOLE_REPLY_BYTES_MAX ? this.#recentBytes : 0;
   }
 
   /** Releases the memory that is reserved for a reply. A request that blocks must not keep it. */
@@ -265,7 +265,7 @@ export class ReplyQueue {
     if (reply.route !== 'server') this.#count(reply, -1);
     if (reply.mayBeLong) {
       this.#long -= 1;
-      this.#longBytes = Math.max(reply.valueBytes, this.#longBytes / 2);
+      this.#longBytes = Math.max(reply.valueBytes, Math.floor(this.#longBytes / 2));
       this.#learn(reply);
       this.endReservation(reply);
       if (reply === this.#delayedRead) this.#delayedRead = undefined;
@@ -278,7 +278,7 @@ export class ReplyQueue {
     const isLong = valueBytes > WHOLE_REPLY_BYTES_MAX;
     if (!this.isClosed && (isLong || this.#recentBytes < 0))
       this.#account?.longReplies.learn(name, args, isLong ? valueBytes : 0);
-    this.#recentBytes = Math.max(valueBytes, this.#recentBytes / 2);
+    this.#recentBytes = Math.max(valueBytes, Math.floor(this.#recentBytes / 2));
   }
 
   /** The replica may produce many replies in one turn, so their memory cannot wait for its end. */

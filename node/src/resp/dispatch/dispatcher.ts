@@ -70,7 +70,7 @@ export class Dispatcher implements ReplySink, Caller {
   /** Set while the client is blocked on a key. See `ReplySink.beginWait`. */
   #wait: { token: number; leave: () => void; isTaking: (() => boolean) | undefined } | undefined;
   /** When the client was last unblocked. Time spent blocked does not count towards a command's duration. */
-  #waitEndedMs = 0;
+  #waitEndedMs = Number.NEGATIVE_INFINITY;
   #hasLeft = false;
   /** Set while the present request, a message, waits for the subscription of another client. */
   #awaitsSubscription = false;
