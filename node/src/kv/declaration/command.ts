@@ -66,6 +66,8 @@ export interface Command extends Subcommand {
   readonly execute: (scope: never, args: readonly string[], context: Context) => Reply | LongWork;
   /** Whether it has the flag `denyoom`. */
   readonly grows: boolean;
+  /** Whether it has the flag `may_replicate`. */
+  readonly mayReplicate: boolean;
   readonly growsWith: ((args: readonly string[]) => boolean) | undefined;
   readonly onlyMoves: boolean;
   readonly targetDatabase: ((args: readonly string[]) => number | undefined) | undefined;

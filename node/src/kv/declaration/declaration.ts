@@ -177,6 +177,7 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     scope,
     execute: declaration.run,
     grows: flags.includes('denyoom'),
+    mayReplicate: flags.includes('may_replicate'),
     growsWith: declaration.growsWith,
     targetDatabase: declaration.targetDatabase,
     onlyMoves: declaration.onlyMoves === true,

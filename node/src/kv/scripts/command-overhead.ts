@@ -8,7 +8,6 @@ import type { Command } from '../declaration/command.ts';
 const MESSAGE_BYTES = 192;
 
 export function commandOverheadBytes(command: Command, args: readonly string[]): number {
-  if (command.access === 'read' || !command.flags.includes('may_replicate'))
-    return command.scriptOverheadBytes;
+  if (command.access === 'read' || !command.mayReplicate) return command.scriptOverheadBytes;
   return args.reduce((sum, arg) => sum + arg.length, MESSAGE_BYTES);
 }

@@ -50,13 +50,6 @@ interface Callable {
   readonly answer: StandIn['answer'];
 }
 
-interface Request {
-  /** Undefined if no command has the name. */
-  readonly callable: Callable | undefined;
-  readonly args: readonly string[];
-  readonly bytes: number;
-}
-
 /** Ends a script whose command has exceeded a limit. It is not a `LuaError`, so `pcall` does not catch it. */
 export class LimitReached extends Error {
   readonly reply: ErrorReply;
@@ -102,8 +95,8 @@ export class ScriptClient {
     this.#paidChangesBytes = store.units.changesBytes;
   }
 
-  /** `words` are the name of a command and its arguments. */
-  call(words: readonly LuaValue[]): Reply {
+  /** `words` are the name of a command and its arguments. The array is reused for the arguments. */
+  call(words: LuaValue[]): Reply {
     this.#lacksSpace = false;
     const reply = this.#answer(words);
     if (!(reply instanceof ErrorReply)) return reply;
@@ -114,56 +107,53 @@ export class ScriptClient {
     return reply;
   }
 
-  #answer(words: readonly LuaValue[]): Reply {
-    const request = this.#parse(words);
-    if (request instanceof ErrorReply) return request;
-    const { callable, args, bytes } = request;
+  #answer(words: LuaValue[]): Reply {
+    const bytes = this.#convertToText(words);
+    if (typeof bytes !== 'number') return bytes;
+    const name = words.shift() as string;
+    const args = words as string[];
+    const callable = this.#find(name, args);
     if (callable === undefined) return UNKNOWN;
     const { command, answer } = callable;
-    // Only a string can be the name of a command.
-    this.#context.spelling = detached(words[0] as string);
+    this.#context.spelling = name;
     return (
       this.#refuse(callable, args) ??
       refuseSize(command, args, bytes, this.store.state.agreedVersion) ??
-      (answer === undefined
-        ? this.#execute(command, args)
-        : answer(args, (code, given) => this.#execute(this.store.commands.byCode(code), given)))
+      (answer === undefined ? this.#execute(command, args) : this.#standIn(answer, args))
     );
   }
 
-  mayCall(words: readonly LuaValue[]): boolean | ErrorReply {
-    const request = this.#parse(words);
-    if (request instanceof ErrorReply) return request;
-    if (request.callable === undefined) return UNKNOWN_TO_CHECK;
+  #standIn(answer: NonNullable<Callable['answer']>, args: readonly string[]): Reply {
+    return answer(args, (code, given) => this.#execute(this.store.commands.byCode(code), given));
+  }
+
+  mayCall(words: LuaValue[]): boolean | ErrorReply {
+    const bytes = this.#convertToText(words);
+    if (typeof bytes !== 'number') return bytes;
+    const [name, ...args] = words as [string, ...string[]];
+    const callable = this.#find(name, args);
+    if (callable === undefined) return UNKNOWN_TO_CHECK;
     spendSteps(STEPS_PER_WORK);
-    return (
-      this.#context.permissions?.mayCall(
-        request.callable.command,
-        request.args,
-        this.store.keyspace.database,
-      ) ?? true
-    );
+    return this.#context.permissions?.mayCall(callable.command, args, this.store.keyspace.database) ?? true;
   }
 
-  #parse(words: readonly LuaValue[]): Request | ErrorReply {
+  /** Replaces each word with its text, and returns their total length. */
+  #convertToText(words: LuaValue[]): number | ErrorReply {
     if (words.length === 0) return NO_ARGUMENTS;
     spendSteps(ARGUMENT_STEPS * words.length);
-    const name = argumentText(words[0]);
-    if (name === undefined) return NOT_TEXT;
-    const args = words.slice(1) as string[];
-    let bytes = name.length;
-    for (let index = 1; index < words.length; index += 1) {
-      const text = argumentText(words[index]);
-      if (text === undefined) return NOT_TEXT;
-      args[index - 1] = text;
-      bytes += text.length;
+    let bytes = 0;
+    for (let index = 0; index < words.length; index += 1) {
+      let word = words[index];
+      if (typeof word === 'number') words[index] = word = argumentText(word);
+      else if (typeof word !== 'string') return NOT_TEXT;
+      bytes += word.length;
     }
     spendString(bytes);
     // The store keeps arguments until the script ends, and they must not keep a longer string alive.
-    for (let index = 0; index < args.length; index += 1) args[index] = detached(args[index] as string);
+    for (let index = 0; index < words.length; index += 1) words[index] = detached(words[index] as string);
     // A command may parse any argument, or change its case.
     spendSteps(bytes);
-    return { callable: this.#find(name, args), args, bytes };
+    return bytes;
   }
 
   #find(name: string, args: readonly string[]): Callable | undefined {
@@ -188,8 +178,7 @@ export class ScriptClient {
     if (agreedVersion < allowedSince) return NOT_ALLOWED;
     const denied = this.#context.permissions?.refuseCall(command, args, this.store.keyspace.database);
     if (denied !== undefined) return denied;
-    if (this.#isReadOnly && (command.access === 'write' || command.flags.includes('may_replicate')))
-      return READ_ONLY;
+    if (this.#isReadOnly && (command.access === 'write' || command.mayReplicate)) return READ_ONLY;
     const mayGrow =
       (command.grows && command.growsWith?.(args) !== false) ||
       command.onlyMoves ||
@@ -222,9 +211,9 @@ export class ScriptClient {
     if (this.#growthRefusals !== undefined && command.flags.includes('write'))
       this.#growthRefusals = undefined;
     context.random = nextRandom(context.random);
-    const bytes = store.quota.usedBytes;
-    const { undoBytes } = store.units;
     const isOlder = !hasBudgets(store.state);
+    const bytes = isOlder ? store.quota.usedBytes : 0;
+    const undoBytes = isOlder ? store.units.undoBytes : 0;
     if (!isOlder) store.units.noteScriptUse(footprintBytes(), budget.steps);
     const workBefore = store.work.counted;
     const reply = store.executor.executeWithin(command.code, args, context);
@@ -259,9 +248,7 @@ function callableOf(command: Command, answer: Callable['answer']): Callable {
 }
 
 /** A number keeps all its digits, which `tostring` would cut at 14. */
-function argumentText(value: LuaValue): string | undefined {
-  if (typeof value === 'string') return value;
-  if (typeof value !== 'number') return undefined;
+function argumentText(value: number): string {
   if (Number.isSafeInteger(value)) return String(value);
   spendSteps(FRACTION_STEPS);
   return doubleText(value);

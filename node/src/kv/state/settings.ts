@@ -103,8 +103,10 @@ const DATABASE_SETTINGS: Readonly<Record<DatabaseSetting, Setting>> = {
 
 /** Finds a setting of `SETTINGS` or of a single database. */
 export function findSetting(name: string): Setting | undefined {
+  const setting = SETTINGS.get(name);
+  if (setting !== undefined) return setting;
   const own = parseDatabaseSettingName(name);
-  return own === undefined ? SETTINGS.get(name) : DATABASE_SETTINGS[own.setting];
+  return own && DATABASE_SETTINGS[own.setting];
 }
 
 /** The settings of the table, and those that single databases have. */

@@ -26,7 +26,8 @@ const GOLDEN_RATIO = 0.618_033_988_749_895;
 
 /** Derives another number in [0, 1), for a further attempt or for the next command of a script. */
 export function nextRandom(random: number): number {
-  return (random + GOLDEN_RATIO) % 1;
+  const sum = random + GOLDEN_RATIO;
+  return sum - Math.floor(sum);
 }
 
 export interface Choice {
