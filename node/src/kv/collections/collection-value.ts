@@ -33,13 +33,17 @@ export interface ElementPlaces {
   readonly own?: string;
 }
 
+function hasSequences(value: string): boolean {
+  return value[0] === SEQUENCES;
+}
+
 export function packedValue(elements: string, isSorted = false): string {
   return (isSorted ? PACKED_SORTED : PACKED) + elements;
 }
 
 /** The packed elements; undefined when they are in sequences. */
 export function packedElements(value: string): string | undefined {
-  return value.startsWith(SEQUENCES) ? undefined : value.slice(1);
+  return hasSequences(value) ? undefined : value.slice(1);
 }
 
 /**
@@ -47,7 +51,7 @@ export function packedElements(value: string): string | undefined {
  * deadlines.
  */
 export function isSortedValue(value: string): boolean {
-  return value.startsWith(PACKED_SORTED);
+  return value[0] === PACKED_SORTED;
 }
 
 export function placesValue({ bytes, roots, own = '' }: ElementPlaces): string {
@@ -94,7 +98,7 @@ export function withoutPages(value: string): string {
 
 /** Returns the number of sequences, which is 0 for a packed collection. */
 export function sequenceCount(value: string): number {
-  return value.startsWith(SEQUENCES) ? value.charCodeAt(COUNT_AT) : 0;
+  return hasSequences(value) ? value.charCodeAt(COUNT_AT) : 0;
 }
 
 /** Returns the offset of the type's additional data. */
@@ -104,7 +108,7 @@ export function ownPartAt(sequences: number): number {
 
 /** Undefined when the collection is packed. */
 export function elementPlaces(value: string): ElementPlaces | undefined {
-  if (!value.startsWith(SEQUENCES)) return undefined;
+  if (!hasSequences(value)) return undefined;
   const roots = [rootAt(value, ROOTS_AT)];
   const end = ownPartAt(value.charCodeAt(COUNT_AT));
   for (let at = ROOTS_AT + ROOT_BYTES; at < end; at += ROOT_BYTES) roots.push(rootAt(value, at));
@@ -116,7 +120,7 @@ export function elementPlaces(value: string): ElementPlaces | undefined {
  * pages differ between replicas. `element-memory.test.ts` compares the estimate with them.
  */
 export function elementMemory(type: StoredType, value: string): number {
-  if (!value.startsWith(SEQUENCES)) return 0;
+  if (!hasSequences(value)) return 0;
   const bytes = integerAt(value, 1, 6);
   // A string counts its length, however it is stored.
   if (type === 'pieces') return bytes - value.length;

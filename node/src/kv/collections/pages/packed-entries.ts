@@ -2,7 +2,7 @@
  * A few ordered entries, stored as consecutive length-prefixed strings (`entry-text.ts`). The class is used
  * like a sequence, but needs no pages.
  */
-import { endIn, EntryReader, textsIn, withLength } from './entry-text.ts';
+import { endIn, EntryReader, withLength } from './entry-text.ts';
 
 export class PackedEntries {
   #text: string;
@@ -37,8 +37,12 @@ export class PackedEntries {
 
   /** Iterates from a position in the given direction. */
   *from(position: number, direction: 1 | -1 = 1): Generator<string> {
-    const entries = textsIn(this.#text);
-    for (let at = position; at >= 0 && at < entries.length; at += direction) yield entries[at] as string;
+    // Decode lazily, because most callers need only a few entries.
+    const text = this.#text;
+    const starts: number[] = [];
+    for (let at = 0; at < text.length; at = endIn(text, at)) starts.push(at);
+    for (let index = position; index >= 0 && index < starts.length; index += direction)
+      yield new EntryReader(text, starts[index]).next();
   }
 
   insert(position: number, entry: string): void {

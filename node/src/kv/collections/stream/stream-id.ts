@@ -17,6 +17,7 @@ const DIGITS_SAFE = 15;
 const TEXT_LENGTH_MAX = 127;
 
 export const FIRST_ID: StreamId = '\0'.repeat(2 * HALF_BYTES);
+const FIRST_HALF = FIRST_ID.slice(HALF_BYTES);
 export const LAST_ID: StreamId = '\u00ff'.repeat(2 * HALF_BYTES);
 
 export interface ParsedId {
@@ -27,8 +28,17 @@ export interface ParsedId {
 }
 
 /** The first id of a millisecond. */
-export function firstIdOf(ms: number): StreamId {
-  return eightBytes(ms) + FIRST_ID.slice(HALF_BYTES);
+function firstIdOf(ms: number): StreamId {
+  return eightBytes(ms) + FIRST_HALF;
+}
+
+/** Returns the first id of `nowMs` if that is above `lastId`, and otherwise the result of `idAfter`. */
+export function generateId(lastId: StreamId, nowMs: number): StreamId | undefined {
+  // V8 compares numbers much faster than parts of strings.
+  const lastMs = integerAt(lastId, 0);
+  if (nowMs > lastMs) return firstIdOf(nowMs);
+  const number = integerAt(lastId, HALF_BYTES);
+  return typeof number === 'number' ? eightBytes(lastMs) + eightBytes(number + 1) : idAfter(lastId);
 }
 
 /** Returns undefined if the text is not an id. An omitted sequence number is taken from `missing`. */
@@ -45,7 +55,7 @@ export function parseIdOrTime(text: string, missing: StreamId = FIRST_ID): Parse
   if (ms === undefined) return undefined;
   if (dash === -1) return { id: ms + missing.slice(HALF_BYTES), hasNumber: true };
   const numberText = text.slice(dash + 1);
-  if (numberText === '*') return { id: ms + FIRST_ID.slice(HALF_BYTES), hasNumber: false };
+  if (numberText === '*') return { id: ms + FIRST_HALF, hasNumber: false };
   const number = parseHalf(numberText);
   return number === undefined ? undefined : { id: ms + number, hasNumber: true };
 }

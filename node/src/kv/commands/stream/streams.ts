@@ -3,7 +3,7 @@ import type { Integer } from '../../../redis/integer.ts';
 import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
 import {
   FIRST_ID,
-  firstIdOf,
+  generateId,
   idAfter,
   idText,
   isSameTime,
@@ -141,10 +141,9 @@ function add(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): R
   if (requested?.hasNumber === true && requested.id === FIRST_ID) return NOT_ABOVE_ZERO;
   const stream = new Stream(keyspace, key);
   if (!stream.exists && !options.mayCreate) return null;
-  if (stream.lastId === LAST_ID) return NO_ID_LEFT;
-  const id =
-    requested === undefined ? generateId(stream.lastId, nowMs) : completeId(stream.lastId, requested);
-  if (id === undefined || id <= stream.lastId) return NOT_ABOVE_LAST;
+  const { lastId } = stream;
+  const id = requested === undefined ? generateId(lastId, nowMs) : completeId(lastId, requested);
+  if (id === undefined) return lastId === LAST_ID ? NO_ID_LEFT : NOT_ABOVE_LAST;
   const fields = reader.rest();
   const bytesMax = hasLongStrings(keyspace) ? STREAM_ENTRY_BYTES_MAX : STRING_BYTES_MAX;
   if (fieldsBytes(fields) > bytesMax) return TOO_LARGE;
@@ -158,15 +157,9 @@ function add(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): R
   return idText(id);
 }
 
-/** Uses the log's time, or the next sequence number if that time is not later than the last ID. */
-function generateId(lastId: StreamId, nowMs: number): StreamId | undefined {
-  const id = firstIdOf(nowMs);
-  return id > lastId ? id : idAfter(lastId);
-}
-
-/** Chooses the sequence number if the request has `*` in its place. */
+/** Chooses the sequence number if the request has `*` in its place. The result is above `lastId`. */
 function completeId(lastId: StreamId, { id, hasNumber }: ParsedId): StreamId | undefined {
-  if (hasNumber || !isSameTime(id, lastId)) return id;
+  if (hasNumber || !isSameTime(id, lastId)) return id > lastId ? id : undefined;
   const next = idAfter(lastId);
   return next !== undefined && isSameTime(next, id) ? next : undefined;
 }

@@ -137,6 +137,7 @@ function trimOldest(
   { isApproximate, limit }: TrimOptions,
 ): number {
   const excess = excessOf(stream, threshold);
+  if (excess === 0) return 0;
   const count = isApproximate ? roundToBlocks(stream, blockEntries(keyspace), excess, limit) : excess;
   if (count > 0) stream.remove(0, count);
   return count;
@@ -169,7 +170,8 @@ export function blockEntries(keyspace: Keyspace): number {
 
 /** Returns the position of the first entry within its block, assuming that only the oldest were deleted. */
 export function positionInBlock({ added, length }: PlannedEntries, size: number): number {
-  return Number(BigInt(addIntegers(added, -length) ?? 0) % BigInt(size));
+  const removed = addIntegers(added, -length) ?? 0;
+  return typeof removed === 'number' ? removed % size : Number(removed % BigInt(size));
 }
 
 /** Rounds the number of entries to remove down to the end of a block. A `limit` of 0 means no limit. */
