@@ -449,6 +449,15 @@ function makeAdminServer(started: Started): AdminServer {
   });
 }
 
+/** The memory guard joins the ticks, because with one timer an idle process wakes up half as often. */
+function startTicks({ loop }: AssembledReplica): NodeJS.Timeout {
+  clearInterval(guardAtStartup);
+  return setInterval(() => {
+    memoryGuard.review();
+    loop.tick();
+  }, TICK_MS);
+}
+
 function run(started: Started, copyCheck: CopyCheck): void {
   ({ replica, log } = started);
   const running = started.replica;
@@ -467,12 +476,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   const peerLinks = started.failure === undefined && links !== undefined ? [links] : [];
   const adminServer = makeAdminServer(started);
   for (const each of [...clientServers, adminServer]) each.listen(listening);
-  // With one timer for both, an idle process wakes up half as often.
-  clearInterval(guardAtStartup);
-  const heart = setInterval(() => {
-    memoryGuard.review();
-    running.loop.tick();
-  }, TICK_MS);
+  const heart = startTicks(running);
   bootstrap = makeBootstrap(started);
   memberAddresses = links && makeMemberAddresses(started, links);
   const addressReview = setInterval(() => memberAddresses?.review(), REVIEW_INTERVAL_MS);
