@@ -21,12 +21,12 @@ test('a ballot is above everything that was promised before a restart', () => {
   assert.deepEqual(prepare(replica, [B]), ballot(8, A));
 });
 
-test('a restarted replica campaigns soon when it reaches all voters and none of them leads', () => {
+test('a restarted replica campaigns soon when it reaches a quorum and hears of no leader', () => {
   const loaded = () =>
     new CoreUnderTest(A, restored({ promised: ballot(1, C) }), () => 0, false, false, -5_000);
   const preVotes = (replica: CoreUnderTest) => ofKind(replica.tick(100).messages, 'preVote').length;
   const replica = loaded();
-  replica.linkUp(B);
+  replica.linkUp(D);
   assert.equal(preVotes(replica), 0);
   replica.linkUp(C);
   assert.equal(preVotes(replica), 2);

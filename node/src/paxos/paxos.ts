@@ -588,14 +588,13 @@ export class Paxos {
   #onLinkUp(peer: ReplicaId, out: StepBuilder): void {
     this.#linked.add(peer);
     if (this.#role.kind === 'leading') this.#role.onLinkUp(peer, this.#nowMs, out);
-    // A leader greets a new link at once. So if no voter does, as after a restart of all replicas, there is
-    // no leader, and waiting for a whole timeout gains nothing.
-    else if (this.#seeksLeader && this.#reachesAllVoters) this.#election.shorten(this.#nowMs);
+    // A leader greets a new link at once. If there is none, as after a restart of all replicas, waiting for a
+    // whole timeout gains nothing. If its link is only late, the replicas that hear it refuse the pre-vote.
+    else if (this.#seeksLeader && this.#reachesQuorum) this.#election.shorten(this.#nowMs);
   }
 
-  get #reachesAllVoters(): boolean {
-    const { configurations, chosen } = this.#acceptor;
-    return configurations.otherVotersFrom(chosen + 1, this.#self).every((id) => this.#linked.has(id));
+  get #reachesQuorum(): boolean {
+    return this.configurations.isQuorumFrom(this.chosen + 1, new Set([this.#self, ...this.#linked]));
   }
 
   #onLinkDown(peer: ReplicaId): void {
