@@ -44,7 +44,7 @@ import { TICK_MS } from './replica/limits.ts';
 import type { ReplicaApi, ReplicaStatus } from './replica/replica-api.ts';
 import type { AssembledReplica } from './replica/assemble.ts';
 import { memoryBudget } from './memory/budget.ts';
-import { MemoryGuard } from './memory/guard.ts';
+import { MemoryGuard, type MemoryGuardOptions } from './memory/guard.ts';
 import { ProcessMemory } from './memory/process-memory.ts';
 import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './flow/background-throttle.ts';
@@ -60,6 +60,7 @@ import { PAXOSKV_VERSION } from './release.ts';
 import { memoryLowNotices } from './process/memory-notices.ts';
 import { RefusalLog } from './process/refusal-log.ts';
 import { logPlaintextConnections, plaintextWarning } from './process/plaintext-notices.ts';
+import { guardStartup } from './process/startup-memory.ts';
 import { Shutdown } from './process/shutdown.ts';
 import { DIRECTORY_MODE, DiskFiles } from './storage/files/disk-files.ts';
 import { copyOnWriteFileSystem, copyOnWriteWarning } from './storage/files/file-system.ts';
@@ -154,13 +155,13 @@ const processMemory = new ProcessMemory();
 const capacity = new CapacityCheck(memory, processMemory, (text) =>
   end(EXIT_USAGE, 'memory-too-small', text),
 );
-const memoryGuard = new MemoryGuard(memory, {
+const guardOptions: MemoryGuardOptions = {
   memory: processMemory,
   nowMs: () => performance.now(),
   onChange: memoryLowNotices(memory.limitBytes, (text) => notice('memory-low', text)),
-});
-// The replay at startup needs the guard, too, so it does not wait for the ticks of the replica.
-const guardAtStartup = setInterval(memoryGuard.review, TICK_MS).unref();
+};
+const memoryGuard = new MemoryGuard(memory, guardOptions);
+const endStartupGuard = guardStartup(memoryGuard, memory, guardOptions);
 const incarnation = randomInt(1, 2 ** 48 - 1);
 
 // Opened after the observer, which gets a message when a file changes, and before all other parts, since an
@@ -451,7 +452,7 @@ function makeAdminServer(started: Started): AdminServer {
 
 /** The memory guard joins the ticks, because with one timer an idle process wakes up half as often. */
 function startTicks({ loop }: AssembledReplica): NodeJS.Timeout {
-  clearInterval(guardAtStartup);
+  endStartupGuard();
   return setInterval(() => {
     memoryGuard.review();
     loop.tick();

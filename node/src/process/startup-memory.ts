@@ -1,0 +1,30 @@
+/** Looks after the memory while the snapshot is loaded and the log is replayed, before the replica ticks. */
+import { setFlagsFromString } from 'node:v8';
+import type { MemoryBudget } from '../memory/budget.ts';
+import { MemoryGuard, type MemoryGuardOptions } from '../memory/guard.ts';
+import { TICK_MS } from '../replica/limits.ts';
+
+/** With this flag, V8 collects when buffers have grown by a factor, instead of after every 64 MiB. */
+const PROPORTIONAL_FLAG = 'external-memory-accounted-in-global-limit';
+/** V8 prints an error for a flag that it does not know, and other versions may have another default. */
+const HAS_PROPORTIONAL_FLAG = process.versions.v8.startsWith('13.');
+
+/**
+ * Returns the function that ends this. Loading allocates buffers fast, but they hold data, so collections
+ * find little to free. A replica with memory to spare therefore makes fewer of them, and does without the
+ * allowance of `guard`, which would take the data for garbage.
+ */
+export function guardStartup(
+  guard: MemoryGuard,
+  budget: MemoryBudget,
+  options: MemoryGuardOptions,
+): () => void {
+  const collectsLess = HAS_PROPORTIONAL_FLAG && budget.garbageBytes > 0;
+  const { review } = collectsLess ? new MemoryGuard({ ...budget, garbageBytes: 0 }, options) : guard;
+  if (collectsLess) setFlagsFromString(`--${PROPORTIONAL_FLAG}`);
+  const timer = setInterval(review, TICK_MS).unref();
+  return () => {
+    clearInterval(timer);
+    if (collectsLess) setFlagsFromString(`--no-${PROPORTIONAL_FLAG}`);
+  };
+}
