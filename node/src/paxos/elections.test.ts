@@ -14,6 +14,16 @@ import {
 import { A, B, ballot, C, configuration, D, entry, textOf } from './testing/members.ts';
 import { TIMING } from './timing.ts';
 
+/** A restarted replica that has spent this time on loading its data. */
+function loadedFor(durationMs: number): CoreUnderTest {
+  return new CoreUnderTest(A, restored({ promised: ballot(1, C) }), () => 0, false, false, -durationMs);
+}
+
+/** The number of pre-votes that the replica sends in the next 100 ms. */
+function preVotes(replica: CoreUnderTest): number {
+  return ofKind(replica.tick(100).messages, 'preVote').length;
+}
+
 // --- Ballots and elections ----------------------------------------------------------------------
 
 test('a ballot is above everything that was promised before a restart', () => {
@@ -22,16 +32,13 @@ test('a ballot is above everything that was promised before a restart', () => {
 });
 
 test('a restarted replica campaigns soon when it reaches a quorum and hears of no leader', () => {
-  const loaded = () =>
-    new CoreUnderTest(A, restored({ promised: ballot(1, C) }), () => 0, false, false, -5_000);
-  const preVotes = (replica: CoreUnderTest) => ofKind(replica.tick(100).messages, 'preVote').length;
-  const replica = loaded();
+  const replica = loadedFor(5_000);
   replica.linkUp(D);
   assert.equal(preVotes(replica), 0);
   replica.linkUp(C);
   assert.equal(preVotes(replica), 2);
 
-  const follower = loaded();
+  const follower = loadedFor(5_000);
   follower.linkUp(C);
   follower.hear(C, heartbeat(1, C));
   follower.linkUp(B);
@@ -39,11 +46,11 @@ test('a restarted replica campaigns soon when it reaches a quorum and hears of n
 });
 
 test('a restarted replica does not campaign during a lease that it may have granted', () => {
-  const replica = new CoreUnderTest(A, restored({ promised: ballot(1, C) }), () => 0, false, false, -200);
+  const replica = loadedFor(200);
   replica.linkUp(B);
   replica.linkUp(C);
   assert.deepEqual(ofKind(replica.tick(TIMING.leaseMs - 200).messages, 'preVote'), []);
-  assert.equal(ofKind(replica.tick(100).messages, 'preVote').length, 2);
+  assert.equal(preVotes(replica), 2);
 });
 
 test('a ballot is above every round that was heard of since', () => {
