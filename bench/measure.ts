@@ -28,11 +28,12 @@ const FIRST_OPERATIONS_PER_SLOT = 5;
 const FIRST_BYTES_MAX = 64 * 1024 * 1024;
 const GROWTH = 4;
 
-/** A load on a system, with the operations of one round and what was measured. */
+/** A load on a system, with what was measured. */
 interface Run {
   readonly load: Load;
   readonly system: System;
-  operations: number;
+  /** Operations per second in the latest run, from which the next one gets its length. */
+  rate: number;
   measurements: Measurement[];
   failed: boolean;
 }
@@ -50,7 +51,7 @@ export async function measure(
     systems
       .filter(({ hasFollowers }) => hasFollowers || load.at !== 'follower')
       .filter(({ name }) => name !== 'etcd' || load.command === undefined)
-      .map((system) => ({ load, system, operations: 0, measurements: [], failed: false })),
+      .map((system) => ({ load, system, rate: 0, measurements: [], failed: false })),
   );
   const forEach = async (some: readonly Run[], work: (run: Run) => Promise<string>) => {
     for (const run of some.filter(({ failed }) => !failed)) {
@@ -69,7 +70,9 @@ export async function measure(
     runs.filter(({ load }) => load.valueBytes),
   ]) {
     await forEach(some, async (run) => {
-      run.operations = Math.ceil((await warmUp(run.system, run.load, keys)) * runSeconds);
+      run.rate = await warmUp(run.system, run.load, keys);
+      // That rate is still that of a cold server.
+      run.rate = (await runRound(run, runSeconds, keys)).operationsPerSecond;
       return 'warmed up';
     });
     for (let round = 1; round <= rounds; round += 1) {
@@ -78,6 +81,7 @@ export async function measure(
       await forEach(turns, async (run) => {
         const measurement = await measureOnce(run.system, () => runRound(run, runSeconds, keys));
         run.measurements.push(measurement);
+        run.rate = measurement.operationsPerSecond;
         return `round ${round} of ${rounds}, ${measurement.operationsPerSecond.toFixed(0)} operations/s`;
       });
     }
@@ -91,11 +95,12 @@ export async function measure(
 }
 
 async function runRound(
-  { system, load, operations }: Run,
+  { system, load, rate }: Run,
   seconds: number,
   keys: number,
 ): Promise<LoadResult & { operations: number }> {
   if (load.operation === 'get' || system.writeFor === undefined) {
+    const operations = Math.max(load.clients * load.pipeline, Math.ceil(rate * seconds));
     return { ...(await system.run(load, operations, keysOf(load, keys))), operations };
   }
   const wholeSeconds = Math.ceil(seconds);

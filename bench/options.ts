@@ -76,7 +76,7 @@ const DEFAULT_ONLY = 'put,get,follower,put_c50_1MiB,bullmq,restart';
 const SHORTCUTS = { quick: QUICK_LOADS.map(({ name }) => name), types: ['types'] };
 
 const ABOUT = `Measures PaxosKV beside etcd, Valkey and redis-server: npm run bench -- [options]
-It takes 15 minutes. --only chooses what to measure, by names of loads such as put_c50 or by these groups:
+It takes 20 minutes. --only chooses what to measure, by names of loads such as put_c50 or by these groups:
 
 ${Object.entries(GROUPS)
   .map(([name, help]) => `  ${name.padEnd(11)}  ${help}`)
