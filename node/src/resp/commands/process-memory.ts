@@ -9,5 +9,7 @@ export interface ProcessMemory {
 
 export function processMemory(): ProcessMemory {
   const { heapUsed, heapTotal, external, rss } = process.memoryUsage();
-  return { usedBytes: heapUsed + external, peakBytes: heapTotal + external, residentBytes: rss };
+  // V8 also counts buffers that have never been written. More than is resident would look like swapping.
+  const usedBytes = Math.min(heapUsed + external, rss);
+  return { usedBytes, peakBytes: heapTotal + external, residentBytes: rss };
 }
