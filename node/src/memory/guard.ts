@@ -27,9 +27,6 @@ const PRESSURE_COLLECTION_SHARE = 1 / 10;
 const SWEEPING_MS = 20;
 /** Measuring takes a few microseconds. A replica allocates a few MiB in this time at most. */
 const MEASUREMENT_INTERVAL_MS = 2;
-/** Far from every threshold, the memory is measured only when growth at this rate could have reached one. */
-const GROWTH_BYTES_PER_MS = 4 * MIB;
-const MEASUREMENT_INTERVAL_MS_MAX = 100;
 
 export type PressureLevel = 'normal' | 'high' | 'critical';
 
@@ -78,7 +75,7 @@ export class MemoryGuard implements MemoryPressure {
     const becomesCritical = bytes > this.#criticalBytes && this.#criticalFromMs === undefined;
     if (becomesCritical || this.#isCollectionDue(bytes)) bytes = this.#collect();
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
-    this.#nextMeasurementMs = nowMs() + this.#intervalMs(bytes);
+    this.#nextMeasurementMs = nowMs() + MEASUREMENT_INTERVAL_MS;
     if (bytes <= this.#criticalBytes) this.#criticalFromMs = undefined;
     else this.#criticalFromMs ??= nowMs() + SWEEPING_MS;
     const isCritical = nowMs() >= (this.#criticalFromMs ?? Infinity);
@@ -90,19 +87,8 @@ export class MemoryGuard implements MemoryPressure {
 
   #isCollectionDue(bytes: number): boolean {
     if (bytes > this.#highBytes && this.#options.nowMs() >= this.#nextPressureCollectionMs) return true;
-    return bytes > this.#collectedAboveBytes;
-  }
-
-  get #collectedAboveBytes(): number {
     const freeBytes = this.#usableBytes - this.#lowestBytes;
-    return this.#lowestBytes + Math.max(GARBAGE_BYTES_MIN, freeBytes * GARBAGE_SHARE);
-  }
-
-  #intervalMs(bytes: number): number {
-    if (this.#garbage.isInUse) return MEASUREMENT_INTERVAL_MS;
-    const roomBytes = Math.min(this.#highBytes, this.#collectedAboveBytes) - bytes;
-    const safeMs = Math.min(roomBytes / GROWTH_BYTES_PER_MS, MEASUREMENT_INTERVAL_MS_MAX);
-    return Math.max(safeMs, MEASUREMENT_INTERVAL_MS);
+    return bytes - this.#lowestBytes > Math.max(GARBAGE_BYTES_MIN, freeBytes * GARBAGE_SHARE);
   }
 
   /** Returns the resident memory afterwards. */
