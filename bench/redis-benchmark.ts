@@ -11,22 +11,31 @@ export async function runRedisBenchmark(
   operations: number,
   keys: number,
 ): Promise<LoadResult> {
-  const values = {
-    '-p': port,
-    '-d': load.valueBytes ?? VALUE_BYTES,
-    '-r': keys,
-    '-n': operations,
-    '-c': load.clients,
-    '-P': load.pipeline,
-    '--precision': 3,
-  };
+  const values = { '-n': operations, '-P': load.pipeline, '--precision': 3 };
   const command = load.command?.words('x'.repeat(VALUE_BYTES)) ?? [
     '-t',
     load.operation === 'put' ? 'set' : 'get',
   ];
   return parseRedisBenchmark(
-    await runTool(REDIS_BENCHMARK, ['--csv', ...Object.entries(values).flat().map(String), ...command]),
+    await runTool(REDIS_BENCHMARK, [...generatorOptions(port, load, keys, values), ...command]),
   );
+}
+
+/** The options that the load generators of Redis and Valkey share, followed by `more`. */
+export function generatorOptions(
+  port: number,
+  load: Load,
+  keys: number,
+  more: Readonly<Record<string, number>>,
+): string[] {
+  const values = {
+    '-p': port,
+    '-d': load.valueBytes ?? VALUE_BYTES,
+    '-r': keys,
+    '-c': load.clients,
+    ...more,
+  };
+  return ['--csv', ...Object.entries(values).flat().map(String)];
 }
 
 /** Throws when the output is not what `--csv` prints. */

@@ -2,9 +2,9 @@
  * Sends writes that count only after `WAITAOF`. This needs Valkey's successor of redis-benchmark, which can
  * send a sequence of commands and can run for a given time.
  */
-import { type Load, VALUE_BYTES } from './load.ts';
+import type { Load } from './load.ts';
 import { runTool } from './processes.ts';
-import { parseRedisBenchmark } from './redis-benchmark.ts';
+import { generatorOptions, parseRedisBenchmark } from './redis-benchmark.ts';
 import type { LoadResult } from './system.ts';
 
 /** The primary and one replica have synced the write, which is a majority of three. There is no timeout. */
@@ -21,16 +21,9 @@ export async function runAwaitedWrites(
   seconds: number,
   keys: number,
 ): Promise<LoadResult> {
-  const values = {
-    '-p': port,
-    '-d': load.valueBytes ?? VALUE_BYTES,
-    '-r': keys,
-    '-c': load.clients,
-    '--duration': seconds,
-  };
   const write = load.command?.words('__data__') ?? ['SET', 'key:__rand_int__', '__data__'];
   const sequence = [String(load.pipeline), ...write, ';', ...WAIT_FOR_MAJORITY];
-  const args = ['--csv', ...Object.entries(values).flat().map(String), '--', ...sequence];
+  const args = [...generatorOptions(port, load, keys, { '--duration': seconds }), '--', ...sequence];
   const commandsPerSecond = parseRedisBenchmark(await runTool(program, args)).operationsPerSecond;
   return { operationsPerSecond: (commandsPerSecond * load.pipeline) / (load.pipeline + 1) };
 }

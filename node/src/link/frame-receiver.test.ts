@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { on, once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { WebSocket, WebSocketServer } from 'ws';
+import type { WebSocket } from 'ws';
 import { FrameReceiver } from './frame-receiver.ts';
+import { openWebSocketPair } from './testing/web-socket-pair.ts';
 import { FRAME_BYTES_MAX, WEB_SOCKET_OPTIONS, zeroMask } from './web-socket-options.ts';
 
 /** Lengths around each boundary at which the header format or the receive path changes. */
@@ -24,23 +24,10 @@ interface Pair {
 }
 
 async function openPair(t: TestContext, isClient: boolean, generateMask = zeroMask): Promise<Pair> {
-  const server = new WebSocketServer({ ...WEB_SOCKET_OPTIONS, host: '127.0.0.1', port: 0 });
-  await once(server, 'listening');
-  const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const client = new WebSocket(url, { ...WEB_SOCKET_OPTIONS, generateMask });
-  const [[accepted, request], [response]] = (await Promise.all([
-    once(server, 'connection'),
-    once(client, 'upgrade'),
-  ])) as [[WebSocket, IncomingMessage], [IncomingMessage]];
-  t.after(() => {
-    client.terminate();
-    accepted.terminate();
-    server.close();
+  const { near, far, nearSocket, farSocket } = await openWebSocketPair(t, isClient, WEB_SOCKET_OPTIONS, {
+    ...WEB_SOCKET_OPTIONS,
+    generateMask,
   });
-  const [near, far] = isClient ? [client, accepted] : [accepted, client];
-  const [nearSocket, farSocket] = isClient
-    ? [response.socket, request.socket]
-    : [request.socket, response.socket];
   const frames: Buffer[] = [];
   const direct: Buffer[] = [];
   near.on('message', (data) => frames.push(data as Buffer));

@@ -1,30 +1,17 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { on, once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { on } from 'node:events';
 import { test } from 'node:test';
-import { WebSocket, WebSocketServer } from 'ws';
 import { FrameSender } from './frame-sender.ts';
+import { openWebSocketPair } from './testing/web-socket-pair.ts';
 
 /** Lengths around each boundary at which the header format or the send path changes. */
 const LENGTHS = [0, 1, 125, 126, 127, 40_000, 40_000, 65_521, 65_522, 65_523, 3, 65_535, 65_536, 2];
 
 for (const isClient of [true, false]) {
   test(`ws reads the frames of a ${isClient ? 'client' : 'server'} whole and in order, also beyond what the kernel takes`, async (t) => {
-    const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
-    await once(server, 'listening');
-    const client = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`);
-    const [[accepted, request], [response]] = (await Promise.all([
-      once(server, 'connection'),
-      once(client, 'upgrade'),
-    ])) as [[WebSocket, IncomingMessage], [IncomingMessage]];
-    t.after(() => {
-      client.terminate();
-      server.close();
-    });
-    const [near, far] = isClient ? [client, accepted] : [accepted, client];
-    const sender = new FrameSender(near, (isClient ? response : request).socket, isClient);
+    const { near, far, nearSocket } = await openWebSocketPair(t, isClient);
+    const sender = new FrameSender(near, nearSocket, isClient);
     const frames: Buffer[] = [];
     while (near.bufferedAmount < 1_000_000) {
       for (const frame of LENGTHS.map((length) => randomBytes(length))) {
