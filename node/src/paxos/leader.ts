@@ -351,7 +351,7 @@ export class Leader {
     if (!hasBusyMember(progress, sinceMs)) return false;
     const alive = [...aliveSince(this.#self, progress, sinceMs)];
     const idle = alive.filter((id) => (progress.get(id)?.busyAtMs ?? Number.NEGATIVE_INFINITY) < sinceMs);
-    return idle.length < alive.length && this.#isQuorumWith(alive) && !this.#isQuorumWith(idle);
+    return this.#isQuorumWith(alive) && !this.#isQuorumWith(idle);
   }
 
   #roomInWindow(): boolean {

@@ -44,7 +44,7 @@ export interface PageSizes {
 }
 
 /** A search reads half of a leaf on average, and a change moves as much. */
-const PAGE_SIZES: PageSizes = { leafBytes: SHORT_ENTRY_BYTES_MAX, leafEntries: 64, children: 128 };
+export const PAGE_SIZES: PageSizes = { leafBytes: SHORT_ENTRY_BYTES_MAX, leafEntries: 64, children: 128 };
 
 /**
  * A sequence with this many leaves that grows at one end is likely to keep growing. Its new leaf is therefore

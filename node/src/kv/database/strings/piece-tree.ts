@@ -5,10 +5,8 @@
 import { lengthText } from '../../collections/pages/entry-text.ts';
 import { type Child, prefixAt, wordText } from '../../collections/pages/page-layout.ts';
 import type { Pages } from '../../collections/pages/pages.ts';
+import { PAGE_SIZES } from '../../collections/pages/sequence.ts';
 import { PIECE_BYTES, type PiecesPlace } from './string-pieces.ts';
-
-/** A sequence splits a node that has more children than this. */
-const NODE_CHILDREN = 128;
 
 /** The string must not be empty. */
 export function buildPieces(pages: Pages, text: string): PiecesPlace {
@@ -22,8 +20,8 @@ export function buildPieces(pages: Pages, text: string): PiecesPlace {
   let height = 0;
   for (; level.length > 1; height += 1) {
     const nodes: Child[] = [];
-    for (let at = 0; at < level.length; at += NODE_CHILDREN)
-      nodes.push(createNode(pages, level.slice(at, at + NODE_CHILDREN)));
+    for (let at = 0; at < level.length; at += PAGE_SIZES.children)
+      nodes.push(createNode(pages, level.slice(at, at + PAGE_SIZES.children)));
     level = nodes;
   }
   const { page, count } = level[0] as Child;
