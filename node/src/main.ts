@@ -44,7 +44,7 @@ import { TICK_MS } from './replica/limits.ts';
 import type { ReplicaApi, ReplicaStatus } from './replica/replica-api.ts';
 import type { AssembledReplica } from './replica/assemble.ts';
 import { memoryBudget } from './memory/budget.ts';
-import { MemoryGuard, type MemoryGuardOptions } from './memory/guard.ts';
+import { MemoryGuard } from './memory/guard.ts';
 import { ProcessMemory } from './memory/process-memory.ts';
 import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './flow/background-throttle.ts';
@@ -155,13 +155,12 @@ const processMemory = new ProcessMemory();
 const capacity = new CapacityCheck(memory, processMemory, (text) =>
   end(EXIT_USAGE, 'memory-too-small', text),
 );
-const guardOptions: MemoryGuardOptions = {
+const memoryGuard = new MemoryGuard(memory, {
   memory: processMemory,
   nowMs: () => performance.now(),
   onChange: memoryLowNotices(memory.limitBytes, (text) => notice('memory-low', text)),
-};
-const memoryGuard = new MemoryGuard(memory, guardOptions);
-const endStartupGuard = guardStartup(memoryGuard, memory, guardOptions);
+});
+const endStartupGuard = guardStartup(memoryGuard, memory);
 const incarnation = randomInt(1, 2 ** 48 - 1);
 
 // Opened after the observer, which gets a message when a file changes, and before all other parts, since an

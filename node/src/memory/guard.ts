@@ -37,6 +37,8 @@ export interface MemoryGuardOptions {
 }
 
 export class MemoryGuard implements MemoryPressure {
+  /** While data is loaded, growth is not garbage, so the allowance for garbage stays unused. */
+  isLoading = false;
   readonly #options: MemoryGuardOptions;
   readonly #garbage: GarbageAllowance;
   readonly #usableBytes: number;
@@ -70,7 +72,7 @@ export class MemoryGuard implements MemoryPressure {
   readonly review = (): void => {
     const { nowMs, memory } = this.#options;
     if (nowMs() < this.#nextMeasurementMs) return;
-    this.#garbage.review(nowMs());
+    if (!this.isLoading) this.#garbage.review(nowMs());
     let bytes = memory.residentBytes();
     const becomesCritical = bytes > this.#criticalBytes && this.#criticalFromMs === undefined;
     if (becomesCritical || this.#isCollectionDue(bytes)) bytes = this.#collect();

@@ -1,7 +1,7 @@
 /** Looks after the memory while the snapshot is loaded and the log is replayed, before the replica ticks. */
 import { setFlagsFromString } from 'node:v8';
 import type { MemoryBudget } from '../memory/budget.ts';
-import { MemoryGuard, type MemoryGuardOptions } from '../memory/guard.ts';
+import type { MemoryGuard } from '../memory/guard.ts';
 import { TICK_MS } from '../replica/limits.ts';
 
 /** With this flag, V8 collects when buffers have grown by a factor, instead of after every 64 MiB. */
@@ -11,20 +11,16 @@ const HAS_PROPORTIONAL_FLAG = process.versions.v8.startsWith('13.');
 
 /**
  * Returns the function that ends this. Loading allocates buffers fast, but they hold data, so collections
- * find little to free. A replica with memory to spare therefore makes fewer of them, and does without the
- * allowance of `guard`, which would take the data for garbage.
+ * find little to free. A replica with memory to spare therefore makes fewer of them.
  */
-export function guardStartup(
-  guard: MemoryGuard,
-  budget: MemoryBudget,
-  options: MemoryGuardOptions,
-): () => void {
+export function guardStartup(guard: MemoryGuard, budget: MemoryBudget): () => void {
   const collectsLess = HAS_PROPORTIONAL_FLAG && budget.garbageBytes > 0;
-  const { review } = collectsLess ? new MemoryGuard({ ...budget, garbageBytes: 0 }, options) : guard;
+  guard.isLoading = true;
   if (collectsLess) setFlagsFromString(`--${PROPORTIONAL_FLAG}`);
-  const timer = setInterval(review, TICK_MS).unref();
+  const timer = setInterval(guard.review, TICK_MS).unref();
   return () => {
     clearInterval(timer);
+    guard.isLoading = false;
     if (collectsLess) setFlagsFromString(`--no-${PROPORTIONAL_FLAG}`);
   };
 }
