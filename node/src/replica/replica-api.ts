@@ -177,8 +177,8 @@ export interface DatabaseStatus {
   readonly keys: number;
   /** The number of keys that have a TTL. */
   readonly expiringKeys: number;
-  /** Estimates the mean expiry time of those keys. Returns 0 if there are none. */
-  readonly meanDeadlineMs: () => number;
+  /** An estimate of the mean expiry time of those keys, or 0 if there are none. */
+  readonly meanDeadlineMs: number;
   /** Its part of `DataStatus.bytes`. */
   readonly bytes: number;
 }
@@ -197,6 +197,7 @@ export interface ReplicaDetails {
   readonly ticksPerSecond: number;
 }
 
+/** Servers cache it. It must not refer to the store, or it would keep flushed or replaced data in memory. */
 export interface ReplicaStatus {
   readonly id: ReplicaId;
   /** The cluster id in hexadecimal, or undefined while this replica belongs to no cluster. */

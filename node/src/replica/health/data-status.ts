@@ -42,7 +42,7 @@ export function keyCounts(
       index,
       keys: records.size,
       expiringKeys: records.expiring,
-      meanDeadlineMs: () => records.meanDeadlineMs,
+      meanDeadlineMs: records.meanDeadlineMs,
       bytes: usedBytes,
     });
   }

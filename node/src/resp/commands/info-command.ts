@@ -369,7 +369,7 @@ function processorFields(): Fields {
 function keyspaceFields(server: ServerContext, { databases }: ReplicaStatus): Fields {
   return Object.fromEntries(
     databases.map(({ index, keys, expiringKeys, meanDeadlineMs }) => {
-      const ttlMs = Math.max(0, Math.round(meanDeadlineMs() - server.clock()));
+      const ttlMs = Math.max(0, Math.round(meanDeadlineMs - server.clock()));
       return [`db${index}`, `keys=${keys},expires=${expiringKeys},avg_ttl=${ttlMs}`];
     }),
   );
