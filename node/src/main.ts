@@ -93,8 +93,16 @@ const EXIT_RETIRED = { removed: 4, forgot: 5, superseded: 5, outdated: 6 } as co
 setFlagsFromString('--heap-growing-percent=300');
 // V8's own cache would keep the code of scripts that our bounded cache has dropped.
 setFlagsFromString('--no-compilation-cache');
-// Most code runs once per round of consensus. With V8's default of 3,000 it stays slow for many seconds.
+// Most code runs once per round of consensus. With V8's default of 10,000 it stays slow for many seconds.
 setFlagsFromString('--invocation-count-for-turbofan=1000');
+// V8's first optimizing compiler is cheap, so it need not wait for the default of 400 or 500 calls.
+setFlagsFromString('--invocation-count-for-maglev=200');
+setFlagsFromString('--minimum-invocations-after-ic-update=200');
+// After a start, compiling competes with the commands for the processor. Copies of long functions and of
+// loop bodies are much of that work, and hardly make the commands faster.
+setFlagsFromString('--max-inlined-bytecode-size=150');
+setFlagsFromString('--no-turbo-loop-peeling');
+setFlagsFromString('--no-turboshaft-loop-unrolling');
 
 const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));
 const logger = processLogger(options.log);
