@@ -1,4 +1,4 @@
-# Builds both images on the pinned base: see docs/containers.md.
+# Builds both images on the pinned base: see docs/start/containers.md.
 #
 #   docker buildx bake --load                                    for this machine
 #   REPOSITORY=HOST/PATH docker buildx bake release --push       for amd64 and arm64, with SBOM and provenance

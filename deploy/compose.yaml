@@ -1,4 +1,4 @@
-# Three replicas on one machine, at the ports of `npm start`: see docs/containers.md.
+# Three replicas on one machine, at the ports of `npm start`: see docs/start/containers.md.
 name: paxoskv
 
 x-container: &container

@@ -35,7 +35,7 @@ export function manifestFiles(): ManifestFile[] {
     readme('charts/paxoskv-cluster', clusterValues()),
     { path: 'manifests/prometheus-rules.yaml', text: rulesFile() },
     { path: 'charts/paxoskv-operator/files/prometheus-rules.yaml', text: rulesFile() },
-    { path: 'docs/monitoring.md', text: alertsTableIn(read('docs/monitoring.md')) },
+    { path: 'docs/operate/monitoring.md', text: alertsTableIn(read('docs/operate/monitoring.md')) },
     ...ALERTS.map((alert) => {
       const file = `docs/runbooks/${alert.name}.md`;
       return { path: file, text: runbookWith(read(file), alert) };

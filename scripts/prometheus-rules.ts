@@ -9,7 +9,7 @@ import { ALERTS, ruleGroups } from '../monitoring/alerts/rules.ts';
 const FIRST_CHAPTER = '\n## Meaning\n';
 /** In commands of the runbooks about clusters. */
 const EXAMPLE_NAMESPACE = '-n shop ';
-/** These lines enclose the table in docs/monitoring.md. */
+/** These lines enclose the table in docs/operate/monitoring.md. */
 const TABLE = ['<!-- alerts: made by `npm run manifests` -->', '<!-- end of alerts -->'] as const;
 
 /** For a Prometheus that reads rule files, and for the chart. */
@@ -26,7 +26,7 @@ export function runbookWith(page: string, { name, severity, for: time, expr }: A
   if (chapters === -1) throw new Error(`docs/runbooks/${name}.md has no chapter "${FIRST_CHAPTER.trim()}"`);
   const fires = time === '0m' ? 'fires at once' : `fires after ${time}`;
   const example = page.includes(EXAMPLE_NAMESPACE)
-    ? '\nThe [commands](../monitoring.md#commands-in-the-runbooks) use the cluster `shop/demo`.'
+    ? '\nThe [commands](../operate/monitoring.md#commands-in-the-runbooks) use the cluster `shop/demo`.'
     : '';
   const head = `**${capitalized(severity)}**, ${fires}.${example}\n\n\`\`\`promql\n${expr}\n\`\`\``;
   return `# ${name}\n\n${head}\n${page.slice(chapters)}`;
@@ -36,18 +36,18 @@ function capitalized(word: string): string {
   return word.slice(0, 1).toUpperCase() + word.slice(1);
 }
 
-/** `docs/monitoring.md` with one table row for each alert. */
+/** `docs/operate/monitoring.md` with one table row for each alert. */
 export function alertsTableIn(page: string): string {
   const rows = ALERTS.map(({ name, severity, for: time, summary }) => {
     const text = summary
       .replaceAll(/\{\{ with .*?\{\{ end \}\}/g, '')
       .replaceAll(/\{\{ \$labels\.(\w+) \}\}/g, '*$1*');
-    return `| [\`${name}\`](runbooks/${name}.md) | ${severity} | ${time === '0m' ? 'at once' : time} | ${text} |`;
+    return `| [\`${name}\`](../runbooks/${name}.md) | ${severity} | ${time === '0m' ? 'at once' : time} | ${text} |`;
   });
   const table = ['| alert | severity | after | what it says |', '| --- | --- | --- | --- |', ...rows].join(
     '\n',
   );
-  return within(page, TABLE, table, 'docs/monitoring.md');
+  return within(page, TABLE, table, 'docs/operate/monitoring.md');
 }
 
 function within(page: string, [begin, end]: readonly [string, string], text: string, file: string): string {

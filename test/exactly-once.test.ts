@@ -14,9 +14,9 @@ const CLIENTS = 6;
 const KILLS = 3;
 const SOME_REQUESTS = 60;
 
-test('docs/exactly-once.md shows the example that is tested here', () => {
+test('docs/concepts/exactly-once.md shows the example that is tested here', () => {
   const folder = import.meta.dirname;
-  const document = readFileSync(path.join(folder, '../docs/exactly-once.md'), 'utf8');
+  const document = readFileSync(path.join(folder, '../docs/concepts/exactly-once.md'), 'utf8');
   const example = readFileSync(path.join(folder, 'examples/exactly-once.ts'), 'utf8');
   assert.ok(document.includes(`\`\`\`ts\n${example}\`\`\`\n`));
 });

@@ -1,4 +1,4 @@
-/** docs/paxosctl.md and docs/operations.md show what paxosctl prints. */
+/** docs/reference/paxosctl.md and docs/operate/operations.md show what paxosctl prints. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

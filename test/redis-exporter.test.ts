@@ -23,7 +23,9 @@ const DATA =
     /,\s+/,
   );
 
-/** Metrics about mechanisms of Redis that have no counterpart here. `docs/commands.md` lists them. */
+/**
+ * Metrics about mechanisms of Redis that have no counterpart here. `docs/reference/commands.md` lists them.
+ */
 const WITHOUT_VALUE =
   /^redis_(?:allocator_|lazyfree|expired_stale_|expired_time_cap_|expire_cycle_|replica_partial_resync_|mem_replication_backlog_|dump_payload_)/;
 

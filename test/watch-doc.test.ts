@@ -1,4 +1,6 @@
-/** The examples of docs/watch.md, run as they stand there: only ports and the place of files differ. */
+/**
+ * The examples of docs/develop/watch.md, run as they stand there: only ports and the place of files differ.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,7 +9,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { RealCluster } from './testing/real-cluster.ts';
 
-const DOCUMENT = path.join(import.meta.dirname, '..', 'docs', 'watch.md');
+const DOCUMENT = path.join(import.meta.dirname, '..', 'docs', 'develop', 'watch.md');
 
 interface Example {
   readonly command: string;
@@ -37,7 +39,7 @@ async function outputOf(command: string, directory: string): Promise<string> {
   return Buffer.concat(chunks).toString('utf8');
 }
 
-test('the examples of docs/watch.md print what they say', async (t) => {
+test('the examples of docs/develop/watch.md print what they say', async (t) => {
   const cluster = await RealCluster.start(t);
   const here = (text: string): string =>
     text.replaceAll(/127\.0\.0\.1:83(79|80|81)|-p 63(79|80|81)/g, (match, http, redis) => {

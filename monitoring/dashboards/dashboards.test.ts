@@ -13,10 +13,10 @@ const COLUMNS = 24;
 /** Metrics that Prometheus itself adds for each target. */
 const PROMETHEUS_METRICS = ['up'];
 
-/** All metrics in docs/metrics.md; another test compares that page with the programs. */
+/** All metrics in docs/reference/metrics.md; another test compares that page with the programs. */
 const METRICS = new Set(
   [
-    ...readFileSync(path.join(import.meta.dirname, '../../docs/metrics.md'), 'utf8').matchAll(
+    ...readFileSync(path.join(import.meta.dirname, '../../docs/reference/metrics.md'), 'utf8').matchAll(
       /^\| `(\w+)`/gm,
     ),
   ].map(([, name = '']) => name),

@@ -93,7 +93,7 @@ function stale(frame, why, ageMs) {
       others.length === 0
         ? `The page keeps trying (${why}). paxosctl status shows all replicas.`
         : `The page keeps trying (${why}), and shows the last known state below. Consoles of the other replicas: ${others.map(({ address }) => address).join(', ')}.`,
-    document: 'operations.md#a-replica-is-down',
+    document: 'operate/operations.md#a-replica-is-down',
   };
 }
 

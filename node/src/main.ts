@@ -198,7 +198,7 @@ function validOrEnd<T>(make: () => T): T {
   }
 }
 
-/** `event`: see `docs/logs.md`. */
+/** `event`: see `docs/reference/logs.md`. */
 function end(code: number, event: string, text: string): never {
   logger.log('error', event, text);
   process.exit(code);

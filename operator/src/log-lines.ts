@@ -5,7 +5,7 @@ import type { Fields } from '../../node/src/logging/log-format.ts';
 import { stackText } from '../../node/src/logging/process-logger.ts';
 import type { RuntimeEvent, RuntimeObserver } from './kube/runtime-event.ts';
 
-/** By event name. A test keeps the table in `docs/logs.md` up to date. */
+/** By event name. A test keeps the table in `docs/reference/logs.md` up to date. */
 export const RUNTIME_LINE_LEVELS = {
   listed: 'info',
   'listed-again': 'debug',

@@ -18,16 +18,21 @@ test('a removed informer has no age metric', async () => {
 });
 
 /** `RECORD=1 npm test -- operator/src/metrics` writes the table anew. */
-test("docs/metrics.md lists every metric of the operator's own as it is", () => {
-  const file = path.join(import.meta.dirname, '../../docs/metrics.md');
+test("docs/reference/metrics.md lists every metric of the operator's own as it is", () => {
+  const file = path.join(import.meta.dirname, '../../docs/reference/metrics.md');
   const page = readFileSync(file, 'utf8');
   const start = page.indexOf(BEGIN) + BEGIN.length;
-  assert.ok(start >= BEGIN.length, 'docs/metrics.md has a place for the table "operator"');
+  assert.ok(start >= BEGIN.length, 'docs/reference/metrics.md has a place for the table "operator"');
   const { registry } = new OperatorMetrics({ loops: [], informers: () => [], clusters: () => [] });
   const table = metricsTable(registry, (name) => !/^(?:process|nodejs)_/.test(name));
   const fresh = page.slice(0, start) + table + page.slice(page.indexOf(END, start));
   if (process.env['RECORD'] === '1') writeFileSync(file, fresh);
-  else assert.equal(page, fresh, 'docs/metrics.md is stale: RECORD=1 npm test -- operator/src/metrics');
+  else
+    assert.equal(
+      page,
+      fresh,
+      'docs/reference/metrics.md is stale: RECORD=1 npm test -- operator/src/metrics',
+    );
 });
 
 test('counters of failures begin at 0', async () => {

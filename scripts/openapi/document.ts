@@ -173,7 +173,7 @@ export const DOCUMENT = {
     title: 'PaxosKV',
     version: PAXOSKV_VERSION,
     description:
-      'The routes below /v1 of the HTTP port of any replica; http.md and watch.md explain them. /v1/kv?key={key} is the same as /v1/kv/{key}, for keys such as .. that a path cannot hold.',
+      'The routes below /v1 of the HTTP port of any replica; docs/develop/http.md and docs/develop/watch.md explain them. /v1/kv?key={key} is the same as /v1/kv/{key}, for keys such as .. that a path cannot hold.',
     license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
   },
   servers: [{ url: 'http://127.0.0.1:8379' }],

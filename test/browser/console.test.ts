@@ -1,7 +1,7 @@
 /**
  * The console in a real browser, against a real cluster: what it shows is what the cluster says, through a
  * failover, a lost quorum and the end of the replica that serves it. `RECORD=1 npm test -- browser/console`
- * takes the picture for `docs/console.md`.
+ * takes the picture for `docs/operate/console.md`.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,7 +25,7 @@ import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 
 const RATIO_MIN = 4.5;
-const PICTURE = path.join(import.meta.dirname, '../../docs/console.png');
+const PICTURE = path.join(import.meta.dirname, '../../docs/operate/console.png');
 /** The second of them shows how a sparkline runs. */
 const LOAD_MS = process.env['RECORD'] === '1' ? 45_000 : 2_000;
 

@@ -1,4 +1,7 @@
-/** A client's own test suite, against redis-server and against three replicas: `docs/client-suites.md`. */
+/**
+ * A client's own test suite, against redis-server and against three replicas:
+ * `docs/internals/client-suites.md`.
+ */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';

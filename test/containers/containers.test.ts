@@ -1,4 +1,4 @@
-/** What docs/containers.md tells, with `docker` and an image that has been built. */
+/** What docs/start/containers.md tells, with `docker` and an image that has been built. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import path from 'node:path';

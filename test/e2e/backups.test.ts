@@ -1,4 +1,4 @@
-/** Runs the commands of `docs/kubernetes-backups.md`, with a real S3 server and a volume. */
+/** Runs the commands of `docs/kubernetes/backups.md`, with a real S3 server and a volume. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { SMALL_SPEC, story, type World } from './testing/story.ts';
 import { untilTrue } from './testing/waiting.ts';
 
 const WAITS_MS = 180_000;
-const PAGE = readFileSync(path.join(import.meta.dirname, '../../docs/kubernetes-backups.md'), 'utf8');
+const PAGE = readFileSync(path.join(import.meta.dirname, '../../docs/kubernetes/backups.md'), 'utf8');
 const CERTIFICATE = 'demo-certificate';
 
 story('a cluster is backed up to S3 and to a volume, and restored to a moment', async (world) => {

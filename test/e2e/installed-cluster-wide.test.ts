@@ -79,7 +79,7 @@ async function applyManifest(): Promise<void> {
   await mustKubectl(['apply', '--server-side', '-f', '-'], { apiVersion: 'v1', kind: 'List', items });
 }
 
-/** As docs/kubernetes.md describes it without Helm. The definition and all clusters stay. */
+/** As docs/kubernetes/operator.md describes it without Helm. The definition and all clusters stay. */
 async function removeOperator(): Promise<void> {
   await mustKubectl(['delete', OF_THE_WHOLE_CLUSTER, '-l', MARK]);
   await mustKubectl(['delete', 'namespace', HOME, '--ignore-not-found', '--timeout=50s']);

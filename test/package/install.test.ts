@@ -1,6 +1,6 @@
 /**
- * Packs PaxosKV, installs it as docs/install.md says, and uses it from there. Needs the npm registry, for
- * dependencies and for other versions of Node.js.
+ * Packs PaxosKV, installs it as docs/start/install.md says, and uses it from there. Needs the npm registry,
+ * for dependencies and for other versions of Node.js.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -65,10 +65,10 @@ async function useCluster(t: TestContext, project: Project): Promise<void> {
   assert.equal(await cluster.stop(), 0);
 }
 
-/** Compiles the example of docs/client.md against the package's types, and runs it. */
+/** Compiles the example of docs/develop/client.md against the package's types, and runs it. */
 function runClientExample(project: Project, portBase: number): string {
   const [, example = ''] =
-    /```ts\n(.*?)```/s.exec(readFileSync(path.join(ROOT, 'docs/client.md'), 'utf8')) ?? [];
+    /```ts\n(.*?)```/s.exec(readFileSync(path.join(ROOT, 'docs/develop/client.md'), 'utf8')) ?? [];
   const moved = example.replaceAll(/(?<=127\.0\.0\.1:)\d+/g, (port) =>
     String(addressesOf(portBase, Number(port) - 8379).httpPort),
   );

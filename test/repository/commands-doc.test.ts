@@ -42,16 +42,16 @@ test('ACL rules know the name of every command', () => {
   assert.deepEqual(unknown, [], 'list these commands in node/src/kv/acl/other-commands.ts');
 });
 
-test('docs/commands.md lists every command with its arguments, its version and how it differs', () => {
+test('docs/reference/commands.md lists every command with its arguments, its version and how it differs', () => {
   checkPage(
-    'commands.md',
+    'reference/commands.md',
     (text) => `${text.split(MARK)[0]}${MARK}${Object.entries(HEADINGS).map(tableOf).join('')}`,
   );
 });
 
-test('docs/protocol.md lists every command code, and no other', () => {
+test('docs/internals/protocol.md lists every command code, and no other', () => {
   const table = `| codes | commands |\n| --- | --- |\n${codeRows().join('')}`;
-  checkPage('protocol.md', (text) => {
+  checkPage('internals/protocol.md', (text) => {
     assert.ok(text.includes(MARK));
     return text.replace(new RegExp(`(?<=${MARK})(?:\\|.*\\n)+`), table);
   });

@@ -35,6 +35,6 @@ test('commit hashes appear only in the table of releases', { skip }, () => {
     );
   assert.deepEqual(
     found,
-    RELEASES.map(({ commit }) => `docs/upgrade-notes.md: ${commit}`),
+    RELEASES.map(({ commit }) => `docs/operate/upgrades.md: ${commit}`),
   );
 });

@@ -50,9 +50,33 @@ test('every link between documents leads somewhere', () => {
   assert.deepEqual(broken, []);
 });
 
+/** The messages, console, dashboards and charts of releases 0.1.0 and 0.2.0 send their users to these. */
+const PUBLISHED_PAGES = [
+  'backups.md',
+  'containers.md',
+  'exactly-once.md',
+  'kubernetes.md',
+  'limits.md',
+  'metrics.md',
+  'migration.md',
+  'monitoring.md',
+  'operations.md',
+  'paxoscluster.md',
+  'security.md',
+  'systemd.md',
+  'openapi.yaml',
+];
+
+test('the pages that earlier releases refer to can still be found', () => {
+  assert.deepEqual(
+    PUBLISHED_PAGES.filter((name) => !existsSync(path.join(root, 'docs', name))),
+    [],
+  );
+});
+
 function readDesign(): string {
   return ['architecture', 'adding-a-command', 'consensus', 'storage', 'invariants']
-    .map((name) => read(`docs/${name}.md`))
+    .map((name) => read(`docs/internals/${name}.md`))
     .join('\n');
 }
 
@@ -87,21 +111,21 @@ function invariantsIn(text: string): string[] {
   return [...named, ...told];
 }
 
-test('docs/invariants.md defines every invariant that an assertion or a checker names', () => {
+test('docs/internals/invariants.md defines every invariant that an assertion or a checker names', () => {
   const sources = filesOf('node/{src,simulation}/**/*.ts').filter((file) => !file.endsWith('.test.ts'));
   const names = new Set(sources.flatMap((file) => invariantsIn(read(file))));
   for (const name of ['MarkPerBallot', 'StreamOfBallot', 'Agreement', 'settled-once', 'HolesFilled']) {
     assert.ok(names.has(name), name);
   }
-  const text = read('docs/invariants.md');
+  const text = read('docs/internals/invariants.md');
   assert.deepEqual(
     [...names].filter((name) => !text.includes(name)),
     [],
   );
 });
 
-test('docs/architecture.md shows a row for every folder of the table of imports', () => {
-  const text = read('docs/architecture.md');
+test('docs/internals/architecture.md shows a row for every folder of the table of imports', () => {
+  const text = read('docs/internals/architecture.md');
   assert.deepEqual(
     Object.keys(IMPORT_TABLE).filter((folder) => !text.includes(`\`${folder}\``)),
     [],

@@ -28,7 +28,7 @@ const KV_STORE_COMMAND_IMPORTS = [
 
 /**
  * The architecture as a table: folder → what its files may import besides their own folder. Arrows
- * point one way; `docs/architecture.md` says why. Tests and contract suites are free of it.
+ * point one way; `docs/internals/architecture.md` says why. Tests and contract suites are free of it.
  *
  * An entry that ends with `/` is a folder with everything below it, one that ends with `:` is all
  * of Node.js's own modules, any other is one file or one package. `type ` before it allows

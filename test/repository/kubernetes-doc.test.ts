@@ -1,4 +1,7 @@
-/** docs/kubernetes.md explains every condition, reason and event; docs/paxoscluster.md lists every field. */
+/**
+ * docs/kubernetes/operator.md explains every condition, reason and event; docs/reference/paxoscluster.md
+ * lists every field.
+ */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -7,16 +10,16 @@ import { CONDITION_TYPES } from '../../operator/src/resource/status/conditions.t
 import { paxosClusterPage } from '../testing/paxos-cluster-page.ts';
 
 const root = path.join(import.meta.dirname, '../..');
-const FIELDS = path.join(root, 'docs/paxoscluster.md');
-const read = (): string => readFileSync(path.join(root, 'docs/kubernetes.md'), 'utf8');
+const FIELDS = path.join(root, 'docs/reference/paxoscluster.md');
+const read = (): string => readFileSync(path.join(root, 'docs/kubernetes/operator.md'), 'utf8');
 
-test('docs/paxoscluster.md lists every field of a PaxosCluster as it is', () => {
+test('docs/reference/paxoscluster.md lists every field of a PaxosCluster as it is', () => {
   const fresh = paxosClusterPage();
   if (process.env['RECORD'] === '1') writeFileSync(FIELDS, fresh);
   else assert.equal(readFileSync(FIELDS, 'utf8'), fresh, 'stale: RECORD=1 npm test -- kubernetes-doc');
 });
 
-test('no condition is ever renamed: docs/kubernetes.md promises each of them, and no other', () => {
+test('no condition is ever renamed: docs/kubernetes/operator.md promises each of them, and no other', () => {
   const [, table = ''] = read().split('| condition | healthy | meaning and reasons |\n');
   const rows = table.slice(0, table.indexOf('\n\n')).split('\n').slice(1);
   assert.deepEqual(
@@ -25,8 +28,8 @@ test('no condition is ever renamed: docs/kubernetes.md promises each of them, an
   );
 });
 
-test('docs/kubernetes.md tells every condition, every reason of one, and every event', () => {
-  const page = readFileSync(path.join(root, 'docs/kubernetes-backups.md'), 'utf8') + read();
+test('docs/kubernetes/operator.md tells every condition, every reason of one, and every event', () => {
+  const page = readFileSync(path.join(root, 'docs/kubernetes/backups.md'), 'utf8') + read();
   const sources = globSync('operator/src/{plan,controller}/**/*.ts', { cwd: root }).filter(
     (name) => !name.endsWith('.test.ts'),
   );

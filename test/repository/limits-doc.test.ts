@@ -1,6 +1,6 @@
 /**
- * `docs/limits.md` has the limits as they are in the sources, and each limit in the sources has its reason
- * beside it.
+ * `docs/reference/limits.md` has the limits as they are in the sources, and each limit in the sources has its
+ * reason beside it.
  */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
@@ -27,7 +27,7 @@ const root = path.join(import.meta.dirname, '../..');
 const LIMITS: Readonly<Record<string, readonly string[]>> = {
   'Work and memory': [
     `${count(data.WORK_BUDGET_DEFAULT)} steps`,
-    'the [memory budget](memory.md#the-budget) of the smallest replica',
+    'the [memory budget](../operate/memory.md#the-budget) of the smallest replica',
   ],
   'Redis clients': [
     bytes(BULK_BYTES_MAX),
@@ -77,8 +77,8 @@ function time(ms: number): string {
   return ms < 60_000 ? `${ms / 1_000} s` : `${ms / 60_000} min`;
 }
 
-test('docs/limits.md has the limits of the sources', () => {
-  const [, ...sections] = readFileSync(path.join(root, 'docs/limits.md'), 'utf8').split(/^## /m);
+test('docs/reference/limits.md has the limits of the sources', () => {
+  const [, ...sections] = readFileSync(path.join(root, 'docs/reference/limits.md'), 'utf8').split(/^## /m);
   const tables = sections
     .filter((section) => section.includes('\n| what | limit |'))
     .map((section) => {

@@ -1,4 +1,4 @@
-/** docs/logs.md lists every event with its level and its fields, and no other. */
+/** docs/reference/logs.md lists every event with its level and its fields, and no other. */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ import { logLines } from '../../node/src/observe/log-lines.ts';
 import { EVENT_EXAMPLES } from '../../node/src/observe/testing/event-examples.ts';
 
 const root = path.join(import.meta.dirname, '../..');
-const page = readFileSync(path.join(root, 'docs/logs.md'), 'utf8');
+const page = readFileSync(path.join(root, 'docs/reference/logs.md'), 'utf8');
 
 interface Row {
   readonly event: string;
@@ -45,7 +45,7 @@ function sorted(rows: readonly Row[]): Row[] {
   return rows.toSorted((left, right) => (left.event < right.event ? -1 : 1));
 }
 
-test('docs/logs.md lists the events of a replica', () => {
+test('docs/reference/logs.md lists the events of a replica', () => {
   const others = [
     'bad-option',
     'cannot-listen',
@@ -61,7 +61,7 @@ test('docs/logs.md lists the events of a replica', () => {
   );
 });
 
-test('docs/logs.md lists the events of the operator', () => {
+test('docs/reference/logs.md lists the events of the operator', () => {
   const others = ['started', 'lease-lost'];
   assert.deepEqual(
     sorted(rowsBelow('Events of the operator').filter(({ event }) => !others.includes(event))),
@@ -74,7 +74,7 @@ test('docs/logs.md lists the events of the operator', () => {
  */
 const TOLD = /\b(?:log|write)\(\s*(?:'(\w+)'|level),\s*'([a-z-]+)'|\bend\(\s*(EXIT)_\w+,\s*'([a-z-]+)'/g;
 
-test('docs/logs.md lists what programs tell by themselves, with its level', () => {
+test('docs/reference/logs.md lists what programs tell by themselves, with its level', () => {
   const files = globSync('{node/src/main.ts,operator/src/main.ts,node/src/logging/*.ts}', { cwd: root });
   const told = files
     .filter((file) => !file.endsWith('.test.ts'))
@@ -95,7 +95,7 @@ test('docs/logs.md lists what programs tell by themselves, with its level', () =
   assert.deepEqual(listed.toSorted(), [...new Set(told)].toSorted());
 });
 
-test('docs/logs.md lists the levels in their order', () => {
+test('docs/reference/logs.md lists the levels in their order', () => {
   const section = page.split(/^## /m).find((each) => each.startsWith('Levels\n')) ?? '';
   const listed = [...section.matchAll(/^\| `(\w+)` \|/gm)].map(([, level]) => level);
   assert.deepEqual(listed, LEVELS);

@@ -1,4 +1,7 @@
-/** docs/paxosctl.md lists every exit code, and ends with what `paxosctl --help` says about every command. */
+/**
+ * docs/reference/paxosctl.md lists every exit code, and ends with what `paxosctl --help` says about every
+ * command.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,7 +11,7 @@ import { describeCommand, synopsis } from '../../node/src/cli/program-help.ts';
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { describeOptions } from '../../node/src/cli/command-line.ts';
 
-const PAGE = path.join(import.meta.dirname, '../../docs/paxosctl.md');
+const PAGE = path.join(import.meta.dirname, '../../docs/reference/paxosctl.md');
 const MARK = '<!-- generated: RECORD=1 npm test -- paxosctl-reference -->\n';
 
 /** All that follows the mark. */
@@ -20,14 +23,14 @@ function reference(): string {
   return sections.map(([heading, text]) => `\n### ${heading}\n\n\`\`\`text\n${text}\n\`\`\`\n`).join('');
 }
 
-test('docs/paxosctl.md has the help of every command', () => {
+test('docs/reference/paxosctl.md has the help of every command', () => {
   const [written = '', listed] = readFileSync(PAGE, 'utf8').split(MARK);
   assert.notEqual(listed, undefined, `it must hold ${MARK}`);
   if (process.env['RECORD'] === '1') writeFileSync(PAGE, `${written}${MARK}${reference()}`);
   else assert.equal(listed, reference(), 'stale: RECORD=1 npm test -- paxosctl-reference');
 });
 
-test('docs/paxosctl.md lists every exit code', () => {
+test('docs/reference/paxosctl.md lists every exit code', () => {
   const codes = [...readFileSync(PAGE, 'utf8').matchAll(/^\| (\d) \| /gm)].map(([, code]) => Number(code));
   assert.deepEqual(codes, Object.values(EXIT));
 });

@@ -13,8 +13,10 @@ const VERSION_LISTS = {
   java: 'pom.xml',
 } as const;
 
-test('docs/programs.md names each tested program with the version that is installed', () => {
-  const rows = readFileSync(path.join(import.meta.dirname, '../../docs/programs.md'), 'utf8').split('\n');
+test('docs/develop/programs.md names each tested program with the version that is installed', () => {
+  const rows = readFileSync(path.join(import.meta.dirname, '../../docs/develop/programs.md'), 'utf8').split(
+    '\n',
+  );
   const atScale = SCALE_CASES.map(({ program, language }) => ({ name: program, language }));
   for (const { name, language } of [...PROGRAMS, ...atScale]) {
     const version = rows.find((row) => row.startsWith(`| ${name}`))?.split(' | ')[1];

@@ -1,5 +1,6 @@
 /**
- * `docs/protocol.md` speaks of the bytes that the code writes: its tables and examples are held against them.
+ * `docs/internals/protocol.md` speaks of the bytes that the code writes: its tables and examples are held
+ * against them.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -36,7 +37,7 @@ import { WriteBatch } from '../../node/src/storage/write-batch.ts';
 import { SECTOR_BYTES } from '../../node/src/storage/segments/sectors.ts';
 import { segmentName } from '../../node/src/storage/segments/segment.ts';
 
-const document = readFileSync(path.join(import.meta.dirname, '../../docs/protocol.md'), 'utf8');
+const document = readFileSync(path.join(import.meta.dirname, '../../docs/internals/protocol.md'), 'utf8');
 
 const MIB = 1024 * 1024;
 const BALLOT = { round: 3, replica: 0x70_45_54_b6_fe_36 };
@@ -158,7 +159,7 @@ const RECORDS: readonly Exclude<LogRecord, { kind: 'entry' }>[] = [
 /** The cells of the table that follows `<!-- table: name -->`, without its head. */
 function tableOf(name: string): string[][] {
   const [, after] = document.split(`<!-- table: ${name} -->\n`);
-  assert.ok(after !== undefined, `docs/protocol.md has no table "${name}"`);
+  assert.ok(after !== undefined, `docs/internals/protocol.md has no table "${name}"`);
   const rows = after.slice(0, after.search(/\n(?!\|)/)).split('\n');
   return rows.slice(2).map((row) =>
     row
@@ -171,18 +172,18 @@ function tableOf(name: string): string[][] {
 /** The bytes in the block that follows `<!-- bytes: name -->`: on each line, up to two spaces. */
 function bytesOf(name: string): string {
   const [, after] = document.split(`<!-- bytes: ${name} -->\n\n\`\`\`\n`);
-  assert.ok(after !== undefined, `docs/protocol.md has no example "${name}"`);
+  assert.ok(after !== undefined, `docs/internals/protocol.md has no example "${name}"`);
   const lines = after.slice(0, after.indexOf('```')).trimEnd().split('\n');
   return lines.map((line) => /^(?:[0-9a-f]{2}(?: |$))*/.exec(line)?.[0].replaceAll(' ', '') ?? '').join('');
 }
 
 for (const [name, bytes] of Object.entries(EXAMPLES)) {
-  test(`docs/protocol.md shows the bytes of the example "${name}"`, () => {
+  test(`docs/internals/protocol.md shows the bytes of the example "${name}"`, () => {
     assert.equal(bytesOf(name), Buffer.from(bytes).toString('hex'));
   });
 }
 
-test('docs/protocol.md lists every message with its number and its bytes before entries or bundle', () => {
+test('docs/internals/protocol.md lists every message with its number and its bytes before entries or bundle', () => {
   const expected = MESSAGES.map((message) => {
     const frame = encodeMessage(message);
     assert.equal(decodeMessage(frame).kind, message.kind);
@@ -196,7 +197,7 @@ test('docs/protocol.md lists every message with its number and its bytes before 
   assert.throws(() => decodeMessage(Uint8Array.of(MESSAGES.length + 1)), /unknown message kind/);
 });
 
-test('docs/protocol.md lists every kind of record with its number and its length on disk', () => {
+test('docs/internals/protocol.md lists every kind of record with its number and its length on disk', () => {
   const listed = new Map(tableOf('records').map(([number, name, , bytes]) => [name, [number, bytes]]));
   for (const record of RECORDS) {
     const bytes = encodeRecord(record);
@@ -208,7 +209,7 @@ test('docs/protocol.md lists every kind of record with its number and its length
   assert.equal(listed.size, RECORDS.length + 1);
 });
 
-test('docs/protocol.md lists every kind of chunk with its number', () => {
+test('docs/internals/protocol.md lists every kind of chunk with its number', () => {
   const store = new Store();
   const context = { nowMs: STAMP_MS, random: 0 };
   store.executor.execute(codeOf('RPUSH'), ['list', 'x'.repeat(2_000)], context);
@@ -230,7 +231,7 @@ test('docs/protocol.md lists every kind of chunk with its number', () => {
   );
 });
 
-test('docs/protocol.md shows a hello that is one, and tells every field of it', () => {
+test('docs/internals/protocol.md shows a hello that is one, and tells every field of it', () => {
   const json = /```json\n(\{"protocol"[\s\S]*?)```/.exec(document)?.[1] ?? '';
   const frame = parseFirstFrame(json);
   assert.equal(frame.kind, 'hello');
@@ -242,7 +243,7 @@ test('docs/protocol.md shows a hello that is one, and tells every field of it', 
   );
 });
 
-test('docs/protocol.md tells the limits and versions in force', () => {
+test('docs/internals/protocol.md tells the limits and versions in force', () => {
   const sentences = [
     `**${VERSION}** the link protocol`,
     `**${FORMAT_VERSION}** the format of the log`,

@@ -1,6 +1,6 @@
 /**
- * `docs/paxoscluster.md`: every field of a `PaxosCluster`, generated from the description that the operator
- * and its definition use.
+ * `docs/reference/paxoscluster.md`: every field of a `PaxosCluster`, generated from the description that the
+ * operator and its definition use.
  */
 import { wordWrap } from '../../node/src/cli/word-wrap.ts';
 import type { Field, Node } from '../../operator/src/resource/schema/description.ts';
@@ -10,7 +10,9 @@ import { STATUS } from '../../operator/src/resource/status/status.ts';
 const INTRODUCTION = `# PaxosCluster
 
 This page lists the fields of the resource \`PaxosCluster\` (\`paxoskv.dev/v1alpha1\`);
-[kubernetes.md](kubernetes.md) describes how to run a cluster. The API server refuses a spec that breaks a
+[The operator](../kubernetes/operator.md) describes how to run a cluster.
+
+The API server refuses a spec that breaks a
 rule below and says what to write instead. \`kubectl explain pxc.spec\` prints the same descriptions.
 
 <!-- generated: RECORD=1 npm test -- kubernetes-doc -->`;

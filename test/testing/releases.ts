@@ -1,4 +1,4 @@
-/** The earlier releases, as the table in docs/upgrade-notes.md lists them, and their sources. */
+/** The earlier releases, as the table in docs/operate/upgrades.md lists them, and their sources. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, symlinkSync } from 'node:fs';
@@ -19,12 +19,12 @@ const TABLE_ROW = /^\| (\d+\.\d+\.\d+) \| `([0-9a-f]{7,40})` \| (?:\d+, )*(\d+) 
 
 /** Oldest first. The release in development has no commit yet, and is not among them. */
 export const RELEASES: readonly Release[] = [
-  ...readFileSync(path.join(ROOT, 'docs/upgrade-notes.md'), 'utf8').matchAll(TABLE_ROW),
+  ...readFileSync(path.join(ROOT, 'docs/operate/upgrades.md'), 'utf8').matchAll(TABLE_ROW),
 ].map(([, name = '', commit = '', version]) => ({ name, commit, version: Number(version) }));
 
 export function releaseNamed(name: string): Release {
   const release = RELEASES.find((each) => each.name === name);
-  assert.ok(release !== undefined, `docs/upgrade-notes.md lists no commit for the release "${name}"`);
+  assert.ok(release !== undefined, `docs/operate/upgrades.md lists no commit for the release "${name}"`);
   return release;
 }
 

@@ -72,7 +72,7 @@ export const availability: PanelRow = {
       normal:
         'ok, and client error if clients send such commands. The others are 0, except for the second of an election.',
       ifNot:
-        'not done: there is no leader, no quorum or no space (disk, quota), or too many requests are queued. unknown: the leader failed during a command. Clients that must know the outcome use sessions (docs/exactly-once.md).',
+        'not done: there is no leader, no quorum or no space (disk, quota), or too many requests are queued. unknown: the leader failed during a command. Clients that must know the outcome use sessions (docs/concepts/exactly-once.md).',
       queries: OUTCOMES.map(([outcome, legend]): Query => {
         const counted = sum(rate(ofPods('paxoskv_commands_total', `outcome="${outcome}"`)));
         return { expression: `${counted} or on() vector(0)`, legend };
@@ -86,7 +86,7 @@ export const availability: PanelRow = {
       shows: 'Commands per second that were refused (not-done) or whose outcome is unknown.',
       normal: 'None.',
       ifNot:
-        'One command: it exceeds a limit (docs/limits.md). All commands: check the leader, the quorum and the disk.',
+        'One command: it exceeds a limit (docs/reference/limits.md). All commands: check the leader, the quorum and the disk.',
       queries: [
         {
           expression: orNone(

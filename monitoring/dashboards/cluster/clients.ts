@@ -27,7 +27,7 @@ export const clients: PanelRow = {
       shows: 'Connections that the selected pods closed or refused in each step, by reason.',
       normal: 'None.',
       ifNot:
-        'too-many, memory, large-request, unread-answers, slow-subscriber: a client exceeds a limit (docs/limits.md). missed-messages: the pod was behind or cut off. unauthenticated, password-revoked: a client uses a wrong or an old password.',
+        'too-many, memory, large-request, unread-answers, slow-subscriber: a client exceeds a limit (docs/reference/limits.md). missed-messages: the pod was behind or cut off. unauthenticated, password-revoked: a client uses a wrong or an old password.',
       queries: [
         { expression: sum(increase(ofPods('paxoskv_clients_closed_total')), 'reason'), legend: '{{reason}}' },
       ],
@@ -90,7 +90,7 @@ export const clients: PanelRow = {
       shows: 'Watches that the selected pods ended or refused in each step, by reason.',
       normal: 'closing, when a pod restarts.',
       ifNot:
-        'slow: the client reads too slowly. compacted: the watch began at a revision that the history no longer has. too-many: a limit (docs/limits.md).',
+        'slow: the client reads too slowly. compacted: the watch began at a revision that the history no longer has. too-many: a limit (docs/reference/limits.md).',
       queries: [
         {
           expression: orNone(sum(increase(ofPods('paxoskv_watches_ended_total')), 'reason'), 'reason'),

@@ -79,7 +79,7 @@ export const commands: PanelRow = {
       shows: 'Writes and reads that wait at each selected pod.',
       normal: 'About as many as the clients have in flight; 0 when idle.',
       ifNot:
-        'It stays high: there is no leader, no quorum, or more load than the cluster can process. At 200,000 (docs/limits.md) the pod stops reading requests. Clients wait, and no request is lost.',
+        'It stays high: there is no leader, no quorum, or more load than the cluster can process. At 200,000 (docs/reference/limits.md) the pod stops reading requests. Clients wait, and no request is lost.',
       queries: [
         { expression: sum(ofPods('paxoskv_queue_depth'), `${PER_POD}, queue`), legend: '{{pod}} {{queue}}' },
       ],

@@ -19,7 +19,7 @@ export const overview: PanelRow = {
         'How many more voters the cluster can lose before it loses its quorum. With several clusters selected, the lowest value. -1 also if no replica responds.',
       normal: '1 with three replicas, 2 with five, 0 with one. 0 for a moment while a pod restarts.',
       ifNot:
-        '0: find the replica that is down or not ready under "Availability", then run `kubectl describe pod` and `kubectl logs --previous`. Below 0: reads and writes fail. Bring the pods back with their volumes. Recovery without them can lose writes and is the last resort: docs/kubernetes.md, "When the quorum is lost".',
+        '0: find the replica that is down or not ready under "Availability", then run `kubectl describe pod` and `kubectl logs --previous`. Below 0: reads and writes fail. Bring the pods back with their volumes. Recovery without them can lose writes and is the last resort: docs/kubernetes/operator.md, "When the quorum is lost".',
       query: { expression: `${min(spareVoters())} or on() vector(-1)`, legend: 'spare voters' },
       unit: units.count,
       thresholds: warnBelow(0, 1),
@@ -49,7 +49,7 @@ export const overview: PanelRow = {
         'Share of the commands at the selected pods that were refused (not-done) or whose outcome is unknown. Errors of the client, such as a wrong type, do not count.',
       normal: '0, except for the second of an election.',
       ifNot:
-        'Check "Leader" and "Spare voters". If both are healthy, check "Free disk space", "Queues" and the limits in docs/limits.md.',
+        'Check "Leader" and "Spare voters". If both are healthy, check "Free disk space", "Queues" and the limits in docs/reference/limits.md.',
       query: {
         expression: `(${orZero(sum(rate(ofPods('paxoskv_commands_total', FAILED))))}) / (${sum(rate(ofPods('paxoskv_commands_total')))} > 0) or on() vector(0)`,
         legend: 'share',
@@ -104,7 +104,7 @@ export const overview: PanelRow = {
         'Free share of the file system that holds the data directory. With several pods selected, the lowest value.',
       normal: 'More than 25%.',
       ifNot:
-        'Enlarge the volume: set a larger `spec.storage.size` in the PaxosCluster. When a disk is full, the cluster refuses writes that add data. Reads and deletes still work, no data is lost, and writes resume when there is space (docs/limits.md).',
+        'Enlarge the volume: set a larger `spec.storage.size` in the PaxosCluster. When a disk is full, the cluster refuses writes that add data. Reads and deletes still work, no data is lost, and writes resume when there is space (docs/reference/limits.md).',
       query: {
         expression: min(`${ofPods('paxoskv_disk_free_bytes')} / ${ofPods('paxoskv_disk_size_bytes')}`),
         legend: 'free',

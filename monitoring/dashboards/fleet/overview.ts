@@ -41,7 +41,7 @@ export const overview: PanelRow = {
         "Clusters in which no quorum of the voters follows a leader, or in which the operator can't tell.",
       normal: '0, except for the second of an election.',
       ifNot:
-        'Unknown for longer: the operator can\'t reach the pods, which may still serve clients. Lost: bring the pods back; see docs/kubernetes.md, "When the quorum is lost".',
+        'Unknown for longer: the operator can\'t reach the pods, which may still serve clients. Lost: bring the pods back; see docs/kubernetes/operator.md, "When the quorum is lost".',
       thresholds: warnIfAny(CRITICAL),
     }),
     clusterCount(`${condition('Degraded')} == 1`, {

@@ -1,4 +1,4 @@
-/** The names and bytes of an archive's files: see docs/backups.md. */
+/** The names and bytes of an archive's files: see docs/operate/backups.md. */
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ResponseFields, MalformedResponse } from '../../src/admin-api/response-fields.ts';
 import { type ArchivedBackup, parseArchivedBackup } from '../../src/admin-api/archive-status.ts';

@@ -32,8 +32,8 @@ test('the series that alerts need exist before the first backup is done', async 
   }
 });
 
-test('docs/metrics.md lists every metric of the archiver', () => {
-  const file = path.join(import.meta.dirname, '../../../docs/metrics.md');
+test('docs/reference/metrics.md lists every metric of the archiver', () => {
+  const file = path.join(import.meta.dirname, '../../../docs/reference/metrics.md');
   const [page, table] = [readFileSync(file, 'utf8'), metricsTable(DURING_FIRST_BACKUP, () => true)];
   if (process.env['RECORD'] === '1')
     writeFileSync(file, page.replace(/(?<=table: archiver -->\n).*?(?=<!--)/s, table));

@@ -16,7 +16,7 @@ export const ARCHIVE: Command = {
   operands: [],
   summary: 'Keep scheduled backups and the log in a bucket or directory',
   notes:
-    'Runs until it is stopped, and retries whatever fails. Makes the first backup at once. paxosctl restore --from restores any moment since the oldest backup. See docs/backups.md.',
+    'Runs until it is stopped, and retries whatever fails. Makes the first backup at once. paxosctl restore --from restores any moment since the oldest backup. See docs/operate/backups.md.',
   options: [
     { name: 'to', value: 'URL', help: 's3://BUCKET/PREFIX or a directory' },
     { name: 'schedule', value: 'CRON', help: 'when to make backups, in UTC', fallback: '0 0 * * *' },

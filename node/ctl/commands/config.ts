@@ -44,7 +44,7 @@ export const CONFIG_SET: Command = {
   summary: 'Change settings of the cluster, as CONFIG SET does',
   notes:
     'Further pairs of a name and a value may follow, and all take effect together. Sizes have the units of ' +
-    'Redis, such as 512mb. See docs/settings.md.',
+    'Redis, such as 512mb. See docs/operate/settings.md.',
   examples: ['databases 32', 'db1-maxmemory 256mb db1-maxmemory-policy allkeys-lru'],
   options: [FORCE],
   async run(invocation: Invocation): Promise<ExitCode> {

@@ -12,7 +12,7 @@ export const IMPORT: Command = {
     "Reads FILE or standard input: what export has written, an RDB file of Redis, or Redis commands, one on each line or in Redis's protocol. Checks all of a file before it sets the first key. Skips keys that have expired. After an interruption, run it again; commands are then executed again.\n" +
     'All but strings of database 0 in JSON lines need the Redis port. A collection in JSON or RDB is built under a key paxosctl-import:… and renamed when it is complete; a killed import leaves such keys for an hour.\n' +
     'All databases keep their numbers, unless --database or --to-database is given.\n' +
-    'With --from it copies a Redis into an empty cluster and follows its writes until Ctrl-C; run again, it continues. Keys expire only by order of that Redis until a run with --switch ends the copy. See docs/migration.md.',
+    'With --from it copies a Redis into an empty cluster and follows its writes until Ctrl-C; run again, it continues. Keys expire only by order of that Redis until a run with --switch ends the copy. See docs/start/migration.md.',
   options: [
     {
       name: 'existing',

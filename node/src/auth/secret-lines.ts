@@ -14,7 +14,7 @@ const COMMENT = /^#(?:[ \t]|$)/;
 
 /** Earlier releases accepted such a secret, so a cluster may still use it. */
 const REPLACE =
-  'save it again as UTF-8. This changes the secret: if replicas or clients still use it, first read "A secret in another encoding" in docs/security.md';
+  'save it again as UTF-8. This changes the secret: if replicas or clients still use it, first read "A secret in another encoding" in docs/operate/security.md';
 
 /** Without comments and empty lines. Throws `InvalidInput`, which never quotes the content. */
 export function secretLines(field: string, name: string, bytes: Buffer): SecretLine[] {

@@ -1,6 +1,6 @@
 /**
  * The owner of flow control in a replica. It admits only as much work as the cluster is finishing, shares
- * that capacity fairly, and decides when waiting requests time out. See `docs/flow-control.md`.
+ * that capacity fairly, and decides when waiting requests time out. See `docs/internals/flow-control.md`.
  *
  *     sockets ──► FairQueue ──► window of requests in flight ──► Pacer ──► log ──► replies
  *                     ▲                                                      │

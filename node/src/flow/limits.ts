@@ -1,5 +1,6 @@
 /**
- * The limits of flow control, each with its reason. `docs/flow-control.md` has the table of all queues.
+ * The limits of flow control, each with its reason. `docs/internals/flow-control.md` has the table of all
+ * queues.
  *
  * The *cost* of a request is measured in units of work (`WorkMeter`), plus one unit for every `COST_BYTES`.
  */

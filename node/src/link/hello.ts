@@ -1,7 +1,7 @@
 /**
  * The handshake: the first frame in each direction of every connection between replicas. It is JSON in a
  * text frame, so that a person with any WebSocket tool can read it, and so that later versions can add
- * fields. Frames after it are binary. `docs/protocol.md` has the fields one by one.
+ * fields. Frames after it are binary. `docs/internals/protocol.md` has the fields one by one.
  */
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
@@ -26,7 +26,7 @@ const UNPROVEN = 'none';
 const BY_SECRET = 'hmac-sha256';
 
 const TWO_CLUSTERS =
-  'to merge them, keep the cluster that has a leader, and restart the replicas of the other one with empty directories (docs/operations.md, "Two clusters instead of one")';
+  'to merge them, keep the cluster that has a leader, and restart the replicas of the other one with empty directories (docs/operate/operations.md, "Two clusters instead of one")';
 
 /** A `probe` only asks which replica answers at an address: it carries no frames after the hello. */
 export type Purpose = 'consensus' | 'bulk' | 'probe';

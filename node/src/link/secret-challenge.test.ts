@@ -36,7 +36,7 @@ test('no two transcripts have the same bytes, wherever one part ends and the nex
   assert.deepEqual(secretsProven([new Secret('s')], 'dialler', moved, proofs), []);
 });
 
-test('a proof is the HMAC that docs/protocol.md describes', () => {
+test('a proof is the HMAC that docs/internals/protocol.md describes', () => {
   const parts = ['paxoskv-peer 1 acceptor', '{"a":1}', '{"b":2}', ''].map((part) => {
     const length = Buffer.alloc(4);
     length.writeUInt32LE(part.length);

@@ -1,6 +1,6 @@
 /**
  * Starts and controls the liveness thread, from the main thread. While the main thread is busy, that thread
- * sends pulses to the peers and answers probes (docs/decisions/0051).
+ * sends pulses to the peers and answers probes (docs/internals/decisions/0051).
  */
 import type { Duplex } from 'node:stream';
 import { Worker } from 'node:worker_threads';

@@ -1,4 +1,7 @@
-/** Writes log messages with a time, a level, an event name and fields. `docs/logs.md` lists the events. */
+/**
+ * Writes log messages with a time, a level, an event name and fields. `docs/reference/logs.md` lists the
+ * events.
+ */
 import { type Fields, lineText, type LogFormat } from './log-format.ts';
 import { type Level, LEVELS, RANK } from './level.ts';
 import { LogThrottle, type Schedule } from './log-throttle.ts';

@@ -1,6 +1,6 @@
 /**
  * Divides the memory of a replica into shares. Every bound on memory is derived from one of them, so that the
- * parts of a replica cannot together take more than it has. `docs/memory.md` has the resulting table.
+ * parts of a replica cannot together take more than it has. `docs/operate/memory.md` has the resulting table.
  */
 
 const MIB = 1024 * 1024;

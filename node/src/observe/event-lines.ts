@@ -1,6 +1,6 @@
 /**
- * Which line of the log an event becomes, and how much it matters. `docs/logs.md` lists them; a test keeps it
- * in step.
+ * Which line of the log an event becomes, and how much it matters. `docs/reference/logs.md` lists them; a
+ * test keeps it in step.
  */
 import type { Level } from '../logging/level.ts';
 import type { NoticeName, ReplicaEvent } from '../events/replica-events.ts';

@@ -1,4 +1,7 @@
-/** The tables of `docs/metrics.md`, made from the metrics themselves, so that the page can't go stale. */
+/**
+ * The tables of `docs/reference/metrics.md`, made from the metrics themselves, so that the page can't go
+ * stale.
+ */
 import type { Registry } from 'prom-client';
 
 /** What is behind each metric that the type declarations of prom-client leave out. */

@@ -251,11 +251,11 @@ test('what a former leader knew of its peers does not stay behind', async (t) =>
 
 /** `RECORD=1 npm test -- observe/metrics` writes the tables anew. */
 test(
-  'docs/metrics.md lists every metric as it is',
+  'docs/reference/metrics.md lists every metric as it is',
   // Elsewhere the system offers fewer of the numbers of the process.
   { skip: process.platform !== 'linux' },
   () => {
-    const file = path.join(import.meta.dirname, '../../../docs/metrics.md');
+    const file = path.join(import.meta.dirname, '../../../docs/reference/metrics.md');
     const page = readFileSync(file, 'utf8');
     const { registry } = newMetrics();
     let fresh = page;
@@ -266,13 +266,14 @@ test(
       const begin = `<!-- table: ${name} -->\n`;
       const end = `\n<!-- end of table -->`;
       const start = fresh.indexOf(begin) + begin.length;
-      assert.ok(start >= begin.length, `docs/metrics.md has a place for the table "${name}"`);
+      assert.ok(start >= begin.length, `docs/reference/metrics.md has a place for the table "${name}"`);
       fresh =
         fresh.slice(0, start) +
         metricsTable(registry, (name_) => name_.startsWith('paxoskv_') === ours) +
         fresh.slice(fresh.indexOf(end, start));
     }
     if (process.env['RECORD'] === '1') writeFileSync(file, fresh);
-    else assert.equal(page, fresh, 'docs/metrics.md is stale: RECORD=1 npm test -- observe/metrics');
+    else
+      assert.equal(page, fresh, 'docs/reference/metrics.md is stale: RECORD=1 npm test -- observe/metrics');
   },
 );

@@ -1,7 +1,7 @@
 /**
  * Replica events → Prometheus. Between scrapes everything is counted in plain numbers; prom-client gets
  * them when somebody asks. Names follow etcd's where it has the same thing (`has_leader`,
- * `log_fsync_duration_seconds`), so that its alerts carry over. `docs/metrics.md` lists them all.
+ * `log_fsync_duration_seconds`), so that its alerts carry over. `docs/reference/metrics.md` lists them all.
  */
 import { Counter, Gauge, Registry } from 'prom-client';
 import { type Ballot, type ReplicaId, replicaText, sameBallot } from '../paxos/ballot.ts';

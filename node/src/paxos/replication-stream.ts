@@ -4,7 +4,7 @@
  *
  * While rounds follow each other quickly, only the members that formed the last quorum get each proposal at
  * once. The others get several in one message, with the next tick at the latest, and sync them with one write
- * (docs/decisions/0042).
+ * (docs/internals/decisions/0042).
  */
 import assert from 'node:assert/strict';
 import type { Acceptor } from './acceptor.ts';

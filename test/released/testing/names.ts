@@ -4,10 +4,14 @@
  * program.
  */
 import { execFileSync } from 'node:child_process';
-import { globSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { modulePath } from '../../testing/module-path.ts';
 import { load } from 'js-yaml';
+
+const METRICS_PAGE = 'docs/reference/metrics.md';
+/** The location up to release 0.2.0. */
+const EARLIER_METRICS_PAGE = 'docs/metrics.md';
 
 export type Names = Readonly<Record<string, readonly string[]>>;
 
@@ -56,12 +60,13 @@ export function namesOf(root: string): Names {
   const definition = load(read('manifests/crd.yaml')) as Definition;
   const rules = load(read('manifests/prometheus-rules.yaml')) as Rules | { readonly spec: Rules };
   const { groups } = 'spec' in rules ? rules.spec : rules;
+  const metricsPage = read(existsSync(path.join(root, METRICS_PAGE)) ? METRICS_PAGE : EARLIER_METRICS_PAGE);
   return {
     resource: definition.spec.versions.flatMap(({ name, schema }) => fields(schema.openAPIV3Schema, name)),
     operatorChart: fields(JSON.parse(read('charts/paxoskv-operator/values.schema.json')) as Schema, ''),
     clusterChart: fields(JSON.parse(read('charts/paxoskv-cluster/values.schema.json')) as Schema, ''),
     alerts: groups.flatMap(({ rules: all }) => all.flatMap(({ alert, record }) => alert ?? record ?? [])),
-    metrics: [...read('docs/metrics.md').matchAll(/^\| `(\w+)` \| (\w+) \| ([^|]*)\|/gm)].map(
+    metrics: [...metricsPage.matchAll(/^\| `(\w+)` \| (\w+) \| ([^|]*)\|/gm)].map(
       ([, name, type, labels]) => `${name} ${type} ${labels?.trim()}`,
     ),
     reasons: reasonsOf(root),

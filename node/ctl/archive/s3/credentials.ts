@@ -1,6 +1,6 @@
 /**
- * Finds the keys for S3 in the order that `docs/backups.md` gives. Files are read at each request, unless
- * the keys from them are temporary.
+ * Finds the keys for S3 in the order that `docs/operate/backups.md` gives. Files are read at each request,
+ * unless the keys from them are temporary.
  */
 import path from 'node:path';
 import { EXIT } from '../../../src/cli/exit-code.ts';
@@ -93,7 +93,7 @@ function keysOf(place: string, valueOf: (name: string) => string | undefined): C
     throw new CommandFailure(
       EXIT.usage,
       `no keys for S3: ${place} must have ${name} as one line of ASCII`,
-      'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or see docs/backups.md for other ways',
+      'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or see docs/operate/backups.md for other ways',
     );
   };
   return {

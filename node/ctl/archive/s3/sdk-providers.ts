@@ -33,7 +33,8 @@ const NOT_SET_UP =
 /** How the SDK marks keys from a profile or a web identity. */
 const OWN_SOURCE = /^CREDENTIALS_(?:PROFILE|PROCESS|ENV_VARS_STS_WEB_ID_TOKEN)/;
 const ALL_FAILED = 'Could not load credentials from any providers';
-const SOURCES_HINT = 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or see docs/backups.md for other ways';
+const SOURCES_HINT =
+  'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or see docs/operate/backups.md for other ways';
 
 /** Throws `CommandFailure`. `hadOwnKeys`: a profile or a web identity has given keys before. */
 export async function providedKeys(

@@ -36,7 +36,7 @@ const HINTS: Readonly<Record<string, string>> = {
   InvalidAccessKeyId: 'check AWS_ACCESS_KEY_ID',
   SignatureDoesNotMatch: 'check AWS_SECRET_ACCESS_KEY',
   AccessDenied:
-    'give these keys the permissions that docs/backups.md lists, and use --s3-sse if the bucket demands encryption',
+    'give these keys the permissions that docs/operate/backups.md lists, and use --s3-sse if the bucket demands encryption',
   'KMS.NotFoundException': 'check --s3-sse-kms-key-id: the key must be in the region of the bucket',
   'KMS.DisabledException': 'enable the key in KMS',
   PermanentRedirect: 'name the region of the bucket by --s3-region',

@@ -9,8 +9,8 @@ const QUOTA_SHARE_NOTABLE = 0.9;
 
 const REFUSALS: Readonly<Record<RefusalCause, Pick<Finding, 'code' | 'document'>>> = {
   disk: { code: 'disk-full', document: 'runbooks/PaxosKVWritesStoppedByDisk.md' },
-  quota: { code: 'quota-used-up', document: 'memory.md#the-data-quota' },
-  memory: { code: 'memory-low', document: 'memory.md#near-the-limit' },
+  quota: { code: 'quota-used-up', document: 'operate/memory.md#the-data-quota' },
+  memory: { code: 'memory-low', document: 'operate/memory.md#near-the-limit' },
 };
 
 /** Disks and quotas stop the whole cluster, and the leader knows best. Memory stops a single replica. */
@@ -59,7 +59,7 @@ export function quotaNearlyReached(view: ClusterView): Finding[] {
       level: 'warning',
       sentence: `${percent(share)} of the data quota is used.`,
       advice: REFUSAL_ADVICE.quota,
-      document: 'memory.md#the-data-quota',
+      document: 'operate/memory.md#the-data-quota',
     },
   ];
 }
@@ -77,7 +77,7 @@ export function safeQuotaNearlyReached(view: ClusterView): Finding[] {
       sentence: `The data takes ${percent(data.bytes / safeBytes)} of what the smallest member can safely hold, and no quota stops it there.`,
       advice:
         'Raise the memory limit of all replicas or delete keys, before the kernel kills them. Then run CONFIG SET enforce-memory-budget yes',
-      document: 'memory.md#upgraded-clusters',
+      document: 'operate/memory.md#upgraded-clusters',
     },
   ];
 }

@@ -339,12 +339,12 @@ test('without a quorum the advice begins with the consoles of the other replicas
   );
 });
 
-test('docs/console.md lists every finding', () => {
+test('docs/operate/console.md lists every finding', () => {
   const source = ['findings.ts', 'quorum-findings.ts']
     .map((name) => readFileSync(path.join(import.meta.dirname, name), 'utf8'))
     .join('\n');
   const codes = [...source.matchAll(/'([a-z]+(?:-[a-z]+)+)'/g)].map(([, code = '']) => code);
-  const told = readFileSync(path.join(import.meta.dirname, '../../../../docs/console.md'), 'utf8');
+  const told = readFileSync(path.join(import.meta.dirname, '../../../../docs/operate/console.md'), 'utf8');
   const named = new Set([...CASES.map(([, , , code]) => code), ...codes]);
   assert.ok(named.has('learner-level'));
   assert.deepEqual(

@@ -86,7 +86,7 @@ function notOfACluster({ here }: ClusterView): Finding[] {
       level: 'critical',
       sentence: 'This replica has not joined a cluster, so it refuses all requests.',
       advice: `Reason: ${here.unreadyReasons.join('; ')}. To add it to a running cluster: paxosctl member add ${here.id} HOST:PEERPORT --promote. To create a new cluster: paxosctl bootstrap, at one replica only.`,
-      document: 'operations.md#replacing-a-replica',
+      document: 'operate/operations.md#replacing-a-replica',
     },
   ];
 }
@@ -103,7 +103,7 @@ function disagreement({ replicas }: ClusterView): Finding[] {
         sentence: `${one.name} and ${other.name} hold different data at slot ${differingSlot(one, other)}.`,
         advice:
           'Back up both replicas and keep their directories. paxosctl verify shows which one differs from the others: replace that one.',
-        document: 'operations.md#something-looks-wrong',
+        document: 'operate/operations.md#something-looks-wrong',
       },
     ];
   }
@@ -144,7 +144,7 @@ function lostDisks({ replicas }: ClusterView): Finding[] {
       advice: isElsewhere
         ? `If ${name} runs at another address, no data is lost. Otherwise replace it: add another replica (paxosctl member add ID HOST:PEERPORT), wait until it has caught up, remove the lost one (paxosctl member remove ${id}) and promote the new one.`
         : `On Kubernetes, the operator replaces it. Elsewhere: add the replica that answers there (paxosctl member add ID HOST:PEERPORT), wait until it has caught up, remove the lost one (paxosctl member remove ${id}) and promote the new one.`,
-      document: 'operations.md#replacing-a-replica',
+      document: 'operate/operations.md#replacing-a-replica',
     }));
 }
 
@@ -158,7 +158,7 @@ function cutLinks({ replicas, leader }: ClusterView): Finding[] {
       sentence: `${namesOf(cut)} ${cut.length === 1 ? 'runs but has' : 'run but have'} no link to the leader, ${leader.name}.`,
       advice:
         'Check that the replicas can reach each other at their peer ports. The events below show why the link broke.',
-      document: 'operations.md#something-looks-wrong',
+      document: 'operate/operations.md#something-looks-wrong',
     },
   ];
 }
@@ -173,7 +173,7 @@ function laggingMembers({ replicas }: ClusterView): Finding[] {
       sentence: `${name} is ${count(lagSlots, 'slot')} behind the leader.`,
       advice:
         'If the number falls, wait: the replica is catching up. If it grows, the disk, processor or network of the replica is too slow.',
-      document: 'operations.md#reading-status',
+      document: 'operate/operations.md#reading-status',
     }));
 }
 
@@ -191,7 +191,7 @@ function unreadyMembers({ replicas, leader }: ClusterView): Finding[] {
       sentence: `${name} is not ready: ${status?.unreadyReasons.join(', ') || 'it gives no reason'}.`,
       advice:
         'Replicas usually become ready within seconds. Until then, load balancers send this one no clients.',
-      document: 'operations.md#reading-status',
+      document: 'operate/operations.md#reading-status',
     }));
 }
 
@@ -219,7 +219,7 @@ function slowDisks({ replicas }: ClusterView): Finding[] {
       sentence: `The disk of ${name} is slow: an fsync takes ${Math.round(status?.latencies?.fsync.meanMs ?? 0)} ms.`,
       advice:
         'Check what else uses this disk. If the replica leads, transfer the leadership to another one: paxosctl transfer.',
-      document: 'metrics.md',
+      document: 'reference/metrics.md',
     }));
 }
 
@@ -242,7 +242,7 @@ function learner(id: string, name: string, lagSlots: number): Finding {
     advice: isBehind
       ? 'No action needed. A learner can be promoted to a voter when it has caught up.'
       : `On Kubernetes, the operator promotes it to a voter. Elsewhere: paxosctl member promote ${id}.`,
-    document: 'operations.md#replacing-a-replica',
+    document: 'operate/operations.md#replacing-a-replica',
   };
 }
 
@@ -270,7 +270,7 @@ function differentReleases({ replicas }: ClusterView): Finding[] {
       sentence: `The replicas run different releases: ${[...releases].toSorted().join(', ')}.`,
       advice:
         'This is normal during an upgrade. New features become available when all replicas run the new release.',
-      document: 'operations.md#reading-status',
+      document: 'operate/operations.md#reading-status',
     },
   ];
 }

@@ -28,7 +28,7 @@ export function lostQuorum({ here, voters, votersAlive, quorum, replicas }: Clus
       level: 'critical',
       sentence: `No quorum: this replica reaches ${votersAlive} of ${count(voters, 'voter')} (quorum: ${quorum}). It refuses writes and answers only stale reads.`,
       advice: `First look at the console of another replica (${consoles}): if it shows a quorum, only this replica is cut off. If ${namesOf(away)} ${away.length === 1 ? 'is' : 'are'} down, ${silenceAdvice(away)}; no data is lost in the meantime. Recover by force only if a majority is lost for good.`,
-      document: 'operations.md#recovering-from-a-lost-quorum',
+      document: 'operate/operations.md#recovering-from-a-lost-quorum',
     },
   ];
 }
@@ -66,7 +66,7 @@ export function noLeader({
         voters === 1
           ? 'A replica writes to its disk before it leads. Check whether the disk hangs, and read the log messages of the replica.'
           : 'Check that the replicas can reach each other at their peer ports, and that no disk hangs: a vote counts only when it is on disk. The events below and the log messages of the replicas name the reason.',
-      document: 'operations.md#something-looks-wrong',
+      document: 'operate/operations.md#something-looks-wrong',
     },
   ];
 }
@@ -117,7 +117,7 @@ export function silentMembers(view: ClusterView): Finding[] {
       level: 'warning',
       sentence: `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not answer. ${rest}`,
       advice: `First ${silenceAdvice(silent)}: ${silent.length === 1 ? 'it catches' : 'they catch'} up.`,
-      document: 'operations.md#a-replica-is-down',
+      document: 'operate/operations.md#a-replica-is-down',
     },
   ];
 }
@@ -133,7 +133,7 @@ export function unreachableAdminPorts({ replicas }: ClusterView): Finding[] {
       sentence: `${name} is linked to this replica, but its admin port does not answer: ${why}.`,
       advice:
         'The replica works. Check that this replica can reach its admin port, which also serves its console and its metrics.',
-      document: 'operations.md#something-looks-wrong',
+      document: 'operate/operations.md#something-looks-wrong',
     }));
 }
 
@@ -146,6 +146,6 @@ export function refusingMembers({ replicas }: ClusterView): Finding[] {
       subject: id,
       sentence: `${name} refuses the cluster secret of this replica: ${why}.`,
       advice: 'Give all replicas the same cluster secret file.',
-      document: 'security.md#replacing-things-step-by-step',
+      document: 'operate/security.md#replacing-things-step-by-step',
     }));
 }

@@ -75,7 +75,7 @@ class MeasuredStore {
 
 for (const [name, argumentsOf] of Object.entries(ARGUMENTS)) {
   for (const { elementBytes, dataBytes } of SIZES) {
-    // The size overestimates lists of short elements: see docs/limits.md.
+    // The size overestimates lists of short elements: see docs/reference/limits.md.
     const percent = name === 'RPUSH' && elementBytes === 24 ? 12 : 10;
     test(`the size of the data is within ${percent} % of the memory that ${name} takes for elements of ${elementBytes} bytes`, () => {
       const store = new MeasuredStore();

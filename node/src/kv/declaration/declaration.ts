@@ -61,8 +61,8 @@ export interface Declaration<
   readonly group: CommandGroup;
   /**
    * Identifies the command in the log, for ever. A new command takes a code from 256 to 1023 that
-   * `docs/protocol.md` does not list. Reads need one too, because a read that follows an unanswered write of
-   * its connection goes through the log.
+   * `docs/internals/protocol.md` does not list. Reads need one too, because a read that follows an unanswered
+   * write of its connection goes through the log.
    */
   readonly code: number;
   /** The first cluster version that has the command. For a new one, write the current number of `VERSION`. */

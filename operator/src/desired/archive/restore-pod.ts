@@ -1,6 +1,6 @@
 /**
  * The pod that restores an archive onto the volume of the first replica, and that volume: see
- * `docs/decisions/0044`.
+ * `docs/internals/decisions/0044`.
  */
 import type { PaxosClusterSpec } from '../../resource/spec/spec.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';

@@ -1,4 +1,7 @@
-/** The expected quotas are those of docs/memory.md: 36 MiB of data at 256Mi, 229 at 512Mi and 616 at 1Gi. */
+/**
+ * The expected quotas are those of docs/operate/memory.md: 36 MiB of data at 256Mi, 229 at 512Mi and 616 at
+ * 1Gi.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Usage } from '../../../../node/src/admin-api/capacity.ts';
