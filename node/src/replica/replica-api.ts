@@ -29,6 +29,13 @@ export class Failure {
   }
 }
 
+/** The cause of a failure and its outcome, in the same words for Redis and HTTP clients. */
+export function failureText({ kind, reason }: Failure): string {
+  return kind === 'notDone'
+    ? `${reason}; this request was not executed, but an earlier attempt may have been`
+    : `${reason}; the write may or may not take effect`;
+}
+
 export type Outcome = Reply | Failure;
 
 /** Receives outcomes. The server passes a `token` with each request, and each token is settled once. */

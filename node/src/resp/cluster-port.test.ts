@@ -49,7 +49,7 @@ test('without a leader a command is not executed, and the error says so', async 
   const client = await RawClient.open(server.port);
   await client.ask(
     'get foo\r\n',
-    '-CLUSTERDOWN The cluster is down: no leader is known; this request was not executed, try again\r\n',
+    '-CLUSTERDOWN The cluster is down: no leader is known; this request was not executed and can be retried\r\n',
   );
   // The client can ask this replica again, which is surely reachable.
   client.send('cluster slots\r\n');

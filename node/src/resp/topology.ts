@@ -16,7 +16,7 @@ import { STATUS_AGE_MS_MAX } from './limits.ts';
 const NODE_ID_DIGITS = 40;
 
 const NO_LEADER = new ErrorReply(
-  'CLUSTERDOWN The cluster is down: no leader is known; this request was not executed, try again',
+  'CLUSTERDOWN The cluster is down: no leader is known; this request was not executed and can be retried',
 );
 
 /** Redis Cluster node ids have forty hexadecimal digits, so the replica's id is padded with zeros. */

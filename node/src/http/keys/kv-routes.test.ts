@@ -209,7 +209,7 @@ test('failures say whether the request was done: 503 not done, 504 unknown', asy
   assert.equal(problem['outcome'], 'not-done');
   assert.equal(
     problem['detail'],
-    'there is no leader; this request was not carried out, an earlier attempt may have been',
+    'there is no leader; this request was not executed, but an earlier attempt may have been',
   );
   replica.failure = new Failure('unknown', 'the leader went away');
   const unknown = await put(url('/v1/kv/k'), 'a');

@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import type { InvalidInput } from '../../errors.ts';
 import { NO_SUCH_DATABASE } from '../../kv/error-replies.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
-import type { Failure } from '../../replica/replica-api.ts';
+import { type Failure, failureText } from '../../replica/replica-api.ts';
 
 const TYPE_BASE = 'https://paxoskv.dev/problems/';
 
@@ -91,14 +91,12 @@ export function busy(detail: string): Problem {
 
 /** Converts a failure of the replica. `outcome` describes this request only, not any earlier attempt. */
 export function failed(failure: Failure): Problem {
-  if (failure.kind === 'notDone') {
-    return notDone(`${failure.reason}; this request was not carried out, an earlier attempt may have been`);
-  }
+  if (failure.kind === 'notDone') return notDone(failureText(failure));
   return {
     status: 504,
     name: 'outcome-unknown',
     title: 'Outcome unknown',
-    detail: `${failure.reason}; the request may have been carried out, or still be`,
+    detail: failureText(failure),
     more: { outcome: 'unknown' },
   };
 }

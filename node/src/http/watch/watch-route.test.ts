@@ -225,7 +225,7 @@ test('an EventSource that a replica has nothing for yet is asked to come back, a
   assert.equal(response.status, 200);
   assert.equal(
     await response.text(),
-    'retry: 1000\nevent: ended\ndata: {"code":"not-done","detail":"no leader is known; this request was not carried out, an earlier attempt may have been","resumeFrom":8}\n\n',
+    'retry: 1000\nevent: ended\ndata: {"code":"not-done","detail":"no leader is known; this request was not executed, but an earlier attempt may have been","resumeFrom":8}\n\n',
   );
   for (const accept of ['*/*', 'text/event-stream, application/problem+json', 'text/html']) {
     const other = await problem(server, '?key=k', { Accept: accept });

@@ -39,7 +39,7 @@ export interface AppliedBatch {
 
 const EMPTY_BATCH: AppliedBatch = { commands: 0, opened: false };
 
-const ABANDONED = new Failure('unknown', 'this replica has stopped applying its batch');
+const ABANDONED = new Failure('unknown', 'this replica stopped applying the log');
 
 export interface ApplierOptions {
   /** Overrides the limits that all replicas share. The simulator uses small ones. */

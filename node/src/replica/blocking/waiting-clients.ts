@@ -96,7 +96,10 @@ export class WaitingClients implements WaitListener {
     }
     for (const client of this.#clients.values()) {
       if (client.ticket === 0 || store.state.waits.get(this.#process, client.number) !== undefined) continue;
-      this.#answer(client, new Failure('unknown', 'this replica loaded a snapshot of a peer meanwhile'));
+      this.#answer(
+        client,
+        new Failure('unknown', 'this replica fell behind and loaded a snapshot from a peer'),
+      );
     }
   }
 

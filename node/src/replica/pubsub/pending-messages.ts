@@ -12,8 +12,8 @@ import type { Peers } from '../../pubsub/peers.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
 import { Failure, type Outcome, type ReplySink, waitingSinceMs } from '../replica-api.ts';
 
-const NO_LEADER = new Failure('notDone', 'no leader accepted the message in time');
-const NO_ANSWER = new Failure('unknown', 'the leader did not confirm the message in time');
+const NO_LEADER = new Failure('notDone', 'timed out waiting for a leader');
+const NO_ANSWER = new Failure('unknown', 'timed out waiting for the leader to confirm the message');
 
 interface Request {
   readonly message: ChannelMessage;

@@ -133,7 +133,7 @@ test('a read that needs only this replica any more is never late', () => {
   queue.startRound(0);
   queue.expire(10);
   while (queue.run(1, store, CONTEXT));
-  assert.deepEqual(reasons, ['answered', 'no quorum answered in time', 'answered']);
+  assert.deepEqual(reasons, ['answered', 'timed out waiting for a quorum', 'answered']);
   assert.equal(queue.cost, 0);
 });
 

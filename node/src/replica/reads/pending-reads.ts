@@ -31,7 +31,7 @@ interface ReadRound {
   index: Slot;
 }
 
-const NO_QUORUM = 'no quorum answered in time';
+const NO_QUORUM = 'timed out waiting for a quorum';
 
 export class PendingReads {
   /** Is told the work of each read just before its reply is delivered. */

@@ -270,7 +270,7 @@ test('the deadline of a request includes the time that it has waited at its serv
   requests.expire(199);
   assert.deepEqual(outcomes, []);
   requests.expire(200);
-  assert.deepEqual(outcomes, [new Failure('notDone', 'no leader accepted it in time')]);
+  assert.deepEqual(outcomes, [new Failure('notDone', 'timed out waiting for a leader')]);
 });
 
 test('a request that has waited at its replica takes no others along when it is late', () => {
@@ -283,7 +283,7 @@ test('a request that has waited at its replica takes no others along when it is 
     requests.add(SET, ['c', '1'], { settle }, 3, 1_000);
     if (isSubmitted) submit(requests, FIRST);
     requests.expire(200);
-    const late = new Failure('unknown', 'no quorum answered in time, it may still be executed');
+    const late = new Failure('unknown', 'timed out waiting for a quorum');
     assert.deepEqual(outcomes.splice(0), [[2, late]]);
     if (!isSubmitted) submit(requests, FIRST);
     const pending = requests.take(1) ?? assert.fail('it is under way');

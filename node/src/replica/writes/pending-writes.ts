@@ -16,8 +16,8 @@ import { CostModel } from '../../flow/cost-model.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
 
-const NOT_ACCEPTED = 'no leader accepted it in time';
-const NO_QUORUM = 'no quorum answered in time, it may still be executed';
+const NOT_ACCEPTED = 'timed out waiting for a leader';
+const NO_QUORUM = 'timed out waiting for a quorum';
 
 /** A bundle of local writes that has not been applied yet. */
 export class PendingBundle {
@@ -293,10 +293,7 @@ export class PendingWrites {
    */
   forgetSubmitted(): void {
     const forgotten = this.#queue.splice(0, this.#submitted);
-    const failure = new Failure(
-      'unknown',
-      'this replica was behind and loaded a snapshot of a peer meanwhile',
-    );
+    const failure = new Failure('unknown', 'this replica fell behind and loaded a snapshot from a peer');
     for (const [index, pending] of forgotten.entries()) {
       if (index >= this.#expired) this.#uncount(pending);
       pending.settleAll(failure);

@@ -24,7 +24,10 @@ const ASK_AGAIN_MS = 50;
 /** An upload that waits this long for its turn tells the cluster that it is still alive. */
 const KEEP_ALIVE_MS = 1_000;
 
-const LOST = new Failure('notDone', 'the cluster dropped its pieces, because they arrived too slowly');
+const LOST = new Failure(
+  'notDone',
+  'the cluster discarded this large request because its parts arrived too slowly',
+);
 const IGNORED: ReplySink = { settle: () => undefined };
 
 export interface UploaderOptions {
@@ -164,7 +167,8 @@ export class Uploader {
     if (!this.#active.delete(upload)) return;
     if (outcome instanceof ErrorReply) return upload.sink.settle(upload.token, outcome);
     this.#abandoned.push(upload.id);
-    const reason = outcome.kind === 'notDone' ? outcome.reason : 'no quorum confirmed its pieces in time';
+    const reason =
+      outcome.kind === 'notDone' ? outcome.reason : 'timed out replicating this large request to a quorum';
     const failure = new Failure('notDone', reason);
     upload.sink.settle(upload.token, failure);
     // The cluster is not making progress, and the queued uploads must not each wait for a timeout in turn.

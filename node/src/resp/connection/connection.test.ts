@@ -90,7 +90,7 @@ test('the error of a failure says whether the command may have been executed', a
   replica.settle(0, new Failure('notDone', 'no leader'));
   replica.settle(1, new Failure('unknown', 'the leader went away'));
   const text = await client.expectMatch(/\r\n.*\r\n/);
-  assert.match(text, /^-CLUSTERDOWN no leader .*\r\n-UNKNOWNOUTCOME the leader went away .*\r\n$/);
+  assert.match(text, /^-CLUSTERDOWN no leader; .*\r\n-UNKNOWNOUTCOME the leader went away; .*\r\n$/);
 });
 
 test('the requests of a connection at the replica are limited, and the next ones follow when these are answered', async (context) => {

@@ -147,7 +147,7 @@ test('an EXEC with unknown outcome returns UNKNOWNOUTCOME', async (context) => {
   await client.ask('multi\r\nset a 1\r\n', '+OK\r\n+QUEUED\r\n');
   replica.failure = new Failure('unknown', 'timed out');
   client.send('exec\r\n');
-  await client.expectMatch(/^-UNKNOWNOUTCOME timed out .*\r\n$/);
+  await client.expectMatch(/^-UNKNOWNOUTCOME timed out; .*\r\n$/);
 });
 
 test('a queue has a limit, and a command beyond it makes EXEC fail', async (context) => {

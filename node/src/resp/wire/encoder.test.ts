@@ -72,10 +72,10 @@ for (const [what, answer, resp2, resp3] of CASES) {
 test('the two kinds of failure have different first words, and claim nothing about an earlier attempt', () => {
   assert.equal(
     encodeReply(new Failure('notDone', 'no leader'), 2),
-    '-CLUSTERDOWN no leader (this request was not executed, an earlier attempt may have been)\r\n',
+    '-CLUSTERDOWN no leader; this request was not executed, but an earlier attempt may have been\r\n',
   );
   assert.match(
     encodeReply(new Failure('unknown', 'timed out'), 2),
-    /^-UNKNOWNOUTCOME timed out .*may.*\r\n$/,
+    /^-UNKNOWNOUTCOME timed out; the write may or may not take effect\r\n$/,
   );
 });

@@ -20,7 +20,7 @@ import {
   Status,
 } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
-import { Failure } from '../../replica/replica-api.ts';
+import { Failure, failureText } from '../../replica/replica-api.ts';
 import { Confirmations, membersOf, NoReply, Pushes, Verbatim } from './client-reply.ts';
 import type { Aggregate, ClientReply, Protocol } from './client-reply.ts';
 
@@ -116,10 +116,8 @@ function encodeError(message: string): string {
  * `CLUSTERDOWN`, which is safe because this request was not executed. The guarantee covers only this attempt:
  * an earlier one, which the client abandoned or lost with its connection, may have been executed.
  */
-function encodeFailure({ kind, reason }: Failure): string {
+function encodeFailure(failure: Failure): string {
   return encodeError(
-    kind === 'notDone'
-      ? `CLUSTERDOWN ${reason} (this request was not executed, an earlier attempt may have been)`
-      : `UNKNOWNOUTCOME ${reason} (this request may have been executed, or may still be)`,
+    `${failure.kind === 'notDone' ? 'CLUSTERDOWN' : 'UNKNOWNOUTCOME'} ${failureText(failure)}`,
   );
 }
