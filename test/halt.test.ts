@@ -297,7 +297,7 @@ test('commands exhaust the heap: the replica finds the first, and recover drops 
     assert.equal(said.code, 4);
     assert.doesNotMatch(said.error, STACK_TRACE);
     assert.doesNotMatch(said.out + said.error, /Dropped|--on-failure/);
-    const [, place] = /ends the process.*more memory.*--skip (\d+:\d+)/s.exec(said.error) ?? [];
+    const [, place] = /crashes the process.*more memory.*--skip (\d+:\d+)/s.exec(said.error) ?? [];
     return place ?? assert.fail(said.error);
   };
   const first = await refusal();

@@ -92,7 +92,7 @@ test('runLocalCluster() ends with 1 when no replica is restarted', async (t) => 
   process.kill(startedPids(cluster.lines, 0)[0] ?? 0, 'SIGKILL');
   assert.equal(await cluster.done, 1);
   assert.ok(cluster.lines.includes('not restarting replica 0: --no-restart'));
-  assert.equal(cluster.lines.at(-1), 'All replicas have ended.');
+  assert.equal(cluster.lines.at(-1), 'All replicas have exited.');
 });
 
 test('runLocalCluster() with crashEveryMs kills replicas, and they come back', async (t) => {

@@ -48,7 +48,7 @@ test('paxosctl handles keys of every type', async (t) => {
     const elements = ['2-0', '1-0'].map((id) => ({ id, fields: [{ field: 'f', value: 'v' }] }));
     const { code, error } = await run('import', JSON.stringify({ key: 'feed', type: 'stream', elements }));
     assert.equal(code, 4);
-    assert.match(error, /line 1 can't be imported: ERR The ID/);
+    assert.match(error, /line 1 cannot be imported: ERR The ID/);
     assert.deepEqual(await readAllTypes(cluster), written);
   });
 

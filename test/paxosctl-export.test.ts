@@ -56,7 +56,7 @@ test('paxosctl import restores an export: bytes, deadlines and keys of any name;
   writeFileSync(file, '{"key":"never","value":"x"}\n{"key":');
   const refused = await run(['import', file]);
   assert.equal(refused.code, 1);
-  assert.match(refused.error, /line 2 can't be imported/);
+  assert.match(refused.error, /line 2 cannot be imported/);
   assert.equal(
     (await fetch(`${base}key=never`)).status,
     404,
@@ -78,7 +78,7 @@ test('paxosctl backup replaces an interrupted one, waits for no other writer, an
     await new Promise((resolve) => other.stdout.once('data', resolve));
     const refused = await run(['backup', file]);
     assert.equal(refused.code, 4);
-    assert.match(refused.error, /another paxosctl writes .*monday at this moment/);
+    assert.match(refused.error, /another paxosctl is writing .*monday/);
     other.stdin.end();
     await new Promise((resolve) => other.once('close', resolve));
   }
@@ -92,7 +92,7 @@ test('paxosctl backup replaces an interrupted one, waits for no other writer, an
   const restored = path.join(directory, 'restored');
   const damaged = await paxosctl(['restore', '-', '--dir', restored], { input: input.subarray(0, -1) });
   assert.equal(damaged.code, 1);
-  assert.match(damaged.error, /standard input is damaged or no backup/);
+  assert.match(damaged.error, /standard input is damaged or is not a backup/);
   assert.ok(!existsSync(restored));
   succeeded(await paxosctl(['restore', '-', '--dir', restored], { input }));
   assert.ok(readdirSync(restored).length > 1);

@@ -215,7 +215,7 @@ const STORIES: Readonly<Record<string, (servers: Servers) => Promise<void>>> = {
         '1',
         '--once',
       ]);
-      assert.match(once.error, /for database 1 can't be imported: its temporary key was evicted/);
+      assert.match(once.error, /for database 1 cannot be imported: its temporary key was evicted/);
       assert.ok(!(await servers.keys()).includes('1 long'));
     } finally {
       await ours.pipeline(
@@ -265,7 +265,7 @@ const STORIES: Readonly<Record<string, (servers: Servers) => Promise<void>>> = {
     succeeded(await servers.run(['import'], { input }));
     const into = ['import', '--to-database', '7'];
     succeeded(await servers.run(into, { input: 'SET b 1\nSELECT 0\nSET c 1' }));
-    assert.match((await servers.run(into, { input: 'FLUSHALL' })).error, /line 1 .*concerns other databases/);
+    assert.match((await servers.run(into, { input: 'FLUSHALL' })).error, /line 1 .*affects other databases/);
     assert.deepEqual(await servers.keys(), ['3 count', '6 a', '7 b', '7 c']);
     await servers.ours.ask('SELECT', '3');
     assert.equal(await call(servers.ours, 'GET', 'count'), '1501');

@@ -377,7 +377,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     await copy.flush();
     assert.deepEqual([copy.stored, await call(ours, 'GET', 'count')], [checkpointAt(1), '1']);
     await copy.add([...longReply, ['INCR', 'text']], checkpointAt(2));
-    await assert.rejects(copy.flush(), /INCR "text" can't be copied/);
+    await assert.rejects(copy.flush(), /INCR "text" cannot be copied/);
     assert.deepEqual(await copy.read(), checkpointAt(1));
   },
 
@@ -515,7 +515,7 @@ const STORIES: Readonly<Record<string, Story>> = {
       ['SELECT', '2'],
       ['SETRANGE', 'huge', '270000000', 'x'],
     ]);
-    assert.match((await following.ended).error, /SETRANGE "huge" can't be copied: ERR string exceeds/);
+    assert.match((await following.ended).error, /SETRANGE "huge" cannot be copied: ERR string exceeds/);
     assert.match((await migration.begin('--database', '2', '--switch').ended).error, /SETRANGE "huge"/);
   },
 
@@ -539,7 +539,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     const stopsBeforeIt = async ({ ended }: Following): Promise<void> => {
       const { code, error } = await ended;
       assert.equal(code, 1);
-      assert.match(error, /RPUSH "list" can't be copied: WRONGTYPE.*\n.*stopped before/);
+      assert.match(error, /RPUSH "list" cannot be copied: WRONGTYPE.*\n.*stopped before/);
       assert.deepEqual(await call(ours, 'MGET', 'earlier', 'first', 'last', 'later'), [
         '1',
         null,
@@ -566,7 +566,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     assert.equal(await call(ours, 'DBSIZE'), 0);
     const second = await migration.follow();
     await migration.redis.ask('SET', 'huge', 'x'.repeat(17_000_000));
-    assert.match((await second.ended).error, /SET "huge" can't be copied/);
+    assert.match((await second.ended).error, /SET "huge" cannot be copied/);
     assert.match(succeeded(await paxosctlAt(cluster, [0], ['import', '--keep'])).out, /has 1 keys/);
   },
 
@@ -590,10 +590,10 @@ const STORIES: Readonly<Record<string, Story>> = {
   async 'a source without PSYNC and a cluster with keys are refused, and work with --once'(t, cluster, ours) {
     const migration = await Migration.start(t, cluster, '--rename-command', 'PSYNC', '');
     await migration.redis.pipeline([...allEncodings(), ...snapshotExtras(), ...randomLoad(SEED, 0)]);
-    assert.match((await migration.begin().ended).error, /accepts no replica.*\n.*--once/);
+    assert.match((await migration.begin().ended).error, /does not accept replicas.*\n.*--once/);
     await ours.ask('SET', 'list', 'old');
     assert.match((await migration.begin().ended).error, /has 1 keys, and must be empty.*\n.*--once/);
-    assert.match(succeeded(await migration.begin('--once').ended).error, /writes meanwhile may be missed/);
+    assert.match(succeeded(await migration.begin('--once').ended).error, /concurrent writes may be missed/);
     await assertSameContents(ours, migration.redis);
   },
 

@@ -159,7 +159,7 @@ test('a damaged or short backup is refused, and no directory is made of it', asy
     const said = await paxosctl(['restore', copy, '--dir', target]);
     assert.equal(said.code, 1, said.out);
     assert.match(said.error, /a snapshot is damaged at byte/);
-    assert.match(said.error, new RegExp(`${copy} is damaged or no backup[^]*try: copy it again`));
+    assert.match(said.error, new RegExp(`${copy} is damaged or is not a backup[^]*try: copy it again`));
     assert.ok(!existsSync(target));
   }
   assert.match(

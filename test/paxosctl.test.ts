@@ -56,7 +56,7 @@ test('paxosctl status finds all replicas from one endpoint, names the leader, an
     const answer = await paxosctlAt(cluster, [other], ['status']);
     return answer.code === 1 ? answer : undefined;
   });
-  assert.match(lost.error, /No reachable replica leads/);
+  assert.match(lost.error, /No reachable replica is the leader/);
 
   const nobody = await paxosctlAt(cluster, [leader, follower], ['status', '--output', 'json']);
   assert.equal(nobody.code, 3);
@@ -65,7 +65,7 @@ test('paxosctl status finds all replicas from one endpoint, names the leader, an
   };
   assert.match(
     error.message,
-    new RegExp(`127.0.0.1:${cluster.address(leader).adminPort} does not answer: ECONNREFUSED`),
+    new RegExp(`127.0.0.1:${cluster.address(leader).adminPort} does not respond: ECONNREFUSED`),
   );
   assert.match(error.hint, /--endpoints/);
   assert.equal(error.exitCode, 3);
@@ -116,7 +116,7 @@ test('paxosctl get, put and del move bytes, and say by their exit code what was 
   assert.match(long.error, /must be at most 65536 bytes/);
 });
 
-test('paxosctl log, diff and verify look at all replicas; who does not answer is unknown, never right', async (t) => {
+test('paxosctl log, diff and verify look at all replicas; who does not respond is unknown, never right', async (t) => {
   const cluster = await RealCluster.start(t);
   for (const key of ['a', 'b', 'c']) await succeeds(() => paxosctlAt(cluster, [0], ['put', key, 'x']));
   const leader = await cluster.leader();
@@ -314,7 +314,7 @@ test('paxosctl names the endpoint and what to try when something else listens th
   assert.equal(said.code, 3);
   assert.match(
     said.error,
-    new RegExp(`${endpoint} is not an admin port of PaxosKV[^]*try: name admin ports`),
+    new RegExp(`${endpoint} is not an admin port of PaxosKV[^]*try: specify admin ports`),
   );
   const secure = await paxosctl(['status', '--endpoints', endpoint.replace('http:', 'https:')]);
   assert.equal(secure.code, 3);
@@ -419,5 +419,5 @@ test('paxosctl starts with whatever Node.js the machine has', () => {
   const said = spawnSync(program, ['status', '--endpoints', '127.0.0.1:1'], { encoding: 'utf8' });
   assert.equal(said.error, undefined);
   assert.equal(said.status, 3);
-  assert.match(said.stderr, /^paxosctl: http:\/\/127\.0\.0\.1:1 does not answer: ECONNREFUSED$/m);
+  assert.match(said.stderr, /^paxosctl: http:\/\/127\.0\.0\.1:1 does not respond: ECONNREFUSED$/m);
 });

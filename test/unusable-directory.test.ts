@@ -45,7 +45,7 @@ test('a replica that may not write its directory ends with code 1: it starts whe
 test('a replica without the program flock ends with code 1, and names what to install', (t) => {
   assert.match(
     refusal(folder(t), { env: { PATH: '/nowhere' } }),
-    /^1: .*there is no program flock. Install util-linux/,
+    /^1: .*the program flock was not found. Install util-linux/,
   );
 });
 

@@ -45,7 +45,7 @@ export class Endpoints {
   constructor({ endpoints, user, password, timeoutMs = TIMEOUT_MS }: ClientOptions) {
     // `fetch` would reject both of these with an error that reveals the password.
     if (/\/\/[^/]*@/.test(String(endpoints)))
-      throw new TypeError('endpoints must have no user or password: give these as options');
+      throw new TypeError('endpoints must not contain a user or password: give these as options');
     if (user === undefined && /[\r\n]./.test(password ?? ''))
       throw new TypeError('password must be one line: take the first line of a password file');
     const isValid =
@@ -140,7 +140,7 @@ export class Endpoints {
     const attempt = new AbortController();
     const abortAfter = (furtherMs: number): ReturnType<typeof setTimeout> =>
       setTimeout(
-        () => attempt.abort(new DOMException('the time is over', 'TimeoutError')),
+        () => attempt.abort(new DOMException('the request timed out', 'TimeoutError')),
         limitMs + furtherMs,
       );
     let timer = abortAfter(transferMs(request.body?.length ?? 0));
@@ -170,7 +170,7 @@ export class Endpoints {
     const { status } = response;
     const text = await response.text();
     if (response.headers.get('Content-Type') !== 'application/problem+json') {
-      const message = `${url} answered ${status}, and not as a replica does: ${text.slice(0, 100)}`;
+      const message = `${url} returned status ${status} with a response that is not from a PaxosKV replica: ${text.slice(0, 100)}`;
       throw new PaxosKVError(status >= 500 ? 'unavailable' : 'bad-response', message, 'unknown');
     }
     const { type, detail, outcome } = JSON.parse(text) as { type: string; detail: string; outcome?: Outcome };
@@ -192,5 +192,5 @@ function asFailure(url: string, error: unknown): PaxosKVError {
   // Node.js gives the reason as the cause. Browsers give none.
   const { cause } = error as { cause?: Error & { code?: string } };
   const outcome = cause?.code === 'ECONNREFUSED' ? 'not-done' : 'unknown';
-  return new PaxosKVError('unavailable', `${url} does not answer: ${String(cause ?? error)}`, outcome);
+  return new PaxosKVError('unavailable', `${url} does not respond: ${String(cause ?? error)}`, outcome);
 }

@@ -17,7 +17,7 @@ export async function requireFreePorts(portBase: number, replicas: number): Prom
       throw new InvalidInput(
         '--port-base',
         portBase,
-        `must leave port ${port} free for replica ${index}, which can't listen on it (${reason})`,
+        `must leave port ${port} free for replica ${index}, which cannot listen on it (${reason})`,
       );
     }
   }
@@ -32,7 +32,7 @@ export async function requireFreeSentinelPorts(
   for (let index = 0; index < replicas; index += 1) {
     const reason = await whyTaken(addressesOf(portBase, index).host, first + index);
     if (reason === undefined) continue;
-    const rule = `must leave port ${first + index} free for replica ${index}, which can't listen on it (${reason})`;
+    const rule = `must leave port ${first + index} free for replica ${index}, which cannot listen on it (${reason})`;
     throw new InvalidInput('--sentinel-port', first, rule);
   }
 }
@@ -60,7 +60,7 @@ export async function freePortBase(replicas: number): Promise<number> {
       if (!(error instanceof InvalidInput)) throw error;
     }
   }
-  throw new Error(`all ${PORT_BASES.length} port bases are taken: end other tests or benchmarks`);
+  throw new Error(`all ${PORT_BASES.length} port bases are in use: stop other tests or benchmarks`);
 }
 
 /** The UDP port of the same number is the lock, so the kernel releases it however the process ends. */

@@ -41,7 +41,7 @@ export async function runLocalCluster(
     },
     AbortSignal.any([signal, allGivenUp.signal]),
   );
-  print(allGivenUp.signal.aborted ? 'All replicas have ended.' : 'Stopping the cluster ...');
+  print(allGivenUp.signal.aborted ? 'All replicas have exited.' : 'Stopping the cluster ...');
   await supervisor.stop();
   return allGivenUp.signal.aborted ? 1 : 0;
 }
@@ -82,10 +82,10 @@ class StatusReporter {
 
 function describeUnready(status: ClusterStatus): string {
   const reasons = status.flatMap((each, index) => {
-    if (each === undefined) return [`replica ${index} does not answer`];
+    if (each === undefined) return [`replica ${index} does not respond`];
     return each.ready ? [] : [`replica ${index}: ${each.unreadyReasons.join(', ') || 'not ready'}`];
   });
-  return reasons.join('; ') || 'no replica leads';
+  return reasons.join('; ') || 'there is no leader';
 }
 
 /** `--crash-every`: kills a random replica, but only while all are ready. */

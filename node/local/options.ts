@@ -54,9 +54,9 @@ const SPECS: readonly OptionSpec[] = [
   },
   { name: 'verbose', help: 'log every message between the replicas' },
   { name: 'crash-every', value: 'TIME', help: 'kill a random replica at this interval, such as 10s' },
-  { name: 'no-restart', help: 'do not restart replicas that end' },
+  { name: 'no-restart', help: 'do not restart replicas that exit' },
   { name: 'data-quota', value: 'SIZE', help: 'limit for all keys and values, such as 512MiB' },
-  { name: 'enable-crash-route', help: 'let GET /crash on the HTTP port end the replica' },
+  { name: 'enable-crash-route', help: 'let GET /crash on the HTTP port crash the replica' },
   { name: 'console-writes', help: 'let the console change keys' },
   ...CREDENTIAL_SPECS,
   ...SENTINEL_SPECS,
@@ -100,7 +100,7 @@ function requireSentinelPorts(first: number, portBase: number, replicas: number)
     (port) => typeof port === 'number' && Math.abs(port - first) < replicas,
   );
   if (overlaps || first + replicas - 1 > 65_535) {
-    const rule = `must be the first of ${replicas} valid ports that the replicas do not use otherwise`;
+    const rule = `must be the first of ${replicas} valid ports that the replicas do not use for anything else`;
     throw new InvalidInput('--sentinel-port', first, rule);
   }
 }

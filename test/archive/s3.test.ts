@@ -109,7 +109,7 @@ test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async
     );
     const destination = destinationAt(root, { ...keys, ...standIn });
     await assert.rejects(destination.list(''), /lists only the first 1 files/);
-    await assert.rejects(destination.list(''), /does not answer like an S3 API/);
+    await assert.rejects(destination.list(''), /does not respond like an S3 API/);
   });
 
   await t.test('aborts only its own uploads, and only old ones', async () => {

@@ -34,5 +34,5 @@ test('the manifest for krew names an archive that needs nothing but kubectl', (t
   const errorOf = (...args: string[]): string =>
     spawnSync('kubectl-paxoskv', args, { cwd, env: { PATH }, encoding: 'utf8' }).stderr;
   assert.match(errorOf('status', 'demo'), /put kubectl on the PATH/);
-  assert.match(errorOf('restore', 'copy', '--file=LICENSE'), /LICENSE is damaged or no backup/);
+  assert.match(errorOf('restore', 'copy', '--file=LICENSE'), /LICENSE is damaged or is not a backup/);
 });

@@ -79,7 +79,7 @@ export function succeeded(said: Said): Said {
  * see `statusOnceLed`.
  */
 export function isLeaderless({ code, error }: Said): boolean {
-  return code !== EXIT.ok && /no leader is known|No reachable replica leads/.test(error);
+  return code !== EXIT.ok && /no leader is known|No reachable replica is the leader/.test(error);
 }
 
 /** The same, of a cluster that may elect another leader meanwhile: then it is asked again. */

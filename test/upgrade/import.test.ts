@@ -30,7 +30,7 @@ async function failsInPart(t: TestContext, { cluster }: MixedCluster): Promise<v
   await eventually('the snapshot is copied', hasCheckpoint);
   await target.ask('SET', 'list', 'in the way');
   await redis.pipeline([['MULTI'], ['INCR', 'first'], ['RPUSH', 'list', 'a'], ['INCR', 'last'], ['EXEC']]);
-  assert.match((await following).error, /RPUSH "list" can't be copied: WRONGTYPE/);
+  assert.match((await following).error, /RPUSH "list" cannot be copied: WRONGTYPE/);
   assert.deepEqual(await call(target, 'MGET', 'first', 'last'), ['1', null]);
   assert.equal(await hasCheckpoint(), false);
 }

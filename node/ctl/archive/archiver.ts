@@ -87,7 +87,10 @@ export class Archiver {
       );
     const catalog = this.#catalog;
     if (catalog.backups.length === 0 || openGap(catalog) !== undefined)
-      throw new CommandFailure(EXIT.no, 'stopped before the backup was made that the newest writes need');
+      throw new CommandFailure(
+        EXIT.no,
+        'stopped before making the backup that is needed to restore the newest writes',
+      );
   }
 
   /** Asks for a backup that begins after now, unless one has answered this id. False if too many wait. */
@@ -199,7 +202,7 @@ export class Archiver {
     const others =
       this.#otherClusters.length === 0
         ? ''
-        : `; the archives of ${this.#otherClusters.join(', ')} stay as they are`;
+        : `; the archives of ${this.#otherClusters.join(', ')} are left unchanged`;
     logger.log('info', 'archive-started', `archiving cluster ${cluster} to ${destination.url}${others}`, {
       cluster,
     });
@@ -215,7 +218,7 @@ export class Archiver {
       },
       gap: (first, last) => {
         this.totals.gaps += 1;
-        const message = `the replicas trimmed their log before slot ${first} was archived: it goes on after slot ${last}, with a new backup`;
+        const message = `the replicas trimmed their log before slot ${first} was archived: archiving continues after slot ${last}, with a new backup`;
         logger.log('warn', 'archive-gap', message, { first, last });
       },
       damaged: (first) => this.requestBackup(`damage-at-slot-${first}`),

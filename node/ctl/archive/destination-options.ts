@@ -16,14 +16,14 @@ import { S3Destination } from './s3/s3-destination.ts';
 import { Transport } from './s3/transport.ts';
 
 export const S3_OPTIONS: readonly OptionSpec[] = [
-  { name: 's3-endpoint', value: 'URL', help: 'S3 API (default: that of AWS) [$AWS_ENDPOINT_URL]' },
+  { name: 's3-endpoint', value: 'URL', help: 'URL of the S3 API (default: AWS) [$AWS_ENDPOINT_URL]' },
   { name: 's3-region', value: 'REGION', help: 'region of the bucket (default: us-east-1) [$AWS_REGION]' },
   { name: 's3-addressing', value: 'STYLE', help: 'path or virtual (default: path if an endpoint is given)' },
-  { name: 's3-ca-file', value: 'FILE', help: 'CA of the endpoint [$AWS_CA_BUNDLE]' },
+  { name: 's3-ca-file', value: 'FILE', help: 'CA certificate of the endpoint [$AWS_CA_BUNDLE]' },
   {
     name: 's3-credentials-dir',
     value: 'DIR',
-    help: 'has files instead of $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY',
+    help: 'read keys from files here instead of $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY',
   },
 ];
 

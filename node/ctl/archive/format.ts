@@ -52,7 +52,7 @@ export function decodeManifest(cluster: string, name: string, bytes: Buffer): Ar
     const backup = parseArchivedBackup(new ResponseFields(checkedHeader(cluster, name, bytes)));
     const timeMs = Date.parse(backup.time);
     if (Number.isNaN(timeMs) || backupName(timeMs, backup.slot) !== name)
-      throw new Corruption('its time or slot is not that of its name');
+      throw new Corruption('its time or slot does not match its file name');
     return backup;
   } catch (cause) {
     throw cause instanceof MalformedResponse ? new Corruption(cause.message, { cause }) : cause;

@@ -31,7 +31,7 @@ export class Diverged extends NodeError {
   readonly code = 'DIVERGED';
   constructor(slot: Slot) {
     super(
-      `the cluster's log differs from its archive at slot ${slot}, as after all disks were set back: archive it to another place`,
+      `the cluster's log differs from its archive at slot ${slot}, which happens if all disks were restored to an earlier state: archive it to a different destination`,
     );
   }
 }

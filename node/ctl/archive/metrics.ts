@@ -16,7 +16,7 @@ export function metricsOf(status: ArchiveStatus, totals: Archiver['totals']): Re
   gauge('backups', 'Verified backups in the archive.', backups.length);
   gauge(
     'last_backup_timestamp_seconds',
-    'Time of the newest verified backup; 0 without one.',
+    'Time of the newest verified backup, or 0 if there is none.',
     seconds(last?.time),
   );
   gauge('last_backup_bytes', 'Size of the newest backup.', last?.bytes);
@@ -27,7 +27,7 @@ export function metricsOf(status: ArchiveStatus, totals: Archiver['totals']): Re
   );
   gauge(
     'next_backup_timestamp_seconds',
-    'When a backup is due; in the past until it has succeeded.',
+    'Time when the next backup is due. It stays in the past until that backup succeeds.',
     seconds(nextBackupAt ?? undefined),
   );
   gauge('backup_running', '1 while a backup is written or verified.', Number(running !== null));
@@ -40,18 +40,18 @@ export function metricsOf(status: ArchiveStatus, totals: Archiver['totals']): Re
   );
   gauge(
     'restorable_from_timestamp_seconds',
-    'Start of the newest restorable window; 0 without one.',
+    'Start of the newest restorable window, or 0 if there is none.',
     seconds(window?.from),
   );
   gauge(
     'restorable_to_timestamp_seconds',
-    'Newest moment that can be restored; 0 without one.',
+    'Latest point in time that can be restored, or 0 if there is none.',
     seconds(window?.to),
   );
   gauge('log_slot', 'Highest archived slot.', log?.slot);
   const { logBytes, gaps, failures } = totals;
   counter('log_bytes_total', 'Bytes of log files written.').inc(logBytes);
-  counter('gaps_total', 'Times that the log was trimmed before it was archived.').inc(gaps);
+  counter('gaps_total', 'Number of times that the log was trimmed before it was archived.').inc(gaps);
   const failed = counter('failures_total', 'Failed attempts.', 'task');
   for (const [task, count] of Object.entries(failures)) failed.inc({ task }, count);
   return registry;

@@ -66,8 +66,8 @@ async function readState(
   }
   throw new CommandFailure(
     EXIT.no,
-    'every backup that leads to that moment is damaged or missing',
-    'choose another moment: paxosctl archive list shows the backups',
+    'every backup from which that time could be restored is damaged or missing',
+    'choose another time: paxosctl archive list shows the backups',
   );
 }
 
@@ -79,14 +79,17 @@ async function archiveFor(
   const all = await listArchives(destination, warn, target.cluster);
   if (!all.some(hasBackup)) {
     const of = target.cluster === undefined ? '' : ` of cluster ${target.cluster}`;
-    throw refused(`${destination.url} has no backup${of}`, 'give --from what paxosctl archive got as --to');
+    throw refused(
+      `${destination.url} has no backup${of}`,
+      'set --from to the --to value of paxosctl archive',
+    );
   }
   // The newest moment may be that of a cluster without a backup: its predecessor must not pass for it.
   const fitting = isNewest(target) ? all : all.filter(({ catalog }) => startsFor(catalog, target).length > 0);
   if (fitting.length > 1)
     throw refused(
       `${destination.url} has several clusters: ${fitting.map(windowsText).join('; ')}`,
-      'choose one by --cluster',
+      'choose one with --cluster',
     );
   if (fitting[0] !== undefined) return fitting[0];
   if (target.timeMs === undefined)
@@ -96,7 +99,7 @@ async function archiveFor(
     );
   throw refused(
     `${timeText(target.timeMs)} is not in the archive: ${all.map(windowsText).join('; ')}`,
-    'choose a --time within that, or none for the newest moment',
+    'choose a --time in that range, or omit it to restore the latest state',
   );
 }
 
@@ -164,6 +167,6 @@ function logEnds(slot: number, timeMs: number): CommandFailure {
   return new CommandFailure(
     EXIT.no,
     `the archived log is damaged or missing at slot ${slot}`,
-    `restore the last moment before it by --time ${timeText(timeMs)}`,
+    `restore the state just before that slot with --time ${timeText(timeMs)}`,
   );
 }

@@ -39,7 +39,7 @@ export async function findReplicas(
   const { reached, leader } = await survey(connections, signal);
   const remains = known !== undefined && reached.some(({ status }) => status.cluster === known);
   const cluster = remains ? known : (leader ?? reached.find(({ status }) => status.ready))?.status.cluster;
-  if (cluster === undefined) throw refused('no replica that answers is ready', 'paxosctl status shows why');
+  if (cluster === undefined) throw refused('no reachable replica is ready', 'paxosctl status shows why');
   return reached
     .filter(({ status }) => status.cluster === cluster)
     .toSorted(
@@ -102,7 +102,9 @@ export class ReplicaReader {
       headers: { 'PaxosKV-Content-Check': 'true' },
       signal: this.#signal,
     });
-    response.setTimeout(SILENCE_MS, () => response.destroy(new Error(`silent for ${SILENCE_MS} ms`)));
+    response.setTimeout(SILENCE_MS, () =>
+      response.destroy(new Error(`no data received for ${SILENCE_MS} ms`)),
+    );
     try {
       if (response.statusCode !== 200)
         throw new Refusal(this.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));

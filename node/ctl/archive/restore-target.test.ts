@@ -17,6 +17,6 @@ test('a time must exist and have a zone', () => {
     '2030-01-31',
     '1',
   ]) {
-    assert.throws(() => timeOf(text), /--time must be a date and time with its zone/);
+    assert.throws(() => timeOf(text), /--time must be a date and time with a time zone/);
   }
 });

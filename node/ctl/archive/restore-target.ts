@@ -6,10 +6,10 @@ export const TARGET_OPTIONS: readonly OptionSpec[] = [
   {
     name: 'time',
     value: 'TIME',
-    help: 'moment to restore, such as 2030-01-31T14:05:00Z (default: the newest)',
+    help: 'point in time, such as 2030-01-31T14:05:00Z (default: the latest)',
   },
   { name: 'backup', value: 'NAME', help: 'restore this backup of the archive, without the log' },
-  { name: 'cluster', value: 'ID', help: 'which cluster, if the archive has several' },
+  { name: 'cluster', value: 'ID', help: 'cluster to restore, if the archive contains several' },
 ];
 
 export interface RestoreTarget {
@@ -33,7 +33,7 @@ export function targetOf(line: CommandLine): RestoreTarget {
     throw new InvalidInput(
       '--time',
       time,
-      'must be a date and time with its zone, such as 2030-01-31T14:05:00Z or 2030-01-31T15:05:00+01:00',
+      'must be a date and time with a time zone, such as 2030-01-31T14:05:00Z or 2030-01-31T15:05:00+01:00',
     );
   }
   return { timeMs, cluster };

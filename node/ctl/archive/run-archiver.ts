@@ -67,7 +67,11 @@ function renewed(old: Connections, line: CommandLine, logger: Logger): Connectio
     return isSame ? old : next;
   } catch (error) {
     if (!(error instanceof InvalidInput)) throw error;
-    logger.log('warn', 'archive-credentials', `keeping what was read before, since ${error.message}`);
+    logger.log(
+      'warn',
+      'archive-credentials',
+      `still using the previous credentials, because ${error.message}`,
+    );
     return old;
   }
 }

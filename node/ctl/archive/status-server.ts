@@ -48,7 +48,10 @@ export function statusServer(archiver: Archiver, host: string, tokens: SecretFil
             throw new InvalidInput('request', id, 'must be 1 to 128 printable ASCII characters');
           if (archiver.requestBackup(id)) sendJson(response, 202, { request: id, ...archiver.status() });
           else
-            sendProblem(response, busy('too many requests wait for the next backup: /v1/status shows why'));
+            sendProblem(
+              response,
+              busy('too many requests are waiting for the next backup: /v1/status shows why'),
+            );
         })
         .all(onlyMethods('POST'));
     }),

@@ -97,11 +97,11 @@ async function copy(
       verifier.finish();
     } catch (cause) {
       if (pace.slowness !== undefined && !(cause instanceof NodeError)) {
-        const message = `the destination is too slow, so the backup broke off after ${bytes} bytes: ${pace.slowness}`;
-        const hint = 'check the destination, and the network and the proxy that lead there';
+        const message = `the destination is too slow, so the backup was aborted after ${bytes} bytes: ${pace.slowness}`;
+        const hint = 'check the destination, the network and any proxy';
         throw new CommandFailure(EXIT.unreachable, message, hint, { cause });
       }
-      const message = `the backup from ${replica.endpoint} broke off after ${bytes} bytes: ${(cause as Error).message}`;
+      const message = `the backup from ${replica.endpoint} was interrupted after ${bytes} bytes: ${(cause as Error).message}`;
       throw new CommandFailure(EXIT.unreachable, message, undefined, { cause });
     }
   }

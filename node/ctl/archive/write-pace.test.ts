@@ -10,7 +10,10 @@ function slownessOf(...runs: readonly (readonly [writes: number, ms: number])[])
 }
 
 test('a destination that stalls or trickles is named, also after it has taken the rest of the buffers', () => {
-  assert.match(slownessOf([127, 0], [1, 35_000], [60, 0]) ?? '', /^one write took 35 s, and a replica ends/);
+  assert.match(
+    slownessOf([127, 0], [1, 35_000], [60, 0]) ?? '',
+    /^one write took 35 s, and a replica aborts/,
+  );
   assert.match(slownessOf([60, 1_000]) ?? '', /^it accepted 64(?:\.0)? KiB\/s/);
 });
 

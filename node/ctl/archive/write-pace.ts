@@ -9,7 +9,7 @@ import { bytesText } from '../../src/cli/output.ts';
 const SUSPECT_MS = 0.8 * BACKUP_WINDOW_MS;
 /** More than those buffers hold: if so much arrives after a slow write, the replica has tolerated it. */
 const BUFFERED_BYTES_MAX = 64 * 1024 * 1024;
-const LIMIT = `a replica ends a backup that is read at less than ${bytesText(BACKUP_BYTES_PER_SECOND_MIN)}/s for ${BACKUP_WINDOW_MS / 1_000} s`;
+const LIMIT = `a replica aborts a backup that is read at less than ${bytesText(BACKUP_BYTES_PER_SECOND_MIN)}/s for ${BACKUP_WINDOW_MS / 1_000} s`;
 
 export class WritePace {
   /** The writes since the last look at the rate. */

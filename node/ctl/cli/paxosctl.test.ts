@@ -38,7 +38,7 @@ test('paxosctl says which command may have been meant, and where it belongs', ()
     [['frobnicate'], /must be one that paxosctl --help lists: it is "frobnicate"$/],
     [
       ['--output', 'json', 'status'],
-      /must stand before the options: paxosctl COMMAND \[options\]: it is "--output"$/,
+      /must come before the options: paxosctl COMMAND \[options\]: it is "--output"$/,
     ],
   ];
   for (const [argv, rule] of cases) assert.throws(() => parseArguments(PAXOSCTL, argv), rule);

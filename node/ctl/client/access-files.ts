@@ -20,7 +20,7 @@ export function readSecret(named: FileName | undefined, noun: string): string | 
   if (named === undefined) return undefined;
   const { field, value } = named;
   const [first] = secretLines(field, value, read(named).bytes);
-  if (first === undefined) throw new InvalidInput(field, value, `must name a file with a ${noun} in it`);
+  if (first === undefined) throw new InvalidInput(field, value, `must name a file that contains a ${noun}`);
   return first.written;
 }
 

@@ -46,7 +46,7 @@ export async function sendWithRedirects(
   throw noLeader();
 }
 
-/** If the connection breaks, the operation may have been done. */
+/** If the connection breaks, the operation may or may not have taken effect. */
 async function sendOnce(connections: Connections, endpoint: Endpoint, request: HttpRequest) {
   try {
     return await connections.send('admin', endpoint, request);
@@ -55,7 +55,7 @@ async function sendOnce(connections: Connections, endpoint: Endpoint, request: H
     if (!(error instanceof CommandFailure) || !isWrite || isConnectionRefused(error)) throw error;
     throw new CommandFailure(
       EXIT.unknown,
-      `${error.message}; the operation may have been done`,
+      `${error.message}; the operation may or may not have taken effect`,
       'check paxosctl status before you repeat the command',
       { cause: error },
     );

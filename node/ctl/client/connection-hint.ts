@@ -4,7 +4,7 @@ import type { Endpoint } from './endpoint.ts';
 /** `code` is empty if the error has none. */
 export function connectionHint(endpoint: Endpoint, code: string, message: string): string {
   if (code === 'ECONNREFUSED') {
-    return 'start the replica, or pass the right admin port by --endpoints';
+    return 'start the replica, or pass the right admin port with --endpoints';
   }
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return 'check the host name in --endpoints';
   if (code === 'CERT_HAS_EXPIRED') return 'replace the certificate file of that replica, which reloads it';
@@ -12,7 +12,7 @@ export function connectionHint(endpoint: Endpoint, code: string, message: string
     return 'use a name or address in --endpoints that its certificate contains';
   }
   if (/CERT|SELF_SIGNED|VERIFY|ISSUER/.test(code)) {
-    return 'pass the CA of the certificates by --tls-ca-file';
+    return 'pass the CA of the certificates with --tls-ca-file';
   }
   if (/SSL|EPROTO|ECONNRESET|HPE_/.test(code) || message.includes('socket hang up')) {
     const isSecure = endpoint.startsWith('https:');
@@ -20,5 +20,5 @@ export function connectionHint(endpoint: Endpoint, code: string, message: string
       ? 'check that it is an admin port (9379 and up by default) with TLS; without TLS, the endpoint begins with http://'
       : 'check that it is an admin port (9379 and up by default) without TLS; with TLS, the endpoint begins with https://';
   }
-  return 'check that this machine can reach that one';
+  return 'check that this machine can reach that host';
 }

@@ -36,11 +36,11 @@ export const CONNECTION_VARIABLES: Readonly<Record<string, string>> = {
 };
 
 export const CONNECTION_OPTIONS: readonly OptionSpec[] = [
-  { name: 'endpoints', value: 'URL,...', help: 'admin ports to start from (default: those of npm start)' },
-  { name: 'timeout', value: 'TIME', help: 'how long to wait for an answer', fallback: '5s' },
+  { name: 'endpoints', value: 'URL,...', help: 'admin endpoints (default: the local cluster of npm start)' },
+  { name: 'timeout', value: 'TIME', help: 'how long to wait for a response', fallback: '5s' },
   { name: 'cluster-secret-file', value: 'FILE', help: 'cluster secret, for admin ports' },
   { name: 'password-file', value: 'FILE', help: 'client password' },
-  { name: 'tls-ca-file', value: 'FILE', help: 'CA of the replicas' },
+  { name: 'tls-ca-file', value: 'FILE', help: 'CA certificate of the replicas' },
   { name: 'tls-cert-file', value: 'FILE', help: 'client certificate' },
   { name: 'tls-key-file', value: 'FILE', help: 'private key of the client certificate' },
   { name: 'tls-allow-plaintext', help: 'use plaintext for replicas without TLS' },

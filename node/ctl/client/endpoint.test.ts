@@ -46,7 +46,7 @@ test('parseEndpoints() says what is wrong with an endpoint, and what to write', 
 test('parseMemberAddress() names the port that does not fit, and how to give it', () => {
   assert.throws(
     () => parseMemberAddress('ADDRESS', '127.0.0.1:1'),
-    /ADDRESS must also name the redis port \(…,redis=N\), since its default, -999, is no port: it is "127\.0\.0\.1:1"/,
+    /ADDRESS must also name the redis port \(…,redis=N\), since its default, -999, is not a valid port: it is "127\.0\.0\.1:1"/,
   );
   assert.equal(parseMemberAddress('ADDRESS', 'a:1500,cluster=9').redisPort, 500);
 });

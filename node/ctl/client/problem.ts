@@ -47,14 +47,14 @@ function exitCodeAndHint(status: number, outcome: unknown): [ExitCode, string | 
   if (outcome === 'unknown' || status === 504) {
     return [
       EXIT.unknown,
-      'check the present state before you repeat the command: it may have been done, or may still be',
+      'check the current state before you repeat the command: it may or may not take effect',
     ];
   }
   switch (status) {
     case 401:
       return [
         EXIT.refused,
-        'pass the secret by --cluster-secret-file (admin port) or --password-file (keys)',
+        'pass the secret with --cluster-secret-file (admin port) or --password-file (keys)',
       ];
     case 404:
       return [EXIT.refused, undefined];

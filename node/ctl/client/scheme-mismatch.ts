@@ -17,7 +17,7 @@ export function schemeMismatch(endpoint: Endpoint): CommandFailure {
     ? unreachable(
         endpoint,
         'the port requires TLS',
-        `use ${endpoint.replace('http:', 'https:')}, and pass the CA of its certificate by --tls-ca-file`,
+        `use ${endpoint.replace('http:', 'https:')}, and pass the CA of its certificate with --tls-ca-file`,
       )
     : unreachable(
         endpoint,

@@ -64,7 +64,7 @@ export async function survey(connections: Connections, signal?: AbortSignal): Pr
   return buildSurvey([...reached.values()], answers, failures);
 }
 
-/** Throws `CommandFailure` when the replica does not answer with a status. */
+/** Throws `CommandFailure` when the replica does not respond with a status. */
 export async function statusOf(
   connections: Connections,
   endpoint: Endpoint,
@@ -88,8 +88,8 @@ export async function statusOf(
 function noAdminPort(endpoint: Endpoint, answer: string): CommandFailure {
   return new CommandFailure(
     EXIT.unreachable,
-    `${endpoint} is not an admin port of PaxosKV: it answers /v1/status with ${answer}`,
-    'name admin ports with --endpoints, 9379 and up by default',
+    `${endpoint} is not an admin port of PaxosKV: /v1/status returned ${answer}`,
+    'specify admin ports (9379 and up by default) with --endpoints',
   );
 }
 
@@ -168,11 +168,11 @@ function noReplicaAnswers(failures: ReadonlyMap<Endpoint, CommandFailure>): Comm
   const [first] = all;
   if (all.length === 1 && first !== undefined) return first;
   const lines = all.map((failure) => failure.message);
-  // A refusal is more informative than a replica that does not answer.
+  // A refusal is more informative than a replica that does not respond.
   const mostInformative = all.find((failure) => failure.exitCode !== EXIT.unreachable) ?? first;
   return new CommandFailure(
     mostInformative?.exitCode ?? EXIT.unreachable,
-    `no replica answers with its status:\n  ${lines.join('\n  ')}`,
+    `no replica returned its status:\n  ${lines.join('\n  ')}`,
     mostInformative?.hint,
     mostInformative?.problem === undefined ? {} : { problem: mostInformative.problem },
   );

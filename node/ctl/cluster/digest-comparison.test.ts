@@ -38,8 +38,8 @@ test('compareDigests() never calls right what it could not compare', () => {
     'unknown -',
   ]);
   const failing = collectionOf({ a: { 1: 'x' } });
-  failing.fail('b', 'http://b does not answer');
-  assert.equal(compareDigests(failing, ['a', 'b'])[1]?.reason, 'http://b does not answer');
+  failing.fail('b', 'http://b does not respond');
+  assert.equal(compareDigests(failing, ['a', 'b'])[1]?.reason, 'http://b does not respond');
 });
 
 test('compareDigests() calls the only member alone, and one of several whose others do not answer unknown', () => {

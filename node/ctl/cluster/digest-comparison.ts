@@ -79,7 +79,7 @@ export function compareDigests(
     const missing = comparisons.filter(({ slot }) => slot === undefined).map(({ other }) => other);
     const reason =
       collection.failureOf(id) ??
-      (others.length === 0 ? 'no other replica answers' : `no common slot with ${missing.join(', ')}`);
+      (others.length === 0 ? 'no other replica responds' : `no common slot with ${missing.join(', ')}`);
     return { id, state: 'unknown', slot: best?.slot, digest, reason };
   });
 }

@@ -45,17 +45,18 @@ function stepFor(
       seat.addresses.peerPort === addresses.peerPort,
   );
   if (occupant === undefined)
-    return wait('does not answer: start it, with an empty directory if its disk is lost');
+    return wait('does not respond: start it, with an empty directory if its disk is lost');
   if (occupant.id === id) {
     if (occupant.halt !== undefined)
       return wait(
         `has halted, because ${haltText(occupant.halt)}: restart it, with an empty directory if it halts again`,
       );
-    if (!connected) return wait('answers, but has no link to the leader: check its peer port and its log');
+    if (!connected) return wait('responds, but has no link to the leader: check its peer port and its log');
     if (voter || !isNamed) return { kind: 'none' };
     return rivals.length === 0 ? { kind: 'promote', id } : wait('is catching up');
   }
-  if (connected) return wait(`still has a link to the leader, although replica ${occupant.id} answers there`);
+  if (connected)
+    return wait(`still has a link to the leader, although replica ${occupant.id} responds at its address`);
   if (!isNamed) return wait('has lost its disk, but is not in --endpoints');
   const successor = rivals.find((seat) => seat.id === occupant.id);
   if (successor !== undefined)
@@ -66,6 +67,6 @@ function stepFor(
     return wait(`is not replaced by replica ${occupant.id}, which is not empty`);
   // A stale host name can lead from a stopped member to the empty replica of another member.
   if (seats.some((seat) => seat.id !== id && !rivals.includes(seat) && seat.occupant?.id === occupant.id))
-    return wait(`is not replaced by replica ${occupant.id}, which also answers at another member's address`);
+    return wait(`is not replaced by replica ${occupant.id}, which also responds at another member's address`);
   return { kind: 'add', id: occupant.id, addresses };
 }

@@ -41,7 +41,7 @@ export function parseMemberAddress(option: string, text: string): Addresses {
     const given = named.get(name);
     const byDefault = peerPort + PORT_OFFSETS[name];
     if (given === undefined && (byDefault < 1 || byDefault > 65_535)) {
-      const rule = `must also name the ${name} port (…,${name}=N), since its default, ${byDefault}, is no port`;
+      const rule = `must also name the ${name} port (…,${name}=N), since its default, ${byDefault}, is not a valid port`;
       throw new InvalidInput(option, text, rule);
     }
     return given ?? byDefault;

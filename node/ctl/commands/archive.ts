@@ -14,22 +14,27 @@ import { bytesText, tableOf } from '../../src/cli/output.ts';
 export const ARCHIVE: Command = {
   name: 'archive',
   operands: [],
-  summary: 'Keep scheduled backups and the log in a bucket or directory',
+  summary: 'Continuously archive backups and the log to a bucket or directory',
   notes:
-    'Runs until it is stopped, and retries whatever fails. Makes the first backup at once. paxosctl restore --from restores any moment since the oldest backup. See docs/operate/backups.md.',
+    'Runs until it is stopped, and retries after failures. Takes the first backup immediately. paxosctl restore --from can restore any point in time since the oldest backup. See docs/operate/backups.md.',
   options: [
     { name: 'to', value: 'URL', help: 's3://BUCKET/PREFIX or a directory' },
     { name: 'schedule', value: 'CRON', help: 'when to make backups, in UTC', fallback: '0 0 * * *' },
     { name: 'keep', value: 'N', help: 'keep this many backups, and the log since the oldest', fallback: '7' },
-    { name: 'keep-days', value: 'N', help: 'also keep what the last N days need', fallback: '0' },
+    {
+      name: 'keep-days',
+      value: 'N',
+      help: 'also keep the files needed to restore the last N days',
+      fallback: '0',
+    },
     { name: 'log-interval', value: 'TIME', help: 'how often to write a log file', fallback: '5s' },
     {
       name: 'port',
       value: 'PORT',
-      help: 'serve status, metrics and requests for a backup (default: no server)',
+      help: 'serve status, metrics and backup requests (default: no server)',
     },
     { name: 'listen-host', value: 'ADDRESS', help: 'address of that server', fallback: '127.0.0.1' },
-    { name: 'token-file', value: 'FILE', help: 'bearer token that a request for a backup needs' },
+    { name: 'token-file', value: 'FILE', help: 'bearer token required for backup requests' },
     ...S3_OPTIONS,
     ...ENCRYPTION_OPTIONS,
     LOG_OPTIONS.format,
@@ -46,8 +51,8 @@ export const ARCHIVE: Command = {
 export const ARCHIVE_LIST: Command = {
   name: 'archive list',
   operands: [],
-  summary: 'Show the backups of an archive and the times that it can restore',
-  notes: 'Needs no cluster. Exits with 1 if there is no backup.',
+  summary: 'Show the backups and restorable time ranges of an archive',
+  notes: 'Does not need a running cluster. Exits with 1 if there is no backup.',
   options: [{ name: 'from', value: 'URL', help: 's3://BUCKET/PREFIX or a directory' }, ...S3_OPTIONS],
   async run({ line, output, signal }: Invocation): Promise<ExitCode> {
     const destination = destinationOf(line, 'from', signal);

@@ -20,7 +20,7 @@ const SILENT_TIMEOUTS = 6;
 export const BACKUP: Command = {
   name: 'backup',
   operands: [{ name: 'FILE', isFile: true }],
-  summary: 'Write a consistent backup of all data while the cluster serves',
+  summary: 'Write a consistent backup of all data from a running cluster',
   notes:
     'Includes every write that was acknowledged before the command started, or warns that it may lack some. FILE appears when it is complete and synced; until then it is FILE.part. If FILE is -, writes to standard output.',
   options: [
@@ -35,7 +35,7 @@ export const BACKUP: Command = {
     const [file = ''] = operands;
     checkOutputFile(file);
     const { source, hasLeader } = await sourceOf(invocation);
-    const doubt = hasLeader ? await whyUnconfirmed(invocation, source) : 'no leader answers';
+    const doubt = hasLeader ? await whyUnconfirmed(invocation, source) : 'no leader responds';
     if (doubt !== undefined)
       output.warn(`${doubt}, so the backup from ${source.status.id} may lack acknowledged writes`);
     const target = await openOutputFile(file);
@@ -87,7 +87,7 @@ async function sourceOf({
   const source = candidates.find(({ status }) => status.applied >= target) ?? candidates[0];
   if (source === undefined) {
     const ids = found.reached.map(({ status }) => status.id).join(', ');
-    throw refused(`no replica ${wanted ?? 'of a cluster'} answers`, `use one of ${ids}`);
+    throw refused(`no replica ${wanted ?? 'of a cluster'} responds`, `use one of ${ids}`);
   }
   const hasLeader = found.leader !== undefined;
   if (!hasLeader || source.status.applied >= target) return { source, hasLeader };
@@ -147,7 +147,7 @@ async function receive(
   const verifier = new SnapshotVerifier();
   const silenceMs = SILENT_TIMEOUTS * connections.timeoutMs;
   const watch = (): NodeJS.Timeout =>
-    setTimeout(() => response.destroy(new Error(`silent for ${silenceMs} ms`)), silenceMs);
+    setTimeout(() => response.destroy(new Error(`no data received for ${silenceMs} ms`)), silenceMs);
   const pace = new WritePace();
   let silence = watch();
   let bytes = 0;
@@ -189,13 +189,13 @@ function failureOf(
     return new CommandFailure(EXIT.no, message, 'use another replica', { cause });
   }
   if (slowness !== undefined) {
-    const message = `the output is too slow, so the backup broke off after ${bytesText(bytes)}: ${slowness}`;
+    const message = `the output is too slow, so the backup was aborted after ${bytesText(bytes)}: ${slowness}`;
     return new CommandFailure(EXIT.unreachable, message, 'write to a local file first', { cause });
   }
   return new CommandFailure(
     EXIT.unreachable,
     `the connection to ${endpoint} broke after ${bytesText(bytes)}: ${cause.message}`,
-    'repeat the command, or choose another replica by --replica; no file was written',
+    'repeat the command, or choose another replica with --replica; no file was written',
     { cause },
   );
 }

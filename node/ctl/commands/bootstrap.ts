@@ -23,7 +23,7 @@ export const BOOTSTRAP: Command = {
     {
       name: 'member',
       value: 'ID=ADDRESS',
-      help: 'an initial member, if there are several; repeat it for each. ADDRESS: see member add',
+      help: 'initial member, if there are several (repeatable); see member add for ADDRESS',
       repeatable: true,
     },
   ],

@@ -43,7 +43,7 @@ export const CONFIG_SET: Command = {
   operands: [{ name: 'NAME' }, { name: 'VALUE', variadic: true }],
   summary: 'Change settings of the cluster, as CONFIG SET does',
   notes:
-    'Further pairs of a name and a value may follow, and all take effect together. Sizes have the units of ' +
+    'You can give several name and value pairs, which take effect together. Sizes use the same units as ' +
     'Redis, such as 512mb. See docs/operate/settings.md.',
   examples: ['databases 32', 'db1-maxmemory 256mb db1-maxmemory-policy allkeys-lru'],
   options: [FORCE],
@@ -61,8 +61,9 @@ export const CONFIG_SET: Command = {
 export const CONFIG_UNSET: Command = {
   name: 'config unset',
   operands: [{ name: 'NAME', variadic: true }],
-  summary: 'Return settings to their defaults',
-  notes: 'Then maxmemory follows --data-quota again, and a database follows maxmemory-policy.',
+  summary: 'Reset settings to their defaults',
+  notes:
+    'The default of maxmemory is --data-quota, and the default policy of a database is maxmemory-policy.',
   options: [FORCE],
   run: (invocation) =>
     change(

@@ -32,12 +32,12 @@ export const DIFF: Command = {
   operands: [],
   summary: 'Compare the logs of replicas or directories, slot by slot',
   notes:
-    'Compares the slots that two of them know to be chosen, whatever their ballots. Exits with 1 if values differ, with 5 if a replica does not answer.',
+    'Compares the slots that at least two logs record as chosen, ignoring ballots. Exits with 1 if values differ, or with 5 if a replica does not respond.',
   options: [
     {
       name: 'dir',
       value: 'DIR',
-      help: 'directory of a replica, instead of running ones; repeat it for each',
+      help: 'compare data directories instead of running replicas (repeatable)',
       repeatable: true,
     },
     { name: 'from', value: 'SLOT', help: 'first slot (default: the lowest that two logs hold)' },
@@ -52,7 +52,7 @@ export const DIFF: Command = {
       throw new CommandFailure(
         directories.length > 0 ? EXIT.usage : EXIT.unknown,
         `diff needs at least two logs, and there ${sources.length === 1 ? 'is only one' : 'is none'}`,
-        'name two directories by --dir, or check paxosctl status',
+        'specify two directories with --dir, or check paxosctl status',
       );
     }
     const { compared, different, rows } = await compare(invocation, sources);

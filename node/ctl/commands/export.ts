@@ -109,12 +109,16 @@ export const EXPORT: Command = {
   operands: [{ name: 'FILE', optional: true, isFile: true }],
   summary: 'Write keys, values and expiry times as JSON lines or Redis commands',
   notes:
-    'Writes keys of all types and all databases to FILE or to standard output. Reads up to 1000 keys or elements at a time, so they may differ in age; for a consistent copy, use backup. Exits with 1, and names the keys, if a change between two pages may have moved elements. Scripts, functions and users are not keys: only a backup has them.\n' +
+    'Writes keys of all types and all databases to FILE or to standard output. Reads up to 1000 keys or elements at a time, so the result is not a point-in-time copy. For a consistent copy, use backup. If a collection changed during the export so that elements may be missing or repeated, reports its key and exits with 1. Scripts, functions and users are not exported: only a backup contains them.\n' +
     'JSON: {"key":…,"value":…}, with "db" outside of database 0, with "expiresAtMs" if the key expires, and with "keyEncoding":"base64" or "valueEncoding":"base64" for bytes that are not UTF-8. A collection has "type" and "elements" as in the HTTP API, and "more":true if the next line continues it. Streams keep their groups and pending entries, but not consumers without pending entries, or pending entries that were deleted.',
   options: [
     { name: 'prefix', value: 'PREFIX', help: 'export only the keys with this prefix' },
     BASE64,
-    { name: DATABASE.name, value: 'N', help: 'export only this database; its keys keep the number' },
+    {
+      name: DATABASE.name,
+      value: 'N',
+      help: 'export only this database; its keys keep their database number',
+    },
     { name: 'format', value: 'FORMAT', help: 'json, or resp for redis-cli --pipe', fallback: 'json' },
   ],
   async run({ operands: [file = STANDARD_STREAM], line, output, connections, signal }): Promise<ExitCode> {
@@ -145,7 +149,7 @@ export const EXPORT: Command = {
     const highest = databases.at(-1) ?? 0;
     if (line.text('format') === 'resp' && highest >= DATABASES_DEFAULT)
       output.warn(
-        `the Redis needs at least ${highest + 1} databases: after a SELECT that fails, redis-cli --pipe writes to the database before`,
+        `the target Redis needs at least ${highest + 1} databases: if a SELECT fails, redis-cli --pipe keeps writing to the previous database`,
       );
     const result = highest === 0 ? { file, keys } : { file, keys, databases };
     const origin =

@@ -13,15 +13,15 @@ import { changeTimeoutMs } from './member.ts';
 
 /** Between two looks at the cluster. */
 const INTERVAL_MS = 1_000;
-const HEALED = 'all members answer, and none needs replacing';
+const HEALED = 'all members respond, and none needs replacing';
 
 export const HEAL: Command = {
   name: 'heal',
   operands: [],
   summary: 'Replace members that have lost their disk',
   notes:
-    'Name all replicas that should vote in --endpoints. If one of them is empty and has the address of a member, it is added, that member is removed, and it becomes a voter. Any other learner among them becomes a voter, too.\n' +
-    'Needs a quorum. Never removes a member that only does not answer. Exits with 1 if the cluster is not whole after --wait.',
+    'List all replicas that should be voters in --endpoints. If one of them is empty and has the address of a member, heal adds it, removes the old member, and promotes the new one. It also promotes any other learner in the list.\n' +
+    'Requires a quorum. Never removes a member merely because it is unreachable. Exits with 1 if the cluster is not fully repaired within --wait.',
   options: [
     { name: 'wait', value: 'TIME', help: 'how long to try', fallback: '60s' },
     { name: 'watch', help: 'keep healing until Ctrl-C' },
@@ -59,7 +59,7 @@ async function takeStep(invocation: Invocation): Promise<string> {
     const progress = reached.map(({ status }) => ({ ...status, name: status.id }));
     return (
       haltAdvice(progress, unreached.length) ??
-      'no replica leads. If a majority of the disks is lost, see paxosctl recover --help'
+      'there is no leader. If a majority of the disks is lost, see paxosctl recover --help'
     );
   }
   const named = new Set(connections.endpoints.map((endpoint) => answers.get(endpoint)?.id));
@@ -76,7 +76,7 @@ async function takeStep(invocation: Invocation): Promise<string> {
       ({ status }) => named.has(status.id) && !seats.some(({ id }) => id === status.id),
     );
     if (outsider !== undefined)
-      return `the replica at ${outsider.endpoint} is not a member, and replaces none (try: paxosctl member add ${outsider.status.id} HOST:PEERPORT --promote)`;
+      return `the replica at ${outsider.endpoint} is not a member, and does not replace one (try: paxosctl member add ${outsider.status.id} HOST:PEERPORT --promote)`;
     return (
       unreached.find(({ endpoint }) => connections.endpoints.includes(endpoint))?.failure.message ?? HEALED
     );

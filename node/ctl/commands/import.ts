@@ -7,12 +7,12 @@ import { SOURCE_OPTIONS } from '../migration/source.ts';
 export const IMPORT: Command = {
   name: 'import',
   operands: [{ name: 'FILE', optional: true, isFile: true }],
-  summary: 'Set the keys of a file, or copy a running Redis',
+  summary: 'Import keys from a file, or copy a running Redis',
   notes:
-    "Reads FILE or standard input: what export has written, an RDB file of Redis, or Redis commands, one on each line or in Redis's protocol. Checks all of a file before it sets the first key. Skips keys that have expired. After an interruption, run it again; commands are then executed again.\n" +
-    'All but strings of database 0 in JSON lines need the Redis port. A collection in JSON or RDB is built under a key paxosctl-import:… and renamed when it is complete; a killed import leaves such keys for an hour.\n' +
+    'Reads FILE or standard input: the output of export, a Redis RDB file, or Redis commands (one per line, or in RESP). Validates the whole file before it sets the first key. Skips keys that have expired. After an interruption, run it again. A file of commands is then executed again from the start.\n' +
+    'Needs access to the Redis port, except for JSON lines with only strings in database 0. A collection from JSON or RDB is built under a temporary key paxosctl-import:… and renamed when it is complete. If the import is killed, these keys expire after an hour.\n' +
     'All databases keep their numbers, unless --database or --to-database is given.\n' +
-    'With --from it copies a Redis into an empty cluster and follows its writes until Ctrl-C; run again, it continues. Keys expire only by order of that Redis until a run with --switch ends the copy. See docs/start/migration.md.',
+    'With --from, copies a Redis server into an empty cluster and replicates its writes until Ctrl-C. Running it again resumes the copy. Until a run with --switch completes the migration, keys expire only when the source expires them. See docs/start/migration.md.',
   options: [
     {
       name: 'existing',
@@ -23,12 +23,12 @@ export const IMPORT: Command = {
     {
       name: 'database',
       value: 'NUMBER',
-      help: 'take only this database of the source; it becomes 0, or --to-database',
+      help: 'import only this source database, into database 0 or --to-database',
     },
     {
       name: 'to-database',
       value: 'NUMBER',
-      help: 'the database that gets the keys of --database, or of database 0',
+      help: 'target database for the keys of --database, or of database 0',
     },
     {
       name: 'from',
@@ -36,9 +36,9 @@ export const IMPORT: Command = {
       help: 'copy and follow redis[s]://[USER[:PASSWORD]@]HOST[:PORT][/DATABASE]',
     },
     ...SOURCE_OPTIONS,
-    { name: 'switch', help: 'with --from: follow until the writes have stopped, then end the copy' },
+    { name: 'switch', help: 'with --from: follow until the writes have stopped, then finish the copy' },
     { name: 'once', help: 'with --from: copy without following, also into a cluster with keys' },
-    { name: 'keep', help: 'end a copy as it is, when its Redis is lost' },
+    { name: 'keep', help: 'finish a copy in its current state if the source is lost' },
     {
       name: 'split-transactions',
       help: 'apply a transaction that is too large in parts, instead of stopping',

@@ -29,7 +29,7 @@ export const GET: Command = {
   summary: 'Print the value of a key, or the elements of a collection',
   notes:
     'Prints the exact bytes of a string. Exits with 1 if the key does not exist.\n' +
-    'Prints a collection with one element per line, its parts separated by tabs and quoted as in list; with --output json, one page of elements per line. Exits with 1 if a change between two pages may have moved elements.',
+    'Prints a collection with one element per line, its parts separated by tabs and quoted as in list; with --output json, one page of elements per line. Exits with 1 if the collection changed while it was read, so that elements may be missing or repeated.',
   options: [
     { name: 'limit', value: 'N', help: 'print at most N elements of a collection' },
     DATABASE,
@@ -73,7 +73,7 @@ export const PUT: Command = {
   summary: 'Set a key',
   notes: 'If VALUE is -, reads it from standard input.',
   options: [
-    { name: 'ttl', value: 'TIME', help: 'expire the key after this time, such as 30s or 1500ms' },
+    { name: 'ttl', value: 'TIME', help: 'TTL of the key, such as 30s or 1500ms' },
     IF_REVISION,
     DATABASE,
     BASE64,

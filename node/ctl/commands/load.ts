@@ -45,7 +45,7 @@ export const LOAD: Command = {
   operands: [],
   summary: 'Send random reads and writes, then check that no acknowledged write is lost',
   notes:
-    'Its keys start with paxosctl-load: and are deleted at the end. Exits with 1 if a write is lost, with 5 if it cannot read all keys back.',
+    'Its keys start with paxosctl-load: and are deleted at the end. Exits with 1 if a write is lost, or with 5 if it cannot read all keys back.',
   options: [
     { name: 'for', value: 'TIME', help: 'duration', fallback: '10s' },
     {
@@ -55,7 +55,7 @@ export const LOAD: Command = {
       fallback: '16',
     },
     { name: 'door', value: 'PROTOCOL', help: 'resp or http', fallback: 'resp' },
-    { name: 'reads', value: 'PERCENT', help: 'share of reads', fallback: '50' },
+    { name: 'reads', value: 'PERCENT', help: 'percentage of requests that are reads', fallback: '50' },
     { name: 'keys', value: 'N', help: 'keys per client', fallback: '16' },
     { name: 'value-bytes', value: 'N', help: 'size of a value', fallback: '256' },
     { name: 'keep', help: 'do not delete the keys' },

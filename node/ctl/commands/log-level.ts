@@ -13,7 +13,7 @@ export const LOG_LEVEL: Command = {
   operands: [{ name: 'LEVEL', optional: true }],
   summary: 'Show or change the log level of all replicas, or of one',
   notes: `LEVEL: ${LEVELS.slice(0, -1).join(', ')} or ${LEVELS.at(-1)}. It applies until the replica restarts.`,
-  options: [{ name: 'replica', value: 'ID', help: 'only this replica, by the first digits of its ID' }],
+  options: [{ name: 'replica', value: 'ID', help: 'only this replica (ID or ID prefix)' }],
   async run({ line, operands, connections, output, signal }: Invocation): Promise<ExitCode> {
     const [level] = operands;
     if (level !== undefined && !isLevel(level))
@@ -23,7 +23,7 @@ export const LOG_LEVEL: Command = {
     const chosen = reached.filter(({ status }) => wanted === undefined || status.id.startsWith(wanted));
     if (chosen.length === 0) {
       throw refused(
-        `no replica ${wanted} answers`,
+        `no replica ${wanted} responds`,
         `use one of ${reached.map(({ status }) => status.id).join(', ')}`,
       );
     }

@@ -36,10 +36,10 @@ export const LOG: Command = {
   operands: [{ name: 'FILE', optional: true }],
   summary: 'List the log files of all replicas, or print one file or directory',
   notes:
-    'Prints FILE of the replica that --replica names, or the whole log in --dir, whether a replica runs there or not.\n' +
+    'Prints FILE of the replica that --replica names, or the whole log in --dir, whether or not a replica is running on that directory.\n' +
     `KIND: ${KINDS.join(', ')}.`,
   options: [
-    { name: 'replica', value: 'ID', help: 'replica that has FILE, by the first digits of its ID' },
+    { name: 'replica', value: 'ID', help: 'replica to read FILE from (ID or ID prefix)' },
     { name: 'dir', value: 'DIR', help: 'directory of a replica' },
     { name: 'from', value: 'SLOT', help: 'with --dir: start at this slot' },
     { name: 'limit', value: 'N', help: 'with --dir: print at most N records' },
@@ -165,7 +165,7 @@ async function askHttp(
   const member = status.members.find((each) => each.id === status.id);
   if (member === undefined) {
     throw refused(
-      `${endpoint} is no member of a cluster, and does not say where its HTTP port is`,
+      `${endpoint} is not a member of a cluster, so its HTTP port is unknown`,
       'read its directory with --dir',
     );
   }

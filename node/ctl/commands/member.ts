@@ -31,7 +31,7 @@ const WAIT: OptionSpec = {
 export const MEMBER_ADD: Command = {
   name: 'member add',
   operands: [ID, { name: 'ADDRESS' }],
-  summary: 'Add a replica as a learner, which gets all data and has no vote',
+  summary: 'Add a replica as a learner, which receives all data but does not vote',
   notes:
     'The replica must run with --join and an empty directory. Its first log line shows its ID.\n' +
     ADDRESS_HELP,
@@ -64,7 +64,7 @@ export const MEMBER_PROMOTE: Command = {
 export const MEMBER_REMOVE: Command = {
   name: 'member remove',
   operands: [ID],
-  summary: 'Remove a member for good: its ID can never join again',
+  summary: 'Remove a member permanently: its ID can never join again',
   options: [],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { connections, operands, signal } = invocation;
@@ -157,11 +157,11 @@ async function requireIdentity(
       withoutSecret: true,
     });
     found = jsonObject(body)?.['id'];
-    if (typeof found !== 'string') throw unreachable(endpoint, 'another program answers there', '');
+    if (typeof found !== 'string') throw unreachable(endpoint, 'another program is listening there', '');
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error;
     // Only the replicas must reach the address, not this machine.
-    output.note(`can't check that ${endpoint} is replica ${id}: ${error.message}`);
+    output.note(`cannot check that ${endpoint} is replica ${id}: ${error.message}`);
     return;
   }
   if (found === id) return;

@@ -44,13 +44,13 @@ export const RECOVER: Command = {
   operands: [],
   summary: 'Create a new cluster after the loss of a quorum, or when all replicas halt',
   notes:
-    'Can lose acknowledged writes: if a quorum can still start, start it instead. Stop all replicas, and name ALL directories that can be read: each may hold writes that the others lack. Does not change them. Without --force, only reports what it would keep and what may be lost.\n' +
-    'If no replica can apply an entry of the log, choose --on-failure. Name all directories here too, or at least the one that paxosctl status names: a replica that halted earlier lacks later writes. A transaction or script is dropped as a whole. If any replica has applied the entry, replace the halted replicas instead.',
+    'Can lose acknowledged writes: if a quorum can still start, start it instead. Stop all replicas, and specify ALL readable directories, because each may hold writes that the others lack. These directories are not modified. Without --force, only reports what it would keep and what may be lost.\n' +
+    'If no replica can apply an entry of the log, choose --on-failure. Specify all directories in this case too, or at least the one that paxosctl status reports: a replica that halted earlier lacks later writes. A transaction or script is dropped as a whole. If any replica has applied the entry, replace the halted replicas instead.',
   options: [
     {
       name: 'dir',
       value: 'DIR',
-      help: 'directory of a surviving replica, intact or damaged; repeat it for each',
+      help: 'directory of a surviving replica, intact or damaged (repeatable)',
       repeatable: true,
     },
     { name: 'into', value: 'DIR', help: 'directory of the new replica: empty or missing' },

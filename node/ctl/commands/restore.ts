@@ -41,18 +41,18 @@ export const RESTORE: Command = {
   operands: [{ name: 'FILE', isFile: true, optional: true }],
   summary: 'Create the directories of a new cluster from a backup or an archive',
   notes:
-    'Reads standard input if FILE is -. The directories must be empty, or left by an interrupted restore. The cluster and its replicas, all voters, get new IDs. Start each replica with the address that you give here, without --peers.',
+    'Reads standard input if FILE is -. The directories must be empty, or left by an interrupted restore. The cluster and its replicas get new IDs, and all replicas are voters. Start each replica with the address that you give here, without --peers.',
   options: [
     {
       name: 'dir',
       value: 'DIR',
-      help: 'directory of a new replica; repeat it for each',
+      help: 'directory of a new replica (repeatable)',
       repeatable: true,
     },
     {
       name: 'address',
       value: 'ADDRESS',
-      help: 'its address, as for member add; repeat it for each (default: as npm start does)',
+      help: 'address for each --dir, as for member add (default: the addresses of npm start)',
       repeatable: true,
     },
     { name: 'if-empty', help: 'succeed without a change if the directories already hold replicas' },
@@ -157,10 +157,11 @@ function archiveReader({ line, operands: [file], output, signal }: Invocation, p
 }
 
 function fileReader({ line, operands: [file] }: Invocation, progress: Progress): Reader {
-  if (file === undefined) throw new CommandFailure(EXIT.usage, 'FILE must be given, or an archive by --from');
+  if (file === undefined)
+    throw new CommandFailure(EXIT.usage, 'FILE must be given, or an archive with --from');
   for (const { name } of [...TARGET_OPTIONS, ...SKIP_OPTIONS, ...S3_OPTIONS]) {
     if (line.has(name))
-      throw new InvalidInput(`--${name}`, line.text(name), 'needs an archive, given by --from');
+      throw new InvalidInput(`--${name}`, line.text(name), 'needs an archive, given with --from');
   }
   if (file !== STANDARD_STREAM && statSync(file, { throwIfNoEntry: false })?.isDirectory() !== false) {
     throw new InvalidInput(
@@ -185,7 +186,7 @@ async function headerOf(state: ReplicaState, file: string): Promise<SnapshotHead
     if (!(cause instanceof Corruption)) throw cause;
     throw new CommandFailure(
       EXIT.no,
-      `${file === STANDARD_STREAM ? 'standard input' : file} is damaged or no backup: ${cause.message}. No directory was created`,
+      `${file === STANDARD_STREAM ? 'standard input' : file} is damaged or is not a backup: ${cause.message}. No directory was created`,
       'copy it again, or use another backup',
       { cause },
     );
@@ -226,7 +227,8 @@ export function memberAddresses(directories: readonly string[], texts: readonly 
 /** Keeps alpha, which never changes. */
 export function bootstrapConfiguration(state: ReplicaState, members: readonly Member[]): Configuration {
   const before = state.active?.configuration;
-  if (before === undefined) throw refused('the data has no configuration, so it is from no cluster');
+  if (before === undefined)
+    throw refused('the data has no configuration, so it does not come from a cluster');
   return { ...before, members };
 }
 

@@ -13,14 +13,14 @@ export const SNAPSHOT: Command = {
   name: 'snapshot',
   operands: [],
   summary: 'Take a snapshot now, on all replicas or on one',
-  options: [{ name: 'replica', value: 'ID', help: 'only this replica, by the first digits of its ID' }],
+  options: [{ name: 'replica', value: 'ID', help: 'only this replica (ID or ID prefix)' }],
   async run({ line, connections, output, signal }: Invocation): Promise<ExitCode> {
     const wanted = line.text('replica');
     const found = await survey(connections, signal);
     const chosen = found.reached.filter(({ status }) => wanted === undefined || status.id.startsWith(wanted));
     if (chosen.length === 0) {
       throw refused(
-        `no replica ${wanted} answers`,
+        `no replica ${wanted} responds`,
         `use one of ${found.reached.map(({ status }) => status.id).join(', ')}`,
       );
     }

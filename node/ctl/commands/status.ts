@@ -38,10 +38,10 @@ export const STATUS: Command = {
   operands: [],
   summary: 'Show the role, progress and readiness of every replica',
   notes:
-    'Starts at --endpoints and finds the other members from there. Exits with 1 if there is no leader.\n' +
-    'ROLE: "learner" has no vote. "deposed" has not noticed yet that another replica leads. "lost" means that a replica with another disk answers at this address. "halted" cannot apply an entry of the log.\n' +
+    'Contacts --endpoints and discovers the other members from there. Exits with 1 if there is no leader.\n' +
+    'ROLE: a "learner" does not vote. A "deposed" leader has not yet noticed that it was replaced. "lost" means that a replica with a different disk responds at this address. A "halted" replica cannot apply an entry of the log.\n' +
     'LAG: slots behind the leader. VERSION: the feature level that the cluster has agreed on.\n' +
-    'If a database other than 0 has keys, a last line counts the keys of each.',
+    'If a database other than 0 has keys, the last line shows the number of keys in each database.',
   options: [{ name: 'watch', help: 'refresh every second until Ctrl-C' }],
   async run(invocation: Invocation): Promise<ExitCode> {
     if (!invocation.line.has('watch')) return await showOnce(invocation, '');
@@ -73,7 +73,7 @@ async function showOnce({ connections, output, signal }: Invocation, before: str
   const advice = haltAdvice(progress, found.unreached.length);
   if (advice !== undefined) output.note(advice);
   if (found.leader !== undefined) return EXIT.ok;
-  output.note('No reachable replica leads.');
+  output.note('No reachable replica is the leader.');
   return EXIT.no;
 }
 

@@ -27,13 +27,13 @@ export const VERIFY: Command = {
   operands: [],
   summary: 'Compare the data of all replicas, or check directories for damage',
   notes:
-    'Without --dir: every replica computes a digest of all its data at the same slot, and these are compared. Exits with 1 if they differ, with 5 if a replica does not answer.\n' +
+    'Without --dir: every replica computes a digest of all its data at the same slot, and these are compared. Exits with 1 if they differ, or with 5 if a replica does not respond.\n' +
     'With --dir: checks every checksum of the log and the snapshots, and changes nothing. Exits with 1 if there is damage.',
   options: [
     {
       name: 'dir',
       value: 'DIR',
-      help: 'directory of a replica, running or not; repeat it for each',
+      help: 'directory of a replica, running or not (repeatable)',
       repeatable: true,
     },
     {

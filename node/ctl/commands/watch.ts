@@ -17,7 +17,7 @@ export const WATCH: Command = {
   operands: [{ name: 'KEY' }],
   summary: 'Print the changes of a key, or of all keys with a prefix',
   notes:
-    'Runs until Ctrl-C. After a lost connection, continues where it was, at any replica that answers, and warns if it may have missed changes. Prints the type of a collection, not its elements.',
+    'Runs until Ctrl-C. After a lost connection, resumes at any reachable replica, and warns if it may have missed changes. Prints the type of a collection, not its elements.',
   options: [
     { name: 'prefix', help: 'KEY is a prefix; "" matches every key' },
     { name: 'from', value: 'REVISION', help: 'start with this revision (default: the next one)' },
@@ -26,7 +26,7 @@ export const WATCH: Command = {
     {
       name: 'silence',
       value: 'TIME',
-      help: 'switch to another replica after so long without a heartbeat',
+      help: 'switch to another replica after this time without a heartbeat',
       fallback: SILENCE,
     },
     DATABASE,

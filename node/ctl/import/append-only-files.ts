@@ -5,7 +5,7 @@
 import path from 'node:path';
 
 export const COPY_APPEND_ONLY =
-  'start a Redis on the whole append-only directory, and copy it with paxosctl import --from';
+  'start a Redis server on the whole append-only directory, and copy it with paxosctl import --from';
 
 export const BASE_FILE_WARNING = `this is the base file of an append-only directory: it lacks all later writes, which are in the .incr.aof files. To get them too, ${COPY_APPEND_ONLY}`;
 const INCREMENTAL_FILE_WARNING = `this is an incremental file of an append-only directory: it lacks all earlier data, which is in the base file. To get that too, ${COPY_APPEND_ONLY}`;

@@ -177,12 +177,12 @@ function checkNotLost(
   if (found !== 0 || exists !== true || fieldDeadlineMs <= Date.now() + CLOCK_SKEW_MS) return;
   throw new CommandFailure(
     EXIT.no,
-    `${originOf(imported)} can't be imported: its temporary key was evicted or deleted before it was complete`,
+    `${originOf(imported)} cannot be imported: its temporary key was evicted or deleted before it was complete`,
     `raise the quota of database ${imported.database ?? 0}, or import with the policy noeviction`,
   );
 }
 
 export function checkReply(imported: ImportedKey, reply: Reply | undefined): void {
   if (reply instanceof ErrorReply)
-    throw new CommandFailure(EXIT.refused, `${originOf(imported)} can't be imported: ${reply.message}`);
+    throw new CommandFailure(EXIT.refused, `${originOf(imported)} cannot be imported: ${reply.message}`);
 }

@@ -135,5 +135,5 @@ function idIn(fields: LineFields, name: string): string {
 function countIn(fields: LineFields, name: string): string {
   const count = fields.get(name);
   if (typeof count === 'number' && Number.isInteger(count) && count >= 0) return digitsOf(count);
-  throw fields.bad(name, 'must be a whole number from 0 on');
+  throw fields.bad(name, 'must be a non-negative integer');
 }

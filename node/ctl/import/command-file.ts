@@ -51,7 +51,7 @@ export async function* fileTransactions(
       if (target !== undefined && leavesDatabase0(words))
         throw badLine(
           line,
-          `${words[0]} concerns other databases, so the file cannot be used with --to-database`,
+          `${words[0]} affects other databases, so the file cannot be used with --to-database`,
         );
       const isSelect = words[0] === 'SELECT';
       if (isSelect) database = target ?? Number(words[1]);
@@ -129,7 +129,7 @@ function typedWords(line: string, warn: (message: string) => void): string[] {
   const mistake = typingMistake(line);
   if (mistake?.isRefused === true) throw invalid(mistake.message);
   const words = splitInlineCommand(line);
-  if (words === undefined) throw invalid('a quote is not closed, or no blank follows it');
+  if (words === undefined) throw invalid('a quote is not closed, or is not followed by a space');
   if (mistake !== undefined) warn(mistake.message);
   return words.map((word, index) => (index === 0 ? word.toUpperCase() : word));
 }
@@ -138,11 +138,11 @@ function check([name = '', ...args]: RedisCommand): void {
   const entry = commandEntry(name);
   if (entry === undefined)
     throw invalid(
-      `it must be a Redis command that PaxosKV has, or the file must be JSON lines: it begins with ${quoted(name)}`,
+      `it must be a Redis command that PaxosKV supports, or the file must be JSON lines: it begins with ${quoted(name)}`,
     );
   const isMode = entry.data === STOP_ON_ERROR || entry.data === ROLLBACK_ON_ERROR;
   if (isMode || (entry.data === undefined && !ALLOWED.has(name)))
-    throw invalid(`${name} is not a command about data`);
+    throw invalid(`${name} is not a data command`);
   if (!fitsArity(entry.arity, args.length)) throw invalid(`${name} does not take ${args.length} arguments`);
   if (name === 'SELECT' && !/^(?:0|[1-9]\d{0,9})$/.test(args[0] ?? ''))
     throw invalid('SELECT needs the number of a database');

@@ -107,6 +107,6 @@ function refusedTransaction(
   return new CommandFailure(
     EXIT.no,
     `the transaction in lines ${lines[start]} to ${lines[end - 1]} was refused, and none of it was executed: ${message}`,
-    'divide the transaction, or pass --split-transactions to execute it in several parts',
+    'split the transaction, or pass --split-transactions to execute it in several parts',
   );
 }

@@ -79,6 +79,6 @@ async function* wholeFile(
   throw new CommandFailure(
     EXIT.no,
     'more data follows the RDB data, as in an append-only file',
-    'start a Redis on this file, and copy it with --from',
+    'start a Redis server on this file, and copy it with --from',
   );
 }

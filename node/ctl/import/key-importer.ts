@@ -122,7 +122,7 @@ class JsonImporter {
       if (error.status !== 412 || this.#replaces)
         throw new CommandFailure(
           error.exitCode,
-          `line ${line} can't be imported: ${error.message}`,
+          `line ${line} cannot be imported: ${error.message}`,
           error.hint,
         );
       this.#counts.skipped += 1;
@@ -236,7 +236,7 @@ async function loadLibrary(session: RedisSession, library: string, replaces: boo
     replaces ? loadCommand(library) : ['FUNCTION', 'LOAD', library],
   ]);
   if (!(reply instanceof ErrorReply) || /^ERR Library .* already exists/.test(reply.message)) return;
-  throw new CommandFailure(EXIT.no, `the library ${quoted(library)} can't be imported: ${reply.message}`);
+  throw new CommandFailure(EXIT.no, `the library ${quoted(library)} cannot be imported: ${reply.message}`);
 }
 
 function hasPassed(deadlineMs: number | undefined): boolean {

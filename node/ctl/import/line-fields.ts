@@ -14,7 +14,7 @@ const FAR_FUTURE_MS = 1e14;
 const LONG_AGO_MS = 1;
 
 export function badLine(line: number, reason: string): CommandFailure {
-  return new CommandFailure(EXIT.no, `line ${line} can't be imported: ${reason}`);
+  return new CommandFailure(EXIT.no, `line ${line} cannot be imported: ${reason}`);
 }
 
 export class LineFields {

@@ -125,7 +125,7 @@ async function migrate(source: Source | undefined, invocation: Invocation): Prom
       return;
     }
     const copied = choiceOf(checkpoint);
-    reporter.show('switching', 'restoring deadlines');
+    reporter.show('switching', 'restoring expiry times');
     await copy.finish(checkpoint, await targets.of(copied), signal);
     const keys = (await targets.keyCounts(copied)).values().reduce((sum, count) => sum + count, 0);
     const place = home === 0 ? 'the cluster' : `database ${home}`;

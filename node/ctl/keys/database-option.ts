@@ -2,7 +2,7 @@
 import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
 import { DATABASES_MAX } from '../../src/kv/limits.ts';
 
-export const DATABASE: OptionSpec = { name: 'db', value: 'N', help: 'the database', fallback: '0' };
+export const DATABASE: OptionSpec = { name: 'db', value: 'N', help: 'database number', fallback: '0' };
 
 /** Throws `InvalidInput`. */
 export function databaseOf(line: CommandLine): number {

@@ -69,7 +69,7 @@ export class Watcher {
     const reason = error instanceof Error ? error.message : String(error);
     this.#failures += 1;
     if (!this.#hasStarted && this.#failures > START_RETRIES_MAX)
-      throw new CommandFailure(EXIT.unreachable, `the watch can't begin: ${reason}`, 'paxosctl status');
+      throw new CommandFailure(EXIT.unreachable, `cannot start the watch: ${reason}`, 'paxosctl status');
     const { from } = this.#stream;
     if (this.#failures === 1)
       output.note(`${reason}; resuming from ${from === undefined ? 'now' : `revision ${from}`}`);

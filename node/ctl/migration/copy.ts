@@ -175,7 +175,7 @@ export class Copy {
     } while (performance.now() < deadline);
     throw refused(
       'the cluster holds an incomplete copy',
-      `wait for the paxosctl that copies; if it has ended: ${START_OVER}`,
+      `wait for the paxosctl that is copying. If it has exited: ${START_OVER}`,
     );
   }
 
@@ -213,7 +213,7 @@ export class Copy {
       if (error.problem === 'NOSESSION')
         throw new CommandFailure(
           EXIT.no,
-          'another paxosctl has taken over the copy, or the cluster has evicted our session',
+          'another paxosctl has taken over the copy, or the cluster has evicted the session of this one',
         );
       throw new CommandFailure(EXIT.no, error.message, error.hint);
     }

@@ -111,7 +111,7 @@ export class Follower {
     const databases = checkSource({ ...source, choice }, info);
     if (isShard(info))
       throw refused(
-        `${source.name} is a node of a Redis Cluster, which can't be followed`,
+        `${source.name} is a node of a Redis Cluster, which cannot be followed`,
         'stop the writes, and copy each master with --once',
       );
     if (switches) requireMaster(source, info);
@@ -134,7 +134,7 @@ export class Follower {
     const link = await ReplicationLink.open(connection, copy.stored?.position);
     if (link instanceof ErrorReply)
       throw refused(
-        `${source.name} accepts no replica: ${link.message}`,
+        `${source.name} does not accept replicas: ${link.message}`,
         'allow PSYNC and REPLCONF for the user; or stop the writes, and copy with --once',
       );
     if (link.beginsWithSnapshot && copy.stored !== undefined) {
@@ -173,7 +173,7 @@ export class Follower {
       if (!(error instanceof CommandFailure) || error.hint?.endsWith(START_OVER) === true) throw error;
       const remedy =
         error instanceof SourceLost
-          ? "see in Redis's log whether to raise client-output-buffer-limit"
+          ? 'check the Redis log to see whether client-output-buffer-limit must be raised'
           : error.hint;
       throw new CommandFailure(
         error.exitCode,
@@ -278,12 +278,12 @@ function continuedChoice(given: DatabaseChoice, found: Checkpoint): DatabaseChoi
   const stored = choiceOf(found);
   if (stored === 'all') {
     if (given === 'all') return given;
-    throw refused('the cluster holds a copy of all databases', 'name no database');
+    throw refused('the cluster holds a copy of all databases', 'omit the database');
   }
   // A copy of database 0 needs no option, as in release 0.2.0, which may have begun it.
   const choice = given === 'all' ? { source: undefined, target: 0 } : given;
   if ((choice.source ?? 0) === stored.source) return choice;
-  throw refused(`the cluster holds a copy of database ${stored.source}`, 'name that database');
+  throw refused(`the cluster holds a copy of database ${stored.source}`, 'specify that database');
 }
 
 function requireEmpty(keyCounts: ReadonlyMap<number, number>): void {
@@ -291,7 +291,7 @@ function requireEmpty(keyCounts: ReadonlyMap<number, number>): void {
   const counts = Array.from(keyCounts, ([database, keys]) => `database ${database} has ${keys} keys`);
   throw refused(
     `in the cluster, ${counts.join(', ')}, and must be empty to follow a Redis`,
-    `after a switch nothing is left to do; else choose an empty database with --to-database, or copy with --once, which replaces keys of the same name. If an unfinished copy has lost ${STATE_KEY}: ${START_OVER}`,
+    `if the switch is complete, nothing is left to do. Otherwise choose an empty database with --to-database, or copy with --once, which replaces keys of the same name. If an unfinished copy has lost ${STATE_KEY}: ${START_OVER}`,
   );
 }
 

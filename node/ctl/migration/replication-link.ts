@@ -41,7 +41,7 @@ export class ReplicationLink {
     const [kind, replicationId = from?.replicationId, offset = from?.offset] =
       typeof reply === 'string' ? reply.split(' ') : [];
     if ((kind !== 'FULLRESYNC' && kind !== 'CONTINUE') || replicationId === undefined || offset === undefined)
-      throw refused(`the source answered PSYNC with ${JSON.stringify(reply)}, unlike Redis`);
+      throw refused(`unexpected reply to PSYNC from the source: ${JSON.stringify(reply)}`);
     const link = new ReplicationLink(
       connection,
       { replicationId, offset: Number(offset) },

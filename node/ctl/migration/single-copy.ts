@@ -31,7 +31,7 @@ export async function readOnce(source: Source, connection: SourceConnection): Pr
     };
   }
   warnings.push(
-    `${source.name} accepts no replica, so keys are read one by one: writes meanwhile may be missed`,
+    `${source.name} does not accept replicas, so keys are read one by one: concurrent writes may be missed`,
   );
   const functions = await connection.attempt(['FUNCTION', 'DUMP']);
   if (functions instanceof ErrorReply) warnings.push(`functions are not copied: ${functions.message}`);

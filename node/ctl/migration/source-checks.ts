@@ -15,7 +15,7 @@ export interface CopiedDatabase {
 /** Returns the databases that have keys to copy. Throws `CommandFailure`. */
 export function checkSource({ name, choice }: Source, info: Info): CopiedDatabase[] {
   if ((info.get('redis_mode') ?? info.get('server_mode')) === 'sentinel')
-    throw refused(`${name} is a Sentinel`, 'name the master, which SENTINEL MASTERS shows');
+    throw refused(`${name} is a Sentinel`, 'specify the master, which SENTINEL MASTERS shows');
   const databases: CopiedDatabase[] = [];
   for (const [field, value] of info) {
     if (!/^db\d+$/.test(field)) continue;
@@ -32,7 +32,7 @@ export function requireMaster({ name }: Source, info: Info): void {
   if (info.get('role') !== 'master')
     throw refused(
       `${name} is a replica, which may lack writes`,
-      'name its master for --switch: the copy continues there',
+      'specify its master for --switch: the copy continues there',
     );
 }
 

@@ -14,16 +14,16 @@ import type { RedisCommand } from '../redis/redis-connection.ts';
 import { readReply, type TextReply } from '../redis/resp-input.ts';
 
 export const SOURCE_OPTIONS: readonly OptionSpec[] = [
-  { name: 'from-password-file', value: 'FILE', help: 'password of that Redis' },
-  { name: 'from-ca-file', value: 'FILE', help: 'CA of that Redis, for rediss://' },
-  { name: 'from-cert-file', value: 'FILE', help: 'client certificate for that Redis' },
+  { name: 'from-password-file', value: 'FILE', help: 'password of the source' },
+  { name: 'from-ca-file', value: 'FILE', help: 'CA certificate of the source, for rediss://' },
+  { name: 'from-cert-file', value: 'FILE', help: 'client certificate for the source' },
   { name: 'from-key-file', value: 'FILE', help: 'private key of that certificate' },
 ];
 
 const REDIS_PORT = 6_379;
 /** Errors of a Redis that will answer later. */
 const TRANSIENT = /^(?:LOADING|BUSY|NOMASTERLINK|MASTERDOWN|ERR max number of clients)\b/;
-const PASSWORD_HINT = 'name the user in the URL, and pass the password by --from-password-file';
+const PASSWORD_HINT = 'specify the user in the URL, and pass the password with --from-password-file';
 
 export interface Source {
   /** For messages. */
@@ -42,7 +42,7 @@ export class SourceLost extends CommandFailure {
   constructor({ name, tls }: Source, reason: string) {
     super(
       EXIT.unreachable,
-      `${name} does not answer: ${reason}`,
+      `${name} does not respond: ${reason}`,
       tls === undefined
         ? 'check the address; TLS needs rediss://'
         : 'check the address, --from-ca-file and --from-cert-file',
@@ -206,7 +206,7 @@ export class SourceConnection {
     // It runs only while we wait: a slow cluster is no silence of the source.
     const startTimer = (): NodeJS.Timeout =>
       setTimeout(
-        () => socket.destroy(new Error(`it was silent for ${this.silenceMsMax} ms`)),
+        () => socket.destroy(new Error(`it sent nothing for ${this.silenceMsMax} ms`)),
         this.silenceMsMax,
       );
     let timer = startTimer();

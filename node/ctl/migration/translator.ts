@@ -20,7 +20,7 @@ import { type Held, heldDeadlineMs } from './held-deadlines.ts';
 
 /** A paxosctl that fails may not know that another one has completed the switch. */
 export const START_OVER =
-  'unless clients write to the cluster already, empty it with FLUSHALL (for a copy of one database: that database with FLUSHDB) and copy again';
+  'unless clients already write to the cluster, empty it with FLUSHALL (for a copy of one database: that database with FLUSHDB) and copy again';
 
 type Unit = keyof typeof DEADLINE_KINDS;
 
@@ -123,7 +123,7 @@ export class Translator {
         // A script would set deadlines that are not held. Redis 5 and later send its effects, unless told not
         // to.
         if (commandByName(name) === undefined || name.startsWith('EVAL'))
-          throw unfollowable(words, 'PaxosKV has no such write');
+          throw unfollowable(words, 'PaxosKV does not support this command');
         return [words];
     }
   }
@@ -241,7 +241,7 @@ function indexOfWord(words: readonly string[], wanted: string): number {
 export function unfollowable([name, first = '']: RedisCommand, reason: string): CommandFailure {
   return new CommandFailure(
     EXIT.no,
-    `the source's ${name} ${quoted(first)} can't be copied: ${reason}`,
+    `the source's ${name} ${quoted(first)} cannot be copied: ${reason}`,
     `remove the cause; ${START_OVER}`,
   );
 }

@@ -75,7 +75,7 @@ export class DirectoryServer {
 }
 
 /**
- * Copies a directory from a `DirectoryServer`. Throws `CommandFailure` if the server does not answer or the
+ * Copies a directory from a `DirectoryServer`. Throws `CommandFailure` if the server does not respond or the
  * transfer breaks off.
  */
 export async function copyDirectory(

@@ -15,7 +15,7 @@ export function requireEmptyDirectory(directory: string): void {
   if (names.length === 0) return;
   throw refused(
     `${directory} is not empty: it contains ${names.slice(0, 3).join(', ')}${names.length > 3 ? ', …' : ''}`,
-    'name a directory that is empty or does not exist',
+    'specify a directory that is empty or does not exist',
   );
 }
 

@@ -47,7 +47,7 @@ export async function requireSurvivableReplay(
   }
   throw new CommandFailure(
     EXIT.no,
-    'loading these directories ends the process, and no single command is the cause: the data probably does not fit into memory',
+    'loading these directories crashes the process, and no single command is the cause: the data probably does not fit into memory',
     MORE_MEMORY,
   );
 }

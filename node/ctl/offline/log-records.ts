@@ -21,7 +21,7 @@ export function* readRecords(directory: string): Generator<FoundRecord> {
   if (files.length === 0) {
     throw refused(
       `${directory} has no log of a replica`,
-      'name the directory of one replica, such as data/replica-0, which has files named log-000000000001 and up',
+      'specify the directory of one replica, such as data/replica-0, which has files named log-000000000001 and up',
     );
   }
   let sequence: number | undefined;

@@ -115,7 +115,7 @@ export function consequencesOf(
   if (through > certain) {
     texts.push(
       `Probably kept: ${slotsText(certain + 1, through)}, with the latest values that the survivors accepted. This may include writes whose ` +
-        'clients got no answer. If a lost replica had a newer value for one of these slots, that value is lost, even if it was acknowledged.',
+        'clients received no reply. If a lost replica had a newer value for one of these slots, that value is lost, even if it was acknowledged.',
     );
   }
   if (holes.length > 0) texts.push(`Slots that no survivor has become no-ops: ${holes.join(', ')}.`);

@@ -63,7 +63,7 @@ export class ReplicaDirectory {
     if (replica !== undefined) return new ReplicaDirectory(name, files, replica, covered, recovery);
     throw refused(
       `${name} has no log of a replica`,
-      'name the directory of one replica, such as data/replica-0, which has files named log-000000000001 and up',
+      'specify the directory of one replica, such as data/replica-0, which has files named log-000000000001 and up',
     );
   }
 

@@ -11,13 +11,13 @@ export const SKIP_OPTIONS: readonly OptionSpec[] = [
   {
     name: 'skip',
     value: 'SLOT[:N]',
-    help: 'drop command N of this slot, or all of its commands, without trying; repeatable',
+    help: 'drop command N of this slot, or all of its commands, without executing it (repeatable)',
     repeatable: true,
   },
   {
     name: 'stop-at',
     value: 'SLOT[:N]',
-    help: 'drop this command or slot and everything after it, without trying',
+    help: 'drop this command or slot and everything after it, without executing it',
   },
 ];
 

@@ -27,7 +27,7 @@ export async function checkSnapshot(
     const summary = verifier.finish();
     const { applied } = summary.header.applier;
     if (slot !== undefined && applied !== slot) {
-      throw new Corruption(`it has the name of another snapshot: its data is of slot ${applied}`);
+      throw new Corruption(`it has the name of another snapshot: its data is from slot ${applied}`);
     }
     return summary;
   } finally {

@@ -88,7 +88,7 @@ export function readOrders(file: string): Orders {
     throw new InvalidInput(
       '--orders',
       file,
-      'must hold removedReplicas, retiredClusters and perhaps recovery',
+      'must hold removedReplicas, retiredClusters and optionally recovery',
     );
   }
   if (volumeClaims !== undefined && !isTextsByName(volumeClaims)) {

@@ -45,7 +45,7 @@ test('what later releases write is refused by name', async () => {
     ['REDIS0015\xf2', /hash templates of Redis 8.10/],
     ['REDIS0015\x1e\x01k', /key "k" .* hash with a template/],
     ['REDIS0017\x22\x01k', /key "k" .* set whose members have TTLs/],
-    ['REDIS0017\xfe\x01\x23\x01k', /key "k" of another database can't be skipped/],
+    ['REDIS0017\xfe\x01\x23\x01k', /key "k" of another database cannot be skipped/],
     ['REDIS0099\x63\x01k', /key "k" .* RDB type 99, .* after Redis 8.8/],
     ['VALKEY080\xf3', /Valkey was importing hash slots/],
   ];

@@ -48,11 +48,11 @@ const STEPS_OF_ELEMENT: Readonly<Record<Exclude<CollectionType, 'stream'>, (elem
 };
 
 const TEMPLATE_HASH = 'it is a hash with a template of Redis 8.10, which paxosctl cannot read';
-const EXPIRING_SET = 'it is a set whose members have TTLs, which PaxosKV does not have';
+const EXPIRING_SET = 'it is a set whose members have TTLs, which PaxosKV does not support';
 
 /** Why encodings that `ENCODINGS` lacks cannot be imported. */
 const REFUSALS: Readonly<Record<number, string>> = {
-  [ARRAY]: 'it is an array, a type that PaxosKV does not have',
+  [ARRAY]: 'it is an array, a type that PaxosKV does not support',
   29: TEMPLATE_HASH,
   30: TEMPLATE_HASH,
   31: TEMPLATE_HASH,
@@ -90,7 +90,7 @@ export async function* keyParts(
     }
     yield part([], false);
   } catch (error) {
-    throw withKey(error, `${originOf({ database, key })} can't be imported`);
+    throw withKey(error, `${originOf({ database, key })} cannot be imported`);
   }
 }
 
@@ -112,7 +112,7 @@ export async function skipValue(input: ByteInput, encoding: number, key: string)
     else if (encoding === ARRAY) await skipArray(input);
     else for await (const _ of stepsOf(input, encodingOf(encoding)));
   } catch (error) {
-    throw withKey(error, `${originOf({ key })} of another database can't be skipped`);
+    throw withKey(error, `${originOf({ key })} of another database cannot be skipped`);
   }
 }
 

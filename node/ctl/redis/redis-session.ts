@@ -15,7 +15,7 @@ import type { RetryingClient } from '../client/retrying-client.ts';
 
 /** Errors after which the same request may succeed. */
 const TRANSIENT = /^(?:CLUSTERDOWN|UNKNOWNOUTCOME|TRYAGAIN|LOADING) /;
-const PASSWORD_HINT = 'pass the password by --password-file';
+const PASSWORD_HINT = 'pass the password with --password-file';
 
 /** Replies to `EXEC` which say that nothing was executed. */
 const ABORTED =
@@ -79,11 +79,11 @@ export class RedisSession {
     this.#canRollBack ||= await this.#client.repeat<boolean>(async (endpoint) => {
       const { connection, address } = await this.#connectTo(endpoint);
       const replies = await connection.send([['MULTI'], [ROLLBACK_ON_ERROR.name], ['EXEC']]);
-      if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
+      if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not respond`);
       const message = replies.find((reply) => reply instanceof ErrorReply)?.message;
       if (message === undefined) return true;
       if (!TRANSIENT.test(message) || message.includes(OLDER_RELEASE)) return false;
-      return new CommandFailure(EXIT.unknown, `${address} answered: ${message}`);
+      return new CommandFailure(EXIT.unknown, `${address} replied: ${message}`);
     });
     return this.#canRollBack;
   }
@@ -121,16 +121,16 @@ export class RedisSession {
   async atMostOnce(command: DatabaseCommand): Promise<Reply> {
     return await this.#client.repeat(async (endpoint) => {
       const { connection, address, isOpen } = await this.#connectTo(endpoint, command.database);
-      if (!isOpen) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
+      if (!isOpen) return new CommandFailure(EXIT.unreachable, `${address} does not respond`);
       const [reply] = (await connection.send([command])) ?? [];
       const message = reply instanceof ErrorReply ? reply.message : '';
       if (reply === undefined || message.startsWith('UNKNOWNOUTCOME '))
         throw new CommandFailure(
           EXIT.unknown,
-          `${address} did not say whether it executed ${command[0]}, which is too large to be repeated safely`,
+          `${address} did not report whether it executed ${command[0]}, which is too large to be repeated safely`,
         );
       return TRANSIENT.test(message)
-        ? new CommandFailure(EXIT.unknown, `${address} answered: ${message}`)
+        ? new CommandFailure(EXIT.unknown, `${address} replied: ${message}`)
         : reply;
     });
   }
@@ -164,7 +164,7 @@ export class RedisSession {
     if (reason === undefined && connection.database !== database) {
       // It is not pipelined with the request, which would otherwise run in the wrong database if it fails.
       const [reply] = (await connection.send([['SELECT', String(database)]])) ?? [];
-      if (reply === undefined) throw new CommandFailure(EXIT.unreachable, `${address} does not answer`);
+      if (reply === undefined) throw new CommandFailure(EXIT.unreachable, `${address} does not respond`);
       if (reply instanceof ErrorReply)
         throw new CommandFailure(
           TRANSIENT.test(reply.message) ? EXIT.unreachable : EXIT.refused,
@@ -181,16 +181,16 @@ export class RedisSession {
     return await this.#client.repeat(async (endpoint) => {
       const { connection, address } = await this.#connectTo(endpoint, database);
       const replies = await connection.send(commands);
-      if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
+      if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not respond`);
       const message = replies.find((reply) => reply instanceof ErrorReply)?.message;
       if (message === undefined) return replies.at(-1) as Reply;
-      if (TRANSIENT.test(message)) return new CommandFailure(EXIT.unknown, `${address} answered: ${message}`);
+      if (TRANSIENT.test(message)) return new CommandFailure(EXIT.unknown, `${address} replied: ${message}`);
       const last = replies.at(-1);
       if (last instanceof ErrorReply && ABORTED.test(last.message) && !NOT_ABOUT_SIZE.test(message))
         throw new TransactionAborted(message);
       const [problem = ''] = message.split(' ');
       if (problem === 'REPLYNOTKEPT')
-        throw new CommandFailure(EXIT.unknown, `${address} answered: ${message}`, undefined, { problem });
+        throw new CommandFailure(EXIT.unknown, `${address} replied: ${message}`, undefined, { problem });
       const hint = problem === 'NOAUTH' ? PASSWORD_HINT : undefined;
       throw new CommandFailure(EXIT.refused, `${address} refused: ${message}`, hint, { problem });
     });

@@ -71,7 +71,7 @@ test('CommandLine helpOrVersion() knows --version, --help and -h', () => {
   assert.match(answer('--version') ?? '', /^paxoskv \d+\.\d+\.\d+$/);
   assert.match(
     answer('--help') ?? '',
-    /^Runs\.\n\n {2}--count N {5}how many[^]*\n {2}-h, --help {4}print this text$/,
+    /^Runs\.\n\n {2}--count N {5}how many[^]*\n {2}-h, --help {4}print this help$/,
   );
   assert.equal(answer('-h'), answer('--help'));
   assert.equal(answer(), undefined);

@@ -27,8 +27,8 @@ export interface OptionSpec {
 
 /** Every program has these options. See `helpOrVersion`. */
 export const HELP_OPTIONS: readonly OptionSpec[] = [
-  { name: 'version', help: 'print the release' },
-  { name: 'help', short: 'h', help: 'print this text' },
+  { name: 'version', help: 'print the release number' },
+  { name: 'help', short: 'h', help: 'print this help' },
 ];
 
 const DURATION_UNITS_MS = { ms: 1, s: 1_000, m: 60_000 };

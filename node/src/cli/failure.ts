@@ -33,7 +33,7 @@ export function isExpected(error: unknown): error is Error {
 
 /** Returns the failure for an endpoint that did not respond in time. */
 export function unreachable(endpoint: string, reason: string, hint: string): CommandFailure {
-  return new CommandFailure(EXIT.unreachable, `${endpoint} does not answer: ${reason}`, hint);
+  return new CommandFailure(EXIT.unreachable, `${endpoint} does not respond: ${reason}`, hint);
 }
 
 /** Returns the failure for a request that was refused and changed nothing. */

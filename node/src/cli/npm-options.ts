@@ -27,7 +27,7 @@ export function refuseOptionsOfNpm(
   const consumed = [...new Set(options)].join(' ');
   const command = script === 'start' ? 'npm start' : `npm run ${script}`;
   const corrected = `${command} -- ${operands}${consumed}`;
-  const rule = `must have -- before its options, or npm takes them: ${corrected}`;
+  const rule = `must have -- before its options, or npm consumes them: ${corrected}`;
   throw new InvalidInput(command, consumed, rule);
 }
 

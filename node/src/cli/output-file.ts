@@ -81,7 +81,7 @@ class NewFile implements OutputFile {
       // The other process may have just finished.
       const { ino } = await handle.stat();
       if (existsSync(file) || statSync(part, { throwIfNoEntry: false })?.ino !== ino) {
-        throw refused(`${file} was made by another process just now`, 'name another file');
+        throw refused(`${file} was just created by another process`, 'choose another file name');
       }
       await handle.chmod(FILE_MODE);
       await handle.truncate(0);
@@ -120,13 +120,13 @@ function lock(descriptor: number, file: string, part: string): void {
   });
   if (child.status === 0) return;
   if (child.status === STATUS_HELD) {
-    throw refused(`another paxosctl writes ${file} at this moment`, 'wait for it, or name another file');
+    throw refused(`another paxosctl is writing ${file}`, 'wait for it, or choose another file name');
   }
   if (statSync(part).size === 0) return;
   const reason = child.error?.message ?? child.stderr.toString().trim();
   throw refused(
-    `${part} is there, and whether another process writes it can't be told without flock: ${reason}`,
-    `remove ${part} if none does`,
+    `${part} exists, and without flock paxosctl cannot check whether another process is writing it: ${reason}`,
+    `remove ${part} if no process is writing it`,
   );
 }
 
@@ -137,7 +137,7 @@ class StandardOutput implements OutputFile {
     // A closed pipe is normally not an error, but here it means that the exported data is incomplete.
     process.stdout.prependListener('error', (error: NodeJS.ErrnoException) => {
       process.stderr.write(
-        `paxosctl: standard output broke off after ${this.#bytes} bytes: ${error.message}\n`,
+        `paxosctl: writing to standard output failed after ${this.#bytes} bytes: ${error.message}\n`,
       );
       process.exit(EXIT.no);
     });

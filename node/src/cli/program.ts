@@ -65,7 +65,7 @@ export function unknownCommand(program: Program, [first = '', second = '']: read
   const both = `${first} ${second}`.trim();
   if (group.length > 0) return new InvalidInput('the command', both, `must be ${group.join(' or ')}`);
   if (first.startsWith('-')) {
-    const rule = `must stand before the options: ${program.name} COMMAND [options]`;
+    const rule = `must come before the options: ${program.name} COMMAND [options]`;
     return new InvalidInput('the command', first, rule);
   }
   const names = program.commands.map(({ name }) => name);

@@ -149,7 +149,7 @@ export function bundleHeader(bundle: Uint8Array): {
   readonly count: number;
 } {
   if (bundle.length < BUNDLE_HEADER_BYTES || readUint32(bundle, 0) !== bundle.length - BUNDLE_HEADER_BYTES) {
-    throw new Corruption('a bundle has another length than it says');
+    throw new Corruption('a bundle does not match its declared length');
   }
   return { process: readUint48(bundle, 4), first: readUint48(bundle, 10), count: readUint32(bundle, 16) };
 }
@@ -284,7 +284,7 @@ export class BatchReader {
     this.requests = readUint32(this.#source, start + 16);
     this.#offset = start + BUNDLE_HEADER_BYTES;
     this.#bundleEnd = this.#offset + readUint32(this.#source, start);
-    if (this.#bundleEnd > this.#source.length) throw new Corruption('a bundle reaches beyond its batch');
+    if (this.#bundleEnd > this.#source.length) throw new Corruption('a bundle extends beyond its batch');
     return true;
   }
 

@@ -136,7 +136,7 @@ test('a forwarded bundle whose length is wrong is refused before anybody takes i
   const ballot = { round: 1, replica: 1 };
   for (const bundle of [Buffer.alloc(0), Buffer.alloc(19), Buffer.alloc(40)]) {
     const frame = encodeMessage({ kind: 'forward', ballot, firstOfBallot: 1, bundle });
-    assert.throws(() => decodeMessage(frame), new Corruption('a bundle has another length than it says'));
+    assert.throws(() => decodeMessage(frame), new Corruption('a bundle does not match its declared length'));
   }
 });
 

@@ -15,7 +15,7 @@ let current: RunSettings | undefined;
 const cleanups: (() => void)[] = [];
 
 export function runLua<Result>(settings: RunSettings, body: () => Result): Result {
-  assert(current === undefined, 'run-is-alone: no other run is under way');
+  assert(current === undefined, 'run-is-alone: no other run is in progress');
   current = settings;
   limits.wasReached = false;
   resetBudget(settings);

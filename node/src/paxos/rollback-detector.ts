@@ -47,7 +47,7 @@ export class RollbackDetector {
     if (known.process === diskState.process) return undefined;
     const name = replicaText(peer);
     if (!isNewer(diskState, known)) {
-      const reason = `${name} reports its start ${diskState.start}, but start ${known.start} is known: another process uses its id, or its disk is an older copy`;
+      const reason = `${name} reports start number ${diskState.start}, but start number ${known.start} was already seen: another process uses its id, or its disk is an older copy`;
       return { kind: 'superseded', reason };
     }
     const lost = describeLoss(diskState, known);

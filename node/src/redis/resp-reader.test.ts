@@ -140,7 +140,7 @@ test('RespReader says what is wrong with invalid replies', () => {
     '*1e3\r\n': /needs \* and a length/,
     '%-1\r\n': /needs % and a length/,
     '$524288001\r\n': /needs \$ and a length/,
-    '$1\r\nab\r\n': /does not end after the 1 bytes that it announces$/,
+    '$1\r\nab\r\n': /does not end after the 1 bytes that its header declares$/,
   };
   for (const [wire, error] of Object.entries(errors)) assert.match(readAll(wire).error ?? '', error);
   assert.match(readAll('+'.repeat(LINE_BYTES_MAX + 1), [65_536]).error ?? '', /a line is longer than/);

@@ -163,7 +163,7 @@ export class RespReader<Value> {
   #endBulk(type: ScalarType, rest: string): Value {
     const text = this.#bulk;
     if (rest !== '')
-      throw new InvalidResp(`a value does not end after the ${text.length} bytes that it announces`);
+      throw new InvalidResp(`a value does not end after the ${text.length} bytes that its header declares`);
     this.#bulk = '';
     this.#bulkType = undefined;
     return this.#builder.scalar(type, type === 'verbatim' ? text.slice(FORMAT_PREFIX_BYTES) : text);

@@ -65,7 +65,7 @@ export class Backups implements BackupSource {
   review(): void {
     for (const [view, { copies }] of this.#open)
       if (copies.usedShare > 1)
-        this.#abort(view, 'the data has changed so much meanwhile that memory is short');
+        this.#abort(view, 'too much data changed while it was running, and memory is low');
   }
 
   abortAll(reason: string): void {

@@ -141,7 +141,7 @@ export class SnapshotFetcher {
     for (const [offset, piece] of transfer.pieces) {
       const hasArrived = piece.bytes !== undefined;
       if (!hasArrived && nowMs - transfer.progressAtMs > SNAPSHOT_GIVE_UP_MS) {
-        return this.#abandon(transfer, 'does not answer');
+        return this.#abandon(transfer, 'does not respond');
       }
       // A piece that has arrived is requested again only to show the sender that this replica still reads.
       const sinceMs = hasArrived ? piece.requestedAtMs : Math.max(piece.requestedAtMs, transfer.progressAtMs);
@@ -263,13 +263,13 @@ export class SnapshotFetcher {
     transfer.isFinished = true;
     const fault = restore.finish()?.message;
     if (fault !== undefined) return this.#discard(transfer, part, fault);
-    if (!this.#isWanted(transfer.slot)) return this.#discard(transfer, part, 'it is not needed any more');
+    if (!this.#isWanted(transfer.slot)) return this.#discard(transfer, part, 'it is no longer needed');
     this.#publish(transfer, part, restore.header as SnapshotHeader);
   }
 
   #faultOf(transfer: Transfer, { cluster, applier }: SnapshotHeader): string | undefined {
     if (cluster !== this.#parts.cluster()) return `it belongs to cluster ${cluster}`;
-    return applier.applied === transfer.slot ? undefined : `it is of slot ${applier.applied}`;
+    return applier.applied === transfer.slot ? undefined : `it is from slot ${applier.applied}`;
   }
 
   #publish(transfer: Transfer, part: SnapshotPart, header: SnapshotHeader): void {
@@ -317,7 +317,7 @@ export class SnapshotFetcher {
 
   #discard(transfer: Transfer, part: SnapshotPart, why: string): void {
     transfer.isFinished = true;
-    const text = `dropped the snapshot at slot ${transfer.slot} of a peer: ${why}`;
+    const text = `dropped the snapshot at slot ${transfer.slot} received from a peer: ${why}`;
     this.#parts.observe({ kind: 'notice', name: 'snapshot-dropped', text, slot: transfer.slot });
     this.#parts.snapshots.discard(part, (error) => {
       this.#transfer = undefined;

@@ -156,5 +156,5 @@ test('a trial load refuses a snapshot that has correct checksums but cannot be r
   const unknownCommand = bytesWith({ waits: [['1', '1', '1', '999', '', 'queue', '0']] });
   assert.throws(() => load(unknownCommand), Corruption);
   assert.throws(() => load(bytesWith({ *entriesOf() {} })), /do not match the lengths of its collections/);
-  assert.throws(() => load(bytesWith({}).subarray(0, -1)), /stops before its end/);
+  assert.throws(() => load(bytesWith({}).subarray(0, -1)), /is truncated/);
 });

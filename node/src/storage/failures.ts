@@ -36,7 +36,7 @@ export class LogCorruption extends Corruption {
   ) {
     super(
       `${finding}. This replica must not vote, because it may have lost ` +
-        'promises. If a quorum of the others runs, replace this replica. Otherwise keep this directory and a copy of it: a recovery can read what is intact',
+        'promises. If a quorum of the other replicas is running, replace this replica. Otherwise keep this directory and a copy of it: a recovery can read what is intact',
       options,
     );
     this.finding = finding;

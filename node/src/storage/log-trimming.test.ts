@@ -107,7 +107,7 @@ test('WriteAheadLog open() refuses a log without what was removed from it, and s
   await assert.rejects(opened(new MemoryFiles(images)), {
     code: 'CORRUPTION',
     message:
-      /^log-000000000003 at byte 0: what lies before it was removed, because a snapshot held everything up to slot 8; there is no snapshot\. .*must not vote/,
+      /^log-000000000003 at byte 0: the earlier files were removed because a snapshot held everything up to slot 8; there is no snapshot\. .*must not vote/,
   });
   await assert.rejects(
     opened(new MemoryFiles(images), { coveredThrough: 7 }),
@@ -158,7 +158,10 @@ test('a snapshot further than the log stands for what the log does not hold', as
   assert.equal(third.recovered.chosen, 102);
   assert.equal(third.recovered.entries.length, 1);
   await closed(third.log);
-  await assert.rejects(opened(files), /slots 1 to 102 are known chosen, and not all of them are in the log/);
+  await assert.rejects(
+    opened(files),
+    /slots 1 to 102 are known to be chosen, but not all of them are in the log/,
+  );
 });
 
 test('WriteAheadLog skipThrough() hides what was accepted where a snapshot was taken over, for good', async () => {

@@ -187,7 +187,7 @@ class Recoverer {
     this.#sequence = scan.sequence;
     const isWritten = scan.end > 0 || scan.remainsEnd > 0;
     if (isWritten && this.#last !== undefined) {
-      throw logCorruption(name, 0, `the log goes on here, although it ends in ${this.#last}`, {
+      throw logCorruption(name, 0, `the log continues here, although it ends in ${this.#last}`, {
         intactBytes: 0,
       });
     }
@@ -275,13 +275,13 @@ class Recoverer {
       return this.#fail(logCorruption(segmentName(segment + 1), 0, 'the file is missing'));
     }
     if (slot > covered) {
-      const what = `what lies before it was removed, because a snapshot held everything up to slot ${slot}; `;
+      const what = `the earlier files were removed because a snapshot held everything up to slot ${slot}; `;
       const found = covered === 0 ? 'there is no snapshot' : `the newest one reaches slot ${covered}`;
       return this.#fail(logCorruption(first, 0, what + found));
     }
     const isHeld = this.#heldFirst <= covered + 1 && this.#heldLast >= this.#chosen;
     if (this.#chosen > covered && !isHeld) {
-      const what = `slots ${covered + 1} to ${this.#chosen} are known chosen, and not all of them are in the log or in a snapshot`;
+      const what = `slots ${covered + 1} to ${this.#chosen} are known to be chosen, but not all of them are in the log or in a snapshot`;
       return this.#fail(logCorruption(first, 0, what));
     }
     this.#repair();

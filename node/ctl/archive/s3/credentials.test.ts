@@ -120,7 +120,7 @@ test('incomplete settings are refused, and do not lead to another identity', asy
     { config: '[default]\ncredential_process = exit 1\n' },
     { config: `[profile default]\nrole_arn = ${ROLE}\n` },
   ];
-  for (const files of broken) await refuses({ HOME: homeWith(t, files) }, /profile default gives none/);
+  for (const files of broken) await refuses({ HOME: homeWith(t, files) }, /profile default provides none/);
 });
 
 test('files that say nothing about the keys of the default profile leave the machine its identity', async (t) => {
@@ -140,7 +140,7 @@ test('a profile that has given keys is not replaced by the machine while its fil
     const source = sourceWith(t, { HOME, AWS_CONTAINER_CREDENTIALS_FULL_URI: url });
     assert.equal((await source.current()).accessKeyId, 'old');
     rmSync(path.join(HOME, '.aws', name));
-    await assert.rejects(source.current(), /profile default gives none/);
+    await assert.rejects(source.current(), /profile default provides none/);
     writeFileSync(path.join(HOME, '.aws', name), profile('default', 'new'));
     assert.equal((await source.current()).accessKeyId, 'new');
   }
@@ -190,7 +190,7 @@ test('a refusal of the token service is quoted, unless the last keys are still v
 test('an endpoint of a container that gives no keys is named', async (t) => {
   const { url } = await startServer(t, () => '{}');
   await assert.rejects(sourceWith(t, { AWS_CONTAINER_CREDENTIALS_FULL_URI: url }).current(), {
-    message: new RegExp(`the container's endpoint ${url} gave none`),
+    message: new RegExp(`the container's endpoint ${url} provided none`),
   });
 });
 

@@ -87,13 +87,13 @@ function keysOf(place: string, valueOf: (name: string) => string | undefined): C
       throw new CommandFailure(
         EXIT.usage,
         `invalid keys for S3: ${place} has ${name} with ${mistake}, which would be sent as part of the key`,
-        'write the key alone, without quotes or a comment',
+        'write only the key, without quotes or a comment',
       );
     if (pattern.test(value)) return value;
     throw new CommandFailure(
       EXIT.usage,
       `no keys for S3: ${place} must have ${name} as one line of ASCII`,
-      'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or see docs/operate/backups.md for other ways',
+      'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or see docs/operate/backups.md for other credential sources',
     );
   };
   return {

@@ -42,7 +42,7 @@ export class S3Destination implements Destination {
       const xml = (await this.#bucket.send('GET', '', { query })).body.toString();
       if (!xml.includes('</ListBucketResult>')) {
         throw refused(
-          `${this.#bucket.address.endpoint.origin} does not answer like an S3 API`,
+          `${this.#bucket.address.endpoint.origin} does not respond like an S3 API`,
           'check --s3-endpoint and --s3-addressing',
         );
       }
@@ -127,7 +127,7 @@ export class S3Destination implements Destination {
     if (wanted === undefined || headers[ENCRYPTION_HEADER] === wanted) return;
     await this.#delete(key, {});
     throw refused(
-      `${this.#bucket.address.endpoint.origin} did not confirm the encryption by ${wanted}, so the file was deleted`,
+      `${this.#bucket.address.endpoint.origin} did not confirm encryption with ${wanted}, so the file was deleted`,
       'turn on encryption at the server, or omit --s3-sse',
     );
   }

@@ -34,7 +34,7 @@ const NOT_SET_UP =
 const OWN_SOURCE = /^CREDENTIALS_(?:PROFILE|PROCESS|ENV_VARS_STS_WEB_ID_TOKEN)/;
 const ALL_FAILED = 'Could not load credentials from any providers';
 const SOURCES_HINT =
-  'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or see docs/operate/backups.md for other ways';
+  'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or see docs/operate/backups.md for other credential sources';
 
 /** Throws `CommandFailure`. `hadOwnKeys`: a profile or a web identity has given keys before. */
 export async function providedKeys(
@@ -92,12 +92,12 @@ export async function providedKeys(
 
 /** The SDK goes on to the identity of the machine when the source that the user has set up gives no keys. */
 function objectionToMachine(environment: Environment, hadOwnKeys: boolean): string | undefined {
-  if (environment['AWS_WEB_IDENTITY_TOKEN_FILE'] !== undefined) return 'the web identity gives none';
+  if (environment['AWS_WEB_IDENTITY_TOKEN_FILE'] !== undefined) return 'the web identity provides none';
   if (environment['AWS_ROLE_ARN'] !== undefined)
     return 'AWS_ROLE_ARN is set without AWS_WEB_IDENTITY_TOKEN_FILE';
-  const sign = signOfProfile(environment) ?? (hadOwnKeys ? 'it gave keys before' : undefined);
+  const sign = signOfProfile(environment) ?? (hadOwnKeys ? 'it provided keys before' : undefined);
   return (
-    sign && `profile ${profileName(environment)} gives none, and no later source is used because ${sign}`
+    sign && `profile ${profileName(environment)} provides none, and no later source is used because ${sign}`
   );
 }
 
@@ -107,7 +107,7 @@ function lastSource(environment: Environment): string[] {
   const container = variable(environment, ...names);
   if (container !== undefined)
     return [
-      `the container's endpoint ${container.value} gave none (with EKS Pod Identity, check the agent and the role)`,
+      `the container's endpoint ${container.value} provided none (with EKS Pod Identity, check the agent and the role)`,
     ];
   const isDisabled = (environment['AWS_EC2_METADATA_DISABLED'] ?? 'false') !== 'false';
   return isDisabled ? [] : ['no instance profile was found'];
@@ -124,7 +124,7 @@ function failureOf(
       cause: error,
     });
   }
-  const message = `no keys for S3: the token service answered ${error.name} (${error.message})`;
+  const message = `no keys for S3: the token service returned ${error.name} (${error.message})`;
   if (status >= 500) return new CommandFailure(EXIT.unreachable, message);
   return refused(message, 'check the ARN of the role, and that its trust policy names this identity');
 }

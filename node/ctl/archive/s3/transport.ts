@@ -36,12 +36,12 @@ const HINTS: Readonly<Record<string, string>> = {
   InvalidAccessKeyId: 'check AWS_ACCESS_KEY_ID',
   SignatureDoesNotMatch: 'check AWS_SECRET_ACCESS_KEY',
   AccessDenied:
-    'give these keys the permissions that docs/operate/backups.md lists, and use --s3-sse if the bucket demands encryption',
+    'give these keys the permissions that docs/operate/backups.md lists, and use --s3-sse if the bucket requires encryption',
   'KMS.NotFoundException': 'check --s3-sse-kms-key-id: the key must be in the region of the bucket',
   'KMS.DisabledException': 'enable the key in KMS',
-  PermanentRedirect: 'name the region of the bucket by --s3-region',
-  AuthorizationHeaderMalformed: 'name the region of the bucket by --s3-region',
-  RequestTimeTooSkewed: 'set the clock of this machine',
+  PermanentRedirect: 'specify the region of the bucket with --s3-region',
+  AuthorizationHeaderMalformed: 'specify the region of the bucket with --s3-region',
+  RequestTimeTooSkewed: 'correct the clock of this machine',
 };
 
 export interface HttpRequest {
@@ -128,7 +128,7 @@ async function exchange(
     sent.destroy();
     tunnel?.destroy();
   };
-  const onSilence = (): void => giveUp(`silent for ${SILENCE_MS} ms`);
+  const onSilence = (): void => giveUp(`no data received for ${SILENCE_MS} ms`);
   const onAbort = (): void => giveUp('aborted');
   const connecting = setTimeout(onSilence, SILENCE_MS);
   const late = setTimeout(() => giveUp(`not complete within ${REQUEST_MS} ms`), REQUEST_MS);
@@ -155,7 +155,10 @@ function connectionFailure(
   proxy: string | undefined,
 ): CommandFailure {
   if (/CERT|UNABLE_TO_VERIFY/.test(code))
-    return refused(`the certificate of ${origin} is not trusted: ${code}`, 'name its CA by --s3-ca-file');
+    return refused(
+      `the certificate of ${origin} is not trusted: ${code}`,
+      'specify its CA with --s3-ca-file',
+    );
   if (proxy === undefined) return unreachable(origin, message || code, `check ${setting} and the network`);
   const hint = `check ${setting}, HTTPS_PROXY and NO_PROXY`;
   if (statusCode !== undefined && statusCode < 500)

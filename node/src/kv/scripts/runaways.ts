@@ -41,7 +41,7 @@ const REST_MS_MAX = 120_000;
 type Throttled = readonly [name: string, untilMs: number, budget: number, steps: number];
 
 export const THROTTLED = limitError(
-  'BUSY a script ran out of its budget a moment ago, which leaves too little for this one for now: it has changed nothing, try again later',
+  'BUSY another script recently ran out of its budget, so too little work budget is left for this script: it has changed nothing, try again later',
 );
 
 /** Returns the steps that the script may take now. */

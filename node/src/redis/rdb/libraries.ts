@@ -9,7 +9,7 @@ export const LIBRARY_OPCODE = 245;
 export function* storedLibraries(payload: Buffer): Generator<StoredString, undefined> {
   const cursor = new ByteCursor(payload.subarray(0, -PAYLOAD_FOOTER_BYTES));
   while (cursor.at < cursor.buffer.length) {
-    if (cursor.byte() !== LIBRARY_OPCODE) throw damaged('a payload of functions holds something else');
+    if (cursor.byte() !== LIBRARY_OPCODE) throw damaged('a function payload contains other data');
     yield readStoredString(cursor);
   }
 }

@@ -123,7 +123,7 @@ export function readElements(fields: Buffer, _header: SnapshotHeader, restorer: 
     const keyOffset = offset + ITEM_FIXED_BYTES;
     const entriesOffset = keyOffset + readUint32(fields, offset);
     const end = entriesOffset + readUint32(fields, offset + 4);
-    if (end > fields.length) throw new Corruption(`item ${index} of a chunk does not end in it`);
+    if (end > fields.length) throw new Corruption(`item ${index} extends beyond the end of its chunk`);
     const key = fields.latin1Slice(keyOffset, entriesOffset);
     const sequence = fields[offset + 8] as number;
     if (sequence >= PIECE) readPiece(key, sequence - PIECE, fields.subarray(entriesOffset, end), restorer);

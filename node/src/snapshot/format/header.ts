@@ -125,7 +125,7 @@ export function decodeHeader(fields: Buffer): SnapshotHeader {
 
 function readFlag(fields: Buffer, offset: number): boolean {
   const flag = fields[offset];
-  if (flag !== 0 && flag !== 1) throw new Corruption(`the header holds ${flag} where 0 or 1 must be`);
+  if (flag !== 0 && flag !== 1) throw new Corruption(`the header holds ${flag} where 0 or 1 is expected`);
   return flag === 1;
 }
 
@@ -141,7 +141,7 @@ function decodeConfigurations(fields: Buffer): ActiveConfiguration[] {
     offset = end;
   }
   if (configurations.length !== count || offset !== fields.length) {
-    throw new Corruption(`the header does not hold ${count} configurations and nothing else`);
+    throw new Corruption(`the header does not hold exactly ${count} configurations`);
   }
   return configurations;
 }

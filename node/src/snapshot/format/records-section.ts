@@ -99,7 +99,7 @@ export function readRecords(fields: Buffer, header: SnapshotHeader, restorer: St
     if (type === undefined) throw new Corruption(`record ${index} of a chunk has an unknown type`);
     const valueOffset = keyOffset + (typeAndLength % TYPE_FACTOR);
     const end = valueOffset + readUint32(fields, offset + 4);
-    if (end > fields.length) throw new Corruption(`record ${index} of a chunk does not end in it`);
+    if (end > fields.length) throw new Corruption(`record ${index} extends beyond the end of its chunk`);
     const record: LocatedRecord = {
       key: fields.latin1Slice(keyOffset, valueOffset),
       type,

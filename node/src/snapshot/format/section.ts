@@ -38,6 +38,6 @@ export function beginSectionChunk(
 }
 
 export function countOf(fields: Buffer): number {
-  if (fields.length < COUNT_BYTES) throw new Corruption('a chunk does not say how much it holds');
+  if (fields.length < COUNT_BYTES) throw new Corruption('a chunk has no item count');
   return readUint32(fields, 0);
 }

@@ -70,6 +70,6 @@ test('a chunk that ends too early, or too late, is corrupt', () => {
   fields.writeDoubleLE(1.5, 4);
   assert.throws(
     () => readSessions(fields, HEADER, new StoreRestorer(new Store())),
-    /session 0 of a chunk counts 1\.5/,
+    /session 0 of a chunk has the invalid sequence number 1\.5/,
   );
 });

@@ -61,14 +61,15 @@ export function readSessions(fields: Buffer, _header: SnapshotHeader, restorer: 
   let offset = COUNT_BYTES;
   for (let index = 0; index < count; index += 1) {
     const idOffset = offset + SESSION_FIXED_BYTES;
-    if (idOffset > fields.length) throw new Corruption(`session ${index} of a chunk does not end in it`);
+    if (idOffset > fields.length)
+      throw new Corruption(`session ${index} extends beyond the end of its chunk`);
     const fingerprintOffset = idOffset + (fields[offset + 8] as number);
     const replyOffset = fingerprintOffset + (fields[offset + 9] as number);
     const end = replyOffset + readUint32(fields, offset + 11);
-    if (end > fields.length) throw new Corruption(`session ${index} of a chunk does not end in it`);
+    if (end > fields.length) throw new Corruption(`session ${index} extends beyond the end of its chunk`);
     const sequence = fields.readDoubleLE(offset);
     if (!Number.isSafeInteger(sequence))
-      throw new Corruption(`session ${index} of a chunk counts ${sequence}`);
+      throw new Corruption(`session ${index} of a chunk has the invalid sequence number ${sequence}`);
     sessions.push({
       id: fields.latin1Slice(idOffset, fingerprintOffset),
       sequence,

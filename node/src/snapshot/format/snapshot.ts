@@ -220,14 +220,14 @@ export class SnapshotVerifier {
    */
   finish(): SnapshotSummary {
     const { offset, pending } = this.#chunks;
-    if (!this.ended) throw damageAt(offset + pending, 'it stops before its end');
+    if (!this.ended) throw damageAt(offset + pending, 'it is truncated');
     this.#refuseMore();
     const header = this.#header as SnapshotHeader;
     return { header, bytes: offset, chunks: this.#count, items: this.#items };
   }
 
   #refuseMore(): void {
-    if (this.#chunks.pending > 0) throw damageAt(this.#chunks.offset, 'something follows the end');
+    if (this.#chunks.pending > 0) throw damageAt(this.#chunks.offset, 'data follows the end marker');
   }
 
   #check(chunk: SnapshotChunk): void {
@@ -275,7 +275,7 @@ export class SnapshotVerifier {
   }
 
   #checkEnd(fields: Buffer, offset: number, header: SnapshotHeader): void {
-    if (fields.length !== END_BYTES) throw new Corruption(`an end of ${fields.length} bytes`);
+    if (fields.length !== END_BYTES) throw new Corruption(`an end marker of ${fields.length} bytes`);
     const told = [readUint48(fields, 0), readUint48(fields, 6), readUint48(fields, 12)];
     const found = [this.#count, offset, this.#items];
     if (told.some((value, index) => value !== found[index])) {

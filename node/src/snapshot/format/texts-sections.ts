@@ -75,9 +75,9 @@ function itemsOf(fields: Buffer): Texts[] {
   let offset = COUNT_BYTES;
   for (let index = 0; index < count; index += 1) {
     const start = offset + LENGTH_BYTES;
-    if (start > fields.length) throw new Corruption(`item ${index} of a chunk does not end in it`);
+    if (start > fields.length) throw new Corruption(`item ${index} extends beyond the end of its chunk`);
     offset = start + readUint32(fields, offset);
-    if (offset > fields.length) throw new Corruption(`item ${index} of a chunk does not end in it`);
+    if (offset > fields.length) throw new Corruption(`item ${index} extends beyond the end of its chunk`);
     items.push(textsIn(fields.latin1Slice(start, offset)));
   }
   if (offset !== fields.length) throw new Corruption('a chunk holds more than its items');

@@ -50,8 +50,8 @@ export function copyEvidence(directory: string, checksMarks: boolean): string | 
     const [, inode, birthNs] = MARK_NAME.exec(recorded) ?? [];
     if (inode === undefined || birthNs === undefined) continue;
     const found = identityOf(join(directory, name));
-    if (differs(BigInt(inode), found.inode)) return `the file ${name} has another inode number`;
-    if (differs(BigInt(birthNs), found.birthNs)) return `the file ${name} has another birth time`;
+    if (differs(BigInt(inode), found.inode)) return `the file ${name} has a different inode number`;
+    if (differs(BigInt(birthNs), found.birthNs)) return `the file ${name} has a different birth time`;
   }
   return undefined;
 }

@@ -30,7 +30,7 @@ export function copyOnWriteFileSystem(directory: string): string | undefined {
 export function copyOnWriteWarning(directory: string, fileSystem: string): string {
   const advice =
     fileSystem === 'btrfs'
-      ? 'chattr +C on the empty directory before its first start, or a subvolume with room of its own'
+      ? 'chattr +C on the empty directory before its first start, or a subvolume with its own reserved space'
       : 'a reservation of its dataset';
   return (
     `${directory} is on ${fileSystem}, which needs free space even to overwrite: when the disk is full, deletes are refused, too. ` +

@@ -13,7 +13,7 @@ export const LOCK_NAME = 'lock';
 /** The exit status of flock when another process holds the lock. Its own failures use other statuses. */
 const STATUS_HELD = 11;
 
-/** The directory is in use, or can't be locked at all. */
+/** The directory is in use, or cannot be locked at all. */
 export class DirectoryNotLocked extends NodeError {
   readonly code = 'DIRECTORY_NOT_LOCKED';
 }
@@ -62,8 +62,8 @@ function lock(directory: string, descriptor: number): DirectoryLock {
   const reason = failure?.message ?? child.stderr.toString().trim();
   throw new LockUnavailable(
     isMissing
-      ? `data directory ${directory} can't be locked: there is no program flock. Install util-linux, then start this replica again`
-      : `data directory ${directory} can't be locked with flock (util-linux): ${reason}`,
+      ? `data directory ${directory} cannot be locked: the program flock was not found. Install util-linux, then start this replica again`
+      : `data directory ${directory} cannot be locked with flock (util-linux): ${reason}`,
     child.error === undefined ? {} : { cause: child.error },
   );
 }

@@ -131,7 +131,7 @@ class Scan {
       );
     }
     if (header.segment !== this.#number) {
-      throw this.#corruption(0, `the file is segment ${header.segment} under the name of another`);
+      throw this.#corruption(0, `the file is segment ${header.segment} but has the name of another segment`);
     }
     return recordBytes(bodyLength(this.#image, 0));
   }
@@ -147,14 +147,14 @@ class Scan {
       throw this.#corruption(start, `a batch record that belongs to segment ${segment}, byte ${offset}`);
     }
     if (sequence !== (this.#sequence ?? sequence)) {
-      throw this.#corruption(start, `batch ${sequence} where batch ${this.#sequence} must be`);
+      throw this.#corruption(start, `batch ${sequence} where batch ${this.#sequence} is expected`);
     }
     const damaged = this.#firstDamaged(start + BATCH_RECORD_BYTES, end);
     if (damaged !== end) {
       const missing = zeroSectors(image, start, end) - record.batch.zeroSectors;
       if (missing <= 0) throw this.#corruption(damaged, 'a damaged record');
       if (!isZero(image, end, image.length)) {
-        throw this.#corruption(damaged, 'a damaged record, and the log goes on after its batch');
+        throw this.#corruption(damaged, 'a damaged record, and the log continues after its batch');
       }
       return 0;
     }
@@ -203,10 +203,7 @@ class Scan {
       if (!isBatchRecord(this.#image, at)) continue;
       const record = this.#decode(at);
       if (record.kind === 'batch' && record.batch.segment === this.#number && record.batch.offset === at) {
-        throw this.#corruption(
-          start,
-          `zeros, although batch ${record.batch.sequence} stands behind, at byte ${at}`,
-        );
+        throw this.#corruption(start, `zeros, although batch ${record.batch.sequence} follows at byte ${at}`);
       }
     }
     return this.#stop(remainsEnd);

@@ -29,7 +29,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
   command({
     syntax: 'DUMP key',
     summary: 'Serialize a value',
-    difference: 'In a format that Redis does not read',
+    difference: 'Redis cannot read the format',
     group: 'generic',
     code: 480,
     since: 3,
@@ -53,7 +53,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
   command({
     syntax: 'RESTORE key ttl payload [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]',
     summary: 'Create a key from a serialized value',
-    difference: 'Accepts payloads of PaxosKV, and from version 4 on those of Redis and Valkey',
+    difference: 'Accepts PaxosKV payloads and, from version 4 on, Redis and Valkey payloads',
     group: 'generic',
     code: 481,
     since: 3,

@@ -16,7 +16,7 @@ export const OBJECT_COMMANDS: readonly Command[] = [
   command({
     syntax: 'OBJECT subcommand [arg ...]',
     summary: 'Inspect a key',
-    difference: 'MULTI queues a wrong subcommand',
+    difference: 'MULTI queues an unknown subcommand instead of rejecting it',
     group: 'generic',
     code: 44,
     since: 1,
@@ -71,8 +71,8 @@ const NO_IDLE_TIME = new ErrorReply(
   `ERR An LFU maxmemory policy is selected, idle time not tracked. ${SWITCHING_NOTE}`,
 );
 const FREQUENCY_IS_LOCAL = new ErrorReply(
-  'ERR OBJECT FREQ cannot be part of a transaction or of a script that may write, because replicas count ' +
-    'uses separately: send it by itself',
+  'ERR OBJECT FREQ cannot be part of a transaction or of a script that may write, because each replica counts ' +
+    'accesses separately: send it as a separate command',
 );
 
 const HELP = [

@@ -20,7 +20,7 @@ export const SCAN_COMMANDS: readonly Command[] = [
   command({
     syntax: 'SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]',
     summary: 'List keys incrementally',
-    difference: 'Newest first; returns no key twice, and none that is created during the scan',
+    difference: 'Returns the newest keys first. Never returns duplicates, or keys created during the scan',
     group: 'generic',
     code: 39,
     since: 1,

@@ -27,7 +27,7 @@ export const GEO_SEARCH_COMMANDS: readonly Command[] = [
   command({
     syntax:
       'GEOSEARCH key (FROMMEMBER member|FROMLONLAT longitude latitude) (BYRADIUS radius (M|KM|FT|MI)|BYBOX width height (M|KM|FT|MI)) [ASC|DESC] [COUNT count [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]',
-    summary: 'Find the members within a circle or a box',
+    summary: 'Find geospatial members within a circle or a box',
     group: 'geo',
     code: 452,
     since: 3,
@@ -42,7 +42,7 @@ export const GEO_SEARCH_COMMANDS: readonly Command[] = [
   command({
     syntax:
       'GEOSEARCHSTORE destination source (FROMMEMBER member|FROMLONLAT longitude latitude) (BYRADIUS radius (M|KM|FT|MI)|BYBOX width height (M|KM|FT|MI)) [ASC|DESC] [COUNT count [ANY]] [STOREDIST]',
-    summary: 'Store the members within a circle or a box',
+    summary: 'Store geospatial members within a circle or a box',
     group: 'geo',
     code: 453,
     since: 3,
@@ -62,7 +62,7 @@ export const GEO_SEARCH_COMMANDS: readonly Command[] = [
   command({
     syntax:
       'GEORADIUS key longitude latitude radius (M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [ASC|DESC] [COUNT count [ANY]] [STORE destination|STOREDIST destination]',
-    summary: 'Find the members within a radius of a position',
+    summary: 'Find geospatial members within a radius of a position',
     group: 'geo',
     code: 454,
     since: 3,
@@ -74,7 +74,7 @@ export const GEO_SEARCH_COMMANDS: readonly Command[] = [
   command({
     syntax:
       'GEORADIUSBYMEMBER key member radius (M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [ASC|DESC] [COUNT count [ANY]] [STORE destination|STOREDIST destination]',
-    summary: 'Find the members within a radius of a member',
+    summary: 'Find geospatial members within a radius of a member',
     group: 'geo',
     code: 455,
     since: 3,
@@ -86,7 +86,7 @@ export const GEO_SEARCH_COMMANDS: readonly Command[] = [
   command({
     syntax:
       'GEORADIUS_RO key longitude latitude radius (M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [ASC|DESC] [COUNT count [ANY]]',
-    summary: 'Find the members within a radius of a position, read-only',
+    summary: 'Find geospatial members within a radius of a position, read-only',
     group: 'geo',
     code: 456,
     since: 3,
@@ -97,7 +97,7 @@ export const GEO_SEARCH_COMMANDS: readonly Command[] = [
   command({
     syntax:
       'GEORADIUSBYMEMBER_RO key member radius (M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [ASC|DESC] [COUNT count [ANY]]',
-    summary: 'Find the members within a radius of a member, read-only',
+    summary: 'Find geospatial members within a radius of a member, read-only',
     group: 'geo',
     code: 457,
     since: 3,

@@ -41,7 +41,7 @@ export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
     syntax: 'PFCOUNT key ...',
     summary: 'Estimate the number of distinct elements',
     difference:
-      'Does not write the estimate into the value. An estimate above 2^63 - 1 is returned as 2^63 - 1, not as a negative number',
+      'Does not cache the estimate in the value. An estimate above 2^63 - 1 is returned as 2^63 - 1, not as a negative number',
     group: 'hyperloglog',
     code: 438,
     since: 3,

@@ -64,6 +64,6 @@ function begin({ state }: StoreScope, [id, bytes, memoryBytes]: Arguments<3>): R
   state.uploads.drop(id);
   return new ErrorReply(
     `ERR this request was not executed, because it needs ${memoryBytes} bytes of memory and the smallest ` +
-      `replica can afford ${budgetBytes}: send it in parts, or give the replicas more memory`,
+      `replica allows only ${budgetBytes}: send it in parts, or give the replicas more memory`,
   );
 }

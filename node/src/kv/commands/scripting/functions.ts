@@ -65,7 +65,7 @@ export const FUNCTION_SUBCOMMANDS = {
   dump: storeCommand({
     syntax: 'kv.function.dump DUMP',
     summary: 'Serialize all libraries',
-    difference: 'In a format that Redis does not read',
+    difference: 'Redis cannot read the format',
     group: 'internal',
     code: 590,
     since: 3,
@@ -75,7 +75,7 @@ export const FUNCTION_SUBCOMMANDS = {
   restore: storeCommand({
     syntax: 'kv.function.restore RESTORE payload [FLUSH|APPEND|REPLACE]',
     summary: 'Load libraries from a dump',
-    difference: 'Dumps of Redis and Valkey need version 4',
+    difference: 'Redis and Valkey dumps need version 4',
     group: 'internal',
     code: 591,
     since: 3,

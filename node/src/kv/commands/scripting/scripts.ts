@@ -29,7 +29,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
   storeCommand({
     syntax: 'EVAL script numkeys [key ...] [arg ...]',
     summary: 'Run a Lua script',
-    difference: 'A script over its budget is ended and undone',
+    difference: 'A script that exceeds its budget is aborted and rolled back',
     group: 'scripting',
     code: SCRIPT_CODES.eval,
     since: 3,
@@ -108,7 +108,7 @@ export const SCRIPT_SUBCOMMANDS = {
   load: storeCommand({
     syntax: 'kv.script.load LOAD script',
     summary: 'Load a script and return its SHA-1',
-    difference: 'For all replicas, and across restarts',
+    difference: 'The script is stored on all replicas and survives restarts',
     group: 'internal',
     code: 582,
     since: 3,

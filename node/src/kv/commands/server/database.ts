@@ -58,7 +58,7 @@ export const DATABASE_COMMANDS: readonly Command[] = [
   command({
     syntax: 'TIME',
     summary: 'Return the Unix time in seconds and microseconds',
-    difference: "The cluster's time, by which keys expire",
+    difference: "Returns the cluster's time, which determines when keys expire",
     group: 'server',
     code: 45,
     since: 1,

@@ -74,7 +74,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
     syntax: 'XTRIM key (MAXLEN|MINID) [=|~] threshold [LIMIT count] [KEEPREF|DELREF|ACKED]',
     summary: 'Delete the oldest entries',
     difference:
-      'Blocks for ~ are counted in entries, not in bytes. KEEPREF, DELREF and ACKED are from Redis 8.2, and need version 4',
+      'With ~, block sizes are counted in entries, not in bytes. KEEPREF, DELREF and ACKED are from Redis 8.2, and need version 4',
     group: 'stream',
     code: 405,
     since: 3,
