@@ -248,7 +248,7 @@ test('docs/internals/protocol.md tells the limits and versions in force', () => 
     `**${VERSION}** the link protocol`,
     `**${FORMAT_VERSION}** the format of the log`,
     `**${SNAPSHOT_VERSION}** the format of a snapshot`,
-    `**${AGREEMENT_VERSION}** the version of agreement`,
+    `**${AGREEMENT_VERSION}** the cluster version`,
     `about ${CHUNK_FIELDS_BYTES / 1024} KiB`,
     `| a chunk of a snapshot | ${CHUNK_BODY_BYTES_MAX / MIB} MiB |`,
     `| a piece of a snapshot | ${SNAPSHOT_PIECE_BYTES / 1024} KiB |`,
