@@ -6,8 +6,9 @@ import { type Measurement, type Measurements, measureOnce } from './measure.ts';
 import { runTool } from './processes.ts';
 import type { LoadResult, System, SystemName } from './system.ts';
 import { inTurn } from './turns.ts';
+import { packageVersion } from './versions.ts';
 
-/** The tests of real programs fix the version of BullMQ, apart from the dependencies of the product. */
+/** BullMQ is a pinned dependency of the tests of real programs, not of the product. */
 const PROGRAMS = path.join(import.meta.dirname, '../test/programs/node');
 
 const COLD = 'bullmq_cold';
@@ -19,6 +20,10 @@ const RUNS = [COLD, undefined, undefined, WARM];
 
 /** Starts new systems without data, passes them to `work`, and stops them. */
 type WithFreshSystems = (work: (systems: readonly System[]) => Promise<void>) => Promise<void>;
+
+export function bullmqVersion(): Promise<string | undefined> {
+  return packageVersion(path.join(PROGRAMS, 'node_modules/bullmq'));
+}
 
 /** An operation is a job that was added and completed. */
 export async function measureBullmq(

@@ -1,4 +1,4 @@
-/** How much processor time some processes have used, from Linux's /proc; unknown elsewhere. */
+/** Reads the CPU time of processes from /proc. It is unknown on systems other than Linux. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -9,7 +9,7 @@ const QUIET_SAMPLES_MAX = 50;
 /** Idle servers use a tick now and then. */
 const QUIET_SECONDS_MAX = 1.5 / TICKS_PER_SECOND;
 
-/** Seconds in user and system mode, all threads and all processes together. */
+/** The total seconds in user and system mode of all threads of the given processes. */
 export function cpuSeconds(pids: readonly number[]): number | undefined {
   if (process.platform !== 'linux') return undefined;
   let ticks = 0;
@@ -29,7 +29,7 @@ export async function untilQuiet(pids: readonly number[]): Promise<void> {
   }
 }
 
-/** Fields 14 and 15; the second field is a name in parentheses that may hold anything. */
+/** Adds fields 14 and 15. The second field is a name in parentheses that may contain any character. */
 export function ticksOf(stat: string): number {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return Number(fields[11]) + Number(fields[12]);

@@ -10,7 +10,7 @@ export interface CurvePoint {
 
 export interface Curve {
   readonly name: string;
-  /** By the number of clients. */
+  /** Sorted by the number of clients. */
   readonly points: readonly CurvePoint[];
 }
 
@@ -27,7 +27,7 @@ const PANELS = [
 const LEGEND_STEP = 200;
 const MARKER = 4;
 
-/** The background is its own, since the reader's page may be dark when the system is light. */
+/** The chart has its own background, because the page may be dark while the system's theme is light. */
 const STYLE = `
   text { font: 12px system-ui, sans-serif; fill: #1f2328; }
   .title { font-weight: 600; }
@@ -116,7 +116,7 @@ function drawCurve(
   return `<g class="c${index}"><path class="curve" stroke="currentColor" d="M${line}"/>${markers}</g>`;
 }
 
-/** A shape for each curve, for readers who don't see the colours. */
+/** Each curve has its own shape, for readers who cannot distinguish the colours. */
 function marker(x: number, y: number, index: number): string {
   const size = MARKER;
   const shapes = [

@@ -1,4 +1,4 @@
-/** Measurements of one load with more and more clients, as curves. */
+/** Turns measurements of one load with an increasing number of clients into curves. */
 import type { Curve } from './curve-chart.ts';
 import type { Load } from './load.ts';
 import type { Measurement, Measurements } from './measure.ts';
@@ -14,7 +14,10 @@ const NAMES: Readonly<Partial<Record<SystemName, string>>> = {
   paxoskv_1000_keys: 'PaxosKV, 1,000 keys',
 };
 
-/** `loads` by the number of clients. Medians of the rounds; no curve for a system without figures. */
+/**
+ * `loads` must be sorted by the number of clients. Each point is the median of the rounds. A system without
+ * measurements has no curve.
+ */
 export function curvesOf(measurements: Measurements, loads: readonly Load[]): readonly Curve[] {
   return Object.entries(NAMES).flatMap(([system, name]) => {
     const points = loads.flatMap((load) => {

@@ -5,11 +5,12 @@ import type { LoadResult } from './system.ts';
 
 export const ETCD_BENCHMARK = 'benchmark';
 
-/** What etcd's own tuning guide uses for a thousand clients: many of them share a gRPC connection. */
+/** The value that etcd's tuning guide uses for a thousand clients, which then share gRPC connections. */
 const CONNECTIONS_MAX = 100;
 
 /**
- * gRPC has no pipeline; the same number of requests in flight on the same number of connections is its equal.
+ * gRPC has no pipelines. The equivalent is the same number of requests in flight on the same number of
+ * connections.
  */
 export async function runEtcdBenchmark(
   endpoint: string,
@@ -34,8 +35,8 @@ export async function runEtcdBenchmark(
 }
 
 /**
- * Throws when the output is not the generator's summary, or counts errors. Of fewer than a hundred requests
- * it prints no 99th percentile: that is then the slowest.
+ * Throws if the output is not the generator's summary, or if it reports errors. The generator prints no 99th
+ * percentile for fewer than a hundred requests, in which case the slowest request is used.
  */
 export function parseEtcdBenchmark(output: string): LoadResult {
   const value = (pattern: RegExp, name: string): number => {

@@ -1,6 +1,6 @@
 /**
- * Stores every key that redis-benchmark may read, so that a get always finds its value: it draws
- * keys at random, and a get of nothing is cheaper than one of 256 bytes.
+ * Stores every key that redis-benchmark may read. It picks keys at random, and reading a missing key would be
+ * cheaper than reading a value.
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -8,10 +8,10 @@ import { encodeCommands } from '../node/src/redis/encode-commands.ts';
 import type { RedisCommand } from '../node/ctl/redis/redis-connection.ts';
 import { VALUE_BYTES } from './load.ts';
 
-/** Commands sent before their answers are awaited: few enough for any server's limits. */
+/** The number of commands per pipeline, which is within the limits of every server. */
 const BATCH = 500;
 
-/** Throws when the server answers anything but OK. */
+/** Throws if the server replies with anything other than OK. */
 export async function fill(port: number, keys: number): Promise<void> {
   const socket = connect(port, '127.0.0.1');
   await once(socket, 'connect');
@@ -32,10 +32,11 @@ async function expectOk(chunks: AsyncIterator<Buffer>, count: number): Promise<v
   let answer = '';
   while (answer.length < expected.length && expected.startsWith(answer)) {
     const chunk = await chunks.next();
-    if (chunk.done === true) throw new Error('the server closed the connection while it was filled');
+    if (chunk.done === true)
+      throw new Error('the server closed the connection while the keys were being stored');
     answer += chunk.value.toString('latin1');
   }
-  if (answer !== expected) throw new Error(`the server answered a SET with ${answer.slice(-200)}`);
+  if (answer !== expected) throw new Error(`the server replied to a SET with ${answer.slice(-200)}`);
 }
 
 /** redis-benchmark writes a random number of twelve digits into its keys. */

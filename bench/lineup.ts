@@ -1,4 +1,4 @@
-/** Which systems take part in each measurement, and their life from start to stop. */
+/** Chooses the systems for each measurement, and starts and stops them. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { untilQuiet } from './cpu.ts';
@@ -20,8 +20,9 @@ const PEER_SYSTEMS: Readonly<Record<Purpose, Partial<Record<Peer, () => System>>
 };
 
 export class Lineup {
-  /** By name: how each system that was started is set up. */
+  /** The configuration of each system that was started, by its name. */
   readonly settings: Record<string, string> = {};
+  readonly versions: Record<string, string | undefined> = {};
   readonly #options: BenchOptions;
   readonly #directory: string;
   readonly #progress: (text: string) => void;
@@ -34,7 +35,9 @@ export class Lineup {
     this.#progress = progress;
   }
 
-  /** Starts new systems with so many keys, passes them to `work`, and then stops and deletes them. */
+  /**
+   * Starts new systems with the given number of keys, passes them to `work`, and then stops and deletes them.
+   */
   async with<T>(
     purpose: Purpose,
     keys: number,
@@ -44,7 +47,7 @@ export class Lineup {
     const systems = this.#systemsFor(purpose).filter((system) => this.#canStart(system));
     this.#running = systems;
     try {
-      // All starts must have ended before a failure stops the systems.
+      // All starts must have finished before a failure stops the systems.
       const starts = systems.map((system) => this.#start(system, directory, keys));
       await Promise.allSettled(starts);
       await Promise.all(starts);
@@ -74,7 +77,10 @@ export class Lineup {
     const missing = needs.filter((program) => !isInstalled(program));
     if (missing.length > 0) {
       const hint = name.startsWith('valkey') ? ', or name valkey-server in PAXOSKV_TEST_VALKEY' : '';
-      this.#progress(`skipping ${name}: ${missing.join(', ')} not found; add its folder to PATH${hint}`);
+      const problem = `${missing.join(', ')} not found; add its folder to PATH${hint}`;
+      // The manual must not lose a column by accident.
+      if (this.#options.record) throw new Error(`cannot record ${name}: ${problem}`);
+      this.#progress(`skipping ${name}: ${problem}`);
     }
     return missing.length === 0;
   }
@@ -82,6 +88,7 @@ export class Lineup {
   async #start(system: System, directory: string, keys: number): Promise<void> {
     this.#progress(`starting ${system.name}: ${system.setting}`);
     this.settings[system.name] = system.setting;
+    this.versions[system.name] = await system.version?.();
     await system.start(path.join(directory, system.name), keys);
   }
 }

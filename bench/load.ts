@@ -1,35 +1,36 @@
 import { RATE_LIMITER, type RedisCommand, TYPE_READS, TYPE_WRITES } from './redis-commands.ts';
 
-/** What the clients do: one operation, over and over, by so many connections, so many in flight on each. */
+/**
+ * A workload: one operation that is repeated by `clients` connections, each with `pipeline` requests in
+ * flight.
+ */
 export interface Load {
-  /** Also the key of its figures in the results. */
+  /** The name is also the key of the load's figures in the results. */
   readonly name: string;
   readonly operation: 'put' | 'get';
   readonly clients: number;
   readonly pipeline: number;
-  /** `VALUE_BYTES` if undefined. */
+  /** The default is `VALUE_BYTES`. */
   readonly valueBytes?: number;
-  /** All requests go to one follower; if undefined, to the leader. */
+  /** Sends all requests to one follower instead of the leader. */
   readonly at?: 'follower';
   /**
-   * What is sent in the place of `SET` or `GET`. Systems that do not speak Redis's protocol skip such a load.
+   * The command to send instead of `SET` or `GET`. Systems that do not speak the Redis protocol skip the
+   * load.
    */
   readonly command?: RedisCommand;
-  /** The name of a load of the same run that this one is compared with, at PaxosKV. */
+  /** The name of another load of the same run. The report compares the two loads on PaxosKV. */
   readonly comparedWith?: string;
 }
 
 /** What the ratios need to know of anything that is measured. */
 export type ComparedLoad = Pick<Load, 'name' | 'comparedWith'>;
 
-/** The values that every system stores. */
+/** The default size of a value. */
 export const VALUE_BYTES = 256;
-/** Puts and gets draw their keys from this many, unless `--keys` names another number. */
+/** The default number of keys, which `--keys` overrides. */
 export const KEYS = 100_000;
-/**
- * Loads with values of their own draw from fewer keys, so that the data of all servers together fits into
- * memory.
- */
+/** Loads with their own value size use fewer keys, so that the data of all servers fits into memory. */
 const SIZED_BYTES_MAX = 64 * 1024 * 1024;
 
 const CURVE_CLIENTS = [1, 3, 10, 30, 100, 300, 1_000];
@@ -47,7 +48,9 @@ function withValues(size: string, valueBytes: number): Load {
   return { ...load('put', 50), name: `put_c50_${size}`, valueBytes };
 }
 
-/** The plain load of 50 clients, and one for each command that is compared with it. */
+/**
+ * Returns the `SET` or `GET` load with 50 clients, and one load for each command that is compared with it.
+ */
 function besidePlain(operation: Load['operation'], commands: readonly RedisCommand[]): readonly Load[] {
   const plain = load(operation, 50);
   const others = commands.map((command) => ({
@@ -59,7 +62,7 @@ function besidePlain(operation: Load['operation'], commands: readonly RedisComma
   return [plain, ...others];
 }
 
-/** What `--only` can name, besides single loads. */
+/** The groups of loads that `--only` accepts. */
 export const LOAD_GROUPS = {
   put: standardLoads('put'),
   get: standardLoads('get'),
@@ -74,9 +77,22 @@ export const LOAD_GROUPS = {
   curve: CURVE_CLIENTS.map((clients) => load('put', clients)),
 } as const satisfies Readonly<Record<string, readonly Load[]>>;
 
+const RECORDED_COMMANDS = ['hset', 'hget', 'zadd', 'evalsha'];
+
+/** The loads that `--record` measures for the manual. */
+export const RECORDED_LOADS: readonly Load[] = [
+  ...LOAD_GROUPS.put,
+  ...LOAD_GROUPS.get,
+  ...LOAD_GROUPS.follower,
+  ...LOAD_GROUPS.values.filter(({ name }) => name === 'put_c50_1MiB'),
+  ...[...LOAD_GROUPS.types, ...LOAD_GROUPS.scripts].filter(({ command }) =>
+    RECORDED_COMMANDS.includes(command?.name ?? ''),
+  ),
+];
+
 export const QUICK_LOADS: readonly Load[] = [load('put', 50), load('get', 50)];
 
-/** How many keys a load draws from when so many are stored. */
+/** The number of keys that a load uses when `keys` are stored. */
 export function keysOf({ valueBytes }: Load, keys: number): number {
   return valueBytes === undefined ? keys : Math.min(keys, Math.floor(SIZED_BYTES_MAX / valueBytes));
 }

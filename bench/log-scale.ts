@@ -9,20 +9,20 @@ export interface LogScale {
 const STEPS = [1, 2, 5];
 
 /**
- * From the tick below the smallest value, at `start`, to the one above the largest, at `end`. All values are
- * above 0.
+ * The axis runs from the tick below the smallest value, at `start`, to the tick above the largest value, at
+ * `end`. All values must be positive.
  */
 export function logScale(values: readonly number[], start: number, end: number): LogScale {
   const [min, max] = [Math.min(...values), Math.max(...values)];
   if (!(min > 0 && Number.isFinite(max))) throw new RangeError('a logarithmic axis needs values above 0');
   const candidates: number[] = [];
   for (let power = Math.floor(Math.log10(min)); power <= Math.ceil(Math.log10(max)); power += 1) {
-    // Read from a text, since 5 * 10 ** -1 has no exact result.
+    // Parsing a string avoids the rounding errors of multiplying by a negative power of ten.
     candidates.push(...STEPS.map((step) => Number(`${step}e${power}`)));
   }
   const first = candidates.findLastIndex((tick) => tick <= min);
   const last = candidates.findIndex((tick) => tick >= max);
-  // One value alone still needs an axis.
+  // An axis has at least two ticks, even for a single value.
   const ticks = candidates.slice(first, Math.max(last, first + 1) + 1);
   const [low = min, high = max] = [ticks[0], ticks.at(-1)];
   return {

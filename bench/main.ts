@@ -1,15 +1,16 @@
 /**
- * `npm run bench`: PaxosKV beside other stores or another checkout, on this machine, in one run. The figures
+ * `npm run bench` compares PaxosKV with other stores or with another checkout, in one run. The figures
  * depend on the machine; the ratios depend on it much less.
  */
 import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { optionsOrExit } from '../node/src/cli/command-line.ts';
-import { BULLMQ_LOADS, measureBullmq } from './bullmq.ts';
+import { BULLMQ_LOADS, bullmqVersion, measureBullmq } from './bullmq.ts';
 import { drawCurves } from './curve-chart.ts';
 import { curvesOf } from './curves.ts';
 import { Lineup } from './lineup.ts';
 import { LOAD_GROUPS } from './load.ts';
+import { RECORDED_FILE, REGENERATE_COMMAND, regenerateDocuments } from './manual/files.ts';
 import { measure, type Measurements } from './measure.ts';
 import { parseBenchOptions } from './options.ts';
 import { measureOutages, type Outage, type OutageTimes } from './outage.ts';
@@ -18,7 +19,7 @@ import { measureScenarios, type ScenarioFigures } from './overload/scenarios.ts'
 import { ratiosOf } from './ratios.ts';
 import { describeResults, plain, resultsRecord } from './report.ts';
 
-/** Linux's number for a file system in memory, where a sync costs nothing. */
+/** The Linux file system type of tmpfs, where a sync costs nothing. */
 const TMPFS_MAGIC = 0x0102_1994;
 
 interface Figures {
@@ -39,9 +40,9 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 
 try {
   if (statfsSync(directory).type === TMPFS_MAGIC) {
-    progress(`${dataFolder} is in memory: a sync costs nothing there, so these figures mean little.`);
+    progress(`${dataFolder} is on tmpfs, where a sync costs nothing, so the results will be unrealistic.`);
   }
-  report(await measureAll());
+  await report(await measureAll());
 } finally {
   await stopAll();
 }
@@ -52,7 +53,7 @@ async function measureAll(): Promise<Figures> {
   const failovers = outages.filter((outage) => outage === 'failover');
   if (failovers.length + loads.length + scenarios.length > 0) {
     await lineup.with('loads', keys, async (systems) => {
-      // First, since loads change what is stored.
+      // Failovers come first, because the loads change the stored data.
       figures.outageTimes = await measureOutages(systems, failovers, rounds, progress);
       figures.measurements = await measure(systems, loads, keys, rounds, runSeconds, progress);
       figures.scenarioFigures = await measureScenarios(systems, scenarios, rounds, scenarioSeconds, progress);
@@ -64,29 +65,41 @@ async function measureAll(): Promise<Figures> {
       options.jobs,
       rounds,
       progress,
-    );
+    ).catch(withoutResults('bullmq'));
     figures.measurements = new Map([...figures.measurements, ...jobRates]);
   }
   const restarts: Outage[] = outages.filter((outage) => outage === 'restart');
   if (restarts.length > 0) {
-    const times = await lineup.with('restart', restartKeys, (systems) =>
-      measureOutages(systems, restarts, rounds, progress),
-    );
+    const times = await lineup
+      .with('restart', restartKeys, (systems) => measureOutages(systems, restarts, rounds, progress))
+      .catch(withoutResults('restart'));
     figures.outageTimes = new Map([...figures.outageTimes, ...times]);
   }
   return figures;
 }
 
-function report({ measurements, outageTimes, scenarioFigures }: Figures): void {
+/** Reports a failure late in the run without discarding what has already been measured. */
+function withoutResults(name: string): (error: unknown) => never[] {
+  return (error) => {
+    progress(`${name} failed and has no figures: ${String(error)}`);
+    process.exitCode = 1;
+    return [];
+  };
+}
+
+async function report({ measurements, outageTimes, scenarioFigures }: Figures): Promise<void> {
   const { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds } = options;
   const { settings } = lineup;
   const loads = [...options.loads, ...(options.bullmq ? BULLMQ_LOADS : [])];
   const ratios = ratiosOf(measurements, loads, outageTimes);
-  const setting = { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds, settings };
+  const versions = { ...lineup.versions, bullmq: options.bullmq ? await bullmqVersion() : undefined };
+  const setting = { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds, settings, versions };
   const record = {
     ...resultsRecord(measurements, ratios, setting, outageTimes),
     scenarios: plain(scenarioFigures),
   };
+  // The results are saved first, so that no later failure can lose them.
+  if (options.record) save(RECORDED_FILE, `${JSON.stringify(record, undefined, 2)}\n`);
   const reports = [
     Object.entries(settings)
       .map(([name, text]) => `${name}: ${text}`)
@@ -96,23 +109,32 @@ function report({ measurements, outageTimes, scenarioFigures }: Figures): void {
   ];
   console.log(`\n${reports.filter((text) => text !== '').join('\n\n')}\n`);
 
-  const name = `${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
-  // Git ignores the data folder.
-  const folder = options.record ? path.join(import.meta.dirname, 'results') : dataFolder;
-  if (options.record) keep(path.join(folder, `${name}.json`), `${JSON.stringify(record, undefined, 2)}\n`);
+  if (options.record) updateManual();
   if (options.curve) {
-    keep(path.join(folder, `${name}.svg`), drawCurves(curvesOf(measurements, LOAD_GROUPS.curve)));
+    // Git ignores the data folder.
+    save(path.join(dataFolder, 'curve.svg'), drawCurves(curvesOf(measurements, LOAD_GROUPS.curve)));
   }
   if (options.json) console.log(JSON.stringify(record));
+}
+
+function updateManual(): void {
+  try {
+    for (const file of regenerateDocuments()) console.log(`updated ${path.relative(process.cwd(), file)}`);
+  } catch (error) {
+    const advice = `Fix the cause and run: ${REGENERATE_COMMAND}`;
+    throw new Error(`The results are saved, but the manual could not be updated. ${advice}`, {
+      cause: error,
+    });
+  }
 }
 
 function progress(text: string): void {
   console.error(text);
 }
 
-function keep(file: string, text: string): void {
+function save(file: string, text: string): void {
   writeFileSync(file, text);
-  console.log(`kept in ${path.relative(process.cwd(), file)}`);
+  console.log(`saved ${path.relative(process.cwd(), file)}`);
 }
 
 async function stopAll(): Promise<void> {

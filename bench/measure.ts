@@ -1,6 +1,6 @@
 /**
- * Lets the systems meet the loads. All of them run all the time, idle but for the one whose turn it is, and
- * they take turns within every round: whatever else the machine does meanwhile, it does to all of them.
+ * Runs the loads on the systems. All systems stay up, but only one is under load at a time. They take turns
+ * within every round, so that other activity on the machine affects all of them alike.
  */
 import { cpuSeconds, untilQuiet } from './cpu.ts';
 import { keysOf, type Load, VALUE_BYTES } from './load.ts';
@@ -10,18 +10,18 @@ import { inTurn } from './turns.ts';
 
 export interface Measurement extends LoadResult, Partial<Disturbances> {
   readonly operations: number;
-  /** Of all the system's server processes; undefined where it can't be known. */
+  /** The total of all server processes, or undefined if it cannot be measured. */
   readonly cpuUsPerOperation: number | undefined;
   /** Of the leader's process alone. It limits the throughput when each server has its own cores. */
   readonly leaderCpuUsPerOperation: number | undefined;
-  /** Of the largest server process, after the run; undefined where it can't be known. */
+  /** The memory of the largest server process after the run, or undefined if it cannot be measured. */
   readonly residentBytes: number | undefined;
 }
 
-/** By load, then by system: one measurement for each round. */
+/** Indexed by load and then by system, with one measurement for each round. */
 export type Measurements = ReadonlyMap<string, ReadonlyMap<SystemName, readonly Measurement[]>>;
 
-/** A first run shorter than this says little about the rate, and leaves a cold server cold. */
+/** A shorter first run would neither give a usable rate nor warm the server up. */
 const WARM_SECONDS = 0.4;
 const FIRST_OPERATIONS_MIN = 500;
 const FIRST_OPERATIONS_PER_SLOT = 5;
@@ -38,7 +38,9 @@ interface Run {
   failed: boolean;
 }
 
-/** A load that a system fails has no figures there; `progress` says why, and the others go on. */
+/**
+ * If a load fails on a system, the error goes to `progress`, that pair has no figures, and the rest continue.
+ */
 export async function measure(
   systems: readonly System[],
   loads: readonly Load[],
@@ -64,7 +66,7 @@ export async function measure(
       }
     }
   };
-  // Values of other sizes come last: gets would find them.
+  // Loads with other value sizes come last, because reads would otherwise return their values.
   for (const some of [
     runs.filter(({ load }) => !load.valueBytes),
     runs.filter(({ load }) => load.valueBytes),
@@ -108,7 +110,7 @@ async function runRound(
   return { ...result, operations: Math.round(result.operationsPerSecond * wholeSeconds) };
 }
 
-/** Answers with operations per second, roughly. */
+/** Returns a rough estimate of the operations per second. */
 async function warmUp(system: System, load: Load, keys: number): Promise<number> {
   if (load.command?.setup !== undefined) {
     const { words, timesPerKey } = load.command.setup;

@@ -1,4 +1,4 @@
-/** How much memory processes hold, from Linux's /proc; unknown elsewhere. */
+/** Reads the memory use of processes from /proc. It is unknown on systems other than Linux. */
 import { readFileSync } from 'node:fs';
 
 /** Resident memory of the largest of the processes. */
@@ -7,7 +7,7 @@ export function residentBytes(pids: readonly number[]): number | undefined {
   return Math.max(...pids.map((pid) => residentBytesOf(readFileSync(`/proc/${pid}/status`, 'latin1'))));
 }
 
-/** Throws when the text is not that of `/proc/PID/status`. */
+/** Throws if the text does not have the format of `/proc/PID/status`. */
 export function residentBytesOf(status: string): number {
   const kibibytes = Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1]);
   if (!(kibibytes > 0)) throw new Error(`/proc/PID/status names no resident memory:\n${status}`);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { test } from 'node:test';
-import { LOAD_GROUPS, QUICK_LOADS } from './load.ts';
+import { LOAD_GROUPS, QUICK_LOADS, RECORDED_LOADS } from './load.ts';
 import { type BenchOptions, parseBenchOptions } from './options.ts';
 
 function parsed(...argv: readonly string[]): BenchOptions {
@@ -27,11 +27,20 @@ test('parseBenchOptions() measures writes, reads, BullMQ and a restart by defaul
   assert.deepEqual([options.keys, options.besideFewKeys, options.curve], [100_000, false, false]);
 });
 
-test('parseBenchOptions() knows a quick bench', () => {
+test('parseBenchOptions() supports --quick', () => {
   const options = parsed('--quick', '--json');
   assert.deepEqual([options.loads, options.rounds, options.runSeconds], [QUICK_LOADS, 3, 1.5]);
   assert.equal(options.json, true);
   assert.equal(parsed('--quick', '--seconds', '5').runSeconds, 5);
+});
+
+test('parseBenchOptions() measures a fixed set of loads with --record', () => {
+  const options = parsed('--record');
+  assert.deepEqual(options.loads, RECORDED_LOADS);
+  assert.deepEqual([options.record, options.bullmq, options.outages], [true, true, ['restart', 'failover']]);
+  assert.deepEqual([options.rounds, options.runSeconds], [3, 1.5]);
+  assert.throws(() => parsed('--record', '--only', 'put'), /--only cannot be combined with --record/);
+  assert.throws(() => parsed('--record', '--quick'), /--record measures a fixed set of loads/);
 });
 
 test('parseBenchOptions() takes groups and single loads, each load once', () => {
@@ -67,7 +76,7 @@ test('parseBenchOptions() names the rule that an option breaks', () => {
   );
   assert.throws(
     () => parseBenchOptions(['--quick', '--only', 'put']),
-    /^InvalidInput: --only must not stand beside --quick/,
+    /^InvalidInput: --only cannot be combined with --quick/,
   );
 });
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { HELP_OPTIONS, CommandLine, type OptionSpec } from '../node/src/cli/command-line.ts';
 import { InvalidInput } from '../node/src/errors.ts';
 import { type Environment, refuseOptionsOfNpm } from '../node/src/cli/npm-options.ts';
-import { KEYS, type Load, LOAD_GROUPS, QUICK_LOADS } from './load.ts';
+import { KEYS, type Load, LOAD_GROUPS, QUICK_LOADS, RECORDED_LOADS } from './load.ts';
 import { type Outage, OUTAGES } from './outage.ts';
 import { type Scenario, SCENARIOS } from './overload/scenarios.ts';
 import { SUPERVISOR_FILE } from './systems/paxoskv.ts';
@@ -13,7 +13,7 @@ const PEERS = ['etcd', 'valkey', 'redis'] as const;
 export type Peer = (typeof PEERS)[number];
 
 export interface BenchOptions {
-  /** Each name once. */
+  /** Contains no duplicates. */
   readonly loads: readonly Load[];
   readonly outages: readonly Outage[];
   readonly scenarios: readonly Scenario[];
@@ -25,47 +25,48 @@ export interface BenchOptions {
   /** The absolute path of another checkout of PaxosKV. */
   readonly against: string | undefined;
   readonly peers: readonly Peer[];
-  /** Keeps the results in `bench/results`. */
+  /** Saves the results as the recorded run, and regenerates the manual's figures from it. */
   readonly record: boolean;
   /** Draws latency against throughput. */
   readonly curve: boolean;
-  /** How many keys each system stores first, and the loads draw from. */
+  /** The number of keys that each system stores before the loads start, and that the loads use. */
   readonly keys: number;
-  /** How many keys the systems store that are restarted. */
+  /** The number of keys that each system stores before a restart is measured. */
   readonly restartKeys: number;
-  /** Measures a PaxosKV with few keys, too. */
+  /** Also measures a PaxosKV cluster with few keys, for comparison. */
   readonly besideFewKeys: boolean;
-  /** How often each system meets each load. */
+  /** The number of times that each load runs on each system. */
   readonly rounds: number;
-  /** How long one meeting is meant to take. */
+  /** The intended duration of one run. */
   readonly runSeconds: number;
   /** Ends the output with the results as one line of JSON. */
   readonly json: boolean;
 }
 
-const QUICK_RUN_SECONDS = 1.5;
-/** Several times the deadline of a request, so that a backlog has time to turn into errors. */
+/** The default of `--seconds` with `--quick` and `--record`. */
+const SHORT_RUN_SECONDS = 1.5;
+/** Several times the request timeout, so that a backlog has time to turn into errors. */
 const SCENARIO_SECONDS = 10;
 const RUN_SECONDS_MAX = 600;
 const RUN_SECONDS_MIN = 0.1;
 const RESTART_KEYS = 1_000_000;
 const JOBS_MAX = 1_000_000;
 const ROUNDS_MAX = 100;
-/** What redis-benchmark can draw from. */
+/** The largest key range that redis-benchmark supports. */
 const KEYS_MAX = 1_000_000_000;
 
 type Group = keyof typeof LOAD_GROUPS | Outage | Scenario | 'bullmq';
 
 const GROUPS: Readonly<Record<Group, string>> = {
   put: 'writes: 1, 50 and 1,000 clients, and 50 with pipelines of 16',
-  get: 'linearizable reads at the leader, the same way',
-  follower: 'linearizable reads at a follower, 50 clients',
-  connections: '5,000 connections beside 50',
+  get: 'linearizable reads from the leader, with the same clients as put',
+  follower: 'linearizable reads from a follower, 50 clients',
+  connections: '5,000 connections compared with 50',
   values: 'writes of 16 B, 4 KiB and 1 MiB, 50 clients',
-  types: 'HSET, LPUSH, SADD, ZADD and XADD beside SET; HGET, LRANGE and ZRANGE beside GET',
+  types: 'HSET, LPUSH, SADD, ZADD and XADD compared with SET; HGET, LRANGE and ZRANGE with GET',
   scripts: 'EVALSHA of a rate limiter with five calls',
-  curve: 'writes of 1 to 1,000 clients: latency against throughput, as an SVG (5 minutes)',
-  bullmq: 'jobs of BullMQ beside one Valkey: the first run on a new cluster, and the fourth',
+  curve: 'writes from 1 to 1,000 clients: latency against throughput, as an SVG in data/ (5 minutes)',
+  bullmq: 'BullMQ jobs compared with one Valkey: the first and the fourth run on a new cluster',
   restart: 'all servers restart with a million keys: time until a write is acknowledged',
   failover: 'the leader is killed: time until a write is acknowledged',
   overload: 'one, two and ten times the capacity: goodput, errors, elections and memory (5 minutes)',
@@ -73,10 +74,14 @@ const GROUPS: Readonly<Record<Group, string>> = {
 };
 const DEFAULT_ONLY = 'put,get,follower,put_c50_1MiB,bullmq,restart';
 /** Options that stand for a value of `--only`. */
-const SHORTCUTS = { quick: QUICK_LOADS.map(({ name }) => name), types: ['types'] };
+const SHORTCUTS = {
+  quick: QUICK_LOADS.map(({ name }) => name),
+  types: ['types'],
+  record: [...RECORDED_LOADS.map(({ name }) => name), 'bullmq', ...OUTAGES],
+};
 
-const ABOUT = `Measures PaxosKV beside etcd, Valkey and redis-server: npm run bench -- [options]
-It takes 20 minutes. --only chooses what to measure, by names of loads such as put_c50 or by these groups:
+const ABOUT = `Compares PaxosKV with etcd, Valkey and redis-server: npm run bench -- [options]
+A default run takes about 20 minutes. --only accepts names of loads, such as put_c50, and these groups:
 
 ${Object.entries(GROUPS)
   .map(([name, help]) => `  ${name.padEnd(11)}  ${help}`)
@@ -89,39 +94,42 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'against',
     value: 'DIR',
-    help: 'another checkout of PaxosKV, with its packages installed, takes part',
+    help: 'also measure another checkout of PaxosKV, in which npm ci has run',
   },
   {
     name: 'peers',
     value: 'LIST',
-    help: 'the other stores that take part, or none',
+    help: 'the other stores to measure, or none',
     fallback: PEERS.join(','),
   },
   {
     name: 'rounds',
     value: 'N',
-    help: 'runs of each load on each system, restarts, failovers',
+    help: 'repetitions of each load, restart and failover on each system',
     fallback: '3',
   },
   {
     name: 'seconds',
     value: 'N',
-    help: `duration of a run; in overload and fairness ${SCENARIO_SECONDS} unless given`,
+    help: `duration of a run; ${SHORT_RUN_SECONDS} with --quick or --record, ${SCENARIO_SECONDS} in overload and fairness`,
     fallback: '4',
   },
   {
     name: 'keys',
     value: 'N',
-    help: 'keys that are stored first; if given without --peers, a PaxosKV with 1,000 keys takes part',
+    help: 'number of stored keys; without --peers, PaxosKV with 1,000 keys is also measured',
     fallback: String(KEYS),
   },
   { name: 'jobs', value: 'N', help: 'jobs in one run of BullMQ', fallback: '8000' },
-  { name: 'record', help: 'keep the results in bench/results' },
-  { name: 'json', help: 'end with one line of JSON' },
+  {
+    name: 'record',
+    help: "measure the manual's loads, save bench/results/recorded.json and update the manual",
+  },
+  { name: 'json', help: 'also print the results as one line of JSON' },
   ...HELP_OPTIONS,
 ];
 
-/** Throws `InvalidInput`; answers with the help text when it is asked for. */
+/** Throws `InvalidInput` for an invalid option. Returns the help text if it was requested. */
 export function parseBenchOptions(
   argv: readonly string[],
   environment: Environment = {},
@@ -130,14 +138,21 @@ export function parseBenchOptions(
   const line = new CommandLine(SPECS, argv);
   const answer = line.helpOrVersion('paxoskv', ABOUT);
   if (answer !== undefined) return answer;
-  const quick = line.has('quick');
   const only = line.text('only') ?? '';
   const shortcuts = Object.entries(SHORTCUTS).filter(([name]) => line.has(name));
   if (shortcuts[0] !== undefined && line.has('only'))
-    throw new InvalidInput('--only', only, `must not stand beside --${shortcuts[0][0]}`);
+    throw new InvalidInput('--only', only, `cannot be combined with --${shortcuts[0][0]}`);
+  const record = line.has('record');
+  if (record && shortcuts.length > 1)
+    throw new InvalidInput(
+      '--record',
+      argv.join(' '),
+      'measures a fixed set of loads, so it excludes --quick and --types',
+    );
   const names = shortcuts.length === 0 ? only.split(',') : shortcuts.flatMap(([, chosen]) => chosen);
   const keys = line.integer('keys', 1, KEYS_MAX);
-  const runSeconds = quick && !line.has('seconds') ? QUICK_RUN_SECONDS : secondsOf(line.text('seconds'));
+  const isShort = (record || line.has('quick')) && !line.has('seconds');
+  const runSeconds = isShort ? SHORT_RUN_SECONDS : secondsOf(line.text('seconds'));
   return Object.freeze({
     loads: loadsOf(names),
     outages: OUTAGES.filter((outage) => names.includes(outage)),
@@ -147,7 +162,7 @@ export function parseBenchOptions(
     jobs: line.integer('jobs', 1, JOBS_MAX),
     against: checkoutOf(line.text('against'), environment),
     peers: peersOf(line.text('peers') ?? ''),
-    record: line.has('record'),
+    record,
     curve: names.includes('curve'),
     keys,
     restartKeys: line.has('keys') ? keys : RESTART_KEYS,

@@ -6,11 +6,11 @@ import { inTurn } from './turns.ts';
 export const OUTAGES = ['restart', 'failover'] as const;
 export type Outage = (typeof OUTAGES)[number];
 
-/** By outage, then by system: how many milliseconds each one took. */
+/** The duration of each round in milliseconds, indexed by outage and then by system. */
 export type OutageTimes = ReadonlyMap<Outage, ReadonlyMap<SystemName, readonly number[]>>;
 
 const WRITE_EVERY_MS = 10;
-/** Far longer than any server loads its data. */
+/** Far longer than any server takes to load its data. */
 const OUTAGE_MS_MAX = 300_000;
 
 export async function measureOutages(
@@ -37,8 +37,8 @@ export async function measureOutages(
 }
 
 /**
- * Milliseconds until a write is acknowledged. Sends a new one every 10 ms without waiting for those before:
- * one that was on its way to a dead leader may never be answered.
+ * Returns the milliseconds until a write is acknowledged. Sends a new write every 10 ms without waiting for
+ * earlier ones, because a write that was sent to a dead leader may never get a reply.
  */
 export async function untilWritten(write: () => Promise<unknown>): Promise<number> {
   const startedAt = performance.now();

@@ -1,4 +1,4 @@
-/** Programs that are not ours: where they are, how they are run, and how they end with us. */
+/** Finds, runs and stops third-party programs. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { createServer } from 'node:net';
@@ -6,7 +6,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
-/** A load generator that takes longer than this hangs: several times the longest run. */
+/** A load generator that takes longer is considered hung. This is several times the longest run. */
 const TOOL_TIMEOUT_MS = 1_800_000;
 const TOOL_OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 const START_TIMEOUT_MS = 120_000;
@@ -26,7 +26,9 @@ export function isInstalled(program: string): boolean {
   });
 }
 
-/** Runs a program to its end and answers with its standard output; its failure is thrown with its words. */
+/**
+ * Runs a program to completion and returns its standard output. If it fails, the error includes its message.
+ */
 export async function runTool(program: string, args: readonly string[]): Promise<string> {
   const { stdout } = await promisify(execFile)(program, args, {
     timeout: TOOL_TIMEOUT_MS,
@@ -36,7 +38,7 @@ export async function runTool(program: string, args: readonly string[]): Promise
   return stdout;
 }
 
-/** A server of somebody else's, as a child process. */
+/** A third-party server that runs as a child process. */
 export class ServerProcess {
   readonly #program: string;
   readonly #child: ChildProcess;
@@ -45,7 +47,8 @@ export class ServerProcess {
 
   constructor(program: string, args: readonly string[]) {
     this.#program = program;
-    // In a session of its own, as each replica of PaxosKV is: Linux divides a busy processor among sessions.
+    // The server gets its own session, like each PaxosKV replica, because Linux shares a busy CPU among
+    // sessions.
     this.#child = spawn(program, args, { detached: true, stdio: ['ignore', 'ignore', 'inherit'] });
     this.#closed = new Promise((resolve) => {
       const ended = () => {
@@ -56,13 +59,13 @@ export class ServerProcess {
     });
   }
 
-  /** Throws when the server has ended: no figure of a dead server counts. */
+  /** Throws if the server has exited, because its measurements would be invalid. */
   get pid(): number {
-    if (!this.#running || this.#child.pid === undefined) throw new Error(`${this.#program} has ended`);
+    if (!this.#running || this.#child.pid === undefined) throw new Error(`${this.#program} has exited`);
     return this.#child.pid;
   }
 
-  /** By SIGKILL; resolves when the process has ended. */
+  /** Sends SIGKILL, and resolves when the process has exited. */
   async kill(): Promise<void> {
     this.#child.kill('SIGKILL');
     await this.#closed;
@@ -77,13 +80,14 @@ export class ServerProcess {
   }
 }
 
-/** Asks until the answer is not undefined. */
+/** Polls until the result is not undefined. */
 export async function until<T>(what: string, ask: () => Promise<T | undefined>): Promise<T> {
   const deadline = performance.now() + START_TIMEOUT_MS;
   for (;;) {
     const answer = await ask();
     if (answer !== undefined) return answer;
-    if (performance.now() > deadline) throw new Error(`still waiting after ${START_TIMEOUT_MS} ms: ${what}`);
+    if (performance.now() > deadline)
+      throw new Error(`timed out after ${START_TIMEOUT_MS} ms waiting until ${what}`);
     await pause(POLL_MS);
   }
 }

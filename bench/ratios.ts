@@ -1,4 +1,4 @@
-/** What the figures come to: medians, and how PaxosKV compares with each of the others. */
+/** Computes medians, and the ratios of PaxosKV to each of the other systems. */
 import type { ComparedLoad } from './load.ts';
 import type { Measurement, Measurements } from './measure.ts';
 import type { OutageTimes } from './outage.ts';
@@ -15,12 +15,14 @@ export interface Ratio {
   readonly max: number;
 }
 
-/** Absent: the other system isn't installed, or the figure can't be measured here. */
+/** A ratio is undefined if the other system is not installed, or if the figure cannot be measured here. */
 export type Ratios = Readonly<Record<string, Ratio | undefined>>;
 
 type Figure = (measurement: Measurement) => number | undefined;
 
-/** Prefix of the ratio's name → what is compared. Above 1: more at PaxosKV. */
+/**
+ * Maps the prefix of a ratio's name to the compared figure. A ratio above 1 means that PaxosKV's is higher.
+ */
 const FIGURES: Readonly<Record<string, Figure>> = {
   '': (each) => each.operationsPerSecond,
   p99_: (each) => each.p99Ms,
@@ -91,7 +93,7 @@ function ratio(above: Figures = [], below: Figures = []): Ratio | undefined {
   };
 }
 
-/** Of those that are known; undefined when none is. */
+/** Ignores undefined values, and returns undefined if there are no others. */
 export function medianOf(values: Figures): number | undefined {
   const known = values.filter((value) => value !== undefined).toSorted((a, b) => a - b);
   const middle = Math.floor(known.length / 2);

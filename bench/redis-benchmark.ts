@@ -38,7 +38,7 @@ export function generatorOptions(
   return ['--csv', ...Object.entries(values).flat().map(String)];
 }
 
-/** Throws when the output is not what `--csv` prints. */
+/** Throws if the output is not in the format of `--csv`. */
 export function parseRedisBenchmark(output: string): LoadResult {
   const rows = output
     .split('\n')

@@ -1,7 +1,7 @@
 /**
- * Commands about Redis's types, and a script, as redis-benchmark sends them. As in its own tests, each type
- * has one large collection, with as many fields or members as there are keys. Values are as long as those of
- * `SET`, and so are the ten elements of a range together.
+ * Commands for the Redis data types, and a script, in the form that redis-benchmark sends. As in its built-in
+ * tests, each type has one large collection, with as many fields or members as there are keys. A value is as
+ * long as that of `SET`, and so are the ten elements of a range in total.
  */
 import { createHash } from 'node:crypto';
 
@@ -11,13 +11,13 @@ export interface RedisCommand {
   readonly name: string;
   readonly words: Words;
   /**
-   * Sent before the first run, so that the command finds something: some hundred times, or so often for each
-   * key.
+   * A command that creates the data to read before the first run. It is sent `timesPerKey` times for each
+   * key, but at least a few hundred times.
    */
   readonly setup?: { readonly words: Words; readonly timesPerKey: number };
 }
 
-/** redis-benchmark puts twelve digits in its place: a number below that of the keys. */
+/** redis-benchmark replaces this with a random twelve-digit number that is less than the number of keys. */
 const RANDOM = '__rand_int__';
 const MEMBER = `member:of:set:${RANDOM}`;
 
@@ -33,7 +33,7 @@ export const TYPE_WRITES: readonly RedisCommand[] = [
 ];
 
 export const TYPE_READS: readonly RedisCommand[] = [
-  // Three random draws for each field make 95 % of them.
+  // Three random writes per field create 95% of the fields.
   { name: 'hget', words: () => ['HGET', 'hash', `field:${RANDOM}`], setup: { words: hset, timesPerKey: 3 } },
   {
     name: 'lrange',
@@ -44,8 +44,8 @@ export const TYPE_READS: readonly RedisCommand[] = [
 ];
 
 /**
- * A token bucket that also counts the requests. In one line, because redis-benchmark prints the command in
- * its results.
+ * A token bucket that also counts the requests. The script is a single line, because redis-benchmark prints
+ * the command in its results.
  */
 const TOKEN_BUCKET = [
   "local now = tonumber(redis.call('TIME')[1])",

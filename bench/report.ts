@@ -1,16 +1,16 @@
-/** The results, for people and for programs. */
+/** Formats the results as text and as JSON. */
 import { cpus, release, totalmem } from 'node:os';
 import type { Measurement, Measurements } from './measure.ts';
 import type { OutageTimes } from './outage.ts';
 import { medianOf, type Ratio, type Ratios } from './ratios.ts';
 
-/** Three significant digits: the machine is not steadier than that. */
+/** Three significant digits, because the measurements are not more precise than that. */
 const DIGITS = 3;
 export const MEGABYTE = 1e6;
 
 type Figure = (each: Measurement) => number | undefined;
 
-/** Medians of the rounds, but for what must never happen: of that the worst round counts. */
+/** These columns show the median of the rounds, whereas `WORST_COLUMNS` show the worst round. */
 const COLUMNS: Readonly<Record<string, Figure>> = {
   'ops/s': (each) => each.operationsPerSecond,
   'p50 ms': (each) => each.p50Ms,
@@ -25,7 +25,7 @@ const WORST_COLUMNS: Readonly<Record<string, Figure>> = {
   'leaders lost': (each) => each.leadersLost,
 };
 
-/** A table of medians, one of outages, then the ratios with their spread. */
+/** Returns a table of medians, a table of outages, and the ratios with their spread. */
 export function describeResults(
   measurements: Measurements,
   ratios: Ratios,
@@ -68,7 +68,7 @@ export function describeResults(
     .join('\n\n');
 }
 
-/** What is kept: every figure of every round, and what they were measured on. */
+/** The results as JSON: every figure of every round, and the machine on which they were measured. */
 export function resultsRecord(
   measurements: Measurements,
   ratios: Ratios,
@@ -105,7 +105,7 @@ export function worstOf(values: readonly (number | undefined)[]): number | undef
   return known.length === 0 ? undefined : Math.max(...known);
 }
 
-/** The smallest value that so large a part of them does not exceed. */
+/** The nearest-rank percentile, where `part` is a fraction between 0 and 1. */
 export function percentileOf(values: readonly number[], part: number): number | undefined {
   return values.toSorted((a, b) => a - b)[Math.ceil(values.length * part) - 1];
 }
@@ -124,7 +124,7 @@ export function format(value: number | undefined): string {
     : rounded(value).toLocaleString('en', { maximumSignificantDigits: DIGITS });
 }
 
-/** In columns: the first is text, the others stand right. */
+/** Formats a table. The first column is left-aligned, and the others are right-aligned. */
 export function textOf(rows: readonly (readonly string[])[]): string {
   const widths = rows[0]?.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0))) ?? [];
   return rows

@@ -1,7 +1,7 @@
 /** A system under measurement, as the harness sees it. */
 import type { Load } from './load.ts';
 
-/** What a load generator says of one run. The latencies are absent if it cannot measure them. */
+/** A load generator's result for one run. The latencies are absent if it cannot measure them. */
 export interface LoadResult {
   readonly operationsPerSecond: number;
   readonly p50Ms?: number;
@@ -9,9 +9,9 @@ export interface LoadResult {
   readonly maxMs?: number;
 }
 
-/** What the servers of a system say of the time since they were asked last. */
+/** What the servers of a system report for the time since the previous query. */
 export interface Disturbances {
-  /** The longest time that an event loop stood still. */
+  /** The longest pause of an event loop. */
   readonly longestStopMs: number;
   readonly leadersLost: number;
 }
@@ -29,14 +29,17 @@ export interface System {
   readonly name: SystemName;
   /** Programs that must be installed. */
   readonly needs: readonly string[];
-  /** One line on how it is set up, for the report. */
+  /** A one-line description of the configuration, for the report. */
   readonly setting: string;
   readonly hasFollowers: boolean;
-  /** Starts the servers on empty data below the directory, waits until they serve, stores the keys. */
+  version?(): Promise<string | undefined>;
+  /** Starts empty servers in the directory, waits until they are ready, and stores the keys. */
   start(directory: string, keys: number): Promise<void>;
   /** The servers' processes. */
   pids(): number[];
-  /** Sends that many operations to the leader or to a follower, about keys that are drawn from so many. */
+  /**
+   * Sends the given number of operations to the leader or a follower, on keys chosen at random among `keys`.
+   */
   run(load: Load, operations: number, keys: number): Promise<LoadResult>;
   /**
    * Replaces `run` for writes where the last ones of a run wait for a timer: Valkey's replicas report a sync
@@ -49,13 +52,13 @@ export interface System {
   leader?(): Promise<number>;
   disturbances?(): Promise<Disturbances>;
   /**
-   * Stops all servers and starts them again: milliseconds from the start to the first write that is
-   * acknowledged.
+   * Stops all servers and starts them again. Returns the milliseconds from the start to the first
+   * acknowledged write.
    */
   readonly restart?: () => Promise<number>;
   /**
-   * Kills the leader's process and starts it again: milliseconds from its death to the next write that a
-   * follower acknowledges. Resolves when all servers serve.
+   * Kills the leader's process and starts it again. Resolves when all servers are ready, with the
+   * milliseconds from the kill to the next write that a follower acknowledged.
    */
   readonly killLeader?: () => Promise<number>;
   stop(): Promise<void>;

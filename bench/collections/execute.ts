@@ -1,4 +1,4 @@
-/** Commands for a store without a replica around it. */
+/** Executes commands directly on a store, without a replica. */
 import type { Context } from '../../node/src/kv/declaration/command.ts';
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
 
@@ -10,7 +10,7 @@ export function codeOf(name: string): number {
   return command.code;
 }
 
-/** Different numbers for different indexes, in no order. */
+/** Maps distinct indexes to distinct numbers in a scrambled order. */
 export function scattered(index: number): number {
   return Math.imul(index, 0x9e3779b1) >>> 0;
 }

@@ -1,4 +1,4 @@
-/** Resident memory of many hashes of five fields: in a process that holds a store, and in redis-server. */
+/** Compares the resident memory of many five-field hashes in our store and in redis-server. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Store } from '../../node/src/kv/store.ts';
 import { residentBytes } from '../memory.ts';
@@ -7,7 +7,7 @@ import { codeOf, CONTEXT } from './execute.ts';
 
 const BATCH = 100_000;
 
-/** A user's record, `#` being its number. */
+/** A user record, in which `#` is replaced with the user's number. */
 const WORDS = [
   'user:#',
   'name',

@@ -1,6 +1,6 @@
 /**
- * Loaded into a replica by `--import`: answers each connection to `LOOP_PROBE_PORT` with the pauses of the
- * event loop since the one before.
+ * Loaded into a replica with `--import`. Each connection to `LOOP_PROBE_PORT` receives the event loop pauses
+ * that have occurred since the previous connection.
  */
 import { createServer } from 'node:net';
 import { threadMs } from './thread-time.ts';
@@ -12,7 +12,7 @@ export interface Pause {
 }
 
 const INTERVAL_MS = 1;
-/** Shorter ones are not kept. */
+/** Shorter pauses are not recorded. */
 const PAUSE_MS_MIN = 2;
 
 const pauses: Pause[] = [];

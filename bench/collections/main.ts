@@ -11,7 +11,7 @@ import { LIVES, measurePauses } from './pauses.ts';
 import { measureReplicaPauses } from './replica-pauses.ts';
 import { measureSpeed } from './speed.ts';
 
-/** Memory comes first, while the process holds nothing else. */
+/** Memory is measured first, while the process holds no other data. */
 const PARTS: readonly OptionSpec[] = [
   { name: 'memory', help: 'memory of many small hashes, beside redis-server' },
   { name: 'speed', help: 'processor time of common commands, at a hundredth of the size' },

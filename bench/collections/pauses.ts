@@ -1,5 +1,6 @@
 /**
- * The life of one large collection of each type, in the steps that a replica takes, and the longest of them.
+ * Takes one large collection of each type through its life cycle, in the same steps as a replica would, and
+ * reports the longest step.
  */
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -14,16 +15,18 @@ import { SnapshotRestore } from '../../node/src/snapshot/restore.ts';
 import { codeOf, CONTEXT, scattered } from './execute.ts';
 import { threadMs } from './thread-time.ts';
 
-/** Commands in one turn, each of which adds an element. */
+/** The number of commands per event loop turn. Each command adds one element. */
 const BATCH = 500;
-/** Of the key `part`: what commands about whole collections are given beside `all`. */
+/**
+ * The size of the key `part`, which is the second operand, after `all`, of commands that combine collections.
+ */
 const PART_ELEMENTS = 100_000;
 export const STEP_MS_WANTED = 20;
 
 export interface Life {
   readonly add: string;
   readonly element: (number: number) => string[];
-  /** A long read of a part. */
+  /** A command that reads a large part of the collection. */
   readonly range: string;
   readonly commands: readonly string[];
 }
@@ -79,7 +82,7 @@ export async function measurePauses(type: string, elements: number): Promise<voi
 }
 
 type Measured = Readonly<Record<string, number | string>>;
-/** Ends with a remark. */
+/** The generator returns a remark for the report. */
 type Work = Generator<undefined, string>;
 
 async function measure(work: Work): Promise<Measured> {

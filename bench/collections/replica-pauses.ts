@@ -1,6 +1,6 @@
 /**
- * The life of one large collection at a real replica, which a second one joins, and the longest pauses of
- * their event loops.
+ * Takes one large collection through its life cycle on a real replica, adds a second replica, and reports the
+ * longest event loop pauses of both.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -26,9 +26,9 @@ import { type Life, LIVES, STEP_MS_WANTED } from './pauses.ts';
 
 const PAXOSCTL = path.join(import.meta.dirname, '../../node/ctl/main.ts');
 const PROBE = new URL('loop-probe.ts', import.meta.url).href;
-/** Of one command, except `XADD`. */
+/** The number of elements per command, except for `XADD`. */
 const ELEMENTS = 1_000;
-/** Pages are given back after `DEL` has been answered. */
+/** Pages are freed after the reply to `DEL` has been sent. */
 const FREEING_MS = 5_000;
 
 interface ProbedReplica {

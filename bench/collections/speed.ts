@@ -1,4 +1,6 @@
-/** Processor time of the commonest commands of each type in the store alone, beside `SET` and `GET`. */
+/**
+ * Compares the CPU time of each type's most common commands with `SET` and `GET`, without disk or network.
+ */
 import { Store } from '../../node/src/kv/store.ts';
 import { codeOf, CONTEXT, scattered } from './execute.ts';
 import { threadMs } from './thread-time.ts';
@@ -9,7 +11,7 @@ const VALUE = 'sixteen bytes...';
 const ROUNDS = 3;
 const BATCH = 2_000;
 
-/** Each write with the read that follows it. */
+/** Pairs of a write and the read that follows it. */
 const COMMANDS: readonly Readonly<Record<string, Arguments>>[] = [
   { SET: (key, number) => [key + number, VALUE], GET: (key, number) => [key + number] },
   { HSET: (key, number) => [key, `field:${number}`, VALUE], HGET: (key, number) => [key, `field:${number}`] },
@@ -49,7 +51,7 @@ function microsecondsOf(
   const code = codeOf(name);
   let totalUs = 0;
   for (let first = 0; first < count; first += BATCH) {
-    // Flat strings, as a parser makes them.
+    // Cloning produces flat strings, like those from the parser.
     const batch = structuredClone(Array.from({ length: BATCH }, (_, index) => argumentsOf(first + index)));
     const beforeMs = threadMs();
     for (const args of batch) store.executor.execute(code, args, CONTEXT);

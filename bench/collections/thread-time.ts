@@ -1,10 +1,7 @@
-/**
- * Processor time of the thread of the event loop, collections of garbage included: other programs do not add
- * to it.
- */
+/** The CPU time of the event loop's thread, including garbage collection. Other programs do not affect it. */
 
 export function threadMs(): number {
-  // Linux brings the time of a running thread up to date for this call, and not for the next.
+  // This call makes Linux update the CPU time of the running thread, which the next call alone would not.
   process.cpuUsage();
   const { user, system } = process.threadCpuUsage();
   return (user + system) / 1_000;

@@ -2,7 +2,7 @@
 import { RequestRing } from './request-ring.ts';
 
 export interface BulkLoad {
-  /** Also the key of its figures in the results. */
+  /** The name is also the key of the load's figures in the results. */
   readonly name: string;
   readonly clients: number;
   /** In a closed loop, a client sends this many requests, and then waits for all replies. */

@@ -5,6 +5,7 @@ import { VALUE_BYTES } from '../load.ts';
 import { untilWritten } from '../outage.ts';
 import { freePort, ServerProcess, until } from '../processes.ts';
 import type { System } from '../system.ts';
+import { programVersion } from '../versions.ts';
 
 const MEMBERS = 3;
 const GET_KEY = 'key-to-read';
@@ -27,8 +28,9 @@ export function etcd(): System {
   return {
     name: 'etcd',
     needs: ['etcd', ETCD_BENCHMARK],
-    setting: 'three members, default settings but for a larger space quota',
+    setting: 'three members, default settings except for a larger space quota',
     hasFollowers: true,
+    version: () => programVersion('etcd'),
     async start(directory) {
       dataDirectory = directory;
       for (let index = 0; index < MEMBERS; index += 1) {
@@ -83,7 +85,7 @@ function startMember(member: Member, all: readonly Member[], directory: string):
     '--initial-cluster-state': 'new',
     // A long run needs more than the default of 2 GiB, since etcd keeps every version of a value.
     '--quota-backend-bytes': `${8 * 1024 ** 3}`,
-    // It logs errors about its own closing sockets whenever it ends.
+    // etcd logs errors about closing its own sockets whenever it stops.
     '--log-level': 'fatal',
   };
   return new ServerProcess('etcd', Object.entries(values).flat());
@@ -94,7 +96,7 @@ interface Status {
   readonly header: { readonly member_id: string };
 }
 
-/** The member that leads, once all of them answer and agree. */
+/** Returns the leader if all members respond and agree on it. */
 async function findLeader(members: readonly Member[]): Promise<Member | undefined> {
   const answers = await Promise.all(
     members.map((member) => ask<Status>(member, '/v3/maintenance/status', {}).catch(() => undefined)),
@@ -106,7 +108,7 @@ async function findLeader(members: readonly Member[]): Promise<Member | undefine
 
 async function ask<Answer>(member: Member, route: string, body: object): Promise<Answer> {
   const response = await fetch(member.client + route, { method: 'POST', body: JSON.stringify(body) });
-  if (!response.ok) throw new Error(`etcd answered ${route} with ${response.status}`);
+  if (!response.ok) throw new Error(`etcd responded to ${route} with status ${response.status}`);
   return (await response.json()) as Answer;
 }
 

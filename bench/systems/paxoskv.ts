@@ -12,6 +12,7 @@ import { untilWritten } from '../outage.ts';
 import { until } from '../processes.ts';
 import { REDIS_BENCHMARK, runRedisBenchmark } from '../redis-benchmark.ts';
 import type { Disturbances, System } from '../system.ts';
+import { packageVersion } from '../versions.ts';
 import { ReplicaMetrics } from './replica-metrics.ts';
 
 const REPLICAS = 3;
@@ -35,6 +36,7 @@ export function paxoskv(checkout = THIS_CHECKOUT): System {
     needs: [REDIS_BENCHMARK],
     setting: 'three replicas, default settings',
     hasFollowers: true,
+    version: () => packageVersion(checkout),
     async start(directory, keys) {
       await cluster.start(directory);
       await fill(cluster.redisPort(await cluster.leader()), keys);
@@ -62,7 +64,7 @@ export function otherCheckout(checkout: string): System {
   return { ...system, name: 'against', setting: `${system.setting}, from ${path.basename(checkout)}` };
 }
 
-/** Shows what many keys cost. */
+/** A baseline that shows the cost of storing many keys. */
 export function paxoskvWithFewKeys(): System {
   const system = paxoskv();
   return {
@@ -85,7 +87,7 @@ class Cluster {
   #supervisor: Supervisor | undefined;
   /** What replicas log while they stop, restart or elect a leader is not shown. */
   #isOutage = false;
-  /** The replica whose death is part of the outage. */
+  /** The replica that was killed on purpose. */
   #killed: number | undefined;
   #lost: string | undefined;
 
@@ -172,7 +174,7 @@ class Cluster {
     if (!isRoutine && text !== undefined && !this.#isOutage) console.error(text);
   }
 
-  /** Throws when a replica has ended by itself: no figure of a cluster that lost one counts. */
+  /** Throws if a replica has exited unexpectedly, because the cluster's measurements would be invalid. */
   #assertNoneLost(): void {
     if (this.#lost !== undefined) throw new Error(this.#lost);
   }

@@ -3,6 +3,7 @@ import { fill } from '../fill.ts';
 import { untilWritten } from '../outage.ts';
 import { REDIS_BENCHMARK, runRedisBenchmark } from '../redis-benchmark.ts';
 import type { System } from '../system.ts';
+import { programVersion } from '../versions.ts';
 import { REDIS_CLI, SyncedServer } from './synced-server.ts';
 
 export function redis(program = 'redis-server'): System {
@@ -12,6 +13,7 @@ export function redis(program = 'redis-server'): System {
     needs: [program, REDIS_CLI, REDIS_BENCHMARK],
     setting: 'one redis-server, appendfsync always',
     hasFollowers: false,
+    version: () => programVersion(program),
     async start(directory, keys) {
       await server.start(directory);
       await fill(server.port, keys);

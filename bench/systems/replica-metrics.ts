@@ -1,15 +1,15 @@
-/** What the metrics of replicas say of stops and of leaders. */
+/** Reads event loop pauses and leader changes from the metrics of the replicas. */
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import type { Disturbances } from '../system.ts';
 
-/** It restarts with each scrape. */
+/** Each scrape resets this metric. */
 const LONGEST_STOP = 'nodejs_eventloop_lag_max_seconds';
 const LEADER_CHANGES = 'paxoskv_leader_changes_total';
 
 export class ReplicaMetrics {
   #leaderChanges = 0;
 
-  /** Of all replicas since the last call. */
+  /** Covers all replicas and the time since the previous call. */
   async disturbances(addresses: readonly Addresses[]): Promise<Disturbances> {
     const texts = await Promise.all(addresses.map(scrape));
     const leaderChanges = Math.max(...texts.map((text) => sampleOf(text, LEADER_CHANGES)));
@@ -24,11 +24,11 @@ export class ReplicaMetrics {
 
 async function scrape({ host, adminPort }: Addresses): Promise<string> {
   const response = await fetch(`http://${host}:${adminPort}/metrics`);
-  if (!response.ok) throw new Error(`a replica answered /metrics with ${response.status}`);
+  if (!response.ok) throw new Error(`a replica responded to /metrics with status ${response.status}`);
   return await response.text();
 }
 
-/** The value of a metric without labels. Throws when the text has none. */
+/** Returns the value of a metric without labels. Throws if the metric is missing. */
 export function sampleOf(text: string, name: string): number {
   const line = text.split('\n').find((each) => each.startsWith(`${name} `));
   const value = Number(line?.slice(name.length + 1));

@@ -14,7 +14,7 @@ export class SyncedServer {
     this.#program = program;
   }
 
-  /** Resolves when the server answers. */
+  /** Resolves when the server responds. */
   async start(directory: string, settings: Readonly<Record<string, string | number>> = {}): Promise<void> {
     mkdirSync(directory, { recursive: true });
     this.port = await freePort();
@@ -25,19 +25,19 @@ export class SyncedServer {
       '--appendonly': 'yes',
       '--appendfsync': 'always',
       '--save': '',
-      // A rewrite in the middle of a run would be another measurement.
+      // A rewrite in the middle of a run would distort the measurement.
       '--auto-aof-rewrite-percentage': 0,
       ...settings,
     };
     this.#args = Object.entries(values).flat().map(String);
     this.#process = new ServerProcess(this.#program, this.#args);
-    await until(`${this.#program} answers`, async () => {
+    await until(`${this.#program} responds`, async () => {
       const answer = await this.ask('PING').catch(() => undefined);
       return answer === 'PONG' ? true : undefined;
     });
   }
 
-  /** Resolves when the new process has been created, which is before it answers. */
+  /** Resolves when the new process has been created, which is before it accepts commands. */
   async restart(): Promise<void> {
     await this.stop();
     this.#process = new ServerProcess(this.#program, this.#args);

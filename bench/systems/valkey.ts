@@ -5,6 +5,7 @@ import { until } from '../processes.ts';
 import { REDIS_BENCHMARK, runRedisBenchmark } from '../redis-benchmark.ts';
 import type { System } from '../system.ts';
 import { runAwaitedWrites } from '../valkey-benchmark.ts';
+import { programVersion } from '../versions.ts';
 import { redis } from './redis.ts';
 import { REDIS_CLI, SyncedServer } from './synced-server.ts';
 
@@ -26,6 +27,7 @@ export function valkey(): System {
     setting:
       'a primary and two replicas, appendfsync always, WAITAOF 1 1 after writes; reads are not linearizable',
     hasFollowers: true,
+    version: () => programVersion(SERVER),
     async start(directory, keys) {
       await primary.start(path.join(directory, 'primary'), { '--repl-diskless-sync-delay': 0 });
       for (const [index, replica] of replicas.entries()) {

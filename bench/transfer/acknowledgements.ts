@@ -1,12 +1,9 @@
-/**
- * When writes were acknowledged, and for how long none was: what a change of the leader costs all clients
- * together.
- */
+/** Records when writes were acknowledged. The gaps show how long a leader change blocks all clients. */
 
 export class Acknowledgements {
   #times: number[] = [];
 
-  /** At `nowMs`, which never goes back. */
+  /** Records an acknowledgement. `nowMs` must never decrease. */
   note(nowMs: number): void {
     this.#times.push(nowMs);
   }
@@ -16,8 +13,9 @@ export class Acknowledgements {
   }
 
   /**
-   * The longest time without one that began or ended between `fromMs` and `throughMs`; Infinity if none came
-   * before or after, since then nobody knows how long it was. Forgets everything before `fromMs`.
+   * Returns the longest gap between acknowledgements that began or ended between `fromMs` and `throughMs`.
+   * Returns Infinity if there is no acknowledgement before or after that interval, because the length of the
+   * gap is then unknown. Discards everything before `fromMs`.
    */
   longestGapMs(fromMs: number, throughMs: number): number {
     const firstInside = this.#times.findIndex((time) => time >= fromMs);

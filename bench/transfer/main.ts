@@ -1,7 +1,7 @@
 /**
- * `npm run bench:transfer`: how long nobody's writes are acknowledged when the lead is handed over. Three
- * replicas as `npm start` runs them, clients at all of them, and one transfer after the other to whichever
- * voter is level.
+ * `npm run bench:transfer` measures how long no write is acknowledged during a leadership transfer. It starts
+ * three replicas as `npm start` does, connects clients to all of them, and repeatedly transfers leadership to
+ * a voter that is up to date.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -23,15 +23,18 @@ import { Acknowledgements } from './acknowledgements.ts';
 import { Writer } from './writer.ts';
 
 const REPLICAS = 3;
-/** A gap is looked for so long before a transfer is asked for, and after it was answered. */
+/**
+ * The search for a gap begins this long before a transfer is requested, and ends this long after the
+ * response.
+ */
 const AROUND_MS = 100;
-/** Between two transfers: everybody is at rest again. */
+/** The pause between two transfers, which lets the cluster settle. */
 const BETWEEN_MS = 300;
 
 const SPECS: readonly OptionSpec[] = [
   { name: 'clients', value: 'N', help: 'clients, each with one write at a time', fallback: '50' },
   { name: 'transfers', value: 'N', help: 'number of leadership transfers', fallback: '20' },
-  { name: 'json', help: 'end with one line of JSON' },
+  { name: 'json', help: 'also print the results as one line of JSON' },
   ...HELP_OPTIONS,
 ];
 
@@ -116,7 +119,7 @@ async function measure(): Promise<number[]> {
   return gapsMs;
 }
 
-/** Answers with what the leader said. */
+/** Returns the leader's response. */
 async function transferOnce(): Promise<string> {
   const leader = addresses[leaderOf(await clusterStatus(addresses)) ?? 0];
   const response = await fetch(`http://127.0.0.1:${leader?.adminPort}/v1/transfer`, { method: 'POST' });

@@ -1,7 +1,7 @@
 /**
- * A client that writes as fast as it is answered, and does what a client should: what was *not done* it sends
- * again, at once and on the same connection. Any other answer but OK, and a connection that breaks, is a
- * failed write, and ends the bench.
+ * A client that sends one write at a time, as fast as possible. If a reply says that the write was not
+ * executed, the client retries immediately on the same connection. Any other error, or a broken connection,
+ * fails the benchmark.
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
@@ -10,7 +10,7 @@ const OK = '+OK\r\n';
 const NOT_DONE = '-CLUSTERDOWN ';
 
 export class Writer {
-  /** Writes that were sent again. */
+  /** The number of writes that were retried. */
   retries = 0;
   readonly #socket: Socket;
   readonly #request: string;
@@ -19,7 +19,7 @@ export class Writer {
   #answer = '';
   #stopping = false;
 
-  /** Rejects when nobody listens there. */
+  /** Rejects if nothing listens on the port. */
   static async open(port: number, key: string, acknowledged: () => void): Promise<Writer> {
     const socket = connect({ port, host: '127.0.0.1', noDelay: true });
     await once(socket, 'connect');
@@ -52,7 +52,7 @@ export class Writer {
     return this.#ended;
   }
 
-  /** Writes no more when the present write is answered. */
+  /** Stops writing after the reply to the current write. */
   stop(): void {
     this.#stopping = true;
   }

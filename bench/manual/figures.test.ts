@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { RECORDED_LOADS } from '../load.ts';
+import type { Measurement } from '../measure.ts';
+import { performanceChart, performanceParts, readmeParts } from './figures.ts';
+import { withGeneratedParts } from './markdown.ts';
+import type { RecordedRun } from './recorded-run.ts';
+
+function rounds(...rates: readonly number[]): Measurement[] {
+  return rates.map((operationsPerSecond) => ({
+    operations: 1,
+    operationsPerSecond,
+    p50Ms: 1,
+    p99Ms: 2,
+    cpuUsPerOperation: undefined,
+    leaderCpuUsPerOperation: undefined,
+    residentBytes: undefined,
+  }));
+}
+
+const RUN: RecordedRun = {
+  machine: { processor: 'Example', cores: 8, memoryBytes: 16e9, node: 'v24.1.0' },
+  versions: { paxoskv: '1.2.3', against: '1.1.0', etcd: '3.6.0' },
+  keys: 1_234,
+  restartKeys: 5_000,
+  jobs: 100,
+  rounds: 3,
+  runSeconds: 1.5,
+  measurements: {
+    put_c1: { paxoskv: rounds(2_000) },
+    put_c50: {
+      paxoskv: rounds(30_000, 10_001, 9_000),
+      etcd: rounds(2_000, 4_000, 5_000),
+      against: rounds(7),
+    },
+  },
+  outagesMs: { failover: { paxoskv: [100, 900, 130], against: [1] } },
+};
+
+test('a table has the medians and their ratio, and only the rows and columns that were measured', () => {
+  assert.equal(
+    performanceParts(RUN)['throughput'],
+    `| Operations per second | PaxosKV | etcd | Ratio to etcd |
+| --- | ---: | ---: | ---: |
+| Writes, 1 client | 2,000 | – | – |
+| Writes, 50 clients | 10,000 | 4,000 | 2.5 |`,
+  );
+  assert.match(readmeParts(RUN)['speed'] ?? '', /8 cores[^]*\| Writes \| 10,000 \| 4,000 \| 2\.5 \|$/);
+  assert.match(performanceParts(RUN)['failover'] ?? '', /killed \| 0\.13 \|$/);
+});
+
+test('a part is empty if the run lacks its figures', () => {
+  const empty = Object.entries(performanceParts(RUN)).flatMap(([name, text]) => (text === '' ? [name] : []));
+  assert.deepEqual(empty, ['cpu', 'commands', 'bullmq', 'restart']);
+});
+
+test('every load that --record measures appears in a table', () => {
+  for (const { name } of RECORDED_LOADS) {
+    const parts = performanceParts({ ...RUN, measurements: { [name]: { paxoskv: rounds(777) } } });
+    assert.match(Object.values(parts).join('\n'), /\| 777 \|/, name);
+  }
+});
+
+test('the method describes the run', () => {
+  const method = performanceParts(RUN)['method'] ?? '';
+  for (const fact of [
+    'Example, 8 cores, 16 GB',
+    'PaxosKV 1.2.3, Node.js 24.1.0, etcd 3.6.0 |',
+    '1,234 keys',
+  ]) {
+    assert.ok(method.includes(fact), fact);
+  }
+  assert.match(method, /\| 3, .* 1\.5 s/);
+});
+
+test('the chart has the points of the tables, and omits the other checkout', () => {
+  const chart = performanceChart(RUN);
+  // The axes run from 2,000 to 20,000 operations per second, and from 1 to 2 ms.
+  assert.ok(chart.includes('d="M64 350L328.2 350"'));
+  assert.ok(chart.includes('PaxosKV, 3 replicas, etcd, 3 members</title>'));
+});
+
+test('withGeneratedParts() replaces only the text between the markers, which must exist', () => {
+  const page = (body: string) => `a\n<!-- generated: x -->${body}<!-- end of generated: x -->\nb\n`;
+  assert.equal(withGeneratedParts(page('\nold\n'), { x: '$& new' }), page('\n\n$& new\n\n'));
+  assert.equal(withGeneratedParts(page('\nold\n'), { x: '' }), page('\n'));
+  assert.throws(() => withGeneratedParts(page('\n'), { y: '' }), /must contain <!-- generated: y -->/);
+  assert.throws(() => withGeneratedParts('<!-- generated: x -->', { x: '' }), /must contain/);
+});

@@ -1,0 +1,176 @@
+/** Turns the recorded run into the manual's tables and chart. Performs no I/O. */
+import { wordWrap } from '../../node/src/cli/word-wrap.ts';
+import { drawCurves } from '../curve-chart.ts';
+import { curvesOf } from '../curves.ts';
+import { LOAD_GROUPS, VALUE_BYTES } from '../load.ts';
+import type { Measurement } from '../measure.ts';
+import type { Outage } from '../outage.ts';
+import { medianOf } from '../ratios.ts';
+import { format } from '../report.ts';
+import type { SystemName } from '../system.ts';
+import { type Column, markdownTable } from './markdown.ts';
+import { measurementsOf, type RecordedRun } from './recorded-run.ts';
+
+const PAGE_COLUMNS = 110;
+
+const TITLES = {
+  paxoskv: 'PaxosKV',
+  etcd: 'etcd',
+  valkey: 'Three Valkeys',
+  valkey_alone: 'One Valkey',
+  redis: 'One Redis',
+} as const;
+type ShownSystem = keyof typeof TITLES;
+
+const WRITES = {
+  put_c1: 'Writes, 1 client',
+  put_c50: 'Writes, 50 clients',
+  put_c1000: 'Writes, 1,000 clients',
+  put_c50_p16: 'Writes, 50 clients, pipelines of 16',
+  put_c50_1MiB: 'Writes of 1 MiB, 50 clients',
+};
+const READS = {
+  get_c1: 'Reads, 1 client',
+  get_c50: 'Reads, 50 clients',
+  get_c1000: 'Reads, 1,000 clients',
+  get_c50_p16: 'Reads, 50 clients, pipelines of 16',
+  get_c50_follower: 'Reads from a follower, 50 clients',
+};
+const COMMANDS = {
+  hset_c50: '`HSET`',
+  hget_c50: '`HGET`',
+  zadd_c50: '`ZADD`',
+  evalsha_c50: '`EVALSHA` of a rate limiter that calls five commands',
+};
+
+/** The generated parts of README.md, by the name in their markers. */
+export function readmeParts(run: RecordedRun): Record<string, string> {
+  const loads = { put_c50: 'Writes', get_c50: 'Linearizable reads' };
+  const table = markdownTable('Operations per second', loads, [
+    ...columnsOf(run, ['paxoskv', 'etcd'], ['operationsPerSecond']),
+    ratioColumn(run, 'etcd'),
+  ]);
+  const setting =
+    `Three replicas and 50 clients share one machine with ${run.machine.cores} cores, and values have ` +
+    `${VALUE_BYTES} bytes:`;
+  return { speed: introduced(setting, table) };
+}
+
+/** The generated parts of docs/reference/performance.md, by the name in their markers. */
+export function performanceParts(run: RecordedRun): Record<string, string> {
+  const loads = { ...WRITES, ...READS };
+  const rates = (systems: readonly ShownSystem[]) => columnsOf(run, systems, ['operationsPerSecond']);
+  const commands = markdownTable('Operations per second', COMMANDS, rates(['paxoskv', 'valkey', 'redis']));
+  const commandsSetting = 'Each command is sent by 50 clients. Each data type has one large collection:';
+  return {
+    throughput: markdownTable('Operations per second', loads, [
+      ...rates(['paxoskv', 'etcd', 'valkey', 'redis']),
+      ratioColumn(run, 'etcd'),
+    ]),
+    latency: markdownTable(
+      'Milliseconds, median / 99th percentile',
+      loads,
+      columnsOf(run, ['paxoskv', 'etcd', 'redis'], ['p50Ms', 'p99Ms']),
+    ),
+    cpu: markdownTable(
+      'Microseconds per operation, leader / all servers',
+      loads,
+      columnsOf(run, ['paxoskv', 'etcd', 'valkey'], ['leaderCpuUsPerOperation', 'cpuUsPerOperation']),
+    ),
+    commands: commands === '' ? '' : `## Types and scripts\n\n${introduced(commandsSetting, commands)}`,
+    bullmq: introduced(
+      `Each run adds ${count(run.jobs)} jobs in batches, and one worker completes them concurrently:`,
+      markdownTable(
+        'Jobs per second',
+        { bullmq_cold: 'First run on new servers', bullmq_warm: 'Fourth run' },
+        rates(['paxoskv', 'valkey_alone']),
+      ),
+    ),
+    failover: outageTable(run, 'failover', "The leader's process is killed"),
+    restart: outageTable(run, 'restart', `All servers restart with ${count(run.restartKeys)} keys`),
+    method: method(run),
+  };
+}
+
+/** Draws the rows of the tables that have writes of the default size without pipelines. */
+export function performanceChart(run: RecordedRun): string {
+  const loads = LOAD_GROUPS.put.filter(({ pipeline }) => pipeline === 1);
+  return drawCurves(curvesOf(measurementsOf(run, ['paxoskv', 'etcd', 'redis']), loads));
+}
+
+function median(
+  run: RecordedRun,
+  load: string,
+  system: SystemName,
+  field: keyof Measurement,
+): number | undefined {
+  return medianOf(run.measurements[load]?.[system]?.map((round) => round[field]) ?? []);
+}
+
+/** Returns one column for each system, whose cells have the medians of `fields`. */
+function columnsOf(
+  run: RecordedRun,
+  systems: readonly ShownSystem[],
+  fields: readonly (keyof Measurement)[],
+): Column<string>[] {
+  return systems.map((system) => ({
+    title: TITLES[system],
+    cell(load) {
+      const medians = fields.map((field) => median(run, load, system, field));
+      return medians.includes(undefined) ? undefined : medians.map(format).join(' / ');
+    },
+  }));
+}
+
+/**
+ * Divides the two medians, unlike the benchmark's report, so that the ratio agrees with the cells beside it.
+ */
+function ratioColumn(run: RecordedRun, other: ShownSystem): Column<string> {
+  return {
+    title: `Ratio to ${TITLES[other]}`,
+    cell(load) {
+      const ours = median(run, load, 'paxoskv', 'operationsPerSecond');
+      const theirs = median(run, load, other, 'operationsPerSecond');
+      return ours === undefined || !theirs ? undefined : (ours / theirs).toFixed(1);
+    },
+  };
+}
+
+function outageTable(run: RecordedRun, outage: Outage, label: string): string {
+  const columns = (['paxoskv', 'etcd', 'redis'] as const).map((system) => ({
+    title: TITLES[system],
+    cell() {
+      const milliseconds = medianOf(run.outagesMs[outage]?.[system] ?? []);
+      return milliseconds === undefined ? undefined : (milliseconds / 1_000).toFixed(2);
+    },
+  }));
+  return markdownTable<Outage>('Seconds until a write is acknowledged', { [outage]: label }, columns);
+}
+
+function method({ machine, versions = {}, keys, rounds, runSeconds }: RecordedRun): string {
+  const software = Object.entries({
+    PaxosKV: versions.paxoskv,
+    'Node.js': machine.node.replace(/^v/, ''),
+    etcd: versions.etcd,
+    Valkey: versions.valkey,
+    Redis: versions.redis,
+    BullMQ: versions.bullmq,
+  }).flatMap(([name, version]) => (version === undefined ? [] : [`${name} ${version}`]));
+  const gigabytes = Math.round(machine.memoryBytes / 1e9);
+  return [
+    '| Setting | Value |',
+    '| --- | --- |',
+    `| Machine | ${machine.processor}, ${machine.cores} cores, ${gigabytes} GB of memory |`,
+    `| Software | ${software.join(', ')} |`,
+    `| Data | ${count(keys)} keys with values of ${VALUE_BYTES} bytes |`,
+    `| Rounds | ${rounds}, in each of which a load runs for about ${runSeconds} s on each system |`,
+  ].join('\n');
+}
+
+function introduced(introduction: string, table: string): string {
+  return table === '' ? '' : `${wordWrap(introduction, PAGE_COLUMNS)}\n\n${table}`;
+}
+
+function count(value: number): string {
+  return value.toLocaleString('en');
+}

@@ -1,0 +1,35 @@
+/** The run from which the manual's figures are generated. */
+import type { Measurement, Measurements } from '../measure.ts';
+import type { Outage } from '../outage.ts';
+import type { SystemName } from '../system.ts';
+
+type BySystem<T> = Readonly<Partial<Record<SystemName, readonly T[]>>>;
+
+/** The fields of `bench/results/recorded.json` that the manual uses. */
+export interface RecordedRun {
+  readonly machine: {
+    readonly processor: string;
+    readonly cores: number;
+    readonly memoryBytes: number;
+    readonly node: string;
+  };
+  readonly versions?: Readonly<Partial<Record<SystemName | 'bullmq', string>>>;
+  readonly keys: number;
+  readonly restartKeys: number;
+  readonly jobs: number;
+  readonly rounds: number;
+  readonly runSeconds: number;
+  /** Indexed by the name of the load, with one measurement for each round. */
+  readonly measurements: Readonly<Record<string, BySystem<Measurement>>>;
+  readonly outagesMs: Readonly<Partial<Record<Outage, BySystem<number>>>>;
+}
+
+/** Returns the measurements of the given systems only. */
+export function measurementsOf(run: RecordedRun, systems: readonly SystemName[]): Measurements {
+  return new Map(
+    Object.entries(run.measurements).map(([load, bySystem]) => [
+      load,
+      new Map(systems.map((system) => [system, bySystem[system] ?? []])),
+    ]),
+  );
+}
