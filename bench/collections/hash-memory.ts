@@ -28,7 +28,7 @@ export async function measureHashMemory(hashes: number): Promise<void> {
   const [ours, redis] = [await inStore(hashes), await inRedis(hashes)];
   const row = (bytes: number): object => ({
     'process, MB': Math.round(bytes / 1e6),
-    'for each hash, bytes': Math.round(bytes / hashes),
+    'bytes per hash': Math.round(bytes / hashes),
     ratio: Number((bytes / redis).toFixed(2)),
   });
   console.table({ PaxosKV: row(ours), 'redis-server': row(redis) });

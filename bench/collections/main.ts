@@ -13,14 +13,14 @@ import { measureSpeed } from './speed.ts';
 
 /** Memory is measured first, while the process holds no other data. */
 const PARTS: readonly OptionSpec[] = [
-  { name: 'memory', help: 'memory of many small hashes, beside redis-server' },
-  { name: 'speed', help: 'processor time of common commands, at a hundredth of the size' },
+  { name: 'memory', help: 'memory of many small hashes, compared with redis-server' },
+  { name: 'speed', help: 'CPU time of common commands, at a hundredth of the size' },
   ...Object.keys(LIVES).map((type) => ({ name: type, help: `pauses with one large ${type}` })),
 ];
 
 const SPECS: readonly OptionSpec[] = [
   { name: 'millions', value: 'N', help: 'millions of elements, or of hashes', fallback: '10' },
-  { name: 'replicas', help: 'measure pauses at real replicas, not in a store alone; needs redis-cli' },
+  { name: 'replicas', help: 'measure pauses on real replicas instead of a bare store; needs redis-cli' },
   ...PARTS,
   ...HELP_OPTIONS,
 ];
@@ -30,7 +30,7 @@ const { elements, parts, atReplicas } = optionsOrExit(() => {
   const line = new CommandLine(SPECS, process.argv.slice(2));
   const answer = line.helpOrVersion(
     'paxoskv',
-    'Measures the named parts, or all: npm run bench:collections -- [options]',
+    'Measures the named parts, or all parts by default: npm run bench:collections -- [options]',
   );
   if (answer !== undefined) return answer;
   const named = PARTS.filter(({ name }) => line.has(name));

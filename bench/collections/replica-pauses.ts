@@ -131,6 +131,6 @@ function summary(pauses: readonly Pause[]): object {
     pauses: pauses.length,
     'longest, ms': longest('processorMs'),
     [`over ${STEP_MS_WANTED} ms`]: pauses.filter(({ processorMs }) => processorMs > STEP_MS_WANTED).length,
-    'by the clock, ms': longest('clockMs'),
+    'wall clock, ms': longest('clockMs'),
   };
 }

@@ -8,7 +8,7 @@ import type { SystemName } from '../system.ts';
 const TEXTS: ValueBuilder<string | null> = {
   nil: null,
   scalar(type, text) {
-    if (type === 'error') throw new Error(`the server answered ${text}`);
+    if (type === 'error') throw new Error(`the server replied with ${text}`);
     return text;
   },
   aggregate: (_type, items) => items.join(' '),

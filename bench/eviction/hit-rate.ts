@@ -26,7 +26,7 @@ export const ZIPF_EXPONENT = 0.99;
 const VALUE = 'x'.repeat(1_000);
 const PIPELINE = 50;
 const REQUESTS_PER_SECOND = 5_000;
-/** The cache turns over about three times during the first, and twice during the second. */
+/** The cache turns over about three times during the warm-up, and twice during the measurement. */
 const WARM_UP_REQUESTS = 50_000;
 const MEASURED_REQUESTS = 35_000;
 

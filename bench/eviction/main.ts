@@ -1,6 +1,6 @@
 /**
- * `npm run bench:eviction`: the hit rate of PaxosKV as a cache beside that of redis-server, and what constant
- * eviction costs its writes.
+ * `npm run bench:eviction` compares the cache hit rates of PaxosKV and redis-server, and measures how much
+ * constant eviction slows down writes.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';

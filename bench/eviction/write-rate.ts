@@ -14,7 +14,7 @@ export const WRITE_LOADS: readonly WriteLoad[] = [
   { name: 'put_c50_p16', operation: 'put', clients: 50, pipeline: 16, operations: 300_000 },
 ];
 
-/** Keys are drawn from so many that a write hardly ever finds its key. */
+/** The key range is so large that a write almost always creates a new key. */
 const KEY_RANGE = 1_000_000_000;
 
 /** Returns the writes per second. Under `noeviction` there is no quota, and the data grows. */

@@ -80,8 +80,11 @@ test('the chart has the points of the tables, and omits the other checkout', () 
   assert.ok(chart.includes('PaxosKV, 3 replicas, etcd, 3 members</title>'));
 });
 
+function page(body: string): string {
+  return `a\n<!-- generated: x -->${body}<!-- end of generated: x -->\nb\n`;
+}
+
 test('withGeneratedParts() replaces only the text between the markers, which must exist', () => {
-  const page = (body: string) => `a\n<!-- generated: x -->${body}<!-- end of generated: x -->\nb\n`;
   assert.equal(withGeneratedParts(page('\nold\n'), { x: '$& new' }), page('\n\n$& new\n\n'));
   assert.equal(withGeneratedParts(page('\nold\n'), { x: '' }), page('\n'));
   assert.throws(() => withGeneratedParts(page('\n'), { y: '' }), /must contain <!-- generated: y -->/);

@@ -23,9 +23,9 @@ export interface LoadFigures {
   readonly errors: ErrorCounts;
   /** Undefined for a system without a leader. */
   readonly elections: number | undefined;
-  /** Of the largest server process; undefined where it can't be known. */
+  /** The peak of the largest server process, or undefined if it cannot be measured. */
   readonly peakResidentBytes: number | undefined;
-  /** Of the light client for which it was highest. */
+  /** The highest 99th percentile among the light clients. */
   readonly lightP99Ms?: number;
   readonly lightErrors?: ErrorCounts;
 }
@@ -37,7 +37,7 @@ export const CAPACITY = 'capacity';
 export const CAPACITY_FACTORS = [1, 2, 10];
 export const BESIDE_LIGHT_CLIENTS = [PIPELINED_ZADDS, LONG_SCRIPTS, LARGE_VALUES];
 
-/** One for each replica. A single server gets as many. */
+/** One light client for each replica. A single server gets the same number. */
 const LIGHT_CLIENTS = 3;
 const WARM_UP_SECONDS = 2;
 const MEMORY_SAMPLE_MS = 100;

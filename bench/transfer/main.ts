@@ -115,7 +115,7 @@ async function measure(): Promise<number[]> {
   await Promise.race([measured, failed.then(() => measured)]);
   await Promise.all([measured, failed]);
   const retries = writers.reduce((sum, writer) => sum + writer.retries, 0);
-  console.error(`${retries} writes were not done and sent again; none failed`);
+  console.error(`${retries} writes were not executed and were retried; none failed`);
   return gapsMs;
 }
 
@@ -124,7 +124,7 @@ async function transferOnce(): Promise<string> {
   const leader = addresses[leaderOf(await clusterStatus(addresses)) ?? 0];
   const response = await fetch(`http://127.0.0.1:${leader?.adminPort}/v1/transfer`, { method: 'POST' });
   const text = await response.text();
-  if (response.status !== 200) throw new Error(`a transfer was answered ${response.status}: ${text}`);
+  if (response.status !== 200) throw new Error(`a transfer failed with status ${response.status}: ${text}`);
   return text;
 }
 

@@ -33,7 +33,7 @@ export class Writer {
     this.#ended = new Promise((resolve, reject) => {
       socket.on('error', reject).on('close', () => {
         if (this.#stopping) resolve();
-        else reject(new Error('a connection ended: the outcome of its write is unknown'));
+        else reject(new Error('a connection closed, so the outcome of its write is unknown'));
       });
       socket.on('data', (chunk) => {
         try {
