@@ -14,11 +14,9 @@ const CLIENTS = 6;
 const KILLS = 3;
 const SOME_REQUESTS = 60;
 
-test('docs/concepts/exactly-once.md shows the example that is tested here', () => {
-  const folder = import.meta.dirname;
-  const document = readFileSync(path.join(folder, '../docs/concepts/exactly-once.md'), 'utf8');
-  const example = readFileSync(path.join(folder, 'examples/exactly-once.ts'), 'utf8');
-  assert.ok(document.includes(`\`\`\`ts\n${example}\`\`\`\n`));
+test('docs/concepts/exactly-once.md links to the example that is tested here', () => {
+  const document = readFileSync(path.join(import.meta.dirname, '../docs/concepts/exactly-once.md'), 'utf8');
+  assert.ok(document.includes('](../../test/examples/exactly-once.ts)'));
 });
 
 test('the example counts exactly while the leader is killed with -9 again and again', async (t) => {
