@@ -140,20 +140,6 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     why: 'a transaction grows the data beyond the quota, and where it was refused at a replica it is not',
   },
   {
-    name: 'transaction goes on after a limit',
-    file: 'src/kv/commands/internal/exec.ts',
-    replace: 'if (store.state.agreedVersion < SINCE.wholeUnits)\n    return executeUntilLimit',
-    by: 'if (store.state.agreedVersion > 0)\n    return executeUntilLimit',
-    why: 'the commands before and after the one that reached a limit take effect without it',
-  },
-  {
-    name: 'transaction not rolled back',
-    file: 'src/kv/database/rollback/atomic-units.ts',
-    replace: 'this.#withJournal(commands, isFailure)',
-    by: 'this.#withJournal(commands, () => false)',
-    why: 'a transaction that says it has changed nothing has done its first commands',
-  },
-  {
     name: 'budget of scripts follows the leader alone',
     file: 'src/replica/writes/memory-agreement.ts',
     replace: 'this.#figures.get(id)?.[figure] ??',

@@ -11,7 +11,9 @@ import { QUARANTINE_MUTANTS } from './quarantine.ts';
 import { SNAPSHOT_MUTANTS } from './snapshots.ts';
 import { SESSION_MUTANTS } from './sessions.ts';
 import { STORAGE_MUTANTS } from './storage.ts';
+import { TRANSACTION_MUTANTS } from './transactions.ts';
 import { UPLOAD_MUTANTS } from './uploads.ts';
+import { VERSION_MUTANTS } from './versions.ts';
 import { WATCH_MUTANTS } from './watch.ts';
 
 export const MUTANTS: readonly Mutant[] = [
@@ -28,4 +30,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...UPLOAD_MUTANTS,
   ...EVICTION_MUTANTS,
   ...DATABASE_MUTANTS,
+  ...TRANSACTION_MUTANTS,
+  ...VERSION_MUTANTS,
 ];
