@@ -358,7 +358,7 @@ function start(): void {
       dataQuotaBytes: options.dataQuotaBytes,
       memory,
       memoryPressure: memoryGuard,
-      onScriptGarbage: memoryGuard.review,
+      reviewMemory: memoryGuard.review,
       makeLinks: ({ replica: self }) => {
         links = makeLinks(self);
         return links;

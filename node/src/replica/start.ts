@@ -41,7 +41,7 @@ export type StartOptions = Omit<
   | 'links'
 > & {
   readonly files: Files;
-  readonly onScriptGarbage?: NonNullable<LargeScriptsOptions['onScriptGarbage']>;
+  readonly reviewMemory?: NonNullable<LargeScriptsOptions['reviewMemory']>;
   readonly logOptions: Omit<WalOptions, 'coveredThrough'>;
   /** Records the digest at each slot. */
   readonly digests?: DigestHistory;

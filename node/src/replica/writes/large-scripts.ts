@@ -38,8 +38,8 @@ type Snapshots = Pick<SnapshotKeeper, 'request'>;
 export interface LargeScriptsOptions {
   /** The largest memory budget of scripts that this process can afford: see `memory-agreement.ts`. */
   readonly affordableScriptBytes: number;
-  /** See `ScriptHost.onGarbage`. */
-  readonly onScriptGarbage?: (bytes: number) => void;
+  /** Collects garbage if memory is short. It is called while a script grows, and when it has ended. */
+  readonly reviewMemory?: () => void;
   readonly observe: Observer;
 }
 
@@ -48,6 +48,7 @@ export class LargeScripts implements ScriptHost {
   readonly onGarbage: ScriptHost['onGarbage'];
   readonly #applier: Pick<Applier, 'applied' | 'store'>;
   readonly #observe: Observer;
+  readonly #reviewMemory: LargeScriptsOptions['reviewMemory'];
   /** For each footprint in MiB, the last slot in which a script reached it. */
   readonly #lastSlots = new Map<number, Slot>();
   /** This process has not seen the scripts up to this slot, because it started from a snapshot. */
@@ -62,13 +63,16 @@ export class LargeScripts implements ScriptHost {
   /** To be created before the log is replayed. */
   constructor(applier: Pick<Applier, 'applied' | 'store'>, options: LargeScriptsOptions) {
     this.affordableBytes = options.affordableScriptBytes;
-    this.onGarbage = options.onScriptGarbage;
+    this.#reviewMemory = options.reviewMemory;
+    this.onGarbage = options.reviewMemory;
     this.#applier = applier;
     this.#observe = options.observe;
     this.#unseenThrough = applier.applied;
   }
 
   readonly onFootprint = (bytes: number): void => {
+    // No timer runs during a script, and earlier garbage may occupy the memory that the script needs.
+    this.#reviewMemory?.();
     const slot = this.#applier.applied;
     this.#lastSlots.set(Math.ceil(bytes / MIB), slot);
     if (bytes > SCRIPT_BUDGET_BYTES_DEFAULT) this.#wantsSnapshot = true;
