@@ -1,6 +1,6 @@
 /**
- * Process 1 of the image: a replica with defaults for a container. With `--dir` none of them applies, so that
- * no port opens unasked.
+ * PID 1 of the image: a replica with defaults for containers. If `--dir` is given, none of these defaults
+ * apply, so that no port is opened unexpectedly.
  */
 import { applyRuntimeSettings } from './replica-runtime.mjs';
 

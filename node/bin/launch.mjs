@@ -37,7 +37,7 @@ export async function launch(name, program, { prepare, endsWithNpm = false } = {
   if (process.env.PAXOSKV_LAUNCHER_PID !== undefined) (await import('./relay.mjs')).endWithLauncher();
   enableCompileCache();
   await import(file.href);
-  // Node.js would wait until the exit, which a killed replica never reaches.
+  // Otherwise Node.js would write the cache at exit, which never happens if the replica is killed.
   module.flushCompileCache();
 }
 
@@ -58,7 +58,7 @@ function cacheFolder() {
 function enableCompileCache() {
   const folder = cacheFolder();
   if (folder === undefined) return;
-  // In the environment, so that the replicas of a local cluster have it, too.
+  // Set in the environment so that the replicas of a local cluster inherit it.
   process.env.NODE_COMPILE_CACHE ||= folder;
   module.enableCompileCache();
 }

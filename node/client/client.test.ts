@@ -82,7 +82,7 @@ test('an error says whether the write may have been done', async (t) => {
     message: /compere/,
   });
   replica.failure = new Failure('unknown', 'no quorum');
-  // The second one can't even open its session.
+  // The second request cannot even open its session.
   await Promise.all(
     ['unknown', 'not-done'].map((outcome) =>
       assert.rejects(client.put('a', ''), { code: 'unavailable', outcome }),

@@ -127,7 +127,7 @@ export class Client {
     return typeof taken === 'number' ? undefined : taken;
   }
 
-  /** Resolves when this candidate leads. It leads while it holds the lock. */
+  /** Resolves when this candidate becomes the leader. It remains the leader while it holds the lock. */
   async campaign(election: string, value: string, options: Omit<LockOptions, 'value'> = {}): Promise<Lock> {
     return await this.lock(election, { ...options, value });
   }

@@ -164,7 +164,7 @@ export class Endpoints {
   /** Resolves when the headers of a successful response have arrived. */
   async #fetch(url: string, { path, headers, ...rest }: ApiRequest, signal: AbortSignal): Promise<Response> {
     const response = await fetch(url + path, { ...rest, headers: { ...this.#headers, ...headers }, signal });
-    // A web server may answer every unknown path with its start page.
+    // A web server may return its index page for every unknown path.
     if (response.ok && response.headers.get('Content-Type')?.startsWith('text/html') !== true)
       return response;
     const { status } = response;

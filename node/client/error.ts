@@ -1,4 +1,4 @@
-/** The error of every request that fails. */
+/** The error that failed requests throw. */
 
 /** Says whether a write took effect. `done` means that it did, but that its response was lost. */
 export type Outcome = 'not-done' | 'unknown' | 'done';

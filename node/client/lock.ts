@@ -61,7 +61,7 @@ export class Lock {
     return this.#ended.signal;
   }
 
-  /** Returns whether it was still held. */
+  /** Returns whether the lock was still held. */
   async release(): Promise<boolean> {
     this.#end('it was released');
     const name = this.#lease.put;

@@ -3,7 +3,7 @@ import { pathInDatabase } from './database.ts';
 import { type Bytes, type Entry, type EntryJson, parseEntry, jsonFields } from './entry.ts';
 import { parseJson, type Transport } from './transport.ts';
 
-/** `revision` is that of the key's last change; 0 means that the key does not exist. */
+/** `revision` is the revision of the key's last change. 0 means that the key does not exist. */
 export type Condition = { readonly key: Bytes } & (
   | { readonly revision: number }
   | { readonly exists: boolean }

@@ -1,6 +1,6 @@
 /**
- * Polls the status of all replicas of a cluster on this machine. A process that runs is not yet a replica
- * that serves.
+ * Polls the status of all replicas of a local cluster, because a running process is not necessarily ready to
+ * serve.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseReplicaStatus, type ReplicaStatus } from '../src/admin-api/replica-status.ts';
@@ -9,13 +9,13 @@ import { AdminClient } from './admin-client.ts';
 
 type ShownStatus = Pick<ReplicaStatus, 'id' | 'role' | 'leader' | 'ready' | 'unreadyReasons'>;
 
-/** By index; undefined for a replica that doesn't answer. */
+/** Indexed by replica. Undefined for a replica that does not respond. */
 export type ClusterStatus = readonly (ShownStatus | undefined)[];
 
-/** Often enough to look immediate, seldom enough to cost nothing. */
+/** Frequent enough to feel immediate, at negligible cost. */
 const POLL_MS = 250;
 
-/** Asks each replica once. */
+/** Queries each replica once. */
 export async function clusterStatus(
   addresses: readonly Addresses[],
   client = new AdminClient(),
@@ -28,7 +28,7 @@ export async function clusterStatus(
   );
 }
 
-/** The index of the leader, if a majority knows it as the leader. */
+/** The index of the leader, if a majority recognizes it. */
 export function leaderOf(status: ClusterStatus): number | undefined {
   const index = status.findIndex((each) => each?.role === 'leader' && each.ready);
   const id = status[index]?.id;
@@ -51,7 +51,7 @@ export async function watchCluster(
     const status = await clusterStatus(addresses, client);
     if (signal.aborted) return;
     observe(status);
-    // An aborted pause is the normal end, and the loop's condition sees it.
+    // The signal aborts the pause, and the loop condition then ends the loop.
     await pause(POLL_MS, undefined, { signal }).catch(() => undefined);
   }
 }

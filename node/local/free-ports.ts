@@ -38,16 +38,17 @@ export async function requireFreeSentinelPorts(
 }
 
 /**
- * No two of them share a port: a cluster has up to ten ports in each of five thousands. They are away from
- * the default ports, and below those that the kernel assigns to clients.
+ * These bases never share a port: a cluster uses up to ten ports in each of five blocks of a thousand. They
+ * avoid the default ports and the kernel's ephemeral port range.
  */
 const PORT_BASES = [17_000, 22_000, 27_000].flatMap((first) =>
   Array.from({ length: 100 }, (_, index) => first + 10 * index),
 );
 
 /**
- * A random port base whose ports are free. No other caller, in any process, gets them until this process
- * ends: the ports of a replica that is starting, or was killed, only look free.
+ * Returns a random port base whose ports are free, and reserves it against callers in all processes until
+ * this process exits. The reservation is needed because the ports of a starting or killed replica appear to
+ * be free.
  */
 export async function freePortBase(replicas: number): Promise<number> {
   const first = Math.floor(Math.random() * PORT_BASES.length);
@@ -63,7 +64,9 @@ export async function freePortBase(replicas: number): Promise<number> {
   throw new Error(`all ${PORT_BASES.length} port bases are in use: stop other tests or benchmarks`);
 }
 
-/** The UDP port of the same number is the lock, so the kernel releases it however the process ends. */
+/**
+ * The UDP port with the same number serves as the lock, so the kernel releases it however the process exits.
+ */
 function reserve(portBase: number): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const lock = createSocket('udp4').unref();

@@ -8,12 +8,12 @@ import { describeCluster, describeEvent } from './messages.ts';
 import type { LocalOptions } from './options.ts';
 import { Supervisor } from './supervisor.ts';
 
-/** A cluster that takes longer to become ready says why, and repeats it at this interval. */
+/** If the cluster is not ready after this time, the reason is printed, and repeated at this interval. */
 const UNREADY_REPORT_MS = 10_000;
 
 /**
- * Runs until the signal aborts or no replica is restarted any more; then all processes have ended. Resolves
- * with the exit code. Throws `InvalidInput` when a password or TLS file is invalid.
+ * Runs until the signal aborts or no replica is left to restart. Resolves with the exit code once all
+ * processes have exited. Throws `InvalidInput` if a password or TLS file is invalid.
  */
 export async function runLocalCluster(
   options: LocalOptions & { readonly program: string },

@@ -11,9 +11,9 @@ const options = optionsOrExit(() => parseLocalOptions(process.argv.slice(2), pro
 
 const shutdown = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => shutdown.abort());
-// Without npm, the shell that started this file in the background may end before it.
+// Only under npm: a shell that starts this program in the background may legitimately exit first.
 if (process.env['npm_lifecycle_event'] !== undefined) onParentGone(() => shutdown.abort());
-// The reader of the output has ended, as `head` does.
+// The reader of the output has exited, as `head` does.
 process.stdout.on('error', () => shutdown.abort());
 
 try {

@@ -66,7 +66,7 @@ function redisCliOptions({ password, tls }: CredentialFiles): string {
   return secure + shown + given;
 }
 
-/** A file's name as one word of a shell. */
+/** Quotes a file name as a single shell word. */
 function quoted(name: string): string {
   return /^[\w./-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`;
 }

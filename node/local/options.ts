@@ -24,14 +24,14 @@ export interface LocalOptions {
   readonly verbose: boolean;
   /** Undefined: no replica is killed on purpose. */
   readonly crashEveryMs: number | undefined;
-  /** Restarts replicas that end. */
+  /** Whether to restart replicas that exit. */
   readonly restart: boolean;
   readonly crashRoute: boolean;
   /** The consoles of the replicas can change keys. */
   readonly consoleWrites: boolean;
   /** Passed on to the replicas. */
   readonly access: CredentialFiles;
-  /** As replicas take it; undefined for none. */
+  /** In the syntax of the replica's option. Undefined for no quota. */
   readonly dataQuota: string | undefined;
   /** Its port is that of the first replica; the others use the ports after it. */
   readonly sentinel?: SentinelChoice | undefined;
@@ -39,7 +39,7 @@ export interface LocalOptions {
 
 /** Seven replicas tolerate the loss of three; with more, every write waits for more disks. */
 const REPLICAS_MAX = 7;
-/** Between them, all ports of all replicas are valid and need no privilege. */
+/** Within this range, the ports of all replicas are valid and unprivileged. */
 const PORT_BASE_MIN = 2_100;
 const PORT_BASE_MAX = 62_000;
 
@@ -63,7 +63,7 @@ const SPECS: readonly OptionSpec[] = [
   ...HELP_OPTIONS,
 ];
 
-/** Throws `InvalidInput`; answers with the help text when it is asked for. */
+/** Returns the help text if it was requested. Throws `InvalidInput`. */
 export function parseLocalOptions(
   argv: readonly string[],
   environment: Environment = {},
@@ -132,7 +132,7 @@ function parseDataQuota(line: CommandLine): string | undefined {
     : line.text('data-quota');
 }
 
-/** The size of the cluster that ran here before. */
+/** The number of replicas that previously ran in this directory. */
 function replicasIn(directory: string): number {
   try {
     return readdirSync(directory).filter((name) => /^replica-\d+$/.test(name)).length;

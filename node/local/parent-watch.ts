@@ -1,8 +1,8 @@
-/** Detects that the parent process has ended: npm passes no signal on when it is killed. */
+/** Detects that the parent process has exited, because npm forwards no signal when it is killed. */
 
 const POLL_MS = 250;
 
-/** Calls once, when the present parent has ended. The timer does not keep this process alive. */
+/** Calls `gone` once, when the current parent has exited. The timer does not keep this process alive. */
 export function onParentGone(gone: () => void): void {
   const parent = process.ppid;
   const timer = setInterval(() => {

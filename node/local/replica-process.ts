@@ -1,9 +1,9 @@
 /**
- * Runs one replica as a child process, and restarts it when it ends.
+ * Runs one replica as a child process, and restarts it when it exits.
  *
- * Its standard input is a pipe from this process: when this process ends, even by kill -9, the kernel closes
- * the pipe and the replica ends, too. It has its own process group, so that Ctrl-C in the terminal reaches
- * only this process, which then stops the replicas.
+ * The replica's standard input is a pipe from this process. When this process exits, even through kill -9,
+ * the kernel closes the pipe and the replica exits too. The replica has its own process group, so that Ctrl-C
+ * in the terminal reaches only this process, which then stops the replicas.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -33,11 +33,11 @@ export interface ReplicaProcessOptions {
   readonly environment?: Readonly<Record<string, string>> | undefined;
 }
 
-/** A replica that ends sooner than this probably ends for the same reason again. */
+/** A replica that exits sooner than this will probably exit again for the same reason. */
 const QUICK_EXIT_MS = 5_000;
 /** The restart after the second quick exit in a row waits this long, and each further one twice as long. */
 const RESTART_BACKOFF: BackoffPolicy = { initialMs: 250, maxMs: 5_000, jitter: 'none' };
-/** A replica is killed when it takes longer to shut down. Its own time limits are shorter. */
+/** A replica is killed if it takes longer than this to shut down. Its own timeouts are shorter. */
 const SHUTDOWN_MS_MAX = 10_000;
 
 /** Exit codes after which a restart does not help. */
@@ -80,7 +80,7 @@ export class ReplicaProcess {
     assert(this.#child === undefined, 'one process for each replica');
     const child = spawn(process.execPath, this.#options.command, {
       detached: true,
-      // The log messages go to a person. Older releases ignore the variable.
+      // The logs are read by a person. Older releases ignore the variable.
       env: {
         PAXOSKV_LOG_FORMAT: 'text',
         ...allocatorSettings(this.#options.command),
@@ -110,7 +110,7 @@ export class ReplicaProcess {
     this.#child?.kill('SIGKILL');
   }
 
-  /** Stops the process for good: by SIGTERM, and by SIGKILL if that takes too long. */
+  /** Stops the process permanently with SIGTERM, followed by SIGKILL if it takes too long. */
   async stop(): Promise<void> {
     this.#stopping = true;
     clearTimeout(this.#restartTimer);

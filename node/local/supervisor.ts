@@ -18,7 +18,7 @@ export interface SupervisorOptions {
   readonly crashRoute: boolean;
   readonly consoleWrites?: boolean;
   readonly access: CredentialFiles;
-  /** Undefined for none. */
+  /** Undefined for no quota. */
   readonly dataQuota?: string | undefined;
   readonly memoryLimit?: string | undefined;
   /** See `--drain-time` of the replica. */
@@ -26,19 +26,19 @@ export interface SupervisorOptions {
   readonly loadBalancer?: string | undefined;
   /** Its port is that of the first replica; the others use the ports after it. */
   readonly sentinel?: SentinelChoice | undefined;
-  /** The file of the program that is one replica. */
+  /** The path of the replica program. */
   readonly program: string;
-  /** They don't bootstrap a cluster by themselves, but wait to be added to one. */
+  /** If true, the replicas wait to be added to a cluster instead of bootstrapping one. */
   readonly join?: boolean;
   /** Added to the environment of this process. */
   readonly environment?: Readonly<Record<string, string>> | undefined;
 }
 
-/** The program that is one replica. */
+/** The path of the replica program. */
 export const REPLICA_PROGRAM = path.join(import.meta.dirname, '../src/main.ts');
 
 export class Supervisor {
-  /** By index: where each replica listens. */
+  /** The addresses of each replica, by index. */
   readonly addresses: readonly Addresses[];
   readonly processes: readonly ReplicaProcess[];
   readonly #options: SupervisorOptions;
@@ -72,7 +72,7 @@ export class Supervisor {
     this.processes[index]?.setCommand(commandOf({ ...this.#options, ...changes }, this.addresses, index));
   }
 
-  /** Ends every process for good. */
+  /** Stops every process permanently. */
   async stop(): Promise<void> {
     await Promise.all(this.processes.map((replica) => replica.stop()));
   }
@@ -99,7 +99,8 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
     ...(options.join === true ? {} : { peers: all.map(peerOf).join(',') }),
   };
   return [
-    // As in the image. Only requests are young objects: V8's default would take 100 MB more for them.
+    // The same value as in the image. Only requests allocate young objects, and V8's default would use 100 MB
+    // more.
     '--max-semi-space-size=16',
     options.program,
     ...Object.entries(values).map(([name, value]) => `--${name}=${value}`),

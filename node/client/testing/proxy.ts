@@ -41,7 +41,7 @@ export async function runProxy(t: TestContext, ports: readonly number[]): Promis
           answer.destroy();
           return;
         }
-        // When one side breaks, so does the other, and the client sees that.
+        // If one side of the connection breaks, the other is closed too, so that the client notices.
         pipeline(answer, response.writeHead(answer.statusCode ?? 502, answer.headers), () => undefined);
       });
       request.pipe(

@@ -1,6 +1,6 @@
 /**
- * The three tasks of `paxosctl archive`: log, backups and retention. Each is repeated after a failure, and
- * none waits for another.
+ * Runs the three tasks of `paxosctl archive`: log archiving, backups and retention. The tasks are
+ * independent, and each is retried after a failure.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { backoffMs, type BackoffPolicy } from '../../src/retry/backoff.ts';
@@ -20,19 +20,22 @@ import { LogFollower } from './log-follower.ts';
 import { findReplicas, type ReplicaReader } from './replica-reader.ts';
 import { takeBackup } from './take-backup.ts';
 
-/** Far less than a busy replica takes to trim its log. */
+/** Far shorter than the time in which a busy replica trims its log. */
 const POLL_MS = 250;
-/** The delay after a failure doubles up to this. A backup costs a replica much, a look at its log little. */
+/**
+ * The retry delay doubles up to this limit. A backup is expensive for a replica, while polling its log is
+ * cheap.
+ */
 const RETRY_MS_MAX: Readonly<Record<ArchiveTask, number>> = {
   log: 2_000,
   backup: 120_000,
   retention: 600_000,
 };
-/** Retention lists the archive, and so notices files that have vanished. */
+/** The retention task lists the archive, so it also detects files that have disappeared. */
 const PRUNE_MS = 3_600_000;
-/** After this, a backup counts even though the log has not reached it. */
+/** After this time, a backup is published even if the archived log has not reached its slot. */
 const HURRY_MS = 5_000;
-/** Their ids are stored with the backup. */
+/** Limits the pending backup requests, because their IDs are stored with the backup. */
 const REQUESTS_MAX = 100;
 
 export interface ArchiverOptions {
@@ -40,12 +43,12 @@ export interface ArchiverOptions {
   readonly schedule: Schedule;
   readonly retention: Retention;
   readonly logIntervalMs: number;
-  /** With the secrets and certificates that the files have now. */
+  /** Returns connections that use the current contents of the secret and certificate files. */
   readonly connect: () => Connections;
   readonly logger: Logger;
-  /** Ends all but the last log file. */
+  /** Stops all work except writing the final log file. */
   readonly stop: AbortSignal;
-  /** Ends that too. */
+  /** Also aborts writing the final log file. */
   readonly abort: AbortSignal;
 }
 
@@ -56,13 +59,15 @@ export class Archiver {
   readonly #requests = new Set<string>();
   readonly #sources = new BackupSources();
   #follower: LogFollower | undefined;
-  /** The archive whose log has been continued, so that it is known to have the cluster's history. */
+  /**
+   * The archive whose log has been extended successfully, which proves that it matches the cluster's history.
+   */
   #continued: ClusterArchive | undefined;
   #otherClusters: readonly string[] = [];
   #running: RunningBackup | null = null;
-  /** By our clock, which may differ from the time of the log. */
+  /** Measured by the local clock, which may differ from log time. */
   #backupBeganMs: number | undefined;
-  /** Since when a backup is needed outside of the schedule. */
+  /** The time at which an unscheduled backup became necessary. */
   #neededSinceMs: number | undefined;
   #flushAtMs = 0;
   #pruneAtMs = 0;
@@ -73,7 +78,7 @@ export class Archiver {
     this.#options = options;
   }
 
-  /** Ends after `stop`. Throws `CommandFailure` if the archive may lack writes from before that. */
+  /** Resolves after `stop`. Throws `CommandFailure` if the archive may lack writes made before the stop. */
   async run(): Promise<void> {
     const [isComplete] = await Promise.all([
       this.#repeat('log', () => this.#followLog()).then(() => this.#attempt('log', () => this.#followLog())),
@@ -93,7 +98,10 @@ export class Archiver {
       );
   }
 
-  /** Asks for a backup that begins after now, unless one has answered this id. False if too many wait. */
+  /**
+   * Requests a new backup, unless a backup has already served this request ID. Returns false if too many
+   * requests are pending.
+   */
   requestBackup(id: string): boolean {
     if (this.#requests.size < REQUESTS_MAX) this.#requests.add(id);
     return this.#requests.has(id);
@@ -182,10 +190,10 @@ export class Archiver {
     }
   }
 
-  /** None if the endpoints belong to a new cluster, which gets a follower of its own. */
+  /** Returns no replicas if the endpoints belong to a new cluster, which gets its own follower. */
   async #findLogSources(): Promise<readonly ReplicaReader[]> {
     const { connect, abort } = this.#options;
-    // The cluster may be gone for good.
+    // The old cluster may be gone permanently.
     await this.#follower?.flush();
     this.#continued = undefined;
     this.#flushAtMs = 0;
@@ -272,7 +280,7 @@ export class Archiver {
       this.#succeeded('backup');
     } finally {
       this.#running = null;
-      // Also after a failure: unfinished files may have filled the destination.
+      // Prune after a failure too, because unfinished files may have filled the destination.
       this.#pruneAtMs = 0;
     }
   }

@@ -1,4 +1,7 @@
-/** What the files of one cluster can restore, and which of them are needed no more. Pure. */
+/**
+ * Pure functions that compute what the files of one cluster can restore, and which files are no longer
+ * needed.
+ */
 import type { ArchivedBackup, RestorableWindow } from '../../src/admin-api/archive-status.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 
@@ -9,8 +12,8 @@ export interface LogPosition {
 }
 
 /**
- * The slots of one log file, or of several without a gap. If it only tells that time has passed, `last` is
- * `first` - 1.
+ * The slots of one log file, or of several consecutive files. If the span only records that time has passed,
+ * `last` is `first` - 1.
  */
 export interface LogSpan extends LogPosition {
   readonly first: Slot;
@@ -19,7 +22,7 @@ export interface LogSpan extends LogPosition {
 export interface Catalog {
   /** Oldest first. */
   readonly backups: readonly ArchivedBackup[];
-  /** By first slot. They overlap where two archivers have run. */
+  /** Sorted by first slot. Spans overlap where two archivers ran at the same time. */
   readonly log: readonly LogSpan[];
 }
 
@@ -39,7 +42,7 @@ export function isEmpty({ first, last }: LogSpan): boolean {
   return last < first;
 }
 
-/** The fewest spans with the same slots. */
+/** Merges spans into the smallest list that covers the same slots. */
 export function joined(spans: readonly LogSpan[]): LogSpan[] {
   const result: LogSpan[] = [];
   for (const span of spans.toSorted((a, b) => a.first - b.first)) {
@@ -55,7 +58,7 @@ export function joined(spans: readonly LogSpan[]): LogSpan[] {
   return result;
 }
 
-/** How far the log leads from a backup. */
+/** The furthest log position that can be reached from a backup. */
 export function reachOf({ backups, log }: Catalog, { slot }: ArchivedBackup): LogPosition {
   const span = joined(log).find(({ first, last }) => first <= slot + 1 && slot <= last);
   const last = span?.last ?? slot;
@@ -77,8 +80,8 @@ export function windowsOf({ backups, log }: Catalog): RestorableWindow[] {
 }
 
 /**
- * The first slots that are missing between the newest backup and the end of the log, and the last time before
- * them.
+ * The first range of missing slots between the newest backup and the end of the log, with the last time
+ * before the gap.
  */
 export function openGap(catalog: Catalog): LogSpan | undefined {
   const newest = catalog.backups.at(-1);
@@ -88,7 +91,7 @@ export function openGap(catalog: Catalog): LogSpan | undefined {
   return behind && { first: last + 1, last: behind.first - 1, timeMs };
 }
 
-/** The backups from which the log leads to that moment, newest first. */
+/** The backups from which that point in time can be restored, newest first. */
 export function backupsFor({ backups, log }: Catalog, timeMs: number): ArchivedBackup[] {
   const catalog = { backups, log: joined(log) };
   return backups
@@ -97,7 +100,8 @@ export function backupsFor({ backups, log }: Catalog, timeMs: number): ArchivedB
 }
 
 /**
- * What no kept moment needs. Days count back from the newest backup, so the archiver's clock deletes nothing.
+ * The files that the retention policy no longer needs. Days are counted back from the newest backup, so a
+ * wrong clock on the archiver cannot cause deletions.
  */
 export function expired({ backups, log }: Catalog, retention: Retention): Catalog {
   const sinceMs = Date.parse(backups.at(-1)?.time ?? '') - retention.days * DAY_MS;

@@ -1,6 +1,6 @@
 /**
- * The files of one cluster at a destination. No file is ever changed, so any number of processes may work on
- * them.
+ * The files of one cluster at a destination. Files are immutable, so any number of processes can use them
+ * concurrently.
  */
 import { buffer } from 'node:stream/consumers';
 import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
@@ -19,7 +19,7 @@ import {
 } from './format.ts';
 import { inOrder } from './in-order.ts';
 
-/** Hears of a file that is left out because it is damaged or missing. */
+/** Called for each file that is skipped because it is damaged or missing. */
 export type Warn = (message: string) => void;
 
 type Change = (catalog: Catalog) => Catalog;
@@ -35,7 +35,7 @@ export class ClusterArchive {
   readonly #backups: string;
   readonly #log: string;
   #known: Catalog = { backups: [], log: [] };
-  /** For each listing under way: the changes that it may have missed. */
+  /** For each listing in progress, the changes that it may have missed. */
   readonly #changedMeanwhile = new Set<Change[]>();
 
   constructor(destination: Destination, cluster: string, warn: Warn) {
@@ -46,12 +46,12 @@ export class ClusterArchive {
     this.#log = `${cluster}/log/`;
   }
 
-  /** The last listing and what this process has changed since, with the log joined. */
+  /** The last listing plus this process's later changes, with the log spans merged. */
   get known(): Catalog {
     return this.#known;
   }
 
-  /** Has a span for each log file. */
+  /** The result has one span for each log file. */
   async list(): Promise<Catalog> {
     const changes: Change[] = [];
     this.#changedMeanwhile.add(changes);
@@ -78,7 +78,7 @@ export class ClusterArchive {
     return bytes.length;
   }
 
-  /** Undefined if it is damaged or missing. */
+  /** Returns undefined if the file is damaged or missing. */
   async readLog(span: LogSpan): Promise<Entry[] | undefined> {
     return await this.#read(this.#log + logName(span), async (chunks) =>
       decodeLog(this.cluster, span, await buffer(chunks)),
@@ -89,12 +89,12 @@ export class ClusterArchive {
     await this.#destination.remove(this.#log + logName(span));
   }
 
-  /** It counts only after `publishBackup`. */
+  /** The backup becomes part of the archive only after `publishBackup`. */
   async writeBackup(name: string, chunks: Chunks, estimatedBytes: number): Promise<void> {
     await this.#destination.write(`${this.#backups}${name}.backup`, chunks, estimatedBytes);
   }
 
-  /** Undefined if it is missing or `take` throws `Corruption`. */
+  /** Returns undefined if the backup is missing or `take` throws `Corruption`. */
   async readBackup<Result>(
     name: string,
     take: (chunks: AsyncIterable<Buffer>) => Promise<Result>,
@@ -119,8 +119,8 @@ export class ClusterArchive {
   }
 
   /**
-   * Removes backups before the log that they need, so that it can stop anywhere. Resolves with what it has
-   * removed.
+   * Removes backups before the log files that they need, so it is safe to interrupt at any point. Resolves
+   * with the removed files.
    */
   async prune(retention: Retention): Promise<Catalog> {
     const catalog = await this.list();

@@ -1,4 +1,4 @@
-/** From the options and variables that name an archive to its `Destination`. */
+/** Creates the `Destination` of an archive from options and environment variables. */
 import { setMaxListeners } from 'node:events';
 import { statSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -29,7 +29,10 @@ export const S3_OPTIONS: readonly OptionSpec[] = [
 
 const S3_URL = /^s3:\/\/([a-z0-9][\w.-]*)(?:\/(.*))?$/i;
 
-/** `option` names the archive. `signal` ends all its work. Sends no request; throws `InvalidInput`. */
+/**
+ * `option` is the option that specifies the archive. `signal` aborts all of the destination's work. Sends no
+ * requests. Throws `InvalidInput`.
+ */
 export function destinationOf(
   line: CommandLine,
   option: string,
@@ -52,7 +55,7 @@ export function destinationOf(
   const environment = Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== ''));
   const address = bucketAddress(name, line, environment);
   const authority = given(line, 's3-ca-file') ?? variable(environment, 'AWS_CA_BUNDLE');
-  // Each request under way listens to it.
+  // Each request in flight adds a listener.
   setMaxListeners(0, signal);
   const tls = readTls({ authority, certificate: undefined, key: undefined });
   const transport = new Transport(tls, new Proxies(environment), signal);
@@ -72,7 +75,7 @@ export function bucketAddress(name: string, line: CommandLine, environment: Envi
   const region = named?.value ?? 'us-east-1';
   const own = given(line, 's3-endpoint') ?? variable(environment, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL');
   const endpoint = endpointUrl(own, region);
-  // The certificates of AWS cover no bucket with a dot in its name.
+  // AWS certificates do not cover bucket names that contain a dot.
   const style =
     line.text('s3-addressing') ?? (own === undefined && /^[a-z0-9-]+$/.test(name) ? 'virtual' : 'path');
   const isAddress = isIP(endpoint.hostname) !== 0 || endpoint.hostname.startsWith('[');

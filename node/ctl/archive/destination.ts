@@ -1,23 +1,23 @@
 /**
- * Where an archive lies: files with names like `a/b/c`, which appear whole or not at all. Failures are
- * `CommandFailure`s or errors of the system.
+ * The storage of an archive: files with names like `a/b/c`, which are created atomically. Failures are
+ * `CommandFailure`s or system errors.
  */
 import { NodeError } from '../../src/errors.ts';
 
 export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 export interface Destination {
-  /** For messages. */
+  /** Identifies the destination in messages. */
   readonly url: string;
   /** The names of the files and folders in a folder, in no order. `folder` is empty or ends with a slash. */
   list(folder: string): Promise<string[]>;
-  /** Throws `MissingFile` if there is none. */
+  /** Throws `MissingFile` if the file does not exist. */
   read(name: string): AsyncIterable<Buffer>;
   /** Resolves when the file is durable. If `chunks` throws, no file appears. */
   write(name: string, chunks: Chunks, estimatedBytes?: number): Promise<void>;
   /** The file need not exist. */
   remove(name: string): Promise<void>;
-  /** Frees the space of writes in a folder that killed processes began long ago. */
+  /** Cleans up the unfinished writes that killed processes left in a folder long ago. */
   removeUnfinished(folder: string): Promise<void>;
 }
 

@@ -1,4 +1,6 @@
-/** An archive in a directory. A file is written under a name of its own, synced, and then renamed. */
+/**
+ * An archive in a directory. Each file is written under a unique temporary name, synced, and then renamed.
+ */
 import { randomUUID } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
@@ -6,11 +8,11 @@ import path from 'node:path';
 import { syncDirectory } from '../../src/storage/files/sync-directory.ts';
 import { type Chunks, type Destination, MissingFile } from './destination.ts';
 
-/** The group may read: pods that share a volume need not have the same user. */
+/** Files are group-readable, because pods that share a volume may run as different users. */
 const FILE_MODE = 0o640;
 const FOLDER_MODE = 0o750;
 const UNFINISHED = '.part';
-/** A replica cuts off a backup that stands still for far less. */
+/** Much longer than the time after which a replica aborts a stalled backup. */
 const ABANDONED_MS = 10 * 60_000;
 const READ_BYTES = 1024 * 1024;
 

@@ -11,18 +11,18 @@ import { jsonObject } from '../client/problem.ts';
 import { type LogSpan, timeText } from './catalog.ts';
 
 const FORMAT = 1;
-/** Of a slot, which has 48 bits. */
+/** Enough digits for a 48-bit slot number. */
 const SLOT_DIGITS = 15;
 const LOG_NAME = /^(\d{15})-(\d{15})-(\d{8}T\d{6}\.\d{3}Z)\.log$/;
 const BACKUP_FILE = /^(\d{8}T\d{6}\.\d{3}Z-\d+)\.(?:backup|json)$/;
-/** The fastest: it must keep up with the cluster. */
+/** The fastest level, because compression must keep up with the cluster. */
 const GZIP_LEVEL = 1;
 
 export function backupName(timeMs: number, slot: Slot): string {
   return `${compactTime(timeMs)}-${slot}`;
 }
 
-/** Of the backup that a file belongs to; undefined for other files. */
+/** Returns the name of the backup that a file belongs to, or undefined for other files. */
 export function backupNameOf(file: string): string | undefined {
   return BACKUP_FILE.exec(file)?.[1];
 }
@@ -31,7 +31,7 @@ export function logName({ first, last, timeMs }: LogSpan): string {
   return `${[first, last].map((slot) => String(slot).padStart(SLOT_DIGITS, '0')).join('-')}-${compactTime(timeMs)}.log`;
 }
 
-/** Undefined for other files. */
+/** Returns undefined if the file is not a log file. */
 export function logSpanOf(file: string): LogSpan | undefined {
   const [, first, last, time = ''] = LOG_NAME.exec(file) ?? [];
   const timeMs = Date.parse(time.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:'));
@@ -79,7 +79,7 @@ export function decodeLog(cluster: string, span: LogSpan, file: Buffer): Entry[]
   return entries;
 }
 
-/** Records of the log, one for each slot from `first` on. Throws `Corruption`. */
+/** Decodes log records, one for each slot starting at `first`. Throws `Corruption`. */
 export function decodeEntries(records: Uint8Array, first: Slot): Entry[] {
   const entries: Entry[] = [];
   for (let offset = 0; offset < records.length; offset += recordBytes(bodyLength(records, offset))) {

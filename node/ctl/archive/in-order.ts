@@ -1,7 +1,10 @@
-/** Hides the latency of a destination, and bounds how many files are in memory. */
+/** Concurrency hides the latency of the destination, and this limit bounds the number of files in memory. */
 const AT_ONCE = 8;
 
-/** The results of `work`, which runs for several items at once. A failure counts only when its turn comes. */
+/**
+ * Runs `work` on several items concurrently and yields the results in order. A failure is thrown only when
+ * its item is reached.
+ */
 export async function* inOrder<Item, Result>(
   items: readonly Item[],
   work: (item: Item) => Promise<Result>,
@@ -9,7 +12,7 @@ export async function* inOrder<Item, Result>(
   const started: Promise<Result>[] = [];
   for (const item of items) {
     const result = work(item);
-    // Keeps Node.js from taking an early rejection for an unhandled one.
+    // Prevents Node.js from reporting an early rejection as unhandled.
     void Promise.allSettled([result]);
     started.push(result);
     if (started.length === AT_ONCE) yield await (started.shift() as Promise<Result>);

@@ -8,7 +8,7 @@ export interface ListedArchive {
   readonly catalog: Catalog;
 }
 
-/** The clusters with a backup or a log whose ids begin with `cluster`. */
+/** Lists the clusters that have a backup or a log, and whose ID begins with `cluster`. */
 export async function listArchives(
   destination: Destination,
   warn: Warn,

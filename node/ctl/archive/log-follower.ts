@@ -1,6 +1,6 @@
 /**
- * Copies the chosen log of one cluster to its archive. It keeps nothing that a restart needs: the archive
- * says where to go on.
+ * Copies the chosen log entries of one cluster to its archive. It has no persistent state: after a restart,
+ * it resumes where the archive ends.
  */
 import { BatchReader } from '../../src/codec/command-batch.ts';
 import { valueSummary } from '../../src/codec/value-checksum.ts';
@@ -12,21 +12,24 @@ import type { ClusterArchive } from './cluster-archive.ts';
 import type { LogPiece, ReplicaReader } from './replica-reader.ts';
 
 /**
- * A log file ends with the piece that passes this. While the destination fails, the rest waits on the
- * replicas.
+ * A log file ends with the piece that exceeds this size. While the destination is failing, further entries
+ * stay on the replicas.
  */
 const FILE_BYTES = 8 * 1024 * 1024;
 
 export interface LogEvents {
   written(bytes: number): void;
   gap(first: Slot, last: Slot): void;
-  /** The last file, which begins at that slot. It is written again only if the replicas still have it. */
+  /**
+   * Reports that the last file, which begins at this slot, is damaged. It is rewritten only if the replicas
+   * still have its entries.
+   */
   damaged(first: Slot): void;
-  /** An empty file that a later one has replaced. */
+  /** Reports an empty file that a later file has replaced. */
   superseded(span: LogSpan): void;
 }
 
-/** The cluster has another history than its archive. */
+/** The cluster's history differs from that of its archive. */
 export class Diverged extends NodeError {
   readonly code = 'DIVERGED';
   constructor(slot: Slot) {
@@ -36,7 +39,7 @@ export class Diverged extends NodeError {
   }
 }
 
-/** The time of the log at which an entry was proposed; 0 if it has none. */
+/** The log time at which an entry was proposed, or 0 if it has no timestamp. */
 export function stampOf({ value }: Entry): number {
   return value.kind === 'commands' ? new BatchReader(value.bytes).header.stampMs : 0;
 }
@@ -44,14 +47,14 @@ export function stampOf({ value }: Entry): number {
 export class LogFollower {
   readonly archive: ClusterArchive;
   readonly #events: LogEvents;
-  /** Of the next file; undefined until it is known where the log goes on. */
+  /** The span of the next file. Undefined until the position to resume from is known. */
   #span: LogSpan | undefined;
   #records: Buffer[] = [];
   #bytes = 0;
   #hasNews = false;
   #written: LogSpan | undefined;
   #hasReadBack = false;
-  /** The newest entry, by which a replica shows that it has the same history. */
+  /** The newest entry, which is used to check that a replica has the same history. */
   #newest: Entry | undefined;
   #source: ReplicaReader | undefined;
 
@@ -70,8 +73,8 @@ export class LogFollower {
   }
 
   /**
-   * Reads the next entries, from the replica of last time or else from any of `findReplicas`. True if it has
-   * reached the end of the log.
+   * Reads the next entries from the previously used replica, or else from one that `findReplicas` returns.
+   * Returns true at the end of the log.
    */
   async read(findReplicas: () => Promise<readonly ReplicaReader[]>): Promise<boolean> {
     const source = this.#source;
@@ -93,7 +96,7 @@ export class LogFollower {
     return false;
   }
 
-  /** Writes what was read as one file. After a failure it is still there. */
+  /** Writes the buffered entries as one file. If that fails, they stay buffered. */
   async flush(): Promise<void> {
     const [span, before] = [this.#span, this.#written];
     if (span === undefined || !this.#hasNews) return;
@@ -149,7 +152,7 @@ export class LogFollower {
       throw new Diverged(ours.slot);
   }
 
-  /** Goes on where the archive ends, if it has anything. */
+  /** Resumes at the end of the archive, unless the archive is empty. */
   async #resume(): Promise<void> {
     const { backups, log } = await this.archive.list();
     const file = log.findLast((span) => !isEmpty(span));
@@ -161,8 +164,8 @@ export class LogFollower {
   }
 
   /**
-   * Goes on at once, not after the backup that the gap calls for: during a long one, the log might be trimmed
-   * again.
+   * Resumes immediately instead of waiting for the backup that the gap requires, because the log could be
+   * trimmed again during a long backup.
    */
   async #skipGap(replica: ReplicaReader): Promise<void> {
     await this.flush();

@@ -1,6 +1,6 @@
 /**
- * The state of a cluster at a past moment: a backup, and the archived log up to the first batch of a later
- * time.
+ * Reconstructs the state of a cluster at a point in time. Loads a backup, then replays the archived log up to
+ * the first batch with a later timestamp.
  */
 import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
 import { Corruption } from '../../src/errors.ts';
@@ -26,7 +26,7 @@ export interface PastState {
   readonly omissions: Omissions;
 }
 
-/** Throws `CommandFailure` rather than give another moment than the target. */
+/** Throws `CommandFailure` instead of returning the state at a time other than the target. */
 export async function stateAt(
   destination: Destination,
   target: RestoreTarget,
@@ -84,7 +84,8 @@ async function archiveFor(
       'set --from to the --to value of paxosctl archive',
     );
   }
-  // The newest moment may be that of a cluster without a backup: its predecessor must not pass for it.
+  // The latest state may belong to a cluster that has no backup yet. Its predecessor must not be restored in
+  // its place.
   const fitting = isNewest(target) ? all : all.filter(({ catalog }) => startsFor(catalog, target).length > 0);
   if (fitting.length > 1)
     throw refused(
@@ -107,7 +108,7 @@ function isNewest({ timeMs, backup }: RestoreTarget): boolean {
   return timeMs === undefined && backup === undefined;
 }
 
-/** The backups that lead to the target, the best first. */
+/** The backups from which the target can be reached, best first. */
 function startsFor(catalog: Catalog, { timeMs, backup }: RestoreTarget): ArchivedBackup[] {
   if (backup !== undefined) return catalog.backups.filter(({ name }) => name === backup);
   return backupsFor(catalog, timeMs ?? Date.parse(windowsOf(catalog).at(-1)?.to ?? ''));
@@ -142,8 +143,8 @@ async function replay(
     (slot, { last, timeMs }) => (timeMs >= untilMs ? Math.min(slot, last) : slot),
     reachOf(catalog, backup).last,
   );
-  // Only a later stamp ends it: a file's time may be ahead of the stamps behind it, if clocks were set back
-  // and the cluster restarted.
+  // Only an entry with a later timestamp ends the replay. A file's time can be ahead of the timestamps that
+  // follow it if the clocks were set back and the cluster restarted.
   const files = behind.filter((span) => span.last > backup.slot && !isEmpty(span));
   for await (const { span, entries } of inOrder(files, async (file) => ({
     span: file,

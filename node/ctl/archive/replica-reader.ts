@@ -1,4 +1,4 @@
-/** What the archiver asks of replicas. Failures are `CommandFailure`s. */
+/** The archiver's requests to replicas. Failures are `CommandFailure`s. */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
@@ -12,7 +12,7 @@ import { readBody } from '../../src/admin-api/response-body.ts';
 import type { LogPosition } from './catalog.ts';
 import { decodeEntries } from './format.ts';
 
-/** A replica sends a backup without pauses, and itself gives up on a reader that pauses for less. */
+/** A replica streams a backup continuously, and its own timeout for a stalled reader is shorter than this. */
 const SILENCE_MS = 60_000;
 /**
  * A replica that has not applied the slot of a backup so long after the backup was written has no say about
@@ -23,13 +23,13 @@ const CONTENT_WAIT_MS = 5_000;
 export interface LogPiece {
   readonly records: Buffer;
   readonly entries: readonly Entry[];
-  /** Of the whole log; undefined unless a quorum has confirmed it. */
+  /** The end of the whole log. Undefined unless a quorum has confirmed it. */
   readonly end: LogPosition | undefined;
 }
 
 /**
- * The replicas of one cluster, the best to read from first: ready followers, which have less load. They are
- * of the cluster `known` as long as any replica of it answers.
+ * Finds the replicas of one cluster. Ready followers come first, because they have less load. Stays with the
+ * cluster `known` as long as any of its replicas responds.
  */
 export async function findReplicas(
   connections: Connections,
@@ -62,7 +62,10 @@ export class ReplicaReader {
     this.#signal = signal;
   }
 
-  /** Chosen entries from that slot on, or none without a slot. Undefined if the replica has trimmed them. */
+  /**
+   * Reads chosen entries starting at `from`, or no entries if it is omitted. Returns undefined if the replica
+   * has trimmed them.
+   */
   async read(from?: Slot): Promise<LogPiece | undefined> {
     const path = `/v1/log/entries${from === undefined ? '' : `?from=${from}`}`;
     const { status, headers, body } = await this.#connections.send('admin', this.endpoint, {
@@ -81,7 +84,7 @@ export class ReplicaReader {
     return { records: body, entries: decodeEntries(body, from ?? 0), end };
   }
 
-  /** The present end of the log, which the replica has applied. */
+  /** The current end of the log, which the replica has applied. */
   async end(): Promise<LogPosition> {
     const end = (await this.read())?.end;
     if (end === undefined) throw this.#withoutQuorum();

@@ -1,4 +1,4 @@
-/** Which moment of an archive is to be restored, and the options that say so. */
+/** The point in time to restore from an archive, and the options that select it. */
 import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
 
@@ -15,7 +15,7 @@ export const TARGET_OPTIONS: readonly OptionSpec[] = [
 export interface RestoreTarget {
   readonly timeMs?: number | undefined;
   readonly backup?: string | undefined;
-  /** The beginning of its id. */
+  /** A prefix of the cluster ID. */
   readonly cluster?: string | undefined;
 }
 
@@ -28,7 +28,7 @@ export function targetOf(line: CommandLine): RestoreTarget {
   if (backup !== undefined) throw new InvalidInput('--backup', backup, 'must not be given with --time');
   const [, day] = RFC_3339.exec(time) ?? [];
   const timeMs = Date.parse(time);
-  // JavaScript takes February 30 for a day in March.
+  // JavaScript parses February 30 as a day in March.
   if (day === undefined || Number.isNaN(timeMs) || new Date(day).getUTCDate() !== Number(day.slice(-2))) {
     throw new InvalidInput(
       '--time',

@@ -13,9 +13,9 @@ import { Archiver } from './archiver.ts';
 import { destinationOf } from './destination-options.ts';
 import { statusServer } from './status-server.ts';
 
-/** For the last log file: less than the 10 s after which Docker kills. */
+/** The time allowed for writing the final log file. Docker kills a container 10 s after asking it to stop. */
 const STOP_MS = 8_000;
-/** A listing reads a file for each. */
+/** Listing the archive reads one file per backup. */
 const KEEP_MAX = 1_000;
 const KEEP_DAYS_MAX = 3_650;
 const LOG_INTERVAL_MS_MAX = 600_000;
@@ -55,8 +55,8 @@ export async function runArchiver({ line, connections, signal }: Invocation): Pr
 }
 
 /**
- * Connections with what the files hold now. The old ones may be in use: replicas close them when they are
- * idle.
+ * Creates connections from the current contents of the files. The old connections may still be in use, so
+ * they are left for the replicas to close when idle.
  */
 function renewed(old: Connections, line: CommandLine, logger: Logger): Connections {
   try {

@@ -16,7 +16,7 @@ import { metricsOf } from './metrics.ts';
 const OPEN = new Set(['/livez', '/metrics', '/v1/status']);
 const REQUEST_ID = /^[ -~]{1,128}$/;
 
-/** It does not listen yet. */
+/** Creates the server, but does not start listening. */
 export function statusServer(archiver: Archiver, host: string, tokens: SecretFile | undefined): Server {
   const terms = { ownHost: host, hasSecret: tokens !== undefined, nameless: OPEN };
   return createServer(

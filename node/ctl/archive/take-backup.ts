@@ -37,7 +37,7 @@ interface SentBackup {
   readonly isChecked: boolean;
 }
 
-/** The caller publishes it. */
+/** The caller must publish the backup. */
 export async function takeBackup(order: BackupOrder): Promise<ArchivedBackup> {
   const { source, archive, requests, report } = order;
   const [startedAt, startedMs] = [timeText(Date.now()), performance.now()];

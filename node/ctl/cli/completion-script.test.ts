@@ -5,7 +5,7 @@ import { COMMANDS } from './command-list.ts';
 import { COMMON_OPTIONS } from './common-options.ts';
 import { completionScript } from './completion-script.ts';
 
-/** What bash offers at the end of these words. */
+/** The completions that bash offers after these words. */
 function offered(...words: readonly string[]): string[] {
   const script = completionScript('bash', COMMANDS, COMMON_OPTIONS);
   const program = `${script}

@@ -46,7 +46,7 @@ export async function sendWithRedirects(
   throw noLeader();
 }
 
-/** If the connection breaks, the operation may or may not have taken effect. */
+/** If the connection breaks, the operation may still have taken effect. */
 async function sendOnce(connections: Connections, endpoint: Endpoint, request: HttpRequest) {
   try {
     return await connections.send('admin', endpoint, request);

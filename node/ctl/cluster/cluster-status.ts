@@ -19,7 +19,7 @@ export interface Reached {
 
 export interface Unreached {
   readonly endpoint: Endpoint;
-  /** Undefined for a given endpoint that belongs to no member. */
+  /** Undefined for an endpoint in `--endpoints` that does not belong to a member. */
   readonly member: MemberStatus | undefined;
   readonly failure: CommandFailure;
   /** True if another replica answers at the member's address, which means that the member's disk is lost. */
@@ -37,7 +37,7 @@ export interface Survey {
   readonly members: readonly MemberStatus[];
 }
 
-/** Throws `CommandFailure` when no replica answers. */
+/** Throws `CommandFailure` if no replica responds. */
 export async function survey(connections: Connections, signal?: AbortSignal): Promise<Survey> {
   const reached = new Map<string, Reached>();
   const failures = new Map<Endpoint, CommandFailure>();
@@ -64,7 +64,7 @@ export async function survey(connections: Connections, signal?: AbortSignal): Pr
   return buildSurvey([...reached.values()], answers, failures);
 }
 
-/** Throws `CommandFailure` when the replica does not respond with a status. */
+/** Throws `CommandFailure` if the replica does not return a status. */
 export async function statusOf(
   connections: Connections,
   endpoint: Endpoint,
@@ -128,7 +128,7 @@ function buildSurvey(
   return {
     reached,
     answers,
-    // An endpoint that fails may be another name of a member that answered.
+    // An endpoint that fails may be an alias of a member that responded.
     unreached: [
       ...unreached.filter(
         ({ member }) => member === undefined || !reached.some(({ status }) => status.id === member.id),
@@ -140,7 +140,7 @@ function buildSurvey(
   };
 }
 
-/** Members at whose address another replica answers. */
+/** Members at whose address a different replica responds. */
 function lostMembers(
   { endpoint: like, status: { members } }: Reached,
   reached: readonly Reached[],

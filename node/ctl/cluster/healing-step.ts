@@ -13,7 +13,7 @@ export type HealingStep =
 
 /** A member as the leader sees it. */
 export interface Seat extends Pick<MemberStatus, 'id' | 'voter' | 'connected' | 'addresses'> {
-  /** The replica that answers at the member's address. */
+  /** The replica that responds at the member's address. */
   readonly occupant: Pick<ReplicaStatus, 'id' | 'cluster' | 'ready' | 'halt'> | undefined;
   /** True if the occupant is one of the replicas in `--endpoints`. */
   readonly isNamed: boolean;

@@ -1,4 +1,4 @@
-/** The requests to the leader that change the members. */
+/** The membership change requests that are sent to the leader. */
 import type { MemberAddresses } from '../../src/admin-api/replica-status.ts';
 import type { HttpRequest } from '../../src/admin-api/http-client.ts';
 

@@ -17,11 +17,13 @@ export interface SlotValue {
 export interface SlotSource {
   /** The name for the heading of the table. */
   readonly name: string;
-  /** Every slot up to here is known chosen, and can be read from `firstSlot` on. */
+  /** All slots from `firstSlot` to this one are known to be chosen and can be read. */
   readonly chosen: number;
   /** The lowest slot that the log still holds. */
   readonly firstSlot: number;
-  /** Consecutive slots from `from` on, up to `through` at most. At least one if the log holds `from`. */
+  /**
+   * Reads consecutive slots from `from` to at most `through`. Returns at least one if the log holds `from`.
+   */
   read(from: number, through: number): Promise<readonly SlotValue[]>;
 }
 

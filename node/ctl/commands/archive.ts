@@ -41,7 +41,7 @@ export const ARCHIVE: Command = {
     LOG_OPTIONS.level,
   ],
   async run(invocation: Invocation): Promise<ExitCode> {
-    // Its libraries would slow down the start of every other command.
+    // Imported lazily, because its libraries would slow down the start of every other command.
     const { runArchiver } = await import('../archive/run-archiver.ts');
     await runArchiver(invocation);
     return EXIT.ok;

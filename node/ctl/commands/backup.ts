@@ -1,4 +1,4 @@
-/** `paxosctl backup FILE`: writes the whole state of one replica to a file, and checks it on the way. */
+/** `paxosctl backup FILE`: writes the whole state of one replica to a file, verifying it as it arrives. */
 import type { IncomingMessage } from 'node:http';
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
 import { Corruption, NewerData } from '../../src/errors.ts';
@@ -14,7 +14,10 @@ import { Progress } from '../../src/cli/progress.ts';
 import { readBody } from '../../src/admin-api/response-body.ts';
 import { type Reached, survey } from '../cluster/cluster-status.ts';
 
-/** A replica sends without pauses. One that is silent for so many times `--timeout` is gone. */
+/**
+ * A replica streams a backup continuously. It is considered dead if it sends nothing for this multiple of
+ * `--timeout`.
+ */
 const SILENT_TIMEOUTS = 6;
 
 export const BACKUP: Command = {
@@ -67,8 +70,8 @@ export const BACKUP: Command = {
 };
 
 /**
- * Prefers a follower, which has less load. The replica must have applied all that the leader knows to be
- * chosen.
+ * Prefers a follower, which has less load. The replica must have applied every slot that the leader knows to
+ * be chosen.
  */
 async function sourceOf({
   line,
@@ -106,8 +109,8 @@ async function sourceOf({
 }
 
 /**
- * Lets the replica catch up as for a linearizable read. The leader's status is no proof: it may be deposed
- * without knowing, or too new to know all that its predecessor chose.
+ * Makes the replica catch up, as for a linearizable read. The leader's status is not sufficient: the leader
+ * may have been deposed without knowing it, or may be too new to know every slot that its predecessor chose.
  */
 async function whyUnconfirmed(
   { connections, signal }: Invocation,

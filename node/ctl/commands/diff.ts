@@ -23,7 +23,7 @@ const SLOT_MAX = 2 ** 48 - 1;
 interface Tally {
   compared: number;
   different: number;
-  /** Of the slots that are to be printed. */
+  /** One row for each slot to print. */
   readonly rows: Row[];
 }
 

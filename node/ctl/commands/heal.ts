@@ -1,4 +1,4 @@
-/** `paxosctl heal`: replaces members that have lost their disk, where no operator does it. */
+/** `paxosctl heal`: replaces members that have lost their disk, in deployments without the operator. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { haltAdvice } from '../../src/admin-api/halt.ts';
 import { sendWithRedirects } from '../client/admin-call.ts';
@@ -11,7 +11,7 @@ import { healingStep, type Seat } from '../cluster/healing-step.ts';
 import { addition, promotion, removal } from '../cluster/member-requests.ts';
 import { changeTimeoutMs } from './member.ts';
 
-/** Between two looks at the cluster. */
+/** The interval between two checks of the cluster. */
 const INTERVAL_MS = 1_000;
 const HEALED = 'all members respond, and none needs replacing';
 
@@ -33,7 +33,8 @@ export const HEAL: Command = {
     let reported: string | undefined;
     do {
       const detail = await takeStep(invocation).catch((error: unknown) => {
-        // A secret may have been replaced: the supervisor's restart reads the new one.
+        // The secret may have been rotated. Exit, so that the supervisor restarts the process with the new
+        // one.
         if (!(error instanceof CommandFailure) || error.problem === 'unauthorized') throw error;
         return error.hint === undefined ? error.message : `${error.message} (try: ${error.hint})`;
       });
@@ -41,14 +42,14 @@ export const HEAL: Command = {
       if (detail !== reported) output.result({ detail, healed: detail === HEALED }, detail);
       reported = detail;
       if (detail === HEALED && !watches) return EXIT.ok;
-      // An aborted pause is the normal end after Ctrl-C.
+      // Ctrl-C aborts the pause, which is not an error.
       await pause(INTERVAL_MS, undefined, { signal }).catch(() => undefined);
     } while (!signal.aborted && performance.now() < deadlineMs);
     return watches ? EXIT.ok : EXIT.no;
   },
 };
 
-/** Returns what it did, or what it waits for. */
+/** Returns a description of what it did or what it is waiting for. */
 async function takeStep(invocation: Invocation): Promise<string> {
   const { connections, signal } = invocation;
   const { leader, reached, unreached, answers } = await survey(connections, signal);

@@ -1,4 +1,4 @@
-/** `paxosctl import`: sets the keys of a file, or copies a running Redis. */
+/** `paxosctl import`: imports keys from a file, or copies a running Redis server. */
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { throwIfInterrupted } from '../../src/cli/failure.ts';
 import type { Command } from '../cli/command.ts';

@@ -12,15 +12,15 @@ import { Latencies } from '../load/latencies.ts';
 import { type LoadClient, loadClient, type LoadOutcome } from '../load/load-client.ts';
 import { Progress } from '../../src/cli/progress.ts';
 
-/** After a refusal, which comes at once without a leader. */
+/** The pause after a rejected request. Without a leader, requests are rejected immediately. */
 const REFUSED_PAUSE_MS = 50;
-/** Attempts to read a key at the end. */
+/** The number of attempts to read each key in the final check. */
 const CHECK_ATTEMPTS = 100;
 
 /** A key that only one client writes. */
 interface Register {
   readonly key: string;
-  /** The last number that was acknowledged, and the last that was sent; 0: none. */
+  /** The last number that was acknowledged and the last that was sent, or 0 if there is none. */
   acknowledged: number;
   sent: number;
 }

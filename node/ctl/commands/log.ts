@@ -156,7 +156,7 @@ async function printFile(invocation: Invocation, file: string): Promise<ExitCode
   return EXIT.ok;
 }
 
-/** Asks a replica's HTTP server. */
+/** Sends a request to a replica's HTTP port. */
 async function askHttp(
   { connections, signal }: Pick<Invocation, 'connections' | 'signal'>,
   { endpoint, status }: Reached,

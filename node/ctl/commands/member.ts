@@ -15,9 +15,9 @@ import { jsonObject } from '../client/problem.ts';
 import { Progress } from '../../src/cli/progress.ts';
 import { survey } from '../cluster/cluster-status.ts';
 
-/** A change is answered when it is active, which takes as long as an election in the worst case. */
+/** The response arrives when the change is active, which in the worst case takes as long as an election. */
 const CHANGE_TIMEOUT_MS_MIN = 15_000;
-/** Between two attempts to promote a learner. */
+/** The interval between attempts to promote a learner. */
 const RETRY_MS = 250;
 
 const ID: OperandSpec = { name: 'ID' };
@@ -124,7 +124,7 @@ async function promote(invocation: Invocation, id: string): Promise<LeaderRespon
         if (!isEarly || performance.now() > deadline || signal.aborted) throw error;
       }
       progress.show(undefined, await lagText(invocation, id));
-      // An aborted pause is the normal end after Ctrl-C.
+      // Ctrl-C aborts the pause, which is not an error.
       await pause(RETRY_MS, undefined, { signal }).catch(() => undefined);
     }
   } finally {
@@ -139,8 +139,8 @@ async function lagText({ connections, signal }: Invocation, id: string): Promise
 }
 
 /**
- * Checks that the replica at the address has the id: a member with a wrong id would never catch up. The
- * request has no cluster secret, since the address may be wrong.
+ * Checks that the replica at the address has this ID, because a member with a wrong ID would never catch up.
+ * The request omits the cluster secret, since the address may be wrong.
  */
 async function requireIdentity(
   { connections, output, signal }: Invocation,
@@ -160,7 +160,7 @@ async function requireIdentity(
     if (typeof found !== 'string') throw unreachable(endpoint, 'another program is listening there', '');
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error;
-    // Only the replicas must reach the address, not this machine.
+    // The replicas must be able to reach the address, but this machine need not.
     output.note(`cannot check that ${endpoint} is replica ${id}: ${error.message}`);
     return;
   }

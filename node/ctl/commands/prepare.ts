@@ -1,7 +1,7 @@
 /**
- * `paxosctl prepare`: prepares the directory of a replica by the operator's instructions. It runs in the pod
- * before the replica starts, since only the pod has access to its volume. Each change is one rename, so it
- * can be interrupted at any point and repeated.
+ * `paxosctl prepare`: prepares a replica's directory according to the operator's instructions. It runs in the
+ * pod before the replica starts, since only the pod has access to its volume. Each change is a single rename,
+ * so the command can be interrupted at any point and repeated.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -31,14 +31,14 @@ import { syncDirectory } from '../../src/storage/files/sync-directory.ts';
 import { examine, lockOrRefuse, make } from './recover.ts';
 
 /**
- * A directory of this name replaces the replica's. A recovery has created it, or a user who has restored a
- * backup.
+ * A directory with this name replaces the replica's directory. It is created by a recovery, or by a user who
+ * restores a backup.
  */
 const NEXT = 'next';
 /** Incomplete until it is renamed. */
 const UNFINISHED = 'next.unfinished';
 const COPIES = 'survivors.unfinished';
-/** For a pod that waits for new instructions. */
+/** The polling interval of a pod that is waiting for new instructions. */
 const POLL_MS = 1_000;
 
 export const PREPARE: Command = {
@@ -117,7 +117,7 @@ interface Place {
   readonly pod: string;
   /** Contains `{pod}`. */
   readonly address: string;
-  /** With the instructions. */
+  /** The file that contains the instructions. */
   readonly file: string;
 }
 
@@ -132,12 +132,12 @@ async function identityOf(directory: string): Promise<DirectoryIdentity | undefi
     if (error instanceof CommandFailure) return undefined;
     if (!(error instanceof Corruption)) throw error;
   }
-  // Without an instruction, the replica itself reports the damage. For a recovery, the directory may have the
-  // last copy of some data.
+  // Unless an instruction applies, the replica reports the damage itself. In a recovery, the directory may
+  // hold the last copy of some data.
   return { ...namesIn(directory), isDamaged: true };
 }
 
-/** Waits for other instructions. In the meantime, the recovering pod may read the directory. */
+/** Waits until the instructions change. In the meantime, the recovering pod may read the directory. */
 async function holdStill(
   { line, connections, signal }: Invocation,
   { directory, pod, address, file }: Place,
@@ -222,7 +222,7 @@ function withdrawn(output: Invocation['output'], ...unfinished: readonly string[
   output.note('The instruction to recover has changed: this recovery is cancelled.');
 }
 
-/** Retries while the other pods restart. False: the instruction has changed. */
+/** Retries while the other pods restart. Returns false if the instruction has changed. */
 async function whileOrdered(
   ask: () => Promise<void>,
   stands: () => boolean,
@@ -242,7 +242,7 @@ async function whileOrdered(
   return false;
 }
 
-/** The present instruction to recover, for comparison with an earlier one. */
+/** The current recovery instruction, for comparison with an earlier one. */
 function orderText(file: string): string | undefined {
   return JSON.stringify(readOrders(file).recovery);
 }
@@ -255,7 +255,7 @@ function takeNext(directory: string): void {
   syncDirectory(path.dirname(directory));
 }
 
-/** Chooses a new name, so that directories from before are kept. */
+/** Chooses an unused name, so that directories that were set aside earlier are kept. */
 function setAside(directory: string, name: string): void {
   const parent = path.dirname(directory);
   let place = path.join(parent, name);

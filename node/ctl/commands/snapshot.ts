@@ -1,4 +1,4 @@
-/** `paxosctl snapshot`: takes snapshots now, so that the log before them can be deleted. */
+/** `paxosctl snapshot`: takes snapshots immediately, so that the log can be trimmed. */
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../src/cli/failure.ts';

@@ -50,11 +50,11 @@ export const STATUS: Command = {
       try {
         await showOnce(invocation, output.streams.outIsTerminal ? CLEAR_SCREEN : '');
       } catch (error) {
-        // Keep watching until the cluster answers again.
+        // Keep watching until the cluster responds again.
         if (!(error instanceof CommandFailure) || signal.aborted) break;
         output.streams.error(`${error.message}\n`);
       }
-      // An aborted pause is the normal end, and the loop's condition sees it.
+      // Ctrl-C aborts the pause, and the loop condition then ends the loop.
       await pause(WATCH_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
     }
     return EXIT.ok;
@@ -163,7 +163,7 @@ function roleOf(found: Survey, id: string, role: string): string {
   return member?.voter === false ? 'learner' : role;
 }
 
-/** According to the leader. */
+/** The lag as reported by the leader. */
 function lagOf({ leader }: Survey, id: string): number | undefined {
   return leader?.status.members.find((member) => member.id === id)?.lagSlots;
 }

@@ -133,7 +133,7 @@ async function compareHistories(
     const isComplete = verdicts.every(({ state }) => state !== 'unknown');
     if (isComplete || verdicts.some(({ state }) => state === 'different') || performance.now() > deadline)
       return verdicts;
-    // An aborted pause is the normal end after Ctrl-C: the present result is printed.
+    // Ctrl-C aborts the pause, and the result so far is printed.
     await pause(POLL_MS, undefined, { signal }).catch(() => undefined);
     if (signal.aborted) return verdicts;
   }
@@ -244,7 +244,7 @@ async function verifyDirectory(directory: string, progress: Progress): Promise<R
 
 async function logDetail(directory: string, files: ReadOnlyFiles): Promise<string> {
   const found = await ReplicaDirectory.open(directory, files);
-  // Reading every entry back checks what the log needs only when a peer asks for it.
+  // Read every entry back. A running replica does this only when a peer requests the entry.
   for (let slot = found.covered + 1; slot <= found.chosen;)
     slot += (await found.read(slot, found.chosen)).length;
   await found.close();

@@ -1,7 +1,7 @@
 /**
- * Builds each collection under a temporary key, and renames that in a later transaction, when all of its
- * commands are known to have succeeded. So clients never see half a collection, and an import that fails
- * leaves none.
+ * Builds each collection under a temporary key, and renames it in a later transaction, once all of its
+ * commands are known to have succeeded. Clients therefore never see a partial collection, even if the import
+ * fails.
  */
 import { randomBytes } from 'node:crypto';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';

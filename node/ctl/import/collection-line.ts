@@ -3,7 +3,7 @@ import { parseId } from '../../src/kv/collections/stream/stream-id.ts';
 import type { CollectionType } from '../../src/kv/heap/value-type.ts';
 import type { LineFields } from './line-fields.ts';
 
-/** A command without its key, which stands between the name and the arguments. */
+/** A command without its key, which is inserted between the name and the arguments. */
 export type Step = readonly [name: string, ...args: string[]];
 
 export interface CollectionPart {

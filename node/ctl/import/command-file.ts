@@ -1,4 +1,4 @@
-/** Parses a file of Redis commands: in Redis's protocol, or one on each line as `redis-cli` takes them. */
+/** Parses a file of Redis commands, either in RESP or one per line in the syntax of `redis-cli`. */
 import { isUtf8 } from 'node:buffer';
 import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
 import { splitInlineCommand } from '../../src/redis/inline-command.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { openImportFile } from './import-file.ts';
 import type { WarnOfLine } from './line-warnings.ts';
 
-/** In pieces of that many bytes, as a file or a pipe gives them. */
+/** Yields the bytes in pieces of `length`, as a file or a pipe would. */
 async function* pieces(bytes: Buffer, length: number): AsyncGenerator<Buffer> {
   await Promise.resolve();
   for (let start = 0; start < bytes.length; start += length) yield bytes.subarray(start, start + length);

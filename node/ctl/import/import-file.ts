@@ -74,7 +74,7 @@ async function* wholeFile(
 ): AsyncGenerator<ImportedKey> {
   yield* reader.keys();
   if (reader.properties.get('aof-base') === '1') warnings.push(BASE_FILE_WARNING);
-  // `redis-cli --rdb -` leaves the mark that ends a transfer.
+  // `redis-cli --rdb -` leaves the end-of-transfer marker in the file.
   if (/^(?:[0-9a-f]{40})?$/.test(await input.peek(41))) return;
   throw new CommandFailure(
     EXIT.no,

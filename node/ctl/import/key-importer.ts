@@ -131,8 +131,8 @@ class JsonImporter {
 }
 
 /**
- * Sets strings in transactions, which is many times faster. A Redis has each key once, so their order does
- * not matter.
+ * Sets strings in batched transactions, which is many times faster. An RDB file contains each key only once,
+ * so the order does not matter.
  */
 class RdbImporter {
   readonly #session: RedisSession;

@@ -70,7 +70,7 @@ async function importFile(file: string, replaces: boolean, invocation: Invocatio
     ? await checkFile(await openImportFile(createReadStream(file), warnings.add, choice), invocation.signal)
     : 0;
   const chunks = file === STANDARD_STREAM ? process.stdin : createReadStream(file);
-  // A terminal or a pipe may stay silent.
+  // A read from a terminal or a pipe could otherwise block forever.
   invocation.signal.addEventListener('abort', () => chunks.destroy(new Interrupted()));
   try {
     const content = await openImportFile(chunks, isReadTwice ? () => undefined : warnings.add, choice);
@@ -98,10 +98,10 @@ async function checkFile({ items }: ImportFile, signal: AbortSignal): Promise<nu
   return highest;
 }
 
-/** Without a source it ends the copy that the cluster has. */
+/** Without a source, finishes the cluster's current copy as it is. */
 async function migrate(source: Source | undefined, invocation: Invocation): Promise<void> {
   const { line, connections, output, signal } = invocation;
-  // Ctrl-C does not abort writes: what was read is stored first.
+  // Ctrl-C does not abort writes, so that everything already read is stored before exiting.
   const session = new RedisSession(
     connections,
     new RetryingClient(connections, new AbortController().signal),

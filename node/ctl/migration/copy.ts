@@ -1,6 +1,6 @@
 /**
- * The copy of a Redis in the cluster. Each transaction stores how far the copy has come together with its
- * writes, so that another paxosctl can continue exactly there.
+ * The cluster's copy of a Redis server. Each transaction stores the replication position together with its
+ * writes, so that another paxosctl process can resume exactly there.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
@@ -34,13 +34,14 @@ const TAKEN_OVER = 'ERR the copy has another session';
 const REQUIRE_SESSION = `local session = redis.call('HGET', KEYS[1], 'session')
 if session ~= ARGV[1] then return {err = session and '${TAKEN_OVER}' or '${DELETED}'} end`;
 /**
- * Only at a checkpoint: nobody else could complete a write of which the paxosctl before has applied a part.
+ * Takes over only at a checkpoint, because no other process could complete a write that the previous paxosctl
+ * has partly applied.
  */
 const REPLACE_SESSION = `local state = redis.call('HMGET', KEYS[1], 'session', 'checkpoint')
 if state[2] then redis.call('HSET', KEYS[1], 'session', ARGV[1]) end
 return state`;
 const STOPPED_BEFORE = `the copy has stopped before that write and its transaction. If the cause is in the cluster, remove it and run the command again; or keep the copy as it is with paxosctl import --keep; or, ${START_OVER}`;
-/** Between two looks for a checkpoint. */
+/** The interval between polls for a checkpoint. */
 const POLL_MS = 10;
 
 export interface Checkpoint {
@@ -50,7 +51,7 @@ export interface Checkpoint {
   readonly database: number | 'all';
   /** The database of the cluster, for a copy of one database. The default is 0. */
   readonly target?: number;
-  /** Deadlines are being set back, so the source can't be followed any more. */
+  /** The real expiry times are being restored, so the source can no longer be followed. */
   readonly isSwitching?: true;
 }
 
@@ -64,7 +65,7 @@ interface State {
 }
 
 export class Copy {
-  /** The newest that the cluster has. */
+  /** The newest checkpoint that the cluster has stored. */
   stored: Checkpoint | undefined;
   readonly #session: RedisSession;
   readonly #timeoutMs: number;
@@ -75,7 +76,7 @@ export class Copy {
   /** By the number of commands of the batch that lead to them. */
   #checkpoints = new Map<number, Checkpoint>();
   #isChanged = false;
-  /** The batch before; the next one is filled meanwhile. */
+  /** The write of the previous batch, which is in flight while the next batch is filled. */
   #writing: Promise<void> = Promise.resolve();
 
   constructor(session: RedisSession, timeoutMs: number, policy: SplitPolicy, home = 0) {
@@ -85,7 +86,7 @@ export class Copy {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Undefined if the cluster has no copy. Throws `CommandFailure` if it has one that stays incomplete. */
+  /** Returns undefined if the cluster has no copy. Throws `CommandFailure` if its copy remains incomplete. */
   async read(): Promise<Checkpoint | undefined> {
     const state = await this.#awaitCheckpoint(() =>
       this.#session.repeatable(this.#atHome('HMGET', STATE_KEY, 'session', 'checkpoint')),
@@ -100,7 +101,9 @@ export class Copy {
     if (isFirst !== 1) throw refused('another paxosctl has begun a copy into this cluster');
   }
 
-  /** No write of the paxosctl before can follow, but it can complete a switch that it has begun. */
+  /**
+   * After this, the previous paxosctl can no longer write, but it can complete a switch that it has begun.
+   */
   async takeOver(hintIfAbsent?: string): Promise<Checkpoint> {
     const replace = this.#atHome('EVAL', REPLACE_SESSION, '1', STATE_KEY, await this.#session.id());
     const state = await this.#awaitCheckpoint(async () => (await this.#session.transaction([replace]))[0]);
@@ -109,7 +112,8 @@ export class Copy {
         `${this.#home === 0 ? 'the cluster' : `database ${this.#home}`} holds no unfinished copy of a Redis`,
         hintIfAbsent,
       );
-    // An idle one may write next after the switch, and would take the deleted state for lost data.
+    // An idle predecessor might not write again until after the switch, and would mistake the deleted state
+    // for data loss.
     await this.#session.repeatable(['PXKV.SESSION', 'END', state.session]);
     this.stored = state.checkpoint;
     return this.stored;
@@ -131,8 +135,8 @@ export class Copy {
 
   /** Makes the copy the cluster's own data. `databases` are all that it may have written to. */
   async finish(checkpoint: Checkpoint, databases: readonly number[], signal: AbortSignal): Promise<void> {
-    // Else the paxosctl that began the switch may have deleted the state by now, which a write would take for
-    // lost data.
+    // During a switch, the paxosctl that began it may already have deleted the state, which a write would
+    // mistake for data loss.
     if (checkpoint.isSwitching !== true) {
       await this.add([], { ...checkpoint, isSwitching: true });
       await this.flush();
@@ -161,7 +165,7 @@ export class Copy {
       .map((database) => commandIn(database, ['DEL', STATE_KEY]));
   }
 
-  /** There is none while another paxosctl is between the parts of a large write. */
+  /** There is no checkpoint while another paxosctl is between the parts of a large write. */
   async #awaitCheckpoint(readState: () => Promise<Reply | undefined>): Promise<State | undefined> {
     const deadline = performance.now() + this.#timeoutMs;
     do {
@@ -182,7 +186,7 @@ export class Copy {
   async #send(): Promise<void> {
     await this.#writing;
     this.#writing = this.#write(this.#batch, this.#checkpoints);
-    // The next `#send` or `flush` throws it.
+    // The next `#send` or `flush` throws the error.
     this.#writing.catch(() => undefined);
     this.#batch = new CommandBatch();
     this.#checkpoints = new Map();

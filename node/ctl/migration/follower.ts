@@ -1,4 +1,6 @@
-/** Copies a running Redis as its replica, and follows its writes until Ctrl-C or the switch. */
+/**
+ * Copies a running Redis server by acting as its replica, and follows its writes until Ctrl-C or the switch.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
@@ -17,18 +19,18 @@ import type { TargetDatabases } from './target-databases.ts';
 import { START_OVER, Translator } from './translator.ts';
 
 /**
- * Between two acknowledgements, and between two looks at the source's offset. The switch needs a whole such
- * time without writes.
+ * The interval between acknowledgements, and between polls of the source's offset. The switch requires one
+ * full interval without writes.
  */
 const TICK_MS = 1_000;
 const RECONNECT_MS = 200;
-/** Commands wait for at most about this time for others to share their transaction. */
+/** The approximate maximum time that a command waits to be batched with others in a transaction. */
 const GATHER_MS = 100;
-/** An idle link is looked at so often. */
+/** The polling interval of an idle link. */
 const IDLE_MS = 50;
-/** Progress is shown in such steps. */
+/** Progress is reported in steps of this many keys. */
 const REPORTED_KEYS = 100;
-/** Expiry causes them, also when clients have stopped writing. */
+/** Expiry generates these commands even after clients have stopped writing. */
 const DELETIONS: ReadonlySet<string | undefined> = new Set(['DEL', 'UNLINK', 'HDEL']);
 const FAILOVER_WAITS =
   'the source has paused writes until one of its replicas catches up; paxosctl cannot become a master, so run FAILOVER ABORT there if it has no other replica';
@@ -39,11 +41,11 @@ export interface FollowerParts {
   readonly targets: TargetDatabases;
   readonly reporter: Reporter;
   readonly signal: AbortSignal;
-  /** Ends when the source's clients have stopped writing. */
+  /** Whether to finish once the source's clients have stopped writing. */
   readonly switches: boolean;
 }
 
-/** Where the source stood at a time. */
+/** The source's replication offset at a point in time. */
 interface Sample {
   readonly offset: number;
   readonly atMs: number;
@@ -53,10 +55,10 @@ export class Follower {
   readonly #parts: FollowerParts;
   #choice: DatabaseChoice;
   #translator: Translator;
-  /** Those that the copy has not reached, oldest first. */
+  /** The samples that the copy has not reached yet, oldest first. */
   #samples: Sample[] = [];
   #writes = 0;
-  /** Behind the last write that is surely a client's. */
+  /** The offset after the last write that certainly came from a client. */
   #writtenOffset = 0;
 
   constructor(parts: FollowerParts) {
@@ -65,7 +67,7 @@ export class Follower {
     this.#translator = new Translator(this.#choice);
   }
 
-  /** Returns the checkpoint to switch at; undefined after Ctrl-C. Throws `CommandFailure`. */
+  /** Returns the checkpoint at which to switch, or undefined after Ctrl-C. Throws `CommandFailure`. */
   async run(): Promise<Checkpoint | undefined> {
     const { source, copy, reporter, signal, switches } = this.#parts;
     const found = await copy.read();
@@ -77,7 +79,7 @@ export class Follower {
     const keys = await this.#check(found);
     if (found !== undefined) {
       const taken = await copy.takeOver();
-      // The paxosctl before may have begun it meanwhile.
+      // The previous paxosctl may have begun the switch in the meantime.
       if (taken.isSwitching === true) {
         if (switches) return taken;
         throw switchHasBegun();
@@ -101,8 +103,8 @@ export class Follower {
   }
 
   /**
-   * Before anything changes, for a paxosctl that follows at the moment, too. Returns the source's number of
-   * keys.
+   * Runs before anything is changed, so that a failed check does not disturb a paxosctl that is currently
+   * following. Returns the number of keys in the source.
    */
   async #check(found: Checkpoint | undefined): Promise<number> {
     const { source, copy, targets, signal, switches } = this.#parts;
@@ -119,7 +121,7 @@ export class Follower {
     for (const { target } of databases.toReversed()) await targets.requireUsable(target);
     if (found === undefined) requireEmpty(await targets.keyCounts(choice));
     else {
-      // Another paxosctl may have come further meanwhile, up to the end of the switch.
+      // Another paxosctl may have advanced in the meantime, or even completed the switch.
       const latest = await copy.read();
       const isFollowing = latest !== undefined && latest.isSwitching !== true;
       if (isFollowing && !canContinue(info, latest.position)) throw cannotContinue(source);
@@ -138,7 +140,7 @@ export class Follower {
         'allow PSYNC and REPLCONF for the user; or stop the writes, and copy with --once',
       );
     if (link.beginsWithSnapshot && copy.stored !== undefined) {
-      // This write fails if another paxosctl has taken over meanwhile: then the copy may be complete.
+      // This write fails if another paxosctl has taken over, in which case the copy may already be complete.
       await copy.add([], copy.stored);
       await copy.flush();
       throw cannotContinue(source);
@@ -189,16 +191,16 @@ export class Follower {
   }
 
   /**
-   * Returns for the switch: when the copy has all up to a sample, and no client wrote since the sample
-   * before.
+   * Returns when the switch can begin: the copy has reached a sample, and no client has written since the
+   * previous sample.
    */
   async #follow(link: ReplicationLink, observer: SourceConnection): Promise<void> {
     observer.silenceMsMax = SILENCE_MS_MAX;
-    // After a snapshot the source waits for this.
+    // After sending a snapshot, the source waits for this acknowledgement.
     link.acknowledge(link.position);
     for (let before: Sample | undefined; ;) {
       const info = await observer.info();
-      // A failover stops the writes here, too, but they go on elsewhere.
+      // A failover also stops writes on this server, but they continue on the new master.
       if (this.#parts.switches) requireMaster(this.#parts.source, info);
       const sample = { offset: Number(info.get('master_repl_offset')), atMs: performance.now() };
       const isPaused = isFailingOver(info);
@@ -213,7 +215,7 @@ export class Follower {
     }
   }
 
-  /** Applies what has arrived, or waits a moment. */
+  /** Applies the commands that have arrived, or waits briefly. */
   async #applySome(link: ReplicationLink): Promise<void> {
     const { copy } = this.#parts;
     if (!(await link.hasNext(IDLE_MS))) return;

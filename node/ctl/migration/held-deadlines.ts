@@ -8,20 +8,23 @@ import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
 import { commandIn } from '../redis/database-commands.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
 
-/** Deadlines before the year 2527 are stored as the years 3084 to 3642, which fields can have, too. */
+/**
+ * Expiry times before the year 2527 are shifted into the years 3084 to 3642, which are also valid for hash
+ * fields.
+ */
 const SPAN_MS = 2 ** 44;
 const SHIFT_MS = 2 ** 45;
 
 /**
- * Keys or fields for one run of a script. Long values need smaller pages: the budget counts what is kept to
- * undo their changes.
+ * The maximum number of keys or fields per script call. Long values need smaller pages, because the budget
+ * includes the data that is kept for a rollback.
  */
 const PAGE_ITEMS_MAX = 1_000;
-/** A page shrinks fast and grows slowly, since a run over the budget is wasted. */
+/** The page size shrinks quickly and grows slowly, since a call that exceeds the budget is wasted. */
 const PAGE_SHRINKING = 4;
 const PAGE_GROWTH = 1.1;
 
-/** Which kinds of deadlines a copy has held: the switch looks for no others. */
+/** The kinds of expiry times that the copy has shifted. The switch scans only for these. */
 export interface Held {
   readonly keys: boolean;
   readonly fields: boolean;
@@ -31,7 +34,9 @@ const RELEASED = `local function released(ms)
   return ms >= ${SHIFT_MS} and ms < ${SHIFT_MS + SPAN_MS} and string.format('%.0f', ms - ${SHIFT_MS})
 end`;
 
-/** cursor, whether to list hashes, size of the page → next cursor, hashes */
+/**
+ * Arguments: the cursor, whether to list hashes, and the page size. Returns the next cursor and the hashes.
+ */
 const RELEASE_KEYS = `${RELEASED}
 local page, hashes = redis.call('SCAN', ARGV[1], 'COUNT', ARGV[3]), {}
 for _, key in ipairs(page[2]) do
@@ -41,7 +46,10 @@ for _, key in ipairs(page[2]) do
 end
 return {page[1], hashes}`;
 
-/** hashes, cursor in the first, size of the page → how many are done, cursor in the next */
+/**
+ * Arguments: the hashes, the cursor in the first hash, and the page size. Returns the number of finished
+ * hashes and the cursor in the next one.
+ */
 const RELEASE_FIELDS = `${RELEASED}
 local done, cursor, fields = 0, ARGV[1], 0
 while done < #KEYS and fields < tonumber(ARGV[2]) do
@@ -58,11 +66,11 @@ return {done, cursor}`;
 
 export function heldDeadlineMs(deadlineMs: number): number {
   if (deadlineMs < SPAN_MS) return Math.max(1, deadlineMs) + SHIFT_MS;
-  // A true deadline in those years must not pass for a held one.
+  // A real expiry time in the shifted range must not be mistaken for a shifted one.
   return deadlineMs < SHIFT_MS ? deadlineMs : Math.max(deadlineMs, SHIFT_MS + SPAN_MS);
 }
 
-/** Any part of it may be repeated. Throws `CommandFailure`. */
+/** Restores the real expiry times. It is safe to repeat. Throws `CommandFailure`. */
 export async function releaseDeadlines(
   session: Pick<RedisSession, 'repeatable'>,
   database: number,

@@ -1,4 +1,7 @@
-/** Our end of Redis's replication protocol: a snapshot, then every write, counted in bytes. */
+/**
+ * The replica side of the Redis replication protocol: a snapshot followed by a stream of writes, with offsets
+ * in bytes.
+ */
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { refused } from '../../src/cli/failure.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
@@ -11,24 +14,24 @@ import type { SourceConnection } from './source.ts';
 
 /** Redis's `repl-timeout`. It sends a PING every ten seconds. */
 export const SILENCE_MS_MAX = 60_000;
-/** Valkey sends deadlines of fields only to replicas of this release or a later one. */
+/** Valkey sends the expiry times of hash fields only to replicas of this release or later. */
 const VALKEY_RELEASE = '9.0.0';
 
-/** A place in the history of a Redis. */
+/** A position in the replication history of a Redis server. */
 export interface Position {
   readonly replicationId: string;
   readonly offset: number;
 }
 
 export class ReplicationLink {
-  /** Behind the last whole transaction that was read. */
+  /** The position after the last complete transaction that was read. */
   position: Position;
-  /** The source does not continue from the position that was asked for. */
+  /** True if the source cannot resume from the requested position. */
   readonly beginsWithSnapshot: boolean;
   readonly #connection: SourceConnection;
   #arrival: Promise<unknown> | undefined;
 
-  /** Returns the error of a source that accepts no replica. */
+  /** Returns the error reply if the source does not accept replicas. */
   static async open(connection: SourceConnection, from?: Position): Promise<ReplicationLink | ErrorReply> {
     // A source that refuses one of these still works.
     await connection.attempt(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']);
@@ -58,11 +61,11 @@ export class ReplicationLink {
     this.beginsWithSnapshot = beginsWithSnapshot;
   }
 
-  /** `reader` must be one of this connection. */
+  /** `reader` must read from this connection. */
   async *snapshot(reader: RdbReader): AsyncGenerator<ImportedKey> {
     const { input } = this.#connection;
     await this.#connection.skipEmptyLines();
-    // The length, or the mark that follows a snapshot whose length is not known yet.
+    // Either the length of the snapshot or, if that is not known yet, the marker that will follow it.
     const header = await input.read((cursor) => cursor.line());
     if (!header.startsWith('$')) throw refused(`the source sent no snapshot: ${header}`);
     const mark = /^\$EOF:(.*)/.exec(header)?.[1] ?? '';
@@ -71,7 +74,7 @@ export class ReplicationLink {
       throw asFailure(damaged('its end is not marked'));
   }
 
-  /** Whether a command has begun to arrive, after waiting for at most this time. */
+  /** Waits up to `waitMs`, and returns whether a command has begun to arrive. */
   async hasNext(waitMs: number): Promise<boolean> {
     const { input } = this.#connection;
     if (this.#arrival === undefined && input.bufferedBytes > 0) return true;
@@ -83,7 +86,7 @@ export class ReplicationLink {
     return arrived !== false;
   }
 
-  /** One command, or all of a transaction. Only after `hasNext` was true. */
+  /** Reads one command or a whole transaction. Call it only after `hasNext` has returned true. */
   async next(): Promise<RedisCommand[]> {
     const { input } = this.#connection;
     const start = input.offset;
@@ -98,7 +101,10 @@ export class ReplicationLink {
     return commands;
   }
 
-  /** Keeps the link alive, and tells the source what is stored: nothing, while the snapshot is copied. */
+  /**
+   * Keeps the link alive and reports the stored position, which is undefined while the snapshot is being
+   * copied.
+   */
   acknowledge(stored: Position | undefined): void {
     if (stored === undefined) this.#connection.sendEmptyLine();
     else this.#connection.send([['REPLCONF', 'ACK', String(acknowledgedOffset(stored))]]);

@@ -1,8 +1,8 @@
-/** Shows what a copy is doing: a line that changes on a terminal, else lines of text or JSON. */
+/** Shows the progress of a copy: as an updating line on a terminal, otherwise as lines of text or JSON. */
 import type { Output, Row } from '../../src/cli/output.ts';
 import { Progress } from '../../src/cli/progress.ts';
 
-/** Between two lines about the same phase. */
+/** The minimum interval between two lines about the same phase. */
 const LINE_MS = 5_000;
 
 export type Phase =

@@ -1,4 +1,7 @@
-/** Reads the keys of a running Redis once: from a snapshot, or one by one if it accepts no replica. */
+/**
+ * Reads the keys of a running Redis server once: from a snapshot, or one by one if the server does not accept
+ * replicas.
+ */
 import { ErrorReply } from '../../src/redis/reply.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
 import type { ImportedData } from '../import/key-importer.ts';
@@ -60,7 +63,7 @@ async function* scannedDatabases(
 }
 
 async function* scannedKeys(connection: SourceConnection, database: number): AsyncGenerator<ImportedKey> {
-  // Redis 6 tells only the time that is left.
+  // Redis 6 reports only the remaining TTL.
   const isAbsolute = !((await connection.attempt(['PEXPIRETIME', ''])) instanceof ErrorReply);
   const expiry = isAbsolute ? 'PEXPIRETIME' : 'PTTL';
   let cursor = '0';

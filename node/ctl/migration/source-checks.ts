@@ -1,4 +1,4 @@
-/** What `INFO` of the source tells before anything is copied. */
+/** Checks the source's `INFO` before anything is copied. */
 import { refused } from '../../src/cli/failure.ts';
 import { targetOf } from '../import/database-choice.ts';
 import type { Position } from './replication-link.ts';
@@ -27,7 +27,7 @@ export function checkSource({ name, choice }: Source, info: Info): CopiedDatabas
   return databases;
 }
 
-/** For the switch. Throws `CommandFailure`. */
+/** The switch requires the source to be a master. Throws `CommandFailure`. */
 export function requireMaster({ name }: Source, info: Info): void {
   if (info.get('role') !== 'master')
     throw refused(
@@ -46,8 +46,8 @@ export function isShard(info: Info): boolean {
 }
 
 /**
- * Whether the source has all writes behind a position. After a failover it knows the history of its old
- * master, too.
+ * Whether the source still has all writes after a position. After a failover, it also knows the history of
+ * its former master.
  */
 export function canContinue(info: Info, { replicationId, offset }: Position): boolean {
   const isKnown = [info.get('master_replid'), info.get('master_replid2')].includes(replicationId);

@@ -1,4 +1,7 @@
-/** The Redis that is copied: its address, and connections to it. No message shows its password. */
+/**
+ * The Redis server that is being copied: its address and the connections to it. Its password never appears in
+ * messages.
+ */
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectSecurely, type SecureContextOptions } from 'node:tls';
 import { type CommandLine, type OptionSpec, parseInteger } from '../../src/cli/command-line.ts';
@@ -21,12 +24,12 @@ export const SOURCE_OPTIONS: readonly OptionSpec[] = [
 ];
 
 const REDIS_PORT = 6_379;
-/** Errors of a Redis that will answer later. */
+/** Temporary errors, after which the request can be retried. */
 const TRANSIENT = /^(?:LOADING|BUSY|NOMASTERLINK|MASTERDOWN|ERR max number of clients)\b/;
 const PASSWORD_HINT = 'specify the user in the URL, and pass the password with --from-password-file';
 
 export interface Source {
-  /** For messages. */
+  /** Identifies the source in messages. */
   readonly name: string;
   readonly host: string;
   readonly port: number;
@@ -37,7 +40,7 @@ export interface Source {
   readonly timeoutMs: number;
 }
 
-/** A new connection may succeed. */
+/** The connection was lost, and reconnecting may succeed. */
 export class SourceLost extends CommandFailure {
   constructor({ name, tls }: Source, reason: string) {
     super(
@@ -126,7 +129,7 @@ export class SourceConnection {
       throwIfInterrupted(signal);
       if (source.login.length > 0) {
         const reply = await connection.attempt(['AUTH', ...source.login]);
-        // Redis repeats the arguments of a command that it does not know.
+        // Redis echoes the arguments of an unknown command, which would reveal the password.
         if (reply instanceof ErrorReply)
           throw refused(
             `${source.name} refused the login: ${reply.message.replace(/, with args.*/s, '')}`,
@@ -168,7 +171,7 @@ export class SourceConnection {
     while ((await this.input.peek(1)) === '\n') await this.input.read((cursor) => cursor.byte());
   }
 
-  /** The reply, which may be a lasting error. */
+  /** Returns the reply, which may be a permanent error. */
   async attempt(command: RedisCommand): Promise<TextReply> {
     this.send([command]);
     await this.skipEmptyLines();
@@ -203,7 +206,7 @@ export class SourceConnection {
 
   async *#chunks(): AsyncGenerator<Buffer> {
     const socket = this.#socket;
-    // It runs only while we wait: a slow cluster is no silence of the source.
+    // The timer runs only while waiting for the source, so that a slow cluster does not cause a timeout.
     const startTimer = (): NodeJS.Timeout =>
       setTimeout(
         () => socket.destroy(new Error(`it sent nothing for ${this.silenceMsMax} ms`)),

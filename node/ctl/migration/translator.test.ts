@@ -1,4 +1,4 @@
-/** Writes that Redis 7.0, which the other tests follow, never sends. */
+/** Tests writes that Redis 7.0, which the other tests use as the source, never sends. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandByName } from '../../src/kv/execution/registry.ts';
@@ -12,7 +12,7 @@ import { Translator } from './translator.ts';
 
 const LATER_MS = Date.UTC(2100, 0, 1);
 
-/** Follows and switches. Returns a function that asks the store. */
+/** Replicates the commands and switches. Returns a function that queries the store. */
 async function copied(...lines: readonly string[]): Promise<(line: string) => Reply> {
   const store = new Store();
   const execute = ([name = '', ...args]: RedisCommand): Reply => {

@@ -24,7 +24,7 @@ export const START_OVER =
 
 type Unit = keyof typeof DEADLINE_KINDS;
 
-/** They change nothing that is copied. `PFCOUNT` only stores its estimate. */
+/** These commands do not change the copied data. `PFCOUNT` only caches its estimate. */
 const IGNORED = /^(?:PING|REPLCONF|S?PUBLISH|SCRIPT|PFCOUNT|XCFGSET|XIDMPRECORD)$/;
 const EXPIRE_UNITS: Readonly<Record<string, Unit>> = {
   EXPIRE: 'EX',
@@ -35,22 +35,22 @@ const EXPIRE_UNITS: Readonly<Record<string, Unit>> = {
 /** Options of `XADD` and `XTRIM` that do not change the outcome, with their number of words. */
 const SPENT_STREAM_OPTIONS: Readonly<Record<string, number>> = { LIMIT: 2, KEEPREF: 1, IDMP: 3, IDMPAUTO: 2 };
 
-/** `HSETEX … KEEPTTL`, which is also what Redis 8 makes of `HINCRBYFLOAT`. */
+/** Implements `HSETEX … KEEPTTL`, which is also how Redis 8 replicates `HINCRBYFLOAT`. */
 const SET_KEEPING_DEADLINES = `for at = 1, #ARGV, 2 do
   local deadline = redis.call('HPEXPIRETIME', KEYS[1], 'FIELDS', 1, ARGV[at])[1]
   redis.call('HSET', KEYS[1], ARGV[at], ARGV[at + 1])
   if deadline > 0 then redis.call('HPEXPIREAT', KEYS[1], string.format('%.0f', deadline), 'FIELDS', 1, ARGV[at]) end
 end`;
 
-/** What a new translator needs to continue. */
+/** The state that a new translator needs in order to resume. */
 export interface TranslatorState {
-  /** The database that the source's commands are about. */
+  /** The database that the source has selected. */
   readonly selected: number;
   readonly held: Held;
 }
 
 export class Translator {
-  /** Replaced, never changed. */
+  /** Immutable: each change replaces the object. */
   state: TranslatorState;
   readonly #choice: DatabaseChoice;
 
@@ -66,7 +66,7 @@ export class Translator {
     this.state = { ...this.state, selected: database };
   }
 
-  /** Throws `CommandFailure` if PaxosKV can't do the same. */
+  /** Throws `CommandFailure` if PaxosKV has no equivalent. */
   async translate(words: RedisCommand): Promise<DatabaseCommand[]> {
     const [name = '', key = ''] = words;
     if (name === 'SELECT') this.select(Number(key));
@@ -106,7 +106,7 @@ export class Translator {
         );
       }
       case 'HPEXPIREAT': {
-        // Its condition may have held for only some of the fields.
+        // The command's condition may have held for only some of the fields.
         const { items, options } = splitFields(words.slice(3), 1);
         return [[name, key, this.#hold('fields', 'PXAT', second), ...options, ...fieldList(items)]];
       }
@@ -120,22 +120,22 @@ export class Translator {
       case 'XTRIM':
         return streamCommands(words);
       default:
-        // A script would set deadlines that are not held. Redis 5 and later send its effects, unless told not
-        // to.
+        // A script would set expiry times that are not shifted. By default, Redis 5 and later replicate a
+        // script's effects instead.
         if (commandByName(name) === undefined || name.startsWith('EVAL'))
           throw unfollowable(words, 'PaxosKV does not support this command');
         return [words];
     }
   }
 
-  /** Redis 6 sends lifetimes, which count from their arrival, as at its own replicas. */
+  /** Redis 6 sends relative TTLs. They count from their arrival, as they do on its own replicas. */
   #hold(kind: keyof Held, unit: Unit, amount: string): string {
     const { unitMs, absolute } = DEADLINE_KINDS[unit];
     if (!this.state.held[kind]) this.state = { ...this.state, held: { ...this.state.held, [kind]: true } };
     return digitsOf(heldDeadlineMs(Number(amount) * unitMs + (absolute ? 0 : Date.now())));
   }
 
-  /** What options say about the deadline: nothing, `KEEPTTL`, or `PXAT` and a time. */
+  /** Translates the expiry options into nothing, `KEEPTTL`, or `PXAT` and a time. */
   #lifetime(kind: keyof Held, options: readonly string[]): string[] {
     let lifetime: string[] = [];
     for (let at = 0; at < options.length; at += 1) {
@@ -143,7 +143,7 @@ export class Translator {
       if (option === 'KEEPTTL') lifetime = [option];
       else if (option in DEADLINE_KINDS)
         lifetime = ['PXAT', this.#hold(kind, option as Unit, options[at + 1] ?? '')];
-      // A value follows IFEQ and its like.
+      // IFEQ and similar options take a value.
       else if (option.startsWith('IF')) at += 1;
     }
     return lifetime;
@@ -219,7 +219,10 @@ function streamCommands(words: RedisCommand): RedisCommand[] {
   return [kept];
 }
 
-/** The items behind `FIELDS` and their number, `width` for each field, and the options around them. */
+/**
+ * Splits the arguments into the items after `FIELDS numfields` (`width` per field) and the surrounding
+ * options.
+ */
 function splitFields(args: readonly string[], width: number): { items: string[]; options: string[] } {
   const at = indexOfWord(args, 'FIELDS');
   const end = at + 2 + width * Number(args[at + 1]);

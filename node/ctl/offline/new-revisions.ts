@@ -47,7 +47,7 @@ export function revisionAfter(revision: number, nowMs: number): number {
 }
 
 export interface Revisions {
-  /** Up to here the new cluster and the old one agree on what each revision was. */
+  /** Up to this revision, the new cluster and the old one have the same history. */
   readonly certain: number;
   /** The new cluster's first changes are above this revision. */
   readonly next: number;

@@ -56,7 +56,7 @@ function play(leaderships: readonly Leadership[]): { acceptors: Acceptor[]; chos
         .filter((entry) => entry !== undefined);
       const best = reported.toSorted((a, b) => compareBallots(b.ballot, a.ballot))[0];
       const value = best?.value ?? { kind: 'commands' as const, bytes: Buffer.from(`${round}:${slot}`) };
-      // Acceptors take the slots of a ballot in order, so nobody accepts one whose predecessor it lacks.
+      // Acceptors accept the slots of a ballot in order, so none accepts a slot without its predecessor.
       const takers = [leader, ...accepting].filter((place) => {
         const acceptor = acceptors[place] as Acceptor;
         const before = acceptor.accepted.get(slot - 1);

@@ -14,11 +14,11 @@ import {
 import { type Configuration, isQuorum } from '../../src/paxos/configuration.ts';
 import { type Entry, NOOP } from '../../src/paxos/entry.ts';
 
-/** What the plan needs to know of a survivor. */
+/** What the plan needs to know about a surviving replica. */
 export interface Survivor {
   readonly name: string;
   readonly replica: ReplicaId;
-  /** Every slot up to here is known chosen. */
+  /** Every slot up to this one is known to be chosen. */
   readonly chosen: Slot;
   /** The last entry written for each slot above `chosen`, in slot order. */
   readonly accepted: readonly Entry[];

@@ -19,7 +19,7 @@ export class ReplicaDirectory {
   readonly cluster: string | undefined;
   /** The highest ballot that the replica has promised or accepted an entry in. */
   readonly highestBallot: Ballot;
-  /** Every slot up to here is known chosen. */
+  /** Every slot up to this one is known to be chosen. */
   readonly chosen: Slot;
   /** The last entry written for each slot above `chosen`, in slot order. */
   readonly accepted: readonly Entry[];
@@ -50,8 +50,7 @@ export class ReplicaDirectory {
   }
 
   /**
-   * Fails with `Corruption` where a replica would refuse to start, with `CommandFailure` when there is no log
-   * at all.
+   * Fails with `Corruption` if a replica would refuse to start, or with `CommandFailure` if there is no log.
    */
   static async open(name: string, files: Files): Promise<ReplicaDirectory> {
     const names = await toPromise<string[]>((done) => files.list(done));

@@ -22,7 +22,7 @@ export function holdsReplica(directory: string): boolean {
   return existsSync(directory) && !isUnfinished(directory) && dataFiles(directory).length > 0;
 }
 
-/** Throws `CommandFailure` unless it is empty or unfinished. */
+/** Throws `CommandFailure` unless the directory is empty or was left by an interrupted restore. */
 export function requireRestorable(directory: string): void {
   if (!isUnfinished(directory)) requireEmptyDirectory(directory);
 }

@@ -16,7 +16,7 @@ import { ReplicaDirectory } from './replica-directory.ts';
 import { checkSnapshot } from './snapshot-check.ts';
 
 export interface Salvaged {
-  /** Undefined when nothing of it can be used. */
+  /** Undefined if no part of the directory is usable. */
   readonly directory: ReplicaDirectory | undefined;
   /** Descriptions of the damage, in the order in which it was found. Empty if there is none. */
   readonly damage: readonly string[];

@@ -12,7 +12,7 @@ export class StreamedFile implements Pick<File, 'readInto' | 'close'> {
     this.#chunks = chunks[Symbol.asyncIterator]();
   }
 
-  /** Fills `target` unless the end comes first. */
+  /** Fills `target`, unless the stream ends first. */
   readInto(_offset: number, target: Uint8Array, done: Done<number>): void {
     this.#fill(target).then(
       (bytes) => done(undefined, bytes),

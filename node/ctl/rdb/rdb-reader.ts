@@ -23,7 +23,7 @@ const HEADER_BYTES = 9;
 /** Versions 1 to 4 end without a checksum. */
 const WITHOUT_CHECKSUM = /^REDIS000[1-4]$/;
 
-/** A lower byte is the encoding of a value. */
+/** Lower byte values denote value encodings. */
 const OPCODE = {
   hashTemplate: 242,
   /** Valkey's meaning of `KEY_METADATA`. */

@@ -1,23 +1,26 @@
-/** A stream in the RDB format, as the commands that build it. */
+/** Converts a stream in the RDB format into the commands that build it. */
 import { idText, type StreamId } from '../../src/kv/collections/stream/stream-id.ts';
 import { decodeEntries, decodeStream, type RdbGroup, type RdbStream } from '../../src/redis/rdb/stream.ts';
 import type { ByteInput } from '../redis/byte-input.ts';
 import { claimStep, EMPTY_STREAM, type Step } from '../import/collection-line.ts';
 import { decodeInBatches, decodeWhole } from './decoding.ts';
 
-/** The groups follow the entries but decide which to add, so the packed stream is held in memory. */
+/**
+ * The groups come after the entries but determine which entries to add, so the packed stream is held in
+ * memory.
+ */
 export async function* streamSteps(input: ByteInput, layout: number): AsyncGenerator<Step[]> {
   const stream = await decodeWhole(input, decodeStream(layout));
   const { length, groups } = stream;
   const pending = new Set(groups.flatMap((group) => group.pending.map(({ id }) => id)));
 
   if (length === 0 && pending.size === 0) yield [EMPTY_STREAM];
-  // Only an entry that exists can be claimed: pending ones that were deleted are added for the time being.
+  // Only existing entries can be claimed, so pending entries that were deleted are added temporarily.
   const unseen = [...pending].toSorted().toReversed();
   const deletions: Step[] = [];
   let hasEntries = false;
   const standIn = (id: StreamId): Step => {
-    // Those before the first entry are trimmed, which does not count as a deletion.
+    // Temporary entries before the first real one are trimmed, which does not count as a deletion.
     if (hasEntries) deletions.push(['XDEL', idText(id)]);
     return ['XADD', idText(id), '', ''];
   };

@@ -94,7 +94,7 @@ export async function* keyParts(
   }
 }
 
-/** The same for a payload of Redis's `DUMP`. */
+/** Like `keyParts`, for a Redis `DUMP` payload. */
 export async function* payloadParts(payload: string, named: Named): AsyncGenerator<ImportedKey> {
   const input = new ByteInput([Buffer.from(payload, 'latin1')]);
   if (payload.charCodeAt(0) === KEY_METADATA) {

@@ -1,4 +1,4 @@
-/** Executes transactions exactly once, at any replica that answers. */
+/** Executes transactions exactly once, through any reachable replica. */
 import { ROLLBACK_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { OLDER_RELEASE } from '../../src/paxos/cluster-version.ts';
@@ -136,8 +136,8 @@ export class RedisSession {
   }
 
   /**
-   * Sends some last commands and ends the session, if it is still connected; otherwise the cluster evicts the
-   * session in time.
+   * Sends final commands and ends the session if it is still connected. Otherwise the cluster eventually
+   * evicts the session.
    */
   async close(commands: readonly DatabaseCommand[]): Promise<void> {
     const connection = this.#current?.connection;

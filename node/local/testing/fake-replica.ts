@@ -1,7 +1,7 @@
 /**
- * Stands in for a replica in the supervisor's tests: the same options, the same status page, no
- * consensus. The first one in the list of peers always leads. A file `fate` in its directory tells it
- * to end at once with that exit code.
+ * A fake replica for the supervisor's tests. It has the same options and status page, but no consensus: the
+ * first peer in the list is always the leader. If its directory has a file named `fate`, it exits immediately
+ * with the code in that file.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -32,7 +32,7 @@ export async function localSetup(
   };
 }
 
-/** Makes replica `index` end with this exit code whenever it starts. */
+/** Makes replica `index` exit with this code whenever it starts. */
 export function sealFate(directory: string, index: number, exitCode: number): void {
   mkdirSync(path.join(directory, `replica-${index}`), { recursive: true });
   writeFileSync(path.join(directory, `replica-${index}`, 'fate'), `${exitCode}`);

@@ -11,7 +11,7 @@ import type { LogRecord } from './wal-record.ts';
 
 const UINT48_MAX = 2 ** 48 - 1;
 
-/** Small numbers and those at the borders of 32 and 48 bits. */
+/** Small numbers, and numbers near the 32-bit and 48-bit boundaries. */
 export const uint48 = fc.oneof(
   fc.integer({ min: 0, max: 300 }),
   fc.maxSafeNat().map((value) => value % (UINT48_MAX + 1)),
@@ -23,7 +23,7 @@ export const uint32 = fc.oneof(
   fc.constantFrom(2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1),
 );
 
-/** An object like those that the code makes: with the usual prototype. */
+/** An object with the default prototype, like the objects that the real code creates. */
 export function record<Shape>(model: {
   [Key in keyof Shape]: fc.Arbitrary<Shape[Key]>;
 }): fc.Arbitrary<Shape> {
@@ -73,7 +73,7 @@ const someEntries = fc.array(someEntry, { maxLength: 4 });
 /** A slot with room for entries above it. */
 const someSlot = fc.nat(2 ** 31 - 1);
 
-/** The entries in slots from `first` on, as every message holds them. */
+/** Renumbers the entries into consecutive slots starting at `first`, as every message requires. */
 function inSlotsFrom(first: number, entries: readonly Entry[]): Entry[] {
   return entries.map((entry, index) => ({ ...entry, slot: first + index }));
 }

@@ -1,4 +1,4 @@
-/** Batches of commands: gathered in bundles, read back command by command. */
+/** Tests that commands collected in bundles and batches are read back one by one. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -49,7 +49,7 @@ function readAll(bytes: Uint8Array): unknown {
   return { header: reader.header, bundles };
 }
 
-/** What was read, or undefined when the bytes are refused; any other error fails the test. */
+/** Returns what was read, or undefined if the bytes are rejected. Any other error fails the test. */
 function readOrRefuse(bytes: Uint8Array): unknown {
   try {
     return readAll(bytes);

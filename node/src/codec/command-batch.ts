@@ -59,12 +59,12 @@ const LOOK_AHEAD_COMMANDS = 64;
 export interface BatchHeader {
   readonly tag: Ballot;
   readonly stampMs: number;
-  /** Counts the batches of one leadership from 1. */
+  /** Batches are numbered from 1 within each leadership. */
   readonly number: number;
   readonly expire: boolean;
 }
 
-/** Gathers the commands of one server. The bytes that `seal` returns are a copy; the buffer is used again. */
+/** Collects the commands of one server. `seal` returns a copy, because the buffer is reused. */
 export class BundleWriter {
   readonly #process: number;
   #target = Buffer.allocUnsafeSlow(INITIAL_BYTES);
@@ -242,8 +242,8 @@ function copyIntoBatch(bundles: readonly Uint8Array[]): CommandsValue {
 }
 
 /**
- * Walks through a batch: `nextBundle` moves to the next bundle, `nextCommand` through its commands,
- * after which `code` and `args` hold the command. Throws `Corruption` on bytes we can't have written.
+ * Iterates over a batch. `nextBundle` moves to the next bundle, and `nextCommand` loads the bundle's next
+ * command into `code` and `args`. Throws `Corruption` on invalid bytes.
  */
 export class BatchReader {
   readonly header: BatchHeader;

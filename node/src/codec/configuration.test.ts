@@ -1,4 +1,4 @@
-/** Configurations as JSON: what comes back, and what is refused with a name. */
+/** Tests that configurations round-trip through JSON, and that errors name the invalid field. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -29,7 +29,7 @@ test('anything that is not a configuration is refused, whatever JSON it is', () 
   );
 });
 
-/** None of which is a member's. */
+/** Returns IDs that do not belong to any member. */
 function manyIds(count: number): number[] {
   return Array.from({ length: count }, (_, index) => 2 + index);
 }

@@ -1,4 +1,4 @@
-/** A configuration as JSON: it is rare, small, and read by people in dumps. */
+/** Configurations are encoded as JSON, because they are rare and small, and people read them in dumps. */
 import {
   type Addresses,
   type Configuration,

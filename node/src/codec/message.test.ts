@@ -1,4 +1,4 @@
-/** Messages as frames: round trips, and what becomes of frames that are cut, changed or noise. */
+/** Tests message frames: round trips, and the handling of truncated, modified and random frames. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -9,7 +9,10 @@ import { decodeMessage, encodeInParts, encodeMessage, type PeerMessage } from '.
 import { isPubSubMessage } from './pubsub-message.ts';
 import { encodeRecord, entryRecord } from './wal-record.ts';
 
-/** Without the encoded record that entries carry, and with bytes of one class. */
+/**
+ * Normalizes a message for comparison: drops the encoded record of each entry, and uses one class for all
+ * bytes.
+ */
 function plain(message: PeerMessage): unknown {
   if (message.kind === 'forward') return { ...message, bundle: Uint8Array.from(message.bundle) };
   if (!('entries' in message)) return message;
@@ -21,7 +24,7 @@ function plain(message: PeerMessage): unknown {
   return { ...message, entries };
 }
 
-/** The message, or undefined when the frame is refused; any other error fails the test. */
+/** Returns the message, or undefined if the frame is rejected. Any other error fails the test. */
 function decoded(frame: Uint8Array): PeerMessage | undefined {
   try {
     return decodeMessage(frame);
@@ -31,7 +34,7 @@ function decoded(frame: Uint8Array): PeerMessage | undefined {
   }
 }
 
-/** The values that a message carries: what must never be taken for another. */
+/** The values that a message carries. Corruption must never turn them into different values. */
 function values(message: PeerMessage): Buffer[] {
   if (!('entries' in message)) return [];
   return message.entries.map((entry) => {
@@ -72,8 +75,8 @@ test('a truncated frame is refused, or has fewer whole entries, snapshot bytes o
         return assert.deepEqual(encodeMessage(cut), frame.subarray(0, at % frame.length));
       const sent = values(message);
       const received = values(cut);
-      // Before a last field that may be left out it is a whole message, of an older version or without that
-      // field's say.
+      // A frame that is cut just before an optional last field is a valid message, such as an older version
+      // sends.
       if (received.length === sent.length) return assert.deepEqual(cut, withoutLastField(message));
       assert.ok(received.length < sent.length);
       assert.deepEqual(received, sent.slice(0, received.length));

@@ -61,8 +61,8 @@ import { entryRecord } from './wal-record.ts';
 import { readSnapshotMessage, type SnapshotMessage, writeSnapshotMessage } from './snapshot-message.ts';
 
 /**
- * A follower forwards commands to the leader of `ballot`. The leader takes the requests of one process
- * exactly once and in order within a ballot, counted from `firstOfBallot`.
+ * A follower forwards commands to the leader of `ballot`. Within a ballot, the leader accepts the requests of
+ * each process exactly once and in order, starting at `firstOfBallot`.
  */
 export interface Forward {
   readonly kind: 'forward';
@@ -130,9 +130,9 @@ const KINDS: readonly Kind[] = [
   'usage',
 ];
 
-/** Phase 1 and what comes before it. */
+/** The messages of phase 1 and the pre-vote. */
 type Election = PreVote | PreVoteReply | Prepare | PromiseMessage | Refuse;
-/** Phase 2 and the heartbeats of its leader. */
+/** The messages of phase 2, and heartbeats. */
 type Leading = Accept | Accepted | Heartbeat | HeartbeatReply;
 type Kind = PeerMessage['kind'];
 

@@ -7,11 +7,14 @@ import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Ballot, Slot } from '../paxos/ballot.ts';
 import type { FrameReader, FrameWriter } from './frame.ts';
 
-/** `redirect`: the id of a client that takes the invalidations of others. */
+/** `redirect` is the ID of a client that receives invalidations on behalf of other clients. */
 export const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'shard', 'redirect'] as const;
 export type SubscriptionKind = (typeof SUBSCRIPTION_KINDS)[number];
 
-/** The messages of one replica's clients, for the leader of `ballot`. Numbers grow within a process. */
+/**
+ * Pub/sub messages from one replica's clients, sent to the leader of `ballot`. Numbers increase within a
+ * process.
+ */
 export interface MessageBatch {
   readonly ballot: Ballot;
   readonly process: number;
@@ -44,7 +47,7 @@ export type PubSubMessage =
   /** An invalidation for a client of the receiver. An empty list of keys means all keys. */
   | { readonly kind: 'invalidate'; readonly client: number; readonly keys: readonly string[] };
 
-/** In the order of their numbers. */
+/** Ordered by their numeric codes. */
 export const PUBSUB_KINDS: readonly PubSubMessage['kind'][] = [
   'publish',
   'publishDeclined',

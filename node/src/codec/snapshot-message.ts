@@ -32,8 +32,7 @@ export interface SnapshotPiece {
 }
 
 /**
- * Where the bytes begin in the frame of a `snapshotChunk`, behind kind, slot and offset: see
- * `writePieceHead`.
+ * The offset of the data in a `snapshotChunk` frame, after the kind, slot and offset. See `writePieceHead`.
  */
 export const PIECE_HEAD_BYTES = 13;
 

@@ -1,4 +1,4 @@
-/** Frames that are well formed and yet can't come from our core are refused where they enter. */
+/** Tests that well-formed frames which the Paxos core could never have sent are rejected on arrival. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Corruption } from '../errors.ts';

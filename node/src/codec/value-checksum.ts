@@ -1,6 +1,6 @@
 /**
- * A checksum that compares the values of one slot without showing them. It leaves out the ballot, in which
- * replicas may differ.
+ * A checksum for comparing the values of one slot without revealing them. It excludes the ballot, which may
+ * differ between replicas.
  */
 import { crc32 } from 'node:zlib';
 import type { Entry, Value } from '../paxos/entry.ts';

@@ -1,4 +1,4 @@
-/** Records of the log: what is written comes back, and what has changed since is noticed. */
+/** Tests that log records round-trip, and that corruption is detected. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';

@@ -64,16 +64,16 @@ const RECORDS = new Slab();
 /** Bytes on disk of a start record. */
 export const START_RECORD_BYTES = recordBytes(7);
 
-/** What one write and one sync made durable together. */
+/** Describes the records that one write and one sync made durable together. */
 export interface BatchRecord {
-  /** Counts the batches of a log from 1, over all its segments. */
+  /** Batches are numbered from 1, across all segments of the log. */
   readonly sequence: number;
   /** The segment number and the offset of this record itself, which identify where it belongs. */
   readonly segment: number;
   readonly offset: number;
   /** From the start of this record to the end of the batch's last record. */
   readonly bytes: number;
-  /** How many of the 512-byte sectors hold nothing but zeros of the batch's own records. */
+  /** The number of 512-byte sectors in which the batch's own records consist only of zeros. */
   readonly zeroSectors: number;
 }
 
@@ -237,7 +237,7 @@ export function encodeRecord(source: Exclude<LogRecord, { kind: 'entry' }>): Uin
   }
 }
 
-/** Length of the body that the header at `offset` announces; 0 where no record begins (zeros). */
+/** The body length that the header at `offset` declares, or 0 if there are only zeros there. */
 export function bodyLength(source: Uint8Array, offset: number): number {
   return readUint32(source, offset);
 }
@@ -309,7 +309,7 @@ export function decodeRecord(source: Uint8Array, offset: number): LogRecord {
   }
 }
 
-/** True when a whole batch record with a matching checksum lies at `offset`. Cheap where none does. */
+/** True if a complete batch record with a valid checksum is at `offset`. The negative case is cheap. */
 export function isBatchRecord(source: Uint8Array, offset: number): boolean {
   return (
     source[offset + 8] === KIND_BATCH &&

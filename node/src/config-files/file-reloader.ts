@@ -46,7 +46,7 @@ export class FileReloader<Value> {
   #timer: NodeJS.Timeout | undefined;
   #closed = false;
 
-  /** Throws what `read` throws. */
+  /** Propagates errors from `read`. */
   constructor(options: FileReloaderOptions<Value>) {
     this.#options = options;
     // Taken before reading, so that a change right after it is detected.

@@ -1,6 +1,6 @@
 /**
- * Clients send a request again by themselves when no answer came: what the second attempt hears must not deny
- * the first.
+ * Clients automatically retry a request that got no reply, so the error for a retry must not claim that the
+ * first attempt had no effect.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -19,7 +19,7 @@ function run(store: Store, ...words: string[]): Reply {
   return store.executor.execute(code, args, CONTEXT);
 }
 
-/** What a store of that version says when its disk is full, and when a transaction reads too much. */
+/** The errors of a store of that version when its disk is full, and when a transaction reads too much. */
 function refusals(agreedVersion: number): readonly Reply[] {
   const store = new Store();
   store.state.agreedVersion = agreedVersion;

@@ -1,4 +1,4 @@
-/** Errors that several commands give, in Redis 7.0's words. */
+/** Errors that several commands share. Those that Redis 7.0 also has use its texts. */
 import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX, STRING_BYTES_MAX } from './limits.ts';
 import { ErrorReply, limitError } from '../redis/reply.ts';
 
@@ -19,17 +19,19 @@ export const STRING_TOO_LONG = limitError(
 export const LONG_VALUE_RULE = `a value has at most ${LONG_STRING_BYTES_MAX} bytes`;
 /** `STRING_TOO_LONG` from version 4 on. */
 export const LONG_STRING_TOO_LONG = limitError(STRING_TOO_LONG.message, LONG_VALUE_RULE);
-/** In Redis's words. Nothing was done; what makes the data smaller goes on. */
+/** Redis's text. The command was not executed. Commands that free memory are still allowed. */
 export const OUT_OF_MEMORY = limitError("OOM command not allowed when used memory > 'maxmemory'.");
 /**
- * The disk of the leader is full: what makes the data larger waits until there is room. It speaks of the
- * present request alone: a client that got no answer sends a request again by itself, and the first attempt
- * may have been executed.
+ * The leader's disk is full, so commands that grow the data are refused until there is space. The text refers
+ * only to the current request, because a client that got no reply may retry automatically, and its first
+ * attempt may have been executed.
  */
 export const DISK_FULL = limitError(
   'MISCONF the disk is full: this request was not executed, only reads and commands that free memory are allowed',
 );
-/** The same below version 3: replies are a part of what replicas agree on. */
+/**
+ * `DISK_FULL` before version 3. The text must not change, because replies are part of the replicated state.
+ */
 export const OLDER_DISK_FULL = limitError(
   'MISCONF the disk is full: nothing was done, only reads and commands that free memory are allowed',
 );
@@ -39,12 +41,12 @@ export function isGrowthRefusal(reply: unknown): boolean {
   return reply === OUT_OF_MEMORY || reply === DISK_FULL || reply === OLDER_DISK_FULL;
 }
 
-/** `name` in lower case. */
+/** `name` must be in lower case. */
 export function invalidExpireTime(name: string): ErrorReply {
   return new ErrorReply(`ERR invalid expire time in '${name}' command`);
 }
 
-/** A client's text inside an error: an error is one line on the wire. */
+/** Makes a client's text safe to quote in an error, which must be a single line on the wire. */
 export function quotable(text: string): string {
   return text.slice(0, 128).replaceAll(/[\r\n]/g, ' ');
 }

@@ -53,7 +53,10 @@ export const MATCH_SLICE_STEPS = 512 * 1024;
  */
 export const PATTERN_BYTE_STEPS = 16;
 
-/** Most keys on one page of a listing: a page is one reply, made in one turn of the event loop. */
+/**
+ * The maximum number of keys on one page of a listing. A page is one reply, built in one event loop
+ * iteration.
+ */
 export const LIST_KEYS_MAX = 10_000;
 
 /** A page of a listing ends once its keys and values exceed this size, which bounds the reply's memory. */

@@ -1,6 +1,6 @@
 /**
- * Ends a command with an error in the middle of what it does. Only to be thrown before the command has
- * changed anything: nothing is taken back.
+ * Aborts a running command with an error. Throw it only before the command has changed anything, because
+ * nothing is rolled back.
  */
 import { WRONG_TYPE } from './error-replies.ts';
 import type { ErrorReply } from '../redis/reply.ts';
@@ -9,7 +9,7 @@ export class RefusedCommand extends Error {
   readonly reply: ErrorReply;
 
   constructor(reply: ErrorReply) {
-    // A stack trace takes longer than most commands, and nobody reads this one.
+    // Capturing a stack trace takes longer than most commands, and this one is never used.
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
     super(reply.message);
@@ -18,5 +18,5 @@ export class RefusedCommand extends Error {
   }
 }
 
-/** Made once: an error is expensive, and programs that make this mistake make it often. */
+/** Created once, because errors are expensive and applications that make this mistake tend to repeat it. */
 export const REFUSED_TYPE = new RefusedCommand(WRONG_TYPE);

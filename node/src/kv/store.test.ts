@@ -99,7 +99,7 @@ test('a read finds a key until the log reaches its deadline, with a TTL of 0 if 
   assert.equal(store.executor.execute(queued(['PTTL', 'a']).code, ['a'], later), -2);
 });
 
-/** Commands whose replies tell where a key lies among all records, those that have ended included. */
+/** Commands whose replies depend on a key's position among all records, including expired ones. */
 const PLACES: ReadonlySet<string> = new Set(['SCAN', 'RANDOMKEY']);
 
 function tellsPlaces(step: LogStep): boolean {

@@ -1,13 +1,11 @@
-/**
- * Checks of the arguments of host functions. Places count from 0; with a fallback, an argument may be nil.
- */
+/** Argument checks for host functions. Positions count from 0. An argument that has a fallback may be nil. */
 import { callStack, hostError, type LuaError } from './call-stack.ts';
 import { toInteger, toNumber, toText } from './numbers.ts';
 import { LuaFunction, LuaTable, type LuaValue, typeName } from './values.ts';
 
 export type Arguments = readonly LuaValue[];
 
-/** Of the arguments and results of a library function together, as in Lua. */
+/** The limit on the arguments and results of a library function combined, as in Lua. */
 export const VALUES_MAX = 8000;
 
 export function argumentError(place: number, reason: string): LuaError {
@@ -36,12 +34,12 @@ export function numberArgument(args: Arguments, place: number, fallback?: number
   return toNumber(args[place] ?? fallback) ?? wrongType(args, place, 'number');
 }
 
-/** A `long` of C. */
+/** Converts the argument to a C `long`. */
 export function longArgument(args: Arguments, place: number, fallback?: number): number {
   return toInteger(numberArgument(args, place, fallback));
 }
 
-/** An `int` of C. */
+/** Converts the argument to a C `int`. */
 export function integerArgument(args: Arguments, place: number, fallback?: number): number {
   return longArgument(args, place, fallback) | 0;
 }

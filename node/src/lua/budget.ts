@@ -12,7 +12,7 @@
  */
 import { noteProgress } from '../liveness/progress-counter.ts';
 
-/** Ends a run. It is no `LuaError`, so `pcall` does not catch it. */
+/** Aborts a run. It is not a `LuaError`, so `pcall` does not catch it. */
 export class BudgetExceeded extends Error {
   readonly resource: 'steps' | 'memory';
   /** The steps or bytes that the script could not have stayed within. */
@@ -31,7 +31,7 @@ export class BudgetExceeded extends Error {
 /** Below the longest string of V8. A longer string ends the run, whatever its budget is. */
 const STRING_BYTES_MAX = 500 * 1024 * 1024;
 
-/** Outside of a run, for the libraries that are built at the start. */
+/** The budget outside of a run, which is used to build the libraries at startup. */
 export const UNLIMITED = Number.POSITIVE_INFINITY;
 
 /** `steps` and `bytes` are what is left. */
@@ -86,7 +86,7 @@ const GARBAGE_BYTES_PER_STEP = 16;
 
 const STRING_HEADER_BYTES = 32;
 const BYTES_PER_STEP_LOG2 = 5;
-/** A place in an array of V8. */
+/** The size of one slot in a V8 array. */
 const POINTER_BYTES = 8;
 /** Shorter lists of values count as part of the frame that holds them. */
 const FREE_LIST_LENGTH_MAX = 32;
@@ -194,12 +194,12 @@ export function overLimit<Failure>(failure: Failure): Failure {
   return failure;
 }
 
-/** For bytes that are compared or copied in one piece. */
+/** Charges for bytes that are compared or copied in bulk. */
 export function spendScan(length: number): void {
   spendSteps(length >>> BYTES_PER_STEP_LOG2);
 }
 
-/** To be called before a string of this length is made. */
+/** Call this before creating a string of this length. */
 export function spendString(length: number): void {
   // With a limit on allocations, the error must name that one.
   if (budget.bytesMax === UNLIMITED) checkStringLength(length);
@@ -212,7 +212,7 @@ export function checkStringLength(length: number): void {
   if (length > STRING_BYTES_MAX) throw new BudgetExceeded('memory', STRING_BYTES_MAX);
 }
 
-/** For arguments or results. */
+/** Charges for a list of arguments or results. */
 export function spendList(length: number): void {
   spendSteps(length);
   if (length > FREE_LIST_LENGTH_MAX) spendBytes(POINTER_BYTES * length);

@@ -1,23 +1,26 @@
-/** The calls that are under way, and the errors that name a place in them. */
+/** The stack of active calls, and errors that refer to a position in it. */
 import { spendOverhead, spendSteps, spendString } from './budget.ts';
 import type { OperandName, Site } from './site.ts';
 import { type LuaFunction, type LuaValue, typeName } from './values.ts';
 
 export interface Frame {
   readonly callee: LuaFunction;
-  /** Where it was called; nowhere if the host called it. */
+  /** The call site, or undefined if the host made the call. */
   readonly site: Site | undefined;
   readonly caller: Frame | undefined;
-  /** An upper bound of the native stack that it takes together with its callers. */
+  /** An upper bound on the native stack that this frame and its callers use. */
   readonly stackBytes: number;
-  /** How many frames it has replaced. */
+  /** The number of frames that tail calls have replaced. */
   readonly tailCalls: number;
 }
 
-/** V8 has 864 KiB or more. The rest is for the replica below a script, and for a library function on top. */
+/**
+ * V8's stack has at least 864 KiB. The remainder is for the replica's frames below a script, and for a
+ * library function above it.
+ */
 export const STACK_BYTES_MAX = 440 * 1024;
 
-/** Of the running coroutine, which may take what those that resumed it have left. */
+/** The stack of the running coroutine, which may use whatever the coroutines that resumed it have left. */
 export const callStack: { top: Frame | undefined; bytesMax: number } = {
   top: undefined,
   bytesMax: STACK_BYTES_MAX,
@@ -27,11 +30,12 @@ const THROW_STEPS = 200;
 const UNWOUND_BYTES_PER_STEP_LOG2 = 4;
 
 /**
- * What `error` throws and `pcall` catches. It is no `Error`, whose stack trace costs more than most scripts.
+ * The value that `error` throws and `pcall` catches. It is not an `Error`, because capturing a stack trace
+ * costs more than most scripts.
  */
 export class LuaError {
   readonly value: LuaValue;
-  /** The innermost place in a script; none for a syntax error. */
+  /** The innermost position in a script. Undefined for a syntax error. */
   readonly site: Site | undefined;
 
   constructor(value: LuaValue, site: Site | undefined = innermostSite()) {
@@ -82,12 +86,15 @@ export function operandError(
   );
 }
 
-/** The error of a function of the host, with the position of its call in front. */
+/** Creates the error of a host function, prefixed with the position of its call. */
 export function hostError(message: string): LuaError {
   return errorAt(callStack.top?.site, message);
 }
 
-/** Level 0 is the running function, 1 its caller. `site` is where the function of that level stands. */
+/**
+ * Level 0 is the running function, and 1 is its caller. `site` is the current position in the function at
+ * that level.
+ */
 export function stackLevel(
   level: number,
 ): { callee: LuaFunction; site: Site | undefined } | 'tail call' | undefined {

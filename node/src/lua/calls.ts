@@ -1,4 +1,4 @@
-/** Calls of functions, with a limit of depth that does not depend on V8. */
+/** Function calls, with a depth limit that does not depend on V8. */
 import { overLimit, spendSteps } from './budget.ts';
 import { callStack, errorAt, type Frame, LuaError, operandError } from './call-stack.ts';
 import type { Site } from './site.ts';
@@ -6,7 +6,7 @@ import { metamethod } from './metatables.ts';
 import { CallRequest, LuaFunction, type LuaValue, type Results } from './values.ts';
 
 const CALL_STEPS = 5;
-/** Of the native stack, between an operator and its metamethod. */
+/** The native stack used between an operator and its metamethod. */
 const HANDLER_BYTES = 512;
 
 export function call(value: LuaValue, args: LuaValue[], site?: Site, extraBytes: number = 0): Results {
@@ -50,7 +50,7 @@ export function requestCall(value: LuaValue, args: LuaValue[], site: Site): Call
   return new CallRequest(value instanceof LuaFunction ? value : callHandlerOf(value, args, site), args, site);
 }
 
-/** A function of the host runs on top of its caller, whose position its errors name. */
+/** A host function keeps its caller's frame, because its errors report the caller's position. */
 export function tailCall(value: LuaValue, args: LuaValue[], site: Site): Results | CallRequest {
   const callee = value instanceof LuaFunction ? value : callHandlerOf(value, args, site);
   return callee.environment === undefined ? call(callee, args, site) : new CallRequest(callee, args, site);
@@ -79,7 +79,7 @@ function enter(frame: Frame): void {
   callStack.top = frame;
 }
 
-/** Puts the value in front of the arguments. */
+/** Prepends the value to the arguments. */
 function callHandlerOf(value: LuaValue, args: LuaValue[], site: Site | undefined): LuaFunction {
   const handler = metamethod(value, '__call');
   if (!(handler instanceof LuaFunction)) throw operandError('call', value, site, site?.left);

@@ -1,6 +1,6 @@
 /**
- * Functions that can be suspended: generators that yield each of their calls to a loop, which keeps their
- * stack.
+ * Suspendable functions. They are generators that yield each of their calls to a driver loop, which maintains
+ * their stack.
  */
 import { keepAllocated, spendBytes, spendSteps } from './budget.ts';
 import { callStack, type Frame, LuaError } from './call-stack.ts';
@@ -11,7 +11,7 @@ import { CallRequest, LuaFunction, LuaOpaque, type LuaTable, type LuaValue, type
 type Activation = Generator<CallRequest, Results | CallRequest, Results>;
 export type ResumableBody = (args: LuaValue[], self: LuaFunction) => Activation;
 
-/** Of the native stack, for the loop. */
+/** The native stack that the driver loop uses. */
 const DRIVER_BYTES = 384;
 const COROUTINE_BYTES = 512;
 const SWITCH_STEPS = 6;
@@ -29,12 +29,14 @@ export class ResumableFunction extends LuaFunction {
   }
 }
 
-/** The loop of a coroutine recognises it. Its body runs only where nothing can be suspended. */
+/**
+ * The driver loop of a coroutine intercepts this function. Its body runs only where yielding is impossible.
+ */
 export const YIELD = new LuaFunction(() => {
   throw new LuaError('attempt to yield across metamethod/C-call boundary');
 });
 
-/** The coroutine that runs, if any, and the globals of the chunks that it loads. */
+/** The running coroutine, if any, and the globals of the chunks that it loads. */
 export const currentThread = perRun((): { coroutine: Coroutine | undefined; globals: LuaTable } => ({
   coroutine: undefined,
   globals: runSettings().globals,
@@ -54,7 +56,7 @@ export class Coroutine extends LuaOpaque {
     this.#main = main;
   }
 
-  /** What it yields or returns, or the error that ends it. */
+  /** Returns the values that the coroutine yields or returns, or the error that terminates it. */
   resume(args: LuaValue[]): Results | LuaError {
     if (this.status !== 'suspended') return new LuaError(`cannot resume ${this.status} coroutine`);
     spendSteps(2 * SWITCH_STEPS);

@@ -1,4 +1,4 @@
-/** Which metatable a value has. */
+/** Looks up the metatable of a value. */
 import { LuaFunction, LuaTable, type LuaValue } from './values.ts';
 
 /** The sandbox gives it the string library as `__index`. */

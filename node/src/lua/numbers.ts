@@ -1,14 +1,16 @@
-/** Numbers from and to text, as `strtod` and `printf` of C have them. */
+/** Conversions between numbers and text, compatible with C's `strtod` and `printf`. */
 import { spendSteps, spendString } from './budget.ts';
 import { timesPowerOfTwo } from './math/power.ts';
 import type { LuaValue } from './values.ts';
 
-/** What `strtod` takes. The groups are the parts of a hexadecimal number, infinity and NaN. */
+/**
+ * The syntax that `strtod` accepts. The groups capture the parts of a hexadecimal number, infinity and NaN.
+ */
 const NUMERAL =
   /[+-]?(?:0x(?=\.?[\da-f])([\da-f]*)\.?([\da-f]*)(?:p([+-]?\d+))?|(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?|(inf(?:inity)?)|(nan))/iy;
-/** A double holds every integer of so many digits. */
+/** A double can represent every integer with this many digits. */
 const EXACT_DIGITS_MAX = 15;
-/** More than twice the bits of a double: further digits only scale it. */
+/** More than twice the bits of a double. Further digits only affect the scale. */
 const HEXADECIMAL_DIGITS_MAX = 30;
 const CONVERSION_STEPS = 8;
 const FRACTION_STEPS = 60;
@@ -68,7 +70,7 @@ export function readNumber(text: string, start: number): { value: number; end: n
   return { value: sign * timesPowerOfTwo(Number(`0x0${kept}`), twos), end };
 }
 
-/** A cast to a signed integer of 64 bits, as on x86-64: what does not fit becomes the lowest. */
+/** Casts to a signed 64-bit integer as x86-64 does: a value that does not fit becomes the minimum. */
 export function toInteger(value: number): number {
   return Math.abs(value) < INT64_LIMIT ? Math.trunc(value) + 0 : -INT64_LIMIT;
 }
@@ -89,8 +91,8 @@ export function numberText(value: number): string {
 }
 
 /**
- * `%e`, `%f` or `%g` with a precision below 100. `isAlternate` is the flag `#`. NaN has no sign, which
- * differs between processors.
+ * Formats like `%e`, `%f` or `%g`, with a precision below 100. `isAlternate` is the flag `#`. NaN is printed
+ * without its sign, because that differs between processors.
  */
 export function floatText(
   value: number,
@@ -137,7 +139,7 @@ function roundedHalfUp(value: number, count: number): { digits: string; exponent
   return { digits: text.charAt(0) + text.slice(2, mark), exponent: Number(text.slice(mark + 1)) };
 }
 
-/** JavaScript rounds such a number up, and C to the even digit. */
+/** JavaScript rounds such a number up, whereas C rounds to the even digit. */
 function isHalfway(value: number, decimals: number): boolean {
   if (timesPowerOfTwo(value, decimals + 1) % 2 !== 1) return false;
   return decimals >= 0 || BigInt(value) % 5n ** BigInt(-decimals) === 0n;

@@ -132,9 +132,9 @@ export function lengthOf(value: LuaValue, site: Site): LuaValue {
 }
 
 /**
- * V8 copies the parts only when somebody looks at the result. If the first part is a result that nobody has
- * seen or will see, its copy is paid for but never made. So a loop of `text = text .. more` pays for each
- * byte once.
+ * V8 copies the parts only when the result is read. If the first part is itself a result that is never read,
+ * its copy was charged but is never made. A loop of `text = text .. more` is therefore charged for each byte
+ * only once.
  */
 export function concat(parts: readonly LuaValue[], sites: readonly Site[], isHeadUnseen: boolean): LuaValue {
   spendSteps(2 * parts.length);
@@ -184,7 +184,7 @@ export function lessThan(left: LuaValue, right: LuaValue, site?: Site): boolean 
   return result;
 }
 
-/** For anything but two numbers. */
+/** For any operands other than two numbers. */
 export function lessOrEqual(left: LuaValue, right: LuaValue, site: Site): boolean {
   if (typeof left === 'string' && typeof right === 'string') return !lessThan(right, left);
   const result = compareByMetamethod('__le', left, right, site);

@@ -1,13 +1,13 @@
-/** One run of a script. Nothing of it is left for the next. */
+/** One run of a script. No state carries over to the next run. */
 import assert from 'node:assert/strict';
 import { type BudgetSettings, limits, NO_BUDGET, resetBudget } from './budget.ts';
 import { callStack, STACK_BYTES_MAX } from './call-stack.ts';
 import type { LuaTable } from './values.ts';
 
 export interface RunSettings extends BudgetSettings {
-  /** Of `math.random`; its low 32 bits count. */
+  /** The seed of `math.random`. Only its low 32 bits are used. */
   readonly seed: number;
-  /** Of the chunks that the script loads. */
+  /** The globals of the chunks that the script loads. */
   readonly globals: LuaTable;
 }
 

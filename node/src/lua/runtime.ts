@@ -1,4 +1,4 @@
-/** All that compiled code can name. */
+/** Everything that compiled code can refer to. */
 import { kept, markLoop, reclaimGarbage, spendBytes, spendList, spendSteps } from './budget.ts';
 import { errorAt } from './call-stack.ts';
 import type { Site } from './site.ts';
@@ -29,7 +29,7 @@ import {
   type Results,
 } from './values.ts';
 
-/** About what V8 takes for a function and its context. */
+/** The approximate memory that V8 uses for a function and its context. */
 const CLOSURE_BYTES = 128;
 /** V8 makes a prototype and a hidden class for each generator function. */
 const RESUMABLE_CLOSURE_BYTES = 512;
@@ -92,7 +92,7 @@ function withResults(list: LuaValue[], results: Results): LuaValue[] {
   return list;
 }
 
-/** For a constructor, which has set `count` elements so far. */
+/** Used by a table constructor that has set `count` elements so far. */
 function setElements(table: LuaTable, count: number, results: Results): void {
   let place = count;
   for (const value of allResults(results)) {

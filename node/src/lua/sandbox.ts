@@ -37,14 +37,14 @@ STRING_METATABLE.set('__index', LIBRARIES.string);
 makeReadOnly(STRING_METATABLE);
 makeReadOnly(GLOBALS_METATABLE);
 
-/** To be called outside of runs, whose budget would pay for it. */
+/** Call this outside of a run. Otherwise it would be charged to the run's budget. */
 export function createGlobals(ofHost: Library): LuaTable {
   const globals = tableOf({ ...BASE, ...LIBRARIES, ...ofHost });
   globals.set('_G', globals);
   return protectGlobals(globals);
 }
 
-/** Makes all that the table reaches read-only, and reading a name that it lacks an error. */
+/** Makes everything reachable from the table read-only, and makes reading an undefined name an error. */
 export function protectGlobals(globals: LuaTable): LuaTable {
   globals.metatable = GLOBALS_METATABLE;
   makeReadOnly(globals);

@@ -1,4 +1,4 @@
-/** Places in the source, for error messages. */
+/** Source positions, for error messages. */
 
 /** How the source names an operand. */
 export interface OperandName {

@@ -4,7 +4,7 @@ import type { Site } from './site.ts';
 
 export type LuaValue = undefined | boolean | number | string | LuaTable | LuaFunction | LuaOpaque;
 
-/** What a function returns: one value, or an array of any number, which nobody may change. */
+/** The result of a function: a single value, or an immutable array of any length. */
 export type Results = LuaValue | readonly LuaValue[];
 
 export const NO_RESULTS: readonly LuaValue[] = [];
@@ -12,9 +12,7 @@ export const NO_RESULTS: readonly LuaValue[] = [];
 /** The array of arguments belongs to the function that is called. */
 export type FunctionBody = (args: LuaValue[], self: LuaFunction) => Results | CallRequest;
 
-/**
- * A call that a function leaves to the loop that runs it: a tail call, or any call of a resumable function.
- */
+/** A call that a function delegates to its driver loop: a tail call, or any call of a resumable function. */
 export class CallRequest {
   readonly callee: LuaFunction;
   readonly args: LuaValue[];
@@ -27,12 +25,12 @@ export class CallRequest {
   }
 }
 
-/** What a function of the host takes of the native stack, with the calls that lead to it. */
+/** The native stack that a host function uses, including the calls that lead to it. */
 const HOST_FRAME_BYTES = 1536;
 
 export class LuaFunction {
   readonly body: FunctionBody;
-  /** Its global variables. Functions of the host have none. */
+  /** The function's global variables. Host functions have none. */
   environment: LuaTable | undefined;
   readonly frameBytes: number;
 
@@ -53,9 +51,9 @@ export class LuaOpaque {
   }
 }
 
-/** About what V8 takes for an empty table. */
+/** The approximate memory that V8 uses for an empty table. */
 const TABLE_BYTES = 128;
-/** With room to grow, and for a number that V8 keeps in a box. */
+/** Includes spare capacity, and the memory for a boxed number. */
 export const ELEMENT_BYTES = 24;
 const FIELD_BYTES = 80;
 /** V8 reserves 16 spare places when a short array grows. Its first elements pay for them. */
@@ -63,34 +61,35 @@ const SPARE_PLACES_BYTES = 64;
 const SHORT_ARRAY_LENGTH = 3;
 /** For the spare places of the fields and of their index, and for boxed numbers. */
 const FIELD_OVERHEAD_BYTES = 24;
-/** Up to here a search through the keys is faster than a map. */
+/** Up to this many fields, a linear search is faster than a map. */
 const UNINDEXED_FIELDS_MAX = 8;
 /** V8 hashes longer strings by their length alone, so a lookup may compare all of them. */
 const HASHED_LENGTH_MAX = 16_383;
 const INDEXED_INSERT_STEPS = 16;
-/** Lookups in a map of more fields miss the caches of the processor. */
+/** In a map with more fields, lookups miss the CPU caches. */
 const CACHED_FIELDS_MAX = 4096;
 const UNCACHED_LOOKUP_STEPS = 8;
 const NO_FIELDS: LuaValue[] = [];
 
 /**
- * Its order is fixed: the elements from 1 on, then the fields as they were added. No method looks at the
- * metatable.
+ * A table iterates in a fixed order: the elements from 1 upward, then the fields in insertion order. No
+ * method uses the metatable.
  */
 export class LuaTable {
   /**
-   * The values of the keys from 1 on, of which any may be nil. The key behind the last one is never a field.
+   * The values of the keys from 1 upward, any of which may be nil. The key after the last element is never a
+   * field.
    */
   readonly elements: LuaValue[];
   metatable: LuaTable | undefined = undefined;
-  /** Binds scripts, not the host. */
+  /** Applies to scripts, but not to the host. */
   isReadOnly = false;
-  /** Keys and values in turn. A removed field keeps its key, so that a traversal can go on from it. */
+  /** Alternating keys and values. A removed field keeps its key, so that a traversal can continue from it. */
   #fields: LuaValue[] = NO_FIELDS;
   #index: Map<LuaValue, number> | undefined = undefined;
   #removedCount = 0;
 
-  /** Keeps the array. */
+  /** Takes ownership of the array. */
   constructor(elements: LuaValue[] = []) {
     spendBytes(TABLE_BYTES + ELEMENT_BYTES * elements.length);
     this.elements = elements;
@@ -155,7 +154,7 @@ export class LuaTable {
     return position < end ? position : -1;
   }
 
-  /** -1 for a key that the table does not know. */
+  /** Returns -1 for a key that is not in the table. */
   positionOf(key: LuaValue): number {
     if (this.#isElement(key)) return (key as number) - 1;
     const place = this.#find(key);
@@ -231,7 +230,7 @@ export class LuaTable {
 
 export type Library = Readonly<Record<string, LuaValue | FunctionBody>>;
 
-/** A table of named values, in which bodies become functions. */
+/** Creates a table of named values, converting function bodies into functions. */
 export function tableOf(fields: Library): LuaTable {
   const table = new LuaTable();
   for (const [name, value] of Object.entries(fields)) {

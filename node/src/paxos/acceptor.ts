@@ -66,7 +66,7 @@ export class Acceptor {
     return this.#promised;
   }
 
-  /** Every slot up to here is known chosen, and its value is held here. */
+  /** Every slot up to this one is known to be chosen, and this replica holds its value. */
   get chosen(): Slot {
     return this.#chosen;
   }
@@ -97,10 +97,10 @@ export class Acceptor {
   }
 
   /**
-   * Every slot up to here is known to be chosen by a quorum of the present voters, whichever of them restart.
-   * No replica accepts a slot before the one alpha below it is chosen, so the content of a disk proves it
-   * (see `provenChosen`). Configurations that applied only up to here are no longer needed (invariant
-   * QuorumTakesOver).
+   * A quorum of the current voters knows that every slot up to this one is chosen, even if any of them
+   * restart. No replica accepts a slot before the slot alpha below it is chosen, so the contents of a disk
+   * prove this (see `provenChosen`). Configurations that applied only up to this slot are no longer needed
+   * (invariant QuorumTakesOver).
    */
   get settled(): Slot {
     return Math.max(0, this.#chosen - this.configurations.alpha);
@@ -111,7 +111,7 @@ export class Acceptor {
     return this.configurations.removedAt(this.settled + 1).includes(replica);
   }
 
-  /** Raises the promise. The caller answers only after the write is durable. */
+  /** Raises the promise. The caller must reply only after the write is durable. */
   promise(ballot: Ballot, out: StepBuilder): void {
     assert(compareBallots(ballot, this.#promised) > 0, 'PromiseGrows: a promise is never lowered');
     this.#promised = ballot;

@@ -1,6 +1,6 @@
 /**
- * A ballot numbers one attempt to lead. Rounds grow; the replica's id makes ballots of different
- * replicas differ, so that no two leaders ever share one (Lamport, "Paxos Made Simple").
+ * A ballot identifies one attempt to become leader. Rounds increase, and the replica's ID makes the ballots
+ * of different replicas distinct, so that no two leaders ever share one (Lamport, "Paxos Made Simple").
  */
 
 /** The identity of a disk: 48 random bits, generated when a data directory is formatted and never reused. */
@@ -18,7 +18,7 @@ export interface Ballot {
 /** Lower than every real ballot. It is the promised ballot of an acceptor that has not promised anything. */
 export const BALLOT_NONE: Ballot = { round: 0, replica: 0 };
 
-/** Negative when `a` is the lower one, positive when it is the higher one, 0 when they are equal. */
+/** Returns a negative number if `a` is lower, a positive number if it is higher, and 0 if they are equal. */
 export function compareBallots(a: Ballot, b: Ballot): number {
   return a.round === b.round ? a.replica - b.replica : a.round - b.round;
 }

@@ -55,7 +55,7 @@ function entryOf(slot: Slot, accepted: Ballot): Entry {
   return entry(slot, accepted, `${slot} in ${accepted.round}.${accepted.replica}`);
 }
 
-/** Slot by slot: sort all that was reported for it, take the highest ballot. */
+/** For each slot, sorts all reported entries and takes the one with the highest ballot. */
 function recoveredNaively(reports: readonly Report[], chosen: Slot): string[] {
   const all = reports.flatMap((report) => report.entries);
   const last = Math.max(chosen, ...all.map(({ slot }) => slot));
@@ -66,7 +66,7 @@ function recoveredNaively(reports: readonly Report[], chosen: Slot): string[] {
   });
 }
 
-/** A report as messages: in parts, shuffled, some of them twice. */
+/** Converts a report into messages: split into parts, shuffled, and with some duplicates. */
 function messagesOf(report: Report, parts: number): PromiseMessage[] {
   const size = Math.ceil(report.entries.length / parts);
   return Array.from({ length: parts }, (_, part) =>

@@ -12,7 +12,7 @@ import type { Timing } from './timing.ts';
 export class CatchUp {
   readonly #timing: Timing;
   #source: ReplicaId | undefined;
-  /** Fetch at least up to here; the leader's stream brings the rest. */
+  /** Fetch at least up to this slot. The leader's stream delivers the rest. */
   #through: Slot = 0;
   #askedAtMs = Number.NEGATIVE_INFINITY;
   #askedAllAtMs = Number.NEGATIVE_INFINITY;

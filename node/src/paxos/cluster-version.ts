@@ -105,5 +105,7 @@ export const SINCE = {
   stringsInPieces: 4,
 } as const;
 
-/** The refusal of a request that needs a later version than the cluster uses. */
+/**
+ * The error for a request that needs a later version than the cluster uses. paxosctl matches on this text.
+ */
 export const OLDER_RELEASE = 'a member runs an older release, which does not support this: upgrade it first';

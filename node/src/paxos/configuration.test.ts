@@ -1,4 +1,4 @@
-/** Quorum arithmetic against oracles that count in the most obvious way. */
+/** Checks quorum arithmetic against naive reference implementations. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -7,7 +7,7 @@ import { A, B, C, configuration, D, member } from './testing/members.ts';
 
 const RUNS = 20_000;
 
-/** Up to nine members, some of them learners, under ids that are not in order. */
+/** Up to nine members, some of them learners, with unordered IDs. */
 const someConfiguration: fc.Arbitrary<Configuration> = fc
   .uniqueArray(fc.tuple(fc.integer({ min: 1, max: 30 }), fc.boolean()), {
     maxLength: 9,

@@ -18,7 +18,7 @@ export interface Addresses {
 
 export interface Member {
   readonly id: ReplicaId;
-  /** A learner receives everything and votes on nothing. */
+  /** False for a learner, which receives all entries but does not vote. */
   readonly voter: boolean;
   readonly addresses: Addresses;
 }
@@ -52,7 +52,10 @@ export interface ActiveConfiguration {
   readonly configuration: Configuration;
 }
 
-/** True when `granted` holds a majority of the voters. A set, so that a repeated answer counts once. */
+/**
+ * True if `granted` contains a majority of the voters. It is a set, so that a duplicate reply counts only
+ * once.
+ */
 export function isQuorum(configuration: Configuration, granted: ReadonlySet<ReplicaId>): boolean {
   let voters = 0;
   let votes = 0;

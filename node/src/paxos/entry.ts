@@ -31,8 +31,8 @@ export interface Entry {
    */
   value: Value;
   /**
-   * The entry as a log record, made once by the codec: the same bytes go to the leader's log, to
-   * the wire and to the follower's log. Paxos never reads it.
+   * The entry encoded as a log record. The codec creates it once, and the same bytes go to the leader's log,
+   * the network and the follower's log. Paxos never reads it.
    */
   record?: Uint8Array;
 }

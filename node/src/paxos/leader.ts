@@ -46,7 +46,7 @@ export class Leader {
   readonly #timing: Timing;
   readonly #stream: ReplicationStream;
   readonly #own: Progress;
-  /** Values that phase 1 found and that wait for room in the window, in slot order. */
+  /** Values recovered in phase 1 that are waiting for room in the window, in slot order. */
   #recovered: Value[];
   /** The last slot proposed. */
   #last: Slot;
@@ -61,7 +61,7 @@ export class Leader {
   #heartbeatAtMs = 0;
   /** The newest round that went to every member. */
   #roundToAll = 0;
-  /** The members whose answers completed the last round for reads. */
+  /** The members whose replies completed the last read round. */
   #lastReadQuorum: readonly ReplicaId[] = [];
   /**
    * Slots up to here get no-ops unless other values need them. The first alpha of them bring the newest
@@ -97,8 +97,8 @@ export class Leader {
       lease && acceptor.configurations.version >= SINCE.leases ? timing.leaseMs : 0,
     );
     const { latestFrom, alpha } = acceptor.configurations.withValues(acceptor.chosen, recovered);
-    // No configuration applies before the first one. Until others have it, only the replica that was
-    // bootstrapped answers.
+    // No configuration applies before the first one. Until the others have received it, only the bootstrapped
+    // replica responds.
     this.#fillThrough = latestFrom === FIRST_CONFIGURED ? 0 : latestFrom + alpha - 1;
     this.#own = newProgress(self, nowMs, timing.repeatMs);
     this.#own.mark = acceptor.chosen;
@@ -130,7 +130,7 @@ export class Leader {
     return this.#fillThrough > this.#acceptor.chosen;
   }
 
-  /** The change of members is complete when this slot is chosen. */
+  /** The membership change is complete when this slot is chosen. */
   get settledBy(): Slot {
     return this.#fillThrough;
   }
@@ -189,7 +189,7 @@ export class Leader {
     return slot;
   }
 
-  /** Proposes nothing more until `to` leads or the transfer times out. */
+  /** Stops proposing until `to` becomes the leader or the transfer times out. */
   startTransfer(to: ReplicaId, nowMs: number, out: StepBuilder): void {
     assert(
       this.mayTransfer && this.#stream.progress.has(to),
@@ -413,7 +413,7 @@ export class Leader {
     this.#stream.noteMark(progress, mark, nowMs);
   }
 
-  /** The chosen mark is the highest slot that a quorum's marks of this ballot have reached. */
+  /** The chosen mark is the highest slot that a quorum has acknowledged in this ballot. */
   #advanceChosen(nowMs: number, out: StepBuilder): void {
     const before = this.#acceptor.chosen;
     for (;;) {

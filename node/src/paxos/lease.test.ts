@@ -147,7 +147,7 @@ test('after a leader has told its transfer target to campaign it asks for no lea
 const LEADER = ballot(4, A);
 const HIGHER = ballot(5, C);
 
-/** B has started long ago, and has granted A's lease just now. */
+/** B has been running for a long time, and has just granted A's lease. */
 function granting(): CoreUnderTest {
   const replica = new CoreUnderTest(B, restored({ promised: LEADER }));
   replica.tick(TIMING.leaseMs);

@@ -31,7 +31,7 @@ function configured(slot: Slot, acceptedIn: Ballot, value: Configuration): Entry
   return { slot, ballot: acceptedIn, value: { kind: 'configuration', configuration: value } };
 }
 
-/** A leads with B's and C's answers, and has chosen its opening batch, slot 2. */
+/** A is the leader with the promises of B and C, and has chosen its opening batch in slot 2. */
 function leader(members: Configuration = THREE): { replica: CoreUnderTest; own: Ballot } {
   const replica = new CoreUnderTest(A, restored({ configurations: [{ from: 2, configuration: members }] }));
   const own = lead(replica, [B, C]);
@@ -69,7 +69,7 @@ test('it rules from its slot + alpha, and only its own voters choose from there 
   replica.persist();
   replica.hear(B, accepted(own, 6));
   assert.equal(replica.core.chosen, 6);
-  // From slot 7 on two of three are no majority any more.
+  // From slot 7 on, two of the three are no longer a majority.
   replica.persist();
   replica.hear(B, accepted(own, 10));
   assert.equal(replica.core.chosen, 6);
@@ -161,7 +161,7 @@ test('a leader that is removed transfers leadership to a voter that has caught u
 
 // --- Phase 1 --------------------------------------------------------------------------------------
 
-/** A candidate that knows the first configuration, and hears from B of another one in slot 2. */
+/** A candidate that knows the first configuration, and learns from B about another one in slot 2. */
 function candidate(found: Configuration): { replica: CoreUnderTest; own: Ballot; step: Step } {
   const memory = restored({ promised: ballot(1, B), configurations: [{ from: 2, configuration: THREE }] });
   const replica = new CoreUnderTest(A, memory);

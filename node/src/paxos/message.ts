@@ -52,7 +52,7 @@ export interface PromiseMessage {
   readonly entries: readonly Entry[];
 }
 
-/** Answer to a prepare, accept or heartbeat of a ballot below the promised one. */
+/** The reply to a prepare, accept or heartbeat whose ballot is lower than the promised one. */
 export interface Refuse {
   readonly kind: 'refuse';
   readonly refused: Ballot;
@@ -72,8 +72,8 @@ export interface Accept {
 }
 
 /**
- * Phase 2b, cumulative within `ballot`: every slot up to `mark` is durable here as accepted in this
- * ballot, or was known chosen here before. `gap` asks the leader to resume the stream at mark + 1.
+ * Phase 2b, cumulative within `ballot`: every slot up to `mark` is either durably accepted by this replica in
+ * this ballot, or was already known to be chosen. `gap` asks the leader to resume the stream at mark + 1.
  */
 export interface Accepted {
   readonly kind: 'accepted';
@@ -103,8 +103,8 @@ export interface Heartbeat {
 }
 
 /**
- * Answer to `heartbeat`: this replica has promised nothing above the ballot. It also carries the durable
- * mark.
+ * The reply to `heartbeat`. It confirms that this replica has promised no higher ballot, and carries the
+ * durable mark.
  */
 export interface HeartbeatReply {
   readonly kind: 'heartbeatReply';
@@ -136,7 +136,7 @@ export interface ReadIndexRequest {
   readonly promised: Ballot;
 }
 
-/** Answer to `readIndexRequest`, once a quorum has confirmed the leader since it was sent. */
+/** The reply to `readIndexRequest`, sent once a quorum has confirmed the leader after the request. */
 export interface ReadIndexReply {
   readonly kind: 'readIndexReply';
   readonly id: number;
@@ -177,7 +177,7 @@ export interface Envelope {
   readonly message: Message;
 }
 
-/** What must be on disk. Writes are durable in the order in which they were given. */
+/** A record to write to disk. Writes become durable in the order in which they were issued. */
 export type LogWrite =
   | { readonly kind: 'joined'; readonly cluster: string }
   | { readonly kind: 'promise'; readonly ballot: Ballot }

@@ -158,7 +158,7 @@ test('a follower below the stream fetches, and asks for the next chunk when the 
   const replica = new CoreUnderTest(C, restored());
   const step = replica.hear(A, heartbeat(1, A, 9, 8));
   assert.deepEqual(ofKind(step.messages, 'fetch'), [{ to: A, message: { kind: 'fetch', from: 2 } }]);
-  // A heartbeat in between asks for nothing twice.
+  // A heartbeat in between does not cause a duplicate request.
   assert.deepEqual(ofKind(replica.hear(A, heartbeat(1, A, 9, 8)).messages, 'fetch'), []);
   const old = ballot(0, A);
   const chunk = replica.hear(A, { kind: 'chosen', entries: [entry(2, old), entry(3, old), entry(4, old)] });

@@ -151,7 +151,7 @@ export class Paxos {
     return this.#role.kind === 'following' ? 'follower' : 'candidate';
   }
 
-  /** True when this replica was removed, and does not lead any more: it has nothing left to do. */
+  /** True if this replica was removed and is no longer the leader, so it has nothing left to do. */
   get isRemoved(): boolean {
     return this.#role.kind !== 'leading' && this.#acceptor.isRemovalComplete(this.#self);
   }
@@ -199,7 +199,7 @@ export class Paxos {
   /** The last slot that the cluster is known to have reached. A replica that has applied it has caught up. */
   get lastHeard(): Slot {
     if (this.#role.kind !== 'leading') return this.#catchUp.leaderChosen;
-    // A leader has caught up when its first batch is chosen: slots in flight after that are no lag.
+    // A leader has caught up once its first batch is chosen. Later slots in flight do not count as lag.
     return this.#role.barrierChosen ? this.#acceptor.chosen : this.#role.last;
   }
 
@@ -457,8 +457,8 @@ export class Paxos {
   }
 
   /**
-   * The leader transfers leadership to this replica: no pre-vote is needed, and the lease of its ballot does
-   * not count.
+   * The leader is transferring leadership to this replica, so no pre-vote is needed and the leader's lease is
+   * ignored.
    */
   #onCampaignNow(from: ReplicaId, ballot: Ballot, out: StepBuilder): void {
     if (this.#quarantine !== undefined) return;

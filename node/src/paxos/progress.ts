@@ -1,9 +1,12 @@
-/** What a leader knows of one member, within its ballot. */
+/** What a leader knows about one member within its ballot. */
 import type { ReplicaId, Slot } from './ballot.ts';
 
 export interface Progress {
   readonly id: ReplicaId;
-  /** The highest mark that the member has reported in this ballot: its vote for every slot up to there. */
+  /**
+   * The highest mark that the member has reported in this ballot. It is a vote for every slot up to that
+   * mark.
+   */
   mark: Slot;
   /**
    * The last reported mark. It is lower than `mark` only after a restart that lost the chosen mark. The
@@ -17,7 +20,7 @@ export interface Progress {
   /** The proposals from `next` on that are deferred, to be sent together: see `ReplicationStream`. */
   deferredSlots: number;
   deferredBytes: number;
-  /** When the member last answered at all. */
+  /** The time of the member's last reply of any kind. */
   heardAtMs: number;
   /**
    * When the member last answered, and when it last sent a pulse, for timeouts. Each pause of the leader
@@ -32,7 +35,7 @@ export interface Progress {
    */
   repeatMs: number;
   repeatedAtMs: number;
-  /** The newest heartbeat round that the member has answered. */
+  /** The newest heartbeat round that the member has acknowledged. */
   round: number;
   /** The member's wall clock, and the monotonic time when it was reported. */
   clockMs: number;

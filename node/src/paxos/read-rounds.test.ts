@@ -1,4 +1,4 @@
-/** Which round may answer which read. */
+/** Tests which round may confirm which read. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';

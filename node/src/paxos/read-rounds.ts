@@ -6,7 +6,7 @@
 import type { ReplicaId, Slot } from './ballot.ts';
 import type { StepBuilder } from './step.ts';
 
-/** A read of this replica's own servers, or one that a follower asked for. */
+/** A read from this replica's own clients, or one that a follower requested. */
 interface WaitingRead {
   readonly id: number;
   readonly follower: ReplicaId | undefined;

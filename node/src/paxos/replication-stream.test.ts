@@ -1,4 +1,4 @@
-/** When the member outside of the quorum gets proposals. */
+/** Tests when proposals are sent to the member outside the quorum. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ReplicaId, Slot } from './ballot.ts';
@@ -8,7 +8,7 @@ import { CoreUnderTest, lead, ofKind, restored } from './testing/core-under-test
 import { A, B, C } from './testing/members.ts';
 import { TIMING } from './timing.ts';
 
-/** A leads, and B has been quicker than C in so many rounds that the next proposal is deferred. */
+/** A is the leader, and B has been faster than C for enough rounds that the next proposal is deferred. */
 function busyLeader(): CoreUnderTest {
   const leader = new CoreUnderTest(A, restored());
   const ballot = lead(leader, [B]);

@@ -41,7 +41,7 @@ export class ReplicationStream {
   readonly #acceptor: Acceptor;
   readonly #timing: Timing;
   readonly #progress = new Map<ReplicaId, Progress>();
-  /** The first slot of this ballot: older entries in the window are of other ballots. */
+  /** The first slot of this ballot. Older entries in the window belong to other ballots. */
   readonly #first: Slot;
   /** The other members that had voted when the last slot was chosen. */
   #quorum: readonly Progress[] = [];

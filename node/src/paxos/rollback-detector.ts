@@ -37,7 +37,7 @@ interface PeerState {
 export class RollbackDetector {
   readonly #peers = new Map<ReplicaId, PeerState>();
 
-  /** Checks a hello, and remembers it if there is no objection. */
+  /** Checks a hello, and records it if it is accepted. */
   checkHello(peer: ReplicaId, diskState: DiskState): Objection | undefined {
     const known = this.#peers.get(peer);
     if (known === undefined) {
@@ -67,7 +67,7 @@ export class RollbackDetector {
         noteHeld(known, message.entries.at(-1)?.slot ?? message.chosen);
         return notePromise(known, message.ballot);
       case 'accepted':
-        // The mark in an answer to a heartbeat may count chosen slots that this disk does not hold yet.
+        // The mark in a heartbeat reply may include chosen slots that the peer's disk does not hold yet.
         noteHeld(known, message.mark);
         return notePromise(known, message.ballot);
       case 'prepare':
@@ -81,7 +81,7 @@ export class RollbackDetector {
     }
   }
 
-  /** True when a disk in this state holds less than it has reported. */
+  /** True if a disk in this state holds less than the peer has previously reported. */
   contradicts(peer: ReplicaId, diskState: Pick<DiskState, 'promised' | 'held'>): boolean {
     const known = this.#peers.get(peer);
     return known !== undefined && describeLoss(diskState, known) !== undefined;

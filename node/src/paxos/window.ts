@@ -38,7 +38,7 @@ export class Window {
     return this.#first;
   }
 
-  /** The highest slot ever put; slots below it may be holes. */
+  /** The highest slot ever stored. There may be holes below it. */
   get last(): Slot {
     return this.#last;
   }

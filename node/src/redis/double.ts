@@ -5,7 +5,7 @@ const HEXADECIMAL = /^([+-]?)0x([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?$/i;
 const INFINITE = /^([+-]?)inf(?:inity)?$/i;
 const ZERO = /^[+-]?(?:0x[0.]*(?:p.*)?|[0.]*(?:e.*)?)$/i;
 
-/** Redis prints integers up to here digit by digit. */
+/** Redis prints integers up to this value without an exponent. */
 const INTEGER_MAX = 2 ** 62;
 
 /** A number with at most this many digits is always a safe integer. */

@@ -16,7 +16,7 @@ const CLASS = 258;
 const BYTES = 256;
 
 export class Glob {
-  /** The bytes with which every match begins. */
+  /** The prefix that every match begins with. */
   readonly prefix: string;
   readonly #tokens: readonly number[];
   /** The tables of all character classes, concatenated. */
@@ -90,7 +90,7 @@ export class Glob {
         token += 1;
         position += 1;
       } else if (tokenAfterStar >= 0) {
-        // Let the last star take one character more, and try what follows it again from there.
+        // Let the last star consume one more character, and retry the rest of the pattern from there.
         starEnd += 1;
         position = starEnd;
         token = tokenAfterStar;

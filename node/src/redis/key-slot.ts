@@ -1,6 +1,6 @@
 /**
- * Redis Cluster's hash slots. Here one shard has all of them, but clients compute slots, and expect one in a
- * `MOVED`.
+ * Redis Cluster hash slots. A single shard owns all of them, but clients compute slots and expect one in a
+ * `MOVED` reply.
  */
 
 export const SLOT_COUNT = 16_384;

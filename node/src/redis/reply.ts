@@ -29,7 +29,7 @@ export class Status {
   }
 }
 
-/** An error with Redis's own text, code word first: `WRONGTYPE Operation against …`. */
+/** An error reply, which begins with its error code: `WRONGTYPE Operation against …`. */
 export class ErrorReply {
   readonly message: string;
   readonly #limitText: string | undefined;

@@ -143,7 +143,8 @@ export class SnapshotFetcher {
       if (!hasArrived && nowMs - transfer.progressAtMs > SNAPSHOT_GIVE_UP_MS) {
         return this.#abandon(transfer, 'does not respond');
       }
-      // A piece that has arrived is requested again only to show the sender that this replica still reads.
+      // A piece that has already arrived is requested again only to show the sender that this replica is
+      // still reading.
       const sinceMs = hasArrived ? piece.requestedAtMs : Math.max(piece.requestedAtMs, transfer.progressAtMs);
       if (nowMs - sinceMs < (hasArrived ? SNAPSHOT_GIVE_UP_MS : SNAPSHOT_REPEAT_MS)) continue;
       piece.requestedAtMs = nowMs;
@@ -241,7 +242,7 @@ export class SnapshotFetcher {
     if (bytes.length > RESTORE_STEP_BYTES)
       return this.#parts.defer(() => this.#restore(transfer, part, bytes.subarray(RESTORE_STEP_BYTES)));
     this.#parts.rest(() => {
-      // Other work gets a turn, even when `rest` resumes at once.
+      // Yield to other work, even if `rest` resumes immediately.
       this.#parts.defer(() => {
         transfer.isRestoring = false;
         this.#advance(transfer);

@@ -151,7 +151,9 @@ export class Snapshots {
     complete.file.readInto(offset, target, done);
   }
 
-  /** Removes all complete snapshots but the newest and, while a peer reads it, that of `kept`. */
+  /**
+   * Removes all complete snapshots except the newest one and the one at slot `kept`, which a peer is reading.
+   */
   removeOlder(kept: Slot | undefined, done: Done): void {
     const position = this.#complete.findIndex(
       (complete) => complete !== this.newest && complete.slot !== kept,

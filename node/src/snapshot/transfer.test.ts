@@ -39,7 +39,7 @@ interface Frame {
   readonly from: ReplicaId;
   readonly to: ReplicaId;
   readonly message: PeerMessage;
-  /** The frame's bytes may change from now on. */
+  /** Signals that the frame's bytes may be reused. */
   readonly sent: (() => void) | undefined;
 }
 
@@ -98,7 +98,7 @@ class World {
     return parts;
   }
 
-  /** The laggard's process starts, on the files that are there. */
+  /** Starts the lagging replica's process on its existing files. */
   async startFetcher(ownData?: Store): Promise<SnapshotFetcher> {
     const parts = await this.partsOf(LAGGARD, this.files);
     const state = { applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: 1 };
@@ -252,7 +252,7 @@ test('a snapshot arrives whole over links that lose, repeat and reorder frames',
         await settle();
         if (world.frames.length > 0 || world.installed.length > 0) continue;
         if (world.fetcher !== undefined && round > 0) await world.later(SNAPSHOT_REPEAT_MS);
-        // The core asks again as long as it lags.
+        // The core repeats its request for as long as it lags.
         if (world.frames.length === 0) world.servers.get(1)?.offer(LAGGARD, 1);
       }
       assert.deepEqual(world.installed, [{ slot: 50, digest: storeAt(50).state.digest.text }]);

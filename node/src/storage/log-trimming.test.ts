@@ -200,7 +200,7 @@ test('what was accepted below a snapshot stays hidden when the process ended bef
   second.log.append({ kind: 'chosen', slot: 4 });
   await closed(second.log);
 
-  // Now the log knows more slots to be chosen than the snapshot holds.
+  // The log now records more slots as chosen than the snapshot holds.
   const third = await opened(files, { coveredThrough: 3 });
   await assert.rejects(readTexts(third.log, 2, 4), { code: 'NOT_HELD' });
   assert.deepEqual(await readTexts(third.log, 4, 4), ['4:d']);

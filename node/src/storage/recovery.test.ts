@@ -16,7 +16,10 @@ type Images = Map<string, Uint8Array>;
 
 const SEGMENT_BYTES = 8 * SECTOR_BYTES;
 
-/** Values from nothing to several sectors; some are zeros, some zeros with one byte at an end. */
+/**
+ * Values from empty to several sectors long. Some are all zeros, and some are zeros except for one byte at an
+ * end.
+ */
 const value = fc.tuple(fc.integer({ min: 0, max: 1_500 }), fc.constantFrom('text', 'zeros', 'edge'));
 const batchOfValues = fc.array(value, { minLength: 1, maxLength: 6 });
 
@@ -49,7 +52,7 @@ test('a batch that was not synced is there as a whole or not at all, whichever s
           assert.deepEqual(again.recovered.entries.map(text), first.recovered.entries.map(text));
         }
 
-        // And the log goes on.
+        // The log accepts further entries.
         await appended(first.log, [entry(1_000, 'next')]);
         await closed(first.log);
         const third = await openedSmall(files);
@@ -132,7 +135,7 @@ test('a lost end of a segment that the log has left is refused', async () => {
   const cut = Uint8Array.from(image).fill(0, batch, end);
   await assert.rejects(openedSmall(new MemoryFiles(new Map([...after, [name, cut]]))), {
     code: 'CORRUPTION',
-    message: /log-000000000003 at byte 32: batch 5 where batch 4 must be/,
+    message: /log-000000000003 at byte 32: batch 5 where batch 4 is expected/,
   });
 });
 
@@ -221,7 +224,7 @@ async function logImages(
   await spareIsReady();
   const before = files.images();
   const factsBefore = writes.length;
-  // A batch that needs several segments is several batches: only one that fits into one is wanted.
+  // A batch that spans segments is split into several batches, but this test needs a single one.
   await append(fitting(last));
   const after = files.images();
   await spareIsReady();
@@ -264,7 +267,7 @@ function* sectorsAlternate(): Generator<boolean> {
   for (let on = false; ; on = !on) yield on;
 }
 
-/** The number of writes that came back, or the code of the error. */
+/** Returns the number of recovered writes, or the error code. */
 async function outcomeOf(images: Images): Promise<number | string> {
   try {
     const { recovered } = await openedSmall(new MemoryFiles(images));
@@ -290,7 +293,7 @@ function openedSmall(files: MemoryFiles): ReturnType<typeof opened> {
   return opened(files, { segmentBytes: SEGMENT_BYTES });
 }
 
-/** Completions in memory are microtasks: all of them have run when a macrotask does. */
+/** In-memory completions are microtasks, so all of them have run before the next macrotask. */
 function spareIsReady(): Promise<void> {
   return toPromise<void>((done) => setImmediate(() => done(undefined)));
 }

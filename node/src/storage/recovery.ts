@@ -31,7 +31,7 @@ export interface Recovery {
   readonly cluster: string | undefined;
   readonly promised: Ballot;
   readonly chosen: Slot;
-  /** How often the replica has been started so far. */
+  /** The number of times that the replica has been started. */
   readonly starts: number;
   /** The last entry written for each slot above `chosen`, in slot order. */
   readonly entries: readonly Entry[];

@@ -54,7 +54,7 @@ export interface Recovered {
   readonly cluster: string | undefined;
   /** The highest ballot of a `promise` record. An entry may have a higher ballot. */
   readonly promised: Ballot;
-  /** Every slot up to here is known chosen. */
+  /** Every slot up to this one is known to be chosen. */
   readonly chosen: Slot;
   /**
    * How often the replica has been started, including this time. The count is on disk before any peer learns
@@ -67,7 +67,7 @@ export interface Recovered {
   readonly cutBytes: number;
 }
 
-/** Room for what a new segment begins with: header, batch record, joined, promise, chosen and start. */
+/** Space for the records that begin a segment: header, batch, joined, promise, chosen and start. */
 const PREAMBLE_BYTES_MAX = 256;
 
 /** The share of a segment that a leader's proposals must leave unused while the disk is full. */
@@ -115,7 +115,7 @@ export class WriteAheadLog {
 
   /** Full segments whose files are being closed. */
   #retiring = 0;
-  /** Called at the end of the first write, or with a failure before it. */
+  /** Called when the first write completes, or with an earlier failure. */
   #onFirstWrite: Done | undefined;
   #closed: Done | undefined;
   #phase: 'open' | 'closing' | 'closed' | 'failed' = 'open';
@@ -203,7 +203,7 @@ export class WriteAheadLog {
     return records + (this.#buffer.count + (buffered?.writes.length ?? 0)) * RECORD_MEMORY_BYTES;
   }
 
-  /** By how much the log has grown since it was opened. */
+  /** The number of bytes written to the log since it was opened. */
   get writtenBytes(): number {
     return this.#writtenBytes;
   }
@@ -291,7 +291,7 @@ export class WriteAheadLog {
     this.#pool.holdBack(bytes, this.#options.overwritesTakeSpace === true);
   }
 
-  /** Looks for space again, when the log is full. */
+  /** Retries allocating space if the log is full. */
   retrySpace(): void {
     this.#pool.retry();
     if (this.#phase === 'open') this.#writer.retry();

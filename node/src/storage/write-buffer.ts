@@ -17,7 +17,7 @@ export type LogStateWrite = Trimmed | Skipped | StartRecord;
 
 export interface BufferedWrites {
   readonly writes: readonly RequiredWrite[];
-  /** The record of each write, by the same position. */
+  /** The record of each write, at the same index. */
   readonly records: readonly Uint8Array[];
 }
 
@@ -44,7 +44,7 @@ export class WriteBuffer {
     return this.#hint;
   }
 
-  /** Bytes of the record that goes first, 0 when there is none. */
+  /** The size of the first record, or 0 if there is none. */
   get firstBytes(): number {
     return this.#records[0]?.length ?? 0;
   }

@@ -9,7 +9,7 @@ export interface BucketAddress {
   readonly name: string;
   readonly endpoint: URL;
   readonly region: string;
-  /** The name is the first part of the path, not of the host. */
+  /** Whether the bucket name is the first part of the path instead of the host name. */
   readonly isPathStyle: boolean;
 }
 

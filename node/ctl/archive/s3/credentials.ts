@@ -17,11 +17,11 @@ export interface Credentials {
 }
 
 export interface CredentialPlaces extends ProviderSettings {
-  /** With a file for each variable. */
+  /** A directory that contains one file per variable. */
   readonly directory: string | undefined;
 }
 
-/** Before temporary keys expire. */
+/** Temporary keys are renewed this long before they expire. */
 const RENEW_MS = 5 * 60_000;
 /** Between attempts to renew keys that are still valid. */
 const RENEW_AGAIN_MS = 30_000;
@@ -39,7 +39,7 @@ export class CredentialSource {
     this.#places = places;
   }
 
-  /** Throws `CommandFailure` when there are none. */
+  /** Throws `CommandFailure` if no credentials are found. */
   async current(): Promise<Credentials> {
     const { directory, environment } = this.#places;
     if (directory !== undefined) return keysOf(directory, (name) => textIn(path.join(directory, name)));

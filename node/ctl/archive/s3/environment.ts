@@ -3,7 +3,7 @@ import type { FileName } from '../../client/access-files.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The first that is set. */
+/** Returns the first of these variables that is set. */
 export function variable(environment: Environment, ...names: readonly string[]): FileName | undefined {
   for (const name of names) {
     const value = environment[name];
@@ -12,7 +12,9 @@ export function variable(environment: Environment, ...names: readonly string[]):
   return undefined;
 }
 
-/** Other tools take `KEY:SECRET@` in a URL, and errors end up in logs. */
+/**
+ * Removes credentials from a URL. Other tools accept `KEY:SECRET@` there, and error messages end up in logs.
+ */
 export function withoutKeys(url: string): string {
   return url.replace(/^(\w+:\/\/)?.*@/s, '$1***@');
 }

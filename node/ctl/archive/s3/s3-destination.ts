@@ -1,5 +1,6 @@
 /**
- * An archive in a bucket. Large files travel in parts, so memory is bounded and a failure repeats one part.
+ * An archive in a bucket. Large files are transferred in parts, so memory use is bounded and only one part is
+ * retried after a failure.
  */
 import { CommandFailure, refused } from '../../../src/cli/failure.ts';
 import { type Chunks, type Destination, MissingFile } from '../destination.ts';
@@ -7,11 +8,16 @@ import type { Bucket } from './bucket.ts';
 import { ENCRYPTION_HEADER } from './encryption.ts';
 import { elements, textOf } from './xml.ts';
 
-/** S3 requires 5 MiB at least. */
+/** S3 requires at least 5 MiB. */
 const PART_BYTES = 8 * 1024 * 1024;
-/** S3 allows 10,000: the rest is for a low estimate. Some servers require parts of one size. */
+/**
+ * S3 allows 10,000 parts, which leaves room in case the size was underestimated. Some servers require parts
+ * of equal size.
+ */
 const PARTS_PLANNED = 4_000;
-/** S3 tells only when an upload began, and it may be that of another archiver. */
+/**
+ * S3 reports only when an upload began, and the upload may belong to another archiver that is still running.
+ */
 const ABANDONED_MS = 24 * 3_600_000;
 
 export class S3Destination implements Destination {
@@ -49,7 +55,7 @@ export class S3Destination implements Destination {
       for (const file of elements(xml, 'Contents')) keys.push(textOf(file, 'Key'));
       for (const inner of elements(xml, 'CommonPrefixes')) keys.push(textOf(inner, 'Prefix').slice(0, -1));
       token = textOf(xml, 'NextContinuationToken');
-      // A part of the log would pass for all of it.
+      // An incomplete listing would be mistaken for the whole log.
       if (token === '' && textOf(xml, 'IsTruncated') === 'true') {
         throw refused(
           `${this.#bucket.address.endpoint.origin} lists only the first ${keys.length} files of ${this.url}/${folder}`,
@@ -146,7 +152,10 @@ export class S3Destination implements Destination {
   }
 }
 
-/** Full parts, then the rest, which may be empty. Each is valid until the next is asked for. */
+/**
+ * Yields full parts, then the remainder, which may be empty. Each part is valid until the next one is
+ * requested.
+ */
 async function* inParts(chunks: Chunks, partBytes: number): AsyncIterable<Buffer> {
   const part = Buffer.allocUnsafeSlow(partBytes);
   let filled = 0;

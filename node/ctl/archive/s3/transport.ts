@@ -11,11 +11,11 @@ import { readBody } from '../../../src/admin-api/response-body.ts';
 import type { Proxies, TunnelOptions } from './proxies.ts';
 import { textOf } from './xml.ts';
 
-/** Together well below the 30 s for which a replica waits for the reader of a backup. */
+/** The total is well below the 30 s that a replica waits for the reader of a backup. */
 const RETRY_DELAYS_MS = [100, 400, 1_500, 4_000];
-/** Without a byte in either direction. */
+/** The timeout for a connection with no traffic in either direction. */
 const SILENCE_MS = 20_000;
-/** To join the parts of a large file, a server may take minutes, in which it sends spaces. */
+/** A server may take minutes to assemble the parts of a large file, and sends spaces during that time. */
 const REQUEST_MS = 10 * 60_000;
 /** These count whatever the status is: the request that completes an upload reports them with status 200. */
 const PASSING_CODES = new Set([
@@ -74,8 +74,8 @@ export class Transport {
   }
 
   /**
-   * `prepare` makes the request for each attempt. Throws `CommandFailure`, whose `problem` is the server's
-   * code of the error.
+   * `prepare` builds the request for each attempt. Throws `CommandFailure`, whose `problem` is the server's
+   * error code.
    */
   async send(prepare: () => Promise<HttpRequest>): Promise<HttpResponse> {
     return await this.#repeat(S3, prepare);

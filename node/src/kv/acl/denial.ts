@@ -1,4 +1,4 @@
-/** Why a user may not do something, in the words of Redis 7.2. */
+/** The reasons why an ACL denies a request, with the error texts of Redis 7.2. */
 import { quotable, unknownSubcommand } from '../error-replies.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 

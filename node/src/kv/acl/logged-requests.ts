@@ -95,7 +95,7 @@ export function prefixRequests(prefix: string): Request[] {
   return ['scan', 'get'].map((name) => ({ name, args: [], prefix }));
 }
 
-/** An internal command such as `kv.acl.setuser` stands for that subcommand, and has its arguments. */
+/** An internal command such as `kv.acl.setuser` represents that subcommand, and takes the same arguments. */
 function requestsByName(name: string, args: readonly string[]): Request[] {
   if (!name.startsWith('kv.')) return [{ name: name.toLowerCase(), args }];
   const container = name.split('.')[1] as string;

@@ -16,9 +16,9 @@ const USER_BYTES_MAX = 64 * 1024;
 
 export type KeyAccess = 'R' | 'W' | 'RW';
 
-/** One set of permissions. A request needs one selector that allows all of it. */
+/** One set of permissions. A request is allowed if a single selector allows all of it. */
 export interface SelectorRecord {
-  /** `+@all` or `-@all`, then rules in lower case; the last that matches decides. */
+  /** `+@all` or `-@all`, followed by lowercase rules. The last matching rule wins. */
   commands: string[];
   keys: [pattern: string, access: KeyAccess][];
   channels: string[];
@@ -85,7 +85,7 @@ export function withRules(
   const user = structuredClone(before);
   for (let start = 0; start < words.length;) {
     const first = words[start] as string;
-    // A selector may come in several words.
+    // A selector may span several arguments.
     const count = first.startsWith('(') ? words.slice(start).findIndex((word) => word.endsWith(')')) + 1 : 1;
     if (count === 0)
       return new ErrorReply(`ERR Unmatched parenthesis in acl selector starting at '${quotable(first)}'.`);
@@ -98,7 +98,7 @@ export function withRules(
   return JSON.stringify(user).length > USER_BYTES_MAX ? TOO_LARGE : user;
 }
 
-// The functions that apply a rule return what is wrong with it.
+// The following functions apply a rule, and return an error text if it is invalid.
 
 function applyToUser(user: UserRecord, rule: string, version: number): string | undefined {
   const word = rule.toLowerCase();
@@ -207,7 +207,7 @@ function addCommands(selector: SelectorRecord, rule: string, version: number): s
   return undefined;
 }
 
-/** `+select|0` allows a command without subcommands for one first argument. */
+/** `+select|0` allows a command that has no subcommands, but only with that first argument. */
 function faultOfFirstArgument(rule: string, version: number): string | undefined {
   const [, name = '', argument] = /^\+(.*)\|(.*)$/.exec(rule) ?? [];
   if (!isCommandNameIn(version, name)) return UNKNOWN;

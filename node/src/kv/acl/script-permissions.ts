@@ -11,10 +11,10 @@ import { type Denial, denialText, errorInsteadOf } from './denial.ts';
 import { usersOf } from './users.ts';
 import type { Login } from '../wrappers/as-user-command.ts';
 
-/** A script can be denied in a loop. */
+/** Limits the reported denials, because a script can be denied in a loop. */
 const REPORTED_MAX = 16;
 
-/** No other reply begins with this object. */
+/** A marker: no other reply begins with this object. */
 const DENIED = new Status('DENIED');
 
 type ReplyWithDenials = [typeof DENIED, Reply, [Denial['reason'], string][]];

@@ -13,7 +13,7 @@ import type { Denial } from './denial.ts';
 import { databasesOf, databaseText } from './request-databases.ts';
 import type { KeyAccess, SelectorRecord } from './rules.ts';
 
-/** What a client asks for, as a Redis command. */
+/** A client's request, expressed as a Redis command. */
 export interface Request {
   /** Lower case, without a subcommand. */
   readonly name: string;
@@ -41,7 +41,7 @@ export class Selector {
   readonly #record: SelectorRecord;
   readonly #keys: readonly { readonly glob: Glob; readonly access: KeyAccess }[];
   readonly #channels: readonly Glob[];
-  /** By full name: the index of the last rule that matches. */
+  /** The index of the last matching rule, by full command name. */
   readonly #decidingRules = new Map<string, number>();
 
   constructor(record: SelectorRecord) {
@@ -83,7 +83,7 @@ export class Selector {
       : { reason: 'option', object: option, passed };
   }
 
-  /** A pattern is allowed only by the very same pattern, or by `*`. */
+  /** A pattern subscription is allowed only by an identical pattern, or by `*`. */
   allowsChannel(channel: string, isPattern: boolean, spend?: Spend): boolean {
     const { channels } = this.#record;
     if (isPattern) return channels[0] === '*' || channels.includes(channel);

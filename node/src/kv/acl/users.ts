@@ -1,4 +1,4 @@
-/** The users of a cluster at one moment of its log. */
+/** The ACL users of a cluster at one position in its log. */
 import type { ReadonlyDefinitions } from '../state/definitions.ts';
 import { type Denial, NOT_AUTHENTICATED } from './denial.ts';
 import { newUser, type UserRecord, withRules } from './rules.ts';
@@ -16,7 +16,7 @@ export const PROOF_DIGITS = 12;
 export const PROOF = {
   /** The user needed no password. */
   none: '-',
-  /** A password of the replica's file, which the replica watches itself. */
+  /** A password from the replica's password file, which the replica watches itself. */
   file: 'file',
 } as const;
 

@@ -1,4 +1,4 @@
-/** What holds for collections of every type, small and large. */
+/** Properties of collections of every type, both small and large. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
@@ -6,7 +6,7 @@ import { OUT_OF_MEMORY } from '../error-replies.ts';
 import { elementsOf, type ReplyPart } from '../work/lazy-reply.ts';
 import { Caller } from '../testing/caller.ts';
 
-/** How an element `#` is added to the key `$` and removed, and how all are read. */
+/** For each type, the commands that add the element `#` to the key `$`, remove it, and read all elements. */
 const TYPES = {
   hash: { add: 'HSET $ # v', remove: 'HDEL $ #', read: 'HKEYS $' },
   set: { add: 'SADD $ #', remove: 'SREM $ #', read: 'SMEMBERS $' },

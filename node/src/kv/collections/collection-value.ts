@@ -24,7 +24,7 @@ const ROOT_BYTES = 9;
 /** Full pages save this much of the 7 or 8 bytes of overhead that lists and streams count per element. */
 const FULL_PAGE_SAVING_BYTES = 6;
 
-/** What a collection with sequences consists of. */
+/** The parts of a collection that is stored in sequences. */
 export interface ElementPlaces {
   /** The size of the elements, including a fixed overhead for each. See `elementMemory`. */
   readonly bytes: number;
@@ -47,8 +47,7 @@ export function packedElements(value: string): string | undefined {
 }
 
 /**
- * Whether the elements are packed in a sorted order: a set of integers, or a hash whose fields have
- * deadlines.
+ * Whether the elements are packed in sorted order, as in a set of integers or a hash whose fields have TTLs.
  */
 export function isSortedValue(value: string): boolean {
   return value[0] === PACKED_SORTED;

@@ -10,8 +10,8 @@ setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
 /**
- * Beside so much data, the unused part of the newest slab, up to 1 MiB, is small. Short elements take long to
- * add.
+ * At these sizes, the unused part of the newest slab (up to 1 MiB) is negligible. Short elements take a long
+ * time to add.
  */
 const SIZES = [
   { elementBytes: 24, dataBytes: 10_000_000 },
@@ -35,7 +35,7 @@ const ARGUMENTS: Record<string, (element: string, score: number) => string[]> = 
 const keptStores: Store[] = [];
 
 function bufferBytes(): number {
-  // The second collection waits until the first has freed its buffers.
+  // The second garbage collection waits until the first has freed its buffers.
   collectGarbage();
   collectGarbage();
   return process.memoryUsage().arrayBuffers;

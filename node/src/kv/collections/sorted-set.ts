@@ -11,7 +11,7 @@ import { isScanCursor } from './named/named-entries.ts';
 import { changeCost, ManyMembers, type ScoredMember } from './sorted/sorted-members.ts';
 
 /**
- * A set with more members, or a longer one, is large, as in Redis with its settings
+ * A set with more members, or with a longer member, uses the large encoding. These limits match Redis's
  * `zset-max-listpack-entries` and `zset-max-listpack-value`.
  */
 const PACKED_MAX = 128;
@@ -54,7 +54,7 @@ export class SortedSet {
     return this.#members.scoreOf(member);
   }
 
-  /** The position of a member in the order; undefined when there is none. */
+  /** Returns the rank and score of a member, or undefined if it does not exist. */
   rankOf(member: string): { readonly rank: number; readonly score: number } | undefined {
     const score = this.#members.scoreOf(member);
     return score === undefined ? undefined : { rank: this.#members.positionOf({ member, score }), score };

@@ -22,7 +22,7 @@ class Client {
   }
 }
 
-/** Errors as redis-server 7.0.15 words them, on a key `s` that holds `text` and a key `n` that holds 5. */
+/** The errors of redis-server 7.0.15, when the key `s` holds `text` and the key `n` holds 5. */
 const ERRORS: readonly (readonly [line: string, message: string])[] = [
   ['GET', "ERR wrong number of arguments for 'get' command"],
   ['SET s 1 EX', 'ERR syntax error'],

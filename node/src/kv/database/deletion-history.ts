@@ -15,12 +15,13 @@
  * It is part of the state, and of every snapshot: replicas must agree on which transactions fail.
  */
 
-/** 1.3 MB. Twice as many would halve the chance of a needless failure twice over. A power of two. */
+/**
+ * Must be a power of two. The table takes 1.3 MB. Doubling it would reduce the probability of a spurious
+ * failure to a quarter.
+ */
 const BUCKETS = 65_536;
 
-/**
- * The table as it was at one moment: copies, bucket by bucket. A bucket whose `newest` is 0 is not in use.
- */
+/** A point-in-time copy of the table. A bucket whose `newest` is 0 is unused. */
 export interface DeletionsImage {
   readonly hashes: Int32Array;
   readonly newest: Float64Array;
@@ -32,7 +33,7 @@ export class DeletionHistory {
   readonly #newest = new Float64Array(BUCKETS);
   readonly #others = new Float64Array(BUCKETS);
 
-  /** In any order of revisions. */
+  /** Revisions may be added in any order. */
   add(hash: number, revision: number): void {
     const bucket = hash & (BUCKETS - 1);
     const newest = this.#newest[bucket] as number;
@@ -45,22 +46,22 @@ export class DeletionHistory {
     this.#newest[bucket] = revision;
   }
 
-  /** Whether a deleted key with this hash may have a revision above that one: never wrong when it says no. */
+  /**
+   * Whether a key with this hash may have been deleted after `revision`. There can be false positives, but no
+   * false negatives.
+   */
   mayFollow(hash: number, revision: number): boolean {
     const bucket = hash & (BUCKETS - 1);
     if ((this.#others[bucket] as number) > revision) return true;
     return this.#hashes[bucket] === hash && (this.#newest[bucket] as number) > revision;
   }
 
-  /**
-   * Three copies of memory (a fraction of a millisecond), so that it may be taken in the middle of
-   * everything.
-   */
+  /** Takes three memory copies (a fraction of a millisecond), so it can be called at any time. */
   image(): DeletionsImage {
     return { hashes: this.#hashes.slice(), newest: this.#newest.slice(), others: this.#others.slice() };
   }
 
-  /** The hash says which bucket it is. For a new table, like all that restores. */
+  /** The hash selects the bucket. Like all restore methods, this requires a new table. */
   restore(hash: number, newest: number, others: number): void {
     const bucket = hash & (BUCKETS - 1);
     this.#hashes[bucket] = hash;

@@ -120,7 +120,7 @@ export class Records {
     return this.heap.addressBytes + this.#index.bytes + orderBytes + (this.usage?.bytes ?? 0);
   }
 
-  /** The id of the record with the earliest deadline, its own or that of a field. */
+  /** The ID of the record with the earliest expiry time, either its own or that of a hash field. */
   get firstDue(): number | undefined {
     return this.#dueFirst.first;
   }

@@ -1,4 +1,4 @@
-/** The keys that a request names. Arguments may be anything that a client sends: nothing here throws. */
+/** Extracts the keys of a request. These functions never throw, whatever arguments a client sends. */
 import type { ErrorReply } from '../../redis/reply.ts';
 import { KEY_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX } from '../limits.ts';
@@ -11,8 +11,8 @@ export interface KeyUse {
   /** The words of its `KeyAccess`. */
   readonly flags: readonly string[];
   /**
-   * Data of the key gets into the reply or into another key. Neither this nor `writes` holds for a look at
-   * its size or type.
+   * Whether the key's data ends up in the reply or in another key. A command that only checks the size or
+   * type neither reads nor writes.
    */
   readonly reads: boolean;
   readonly writes: boolean;
@@ -55,8 +55,8 @@ export function countKeys(specs: readonly KeySpec[], args: readonly string[]): n
 }
 
 /**
- * Undefined unless a key that the command may create is too long. Longer keys from an older release can be
- * read and deleted.
+ * Returns an error if a key that the command may create is too long. Longer keys from an older release can
+ * still be read and deleted.
  */
 export function refuseLongKey(command: Command, args: readonly string[]): ErrorReply | undefined {
   return command.access === 'write' && args.some(isTooLong) && createsLongKey(command, args)

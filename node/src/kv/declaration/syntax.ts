@@ -36,7 +36,7 @@ export interface Argument {
     | 'pure-token'
     | 'oneof'
     | 'block';
-  /** The word in front of it. */
+  /** The keyword that precedes the argument. */
   readonly token?: string;
   readonly optional?: boolean;
   readonly multiple?: boolean;
@@ -83,7 +83,7 @@ export function parseSyntax(syntax: string): readonly Argument[] {
   return choices.length === 1 ? choices.flat() : [oneOf(choices)];
 }
 
-/** Takes words up to the end of the present bracket. */
+/** Consumes words up to the end of the current bracket. */
 function readChoices(words: string[]): Argument[][] {
   let sequence: Argument[] = [];
   const choices = [sequence];

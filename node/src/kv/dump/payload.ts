@@ -22,7 +22,7 @@ export function sealPayload(content: string): string {
   return text + checksumOf(text);
 }
 
-/** The content; undefined when version or checksum are wrong. */
+/** Returns the content, or undefined if the version or the checksum is wrong. */
 export function openPayload(payload: string): string | undefined {
   const text = payload.slice(0, -CHECKSUM_BYTES);
   return text.startsWith(HEAD) && payload.endsWith(checksumOf(text)) ? text.slice(HEAD.length) : undefined;

@@ -9,7 +9,7 @@ import type { Keyspace } from '../keyspace/keyspace.ts';
 export type Row = readonly string[];
 
 export interface RowFormat {
-  /** Opens the value at once; its rows are read later. */
+  /** Opens the value immediately, but reads its rows lazily. */
   read(keyspace: Keyspace, key: string): Iterable<Row>;
   /** Returns a function that is called with each row in order, and reports whether the row is valid. */
   checker(): (row: Row) => boolean;

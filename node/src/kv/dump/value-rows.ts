@@ -1,10 +1,10 @@
 /**
  * The rows of each type.
  *
- *     string       value, in the only row
+ * ↵    string       value, in the only row
  *     list, set    element
  *     zset         member · score
- *     hash         field · value · deadline in milliseconds, if it has one
+ *     hash         field · value · expiry time in milliseconds, if it has one
  */
 import { FIELD_DEADLINE_MS_MAX } from '../collections/named/hash-deadlines.ts';
 import { newHash, openHash } from '../collections/hash.ts';

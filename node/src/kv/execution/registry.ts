@@ -23,7 +23,7 @@ import type { QueuedCommand } from '../wrappers/multi-exec.ts';
 import { isWrapper, wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { COMMANDS } from '../commands/client-commands.ts';
 
-/** Two bytes could hold more. */
+/** The two bytes of a command code could hold higher values. */
 const CODES_END = 1024;
 
 const BY_NAME = new Map(COMMANDS.map((command) => [command.name, command]));

@@ -31,7 +31,7 @@ function execute(store: Store, commands: string[][]): Reply[] {
   return store.executor.execute(INTERNAL.exec, args, CONTEXT) as Reply[];
 }
 
-/** How many of a transaction's commands were executed before it had taken too long. */
+/** The number of a transaction's commands that were executed before it reached its work limit. */
 function executed(store: Store, commands: string[][]): number {
   const replies = execute(store, commands);
   const cut = replies.findIndex(
@@ -80,7 +80,7 @@ test('behind PXKV.STOPONERROR the first error ends a transaction', () => {
   assert.deepEqual(run(store, 'PXKV.STOPONERROR'), new ErrorReply('ERR PXKV.STOPONERROR without MULTI'));
 });
 
-/** A pattern that goes back at each character of such a key. */
+/** A pattern that backtracks at each character of such a key. */
 const SLOW_PATTERN = `*${'a'.repeat(3_990)}b`;
 
 test('a command that matches keys with a pattern for too long is refused', () => {
@@ -104,7 +104,7 @@ test('a command that matches keys with a pattern for too long is refused', () =>
   assert.ok(run(store, 'KEYS', SLOW_PATTERN) instanceof ErrorReply);
 });
 
-/** Goes back at each `a` but finds its end: half a million steps for each of these keys. */
+/** Backtracks at each `a`, but terminates after half a million steps for each of these keys. */
 const PATIENT_PATTERN = `*${'a'.repeat(500)}[0-9]*b`;
 const PATIENT_KEYS = Array.from({ length: 20 }, (_, index) => `${'a'.repeat(2_000)}${index}b`).toSorted();
 

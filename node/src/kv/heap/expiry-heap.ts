@@ -19,7 +19,7 @@ export class ExpiryHeap {
     this.#heap = heap;
   }
 
-  /** The id of the record that is due first. */
+  /** The ID of the record that expires first. */
   get first(): number | undefined {
     return this.#ids.length === 0 ? undefined : this.#ids.get(0);
   }
@@ -69,7 +69,7 @@ export class ExpiryHeap {
     this.#sink(id, deadline, this.#rise(id, deadline, position));
   }
 
-  /** Does nothing to a record that is not there. */
+  /** Does nothing if the record is not in the heap. */
   remove(id: number): void {
     const hole = this.#heap.duePositionOf(id);
     if (hole < 0) return;

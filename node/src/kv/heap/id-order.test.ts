@@ -5,12 +5,12 @@ import { IdOrder, type OrderReader, type Places } from './id-order.ts';
 import { RecordHeap } from './record-heap.ts';
 import { KeyPlaces } from './record-places.ts';
 
-/** Tells little, so that records are looked at, too. */
+/** A deliberately weak mark, so that comparisons also have to read the records. */
 function mark(place: number, common: number): number {
   return Math.floor((place - common) / 64);
 }
 
-/** Ids are drawn anew as soon as they may be, so that whoever still comes to an old one would see it. */
+/** IDs are reused as early as allowed, so that any access through a stale ID is detected. */
 class Numbered {
   readonly places = new Map<number, number>();
   readonly #free: number[] = [];
@@ -147,7 +147,7 @@ test('IdOrder stays right while it is swept between changes and readers, and giv
           isMore = order.tidy();
           const expected = numbered.sorted;
           const reader = draw(4) === 0 ? order.open(0) : undefined;
-          // Blocks are divided, joined and dropped on both sides of the sweep.
+          // Blocks are split, merged and dropped on both sides of the sweep.
           addSome(draw(200_000), 1_000, draw(600));
           const from = draw(expected.length);
           for (const place of expected.slice(from, from + draw(600))) numbered.remove(place);

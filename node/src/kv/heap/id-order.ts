@@ -61,7 +61,7 @@ export class IdOrder<Place extends string | number> {
   readonly #generations: Generation[] = [];
   #size = 0;
   #removedSinceSweep = 0;
-  /** The index of the block at which the sweep goes on. */
+  /** The index of the block at which the sweep resumes. */
   #sweptTo = NONE;
 
   constructor(places: Places<Place>, forgotten: (id: number) => void) {
@@ -138,7 +138,7 @@ export class IdOrder<Place extends string | number> {
     }
   }
 
-  /** Up to `count` ids before a place, the last one first. */
+  /** Returns up to `count` IDs that precede a place, in descending order. */
   before(place: Place, count: number): number[] {
     const found: number[] = [];
     let index = this.#indexAt(place);
@@ -323,7 +323,7 @@ export class IdOrder<Place extends string | number> {
     this.#starts.push(place);
   }
 
-  /** The last block that begins at a place or before it, −1 when there is none. */
+  /** The index of the last block that begins at or before a place, or −1 if there is none. */
   #indexAt(place: Place): number {
     let low = 0;
     let high = this.#starts.length;
@@ -440,11 +440,11 @@ interface Generation {
   readonly blocks: number[];
 }
 
-/** The order as it was at one moment. */
+/** Reads a point-in-time view of the order. */
 export class OrderReader {
   readonly #blocks: IdBlocks;
   readonly #onClose: () => void;
-  /** Undefined when it was read to its end, or is closed. */
+  /** Undefined once the reader is exhausted or closed. */
   #order: readonly number[] | undefined;
   #index = 0;
   #position: number;
@@ -456,7 +456,7 @@ export class OrderReader {
     this.#onClose = onClose;
   }
 
-  /** Undefined after the last. */
+  /** Returns undefined after the last ID. */
   next(): number | undefined {
     while (this.#order !== undefined) {
       const block = this.#order[this.#index];

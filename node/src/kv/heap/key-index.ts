@@ -23,7 +23,7 @@ const MOVED_PER_TIDY = 4096;
 /** Caps a reservation, whose count comes from a file that may be corrupt. The table can still grow later. */
 const RESERVED_KEYS_MAX = 50_000_000;
 
-/** The records of more keys would push each other out of the processor's cache. */
+/** With more keys, the prefetched records would evict each other from the CPU cache. */
 const PREFETCHED_KEYS_MAX = 512;
 
 /** An entry is a hash followed by the id plus 1, so 0 marks an empty slot. */
@@ -47,7 +47,7 @@ export class KeyIndex {
   #key: string | undefined;
   #hash = 0;
   #id: number | undefined;
-  /** The keys that were prefetched, with their hashes, and the one that is likely to be asked for next. */
+  /** The prefetched keys with their hashes, and the one that is likely to be looked up next. */
   #expectedKeys: readonly string[] = [];
   readonly #expectedHashes = new Int32Array(PREFETCHED_KEYS_MAX);
   #expected = 0;
@@ -121,7 +121,7 @@ export class KeyIndex {
     return this.#id;
   }
 
-  /** The key must not be there yet. */
+  /** The key must not be in the index yet. */
   add(id: number, hash: number): void {
     this.#id = undefined;
     this.#moveSome();
@@ -130,7 +130,7 @@ export class KeyIndex {
     if (this.#used > (this.#entries.length / 2) * FULL) this.#replace();
   }
 
-  /** Faster than one by one: see `prefetch`. */
+  /** Faster than adding them one by one. See `prefetch`. */
   addAll(ids: readonly number[]): void {
     const hashes = ids.map((id) => this.#heap.hashOf(id));
     const entries = this.#entries;
@@ -142,7 +142,7 @@ export class KeyIndex {
       this.add(ids[index] as number, hashes[index] as number);
   }
 
-  /** The record must be there. */
+  /** The record must be in the index. */
   remove(id: number, hash: number): void {
     this.#id = undefined;
     const end = this.#end(this.#entries, id, hash);

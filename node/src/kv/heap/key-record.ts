@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { StoredType, ValueType } from './value-type.ts';
 
-/** A record as it was at one moment: it never changes. Keys and values are latin1, one byte per character. */
+/** An immutable copy of a record. Keys and values are latin1, with one byte per character. */
 export interface RecordImage {
   readonly key: string;
   readonly type: StoredType;
@@ -11,11 +11,11 @@ export interface RecordImage {
   /** The store's revision when the key was created, and when anything about it last changed. */
   readonly createRevision: number;
   readonly modifyRevision: number;
-  /** Changes since creation, which counts as the first. */
+  /** The number of changes to the key, counting its creation as the first. */
   readonly version: number;
   /**
-   * Deadline in milliseconds since 1970, 0 for none. As in Redis it may come near 2^63, where a double is
-   * exact to about a second; a codec must keep all 64 bits of the double.
+   * The expiry time in Unix milliseconds, or 0 if there is none. As in Redis, it can approach 2^63, where a
+   * double is precise to about a second. A codec must keep all 64 bits of the double.
    */
   readonly expiresAtMs: number;
   /** The position in creation order. It is unique, and stays the same while the key exists. */
@@ -82,7 +82,7 @@ export class KeyRecord<Type extends StoredType = ValueType> implements RecordIma
     return this.#heap.valueOf(this.id);
   }
 
-  /** Both positions are within the value. */
+  /** Both positions must be within the value. */
   part(start: number, end: number): string {
     this.#assertCurrent();
     return this.#heap.partOf(this.id, start, end);

@@ -42,7 +42,7 @@ export class RecordAddresses {
   readonly #packed: number[] = [];
   #bytes = 0;
 
-  /** All memory that is taken. */
+  /** The total allocated memory. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -55,7 +55,7 @@ export class RecordAddresses {
     return (chunk[entry] as number) - 1;
   }
 
-  /** The id must be taken. */
+  /** The ID must be allocated. */
   set(id: number, slab: number, unit: number): void {
     const chunk = this.#chunks[id >>> CHUNK_SHIFT] as Int32Array;
     const entry = entryOf(chunk, id);
@@ -137,7 +137,7 @@ function packedEntryOf(chunk: Int32Array, offset: number): number {
   return (chunk[head + 1] as number) + countBits(bits & ~(-1 << offset)) * 2;
 }
 
-/** The chunk may be packed already. `count` of its ids are taken. */
+/** The chunk may already be packed. `count` of its IDs are allocated. */
 function pack(chunk: Int32Array, count: number): Int32Array {
   const packed = new Int32Array(FIRST_ENTRY + count * 2);
   const isFullSize = chunk.length === FULL_SIZE_WORDS;

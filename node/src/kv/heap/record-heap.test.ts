@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { RecordHeap } from './record-heap.ts';
 
-/** Drawn by a generator that anybody can repeat. */
+/** A seeded random number generator, so that runs are reproducible. */
 function generator(seed: number): (below: number) => number {
   let state = seed | 1;
   return (below) => {
@@ -22,7 +22,7 @@ test('RecordHeap holds what a map holds through a million changes of any size, a
   const expected = new Map<number, { key: string; value: string }>();
   const ids: number[] = [];
   let sequence = 0;
-  // It fills, then mostly changes, then empties.
+  // The heap is filled, then mostly updated, then emptied.
   for (let step = 0; step < 1_000_000; step += 1) {
     const isFilling = step < 100_000;
     const isEmptying = step >= 900_000;
@@ -78,7 +78,10 @@ test('RecordHeap holds what a map holds through a million changes of any size, a
   assertDense(heap, expected);
 });
 
-/** Gaps are a twelfth at most, but for slabs that are in use, and each record has a header of 64 bytes. */
+/**
+ * Gaps take at most a twelfth of the space, except in slabs that are in use. Each record has a 64-byte
+ * header.
+ */
 function assertDense(heap: RecordHeap, expected: Map<number, { key: string; value: string }>): void {
   let bytes = 0;
   for (const [id, { key, value }] of expected) {
@@ -167,7 +170,7 @@ test('RecordHeap keeps ids through mass deletes and refills, and uses the free o
 });
 
 test('what a large store gives back leaves the process', () => {
-  // In a process of its own, whose memory nothing else changes.
+  // Runs in a separate process, so that nothing else affects its memory.
   const program = `
     import { RecordHeap } from ${JSON.stringify(import.meta.resolve('./record-heap.ts'))};
     const heap = new RecordHeap();

@@ -162,7 +162,7 @@ export class RecordHeap {
   start = 0;
   end = 0;
 
-  /** All memory that is taken for records. */
+  /** The total memory allocated for records. */
   get capacityBytes(): number {
     return (this.#taken + this.#spareUnits) * UNIT;
   }
@@ -317,7 +317,7 @@ export class RecordHeap {
     return slab.bytes.latin1Slice(start, start + (slab.words[word + VALUE_BYTES] as number));
   }
 
-  /** A part of the value, both positions being in it. */
+  /** Returns part of the value. Both positions must be within it. */
   partOf(id: number, start: number, end: number): string {
     const slab = this.#slabOf(id);
     const base = this.#unit * UNIT + HEADER_BYTES + (slab.words[this.#unit * 2 + KEY_BYTES] as number);
@@ -396,14 +396,14 @@ export class RecordHeap {
     slab.numbers[this.#unit + EXPIRES_AT] = expiresAtMs;
   }
 
-  /** Notes a change. */
+  /** Records a change to the record. */
   touch(id: number, revision: number): void {
     const slab = this.#slabOf(id);
     slab.numbers[this.#unit + MODIFY_REVISION] = revision;
     slab.numbers[this.#unit + VERSION] = (slab.numbers[this.#unit + VERSION] as number) + 1;
   }
 
-  /** False for an id that is free, or was given to another record since. */
+  /** Returns false if the ID has been freed or reused for another record. */
   isSame(id: number, createSequence: number, modifyRevision: number): boolean {
     if (this.#addresses.slabOf(id) === NONE) return false;
     const slab = this.#slabOf(id);
@@ -413,7 +413,10 @@ export class RecordHeap {
     );
   }
 
-  /** Negative, 0 or positive as the record's key comes before `key`, is it, or comes after it. */
+  /**
+   * Returns a negative number, 0 or a positive number if the record's key is less than, equal to or greater
+   * than `key`.
+   */
   compareKey(id: number, key: string): number {
     const slab = this.#slabOf(id);
     const start = this.#unit * UNIT + HEADER_BYTES;
@@ -480,7 +483,7 @@ export class RecordHeap {
     if (!fits) this.#moveSome(room);
   }
 
-  /** Puts `inserted` in the place of `removed` bytes of the value, from `position` on. */
+  /** Replaces `removed` bytes of the value, starting at `position`, with `inserted`. */
   splice(id: number, position: number, removed: number, inserted: string): void {
     let slab = this.#slabOf(id);
     const keyBytes = slab.words[this.#unit * 2 + KEY_BYTES] as number;
@@ -753,7 +756,7 @@ function unitsNeeded({ words }: Slab, unit: number): number {
   return unitsFor((words[unit * 2 + KEY_BYTES] as number) + (words[unit * 2 + VALUE_BYTES] as number));
 }
 
-/** The room that the record at that unit can give up. */
+/** The space that the record at that unit can release. */
 function roomOf(slab: Slab, unit: number): number {
   const needed = unitsNeeded(slab, unit);
   const kept = slab.words[unit * 2 + KEY_BYTES] === 0 ? 0 : Math.floor(needed / KEPT_ROOM_SHARE);

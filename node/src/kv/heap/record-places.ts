@@ -46,7 +46,7 @@ export class KeyPlaces implements Places<string> {
   }
 }
 
-/** Creation sequences are marked by their lower 32 bits, and have the upper ones in common. */
+/** The mark of a creation sequence is its lower 32 bits. The upper bits are the common prefix. */
 export class CreationPlaces implements Places<number> {
   readonly #heap: RecordHeap;
 

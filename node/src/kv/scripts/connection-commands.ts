@@ -1,6 +1,6 @@
 /**
- * Commands that a connection answers, as scripts see them. A script runs on every replica, so it can call
- * only those whose reply is the same on all of them.
+ * Connection-level commands as scripts see them. A script runs on every replica, so it can call only commands
+ * whose reply is the same on all replicas.
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
 import { type Command, wrongArity } from '../declaration/command.ts';

@@ -112,7 +112,7 @@ export function replyOfLua(value: LuaValue, protocol: ScriptProtocol, depth = 0)
 
 /** Truncates like a 64-bit cast on x86, which gives the lowest integer for any value out of range. */
 function truncated(value: number): number | bigint {
-  // The sum turns minus zero into zero.
+  // Adding zero turns negative zero into zero.
   const whole = Math.trunc(value) + 0;
   if (Number.isSafeInteger(whole)) return whole;
   return BigInt(Math.abs(whole) < INTEGER_END ? whole : -INTEGER_END);

@@ -1,7 +1,7 @@
 /**
- * Runs the body of a library, which registers its functions. This happens at `FUNCTION LOAD`, and again in
- * each `FCALL`: local variables that lived on between calls would be missing on a replica that starts from a
- * snapshot.
+ * Runs the body of a library, which registers its functions. This happens at `FUNCTION LOAD` and again in
+ * each `FCALL`, because local variables that persisted between calls would be missing on a replica that
+ * starts from a snapshot.
  */
 import { keepAllocated, spendSteps } from '../../lua/budget.ts';
 import { call } from '../../lua/calls.ts';

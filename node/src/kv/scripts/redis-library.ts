@@ -57,7 +57,7 @@ export const SCRIPT_FIELDS = {
   debug: (): Results => NO_RESULTS,
 };
 
-/** `message` begins with its code word. */
+/** `message` must begin with its error code. */
 export function raise(message: string): never {
   throw new LuaError(tagged('err', message));
 }

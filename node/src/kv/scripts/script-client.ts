@@ -247,7 +247,7 @@ function callableOf(command: Command, answer: Callable['answer']): Callable {
   };
 }
 
-/** A number keeps all its digits, which `tostring` would cut at 14. */
+/** Keeps all digits of a number, whereas `tostring` would round to 14. */
 function argumentText(value: number): string {
   if (Number.isSafeInteger(value)) return String(value);
   spendSteps(FRACTION_STEPS);

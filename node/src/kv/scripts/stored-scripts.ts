@@ -59,7 +59,7 @@ export function addScript(store: StoreScope, kind: ScriptKind, text: string): Sc
   if (known !== undefined) return scriptOf(store, sha, known);
   if (kind === 'script' && !hasRoom(definitions, kind, text)) return NO_ROOM;
   store.work.charge(text.length / COMPILED_BYTES);
-  // An argument may be a slice of its whole batch, which it would keep in memory.
+  // Copy the text, because an argument may be a slice that keeps its whole batch in memory.
   const copy = Buffer.from(text, 'latin1').toString('latin1');
   const script = scriptOf(store, sha, copy);
   if (script instanceof ErrorReply) return script;

@@ -29,7 +29,7 @@ export type ReadonlyDefinitions = Pick<
   'get' | 'all' | 'bytesOf' | 'derived' | 'onChange' | 'generation'
 >;
 
-/** Computes something from all definitions of one kind, and from nothing else. */
+/** Derives a value solely from the definitions of one kind. */
 export type Derive<Value> = (texts: ReadonlyMap<string, string>) => Value;
 
 /** The approximate overhead of a map entry and the headers of its two strings. */
@@ -107,7 +107,7 @@ export class Definitions {
     this.#changed(kind);
   }
 
-  /** False if there is none of that name. */
+  /** Returns false if there is no definition with that name. */
   delete(kind: DefinitionKind, name: string): boolean {
     if (this.get(kind, name) === undefined) return false;
     this.#keep(kind);
@@ -160,8 +160,9 @@ export class Definitions {
   }
 
   /**
-   * Calls the listener after each change of that kind, and when a snapshot has replaced the store. It runs in
-   * the middle of a command, so it must not execute another. Returns what removes the listener.
+   * Calls the listener after each change of that kind, and when a snapshot has replaced the store. The
+   * listener runs in the middle of a command, so it must not execute another one. Returns a function that
+   * removes it.
    */
   onChange(kind: DefinitionKind, listener: () => void): () => void {
     const { listeners } = this.#tables[kind];

@@ -22,7 +22,7 @@ import type { Reply } from '../../redis/reply.ts';
  */
 const STRING_SAMPLES_MAX = 64;
 
-/** Says which kind of reply follows, so that '1' and 1 differ. */
+/** A tag for the kind of reply that follows, so that '1' and 1 have different digests. */
 const KIND = {
   nil: 1,
   ok: 2,

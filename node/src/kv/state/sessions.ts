@@ -10,7 +10,7 @@
 import assert from 'node:assert/strict';
 import { SESSION_BYTES, type SessionLimits } from './session-limits.ts';
 
-/** A session as it was at one moment: it never changes. */
+/** An immutable copy of a session. */
 export interface SessionImage {
   /** 16 hexadecimal digits, chosen at random by the server that opened the session. */
   readonly id: string;
@@ -29,8 +29,8 @@ export class Sessions {
   readonly #limits: SessionLimits;
   readonly #onEviction: (id: string) => void;
   /**
-   * The least recently used first: a `Map` keeps the order of insertion, and a session that is used is
-   * inserted again.
+   * Ordered from least to most recently used. A `Map` keeps insertion order, and each use reinserts the
+   * session.
    */
   readonly #table = new Map<string, SessionImage>();
   #bytes = 0;
@@ -53,7 +53,7 @@ export class Sessions {
     return this.#table.size;
   }
 
-  /** About how much memory the sessions take; the same on every replica. */
+  /** The approximate memory that the sessions use. The value is the same on every replica. */
   get bytes(): number {
     return this.#bytes;
   }

@@ -35,7 +35,7 @@ export interface Setting {
    */
   readonly since: number;
   readonly initial: string;
-  /** The value as CONFIG GET shows it, or the rule that it breaks. */
+  /** Returns the value as CONFIG GET shows it, or the rule that the text violates. */
   readonly parse: (text: string) => string | { readonly rule: string };
 }
 
@@ -126,7 +126,7 @@ export function olderValueOf(name: string): string | undefined {
   return OLDER_VALUES.get(name);
 }
 
-/** Names of older versions of Redis. */
+/** Setting names from older versions of Redis. */
 export const SETTING_ALIASES: ReadonlyMap<string, string> = new Map([
   ['lua-time-limit', 'busy-reply-threshold'],
   ...[...SETTINGS.keys()]
@@ -134,7 +134,7 @@ export const SETTING_ALIASES: ReadonlyMap<string, string> = new Map([
     .map((name) => [name.replace('listpack', 'ziplist'), name] as const),
 ]);
 
-/** The name in `SETTINGS` for what a client has written. */
+/** Returns the name in `SETTINGS` for the name that a client has given. */
 export function settingName(given: string): string {
   const lower = given.toLowerCase();
   return SETTING_ALIASES.get(lower) ?? lower;

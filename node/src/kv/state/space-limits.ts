@@ -1,10 +1,13 @@
-/** Whether the data may grow: agreed through the log, so that every replica refuses the same commands. */
+/**
+ * The limits on data growth. They are replicated through the log, so that every replica refuses the same
+ * commands.
+ */
 export interface GrowthBounds {
   /**
    * While `Quota.usedBytes` exceeds this, commands that may enlarge the data are refused. 0 means no quota.
    */
   readonly quotaBytes: number;
-  /** The leader has no disk space for a further segment of its log. */
+  /** The leader has no disk space for another log segment. */
   readonly diskFull: boolean;
 }
 

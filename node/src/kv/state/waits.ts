@@ -43,7 +43,7 @@ export interface WaitListener {
  */
 export type WaitImage = readonly string[];
 
-/** The outcome of a request that has begun to wait. No client sees it. */
+/** The internal result of a request that has blocked. Clients never see it. */
 export const WAITING = new Status('WAITING');
 
 /** The clients that are blocked on one key, oldest first. */

@@ -1,4 +1,4 @@
-/** Calls commands on a store of its own, as the log would. */
+/** Executes commands on a private store, as applying the log would. */
 import { commandByName } from '../execution/registry.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { Store } from '../store.ts';
@@ -18,7 +18,7 @@ export class Caller {
     return this;
   }
 
-  /** Words between spaces; `''` is an empty one. */
+  /** Splits the line at spaces. `''` stands for an empty argument. */
   call(line: string): Reply {
     const [name = '', ...args] = line.split(' ').map((word) => (word === "''" ? '' : word));
     return this.words(name, ...args);

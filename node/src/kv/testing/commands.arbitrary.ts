@@ -1,11 +1,13 @@
-/** Random logs for property tests: commands on few keys, so that they meet, with a clock that moves on. */
+/**
+ * Random logs for property tests. The commands use few keys so that they interact, and the clock advances.
+ */
 import * as fc from 'fast-check';
 import { commandByName } from '../execution/registry.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { encodeTransaction } from '../wrappers/multi-exec.ts';
 import type { QueuedCommand } from '../wrappers/multi-exec.ts';
 
-/** One thing to do to a store: execute a command, or apply expiry at a stamp. */
+/** One operation on a store: execute a command, or expire keys at a timestamp. */
 export type LogStep =
   | {
       readonly kind: 'command';
@@ -16,7 +18,7 @@ export type LogStep =
     }
   | { readonly kind: 'expire'; readonly stampMs: number; readonly keysMax: number };
 
-/** Stamps start here. */
+/** The first timestamp. */
 export const START_MS = 1_800_000_000_000;
 
 export const keyArbitrary = fc.constantFrom('a', 'b', 'c', 'user:1', 'user:2', 'user:31', '\xff\x00');
@@ -71,7 +73,7 @@ const READS: readonly fc.Arbitrary<readonly string[]>[] = [
   fc.tuple(fc.constant('RANDOMKEY')),
 ];
 
-/** A command as words; writes are drawn more often. */
+/** A command as a list of words. Writes are generated more often than reads. */
 export const wordsArbitrary: fc.Arbitrary<readonly string[]> = fc.oneof(
   { arbitrary: fc.oneof(...WRITES), weight: 4 },
   { arbitrary: fc.oneof(...READS), weight: 1 },
@@ -103,7 +105,7 @@ const stepArbitrary = fc.oneof(
   },
 );
 
-/** Steps with stamps that never fall. */
+/** Steps whose timestamps never decrease. */
 export const logArbitrary: fc.Arbitrary<readonly LogStep[]> = fc
   .array(fc.tuple(fc.integer({ min: 0, max: 15 }), stepArbitrary), { maxLength: 60 })
   .map((timed) => {

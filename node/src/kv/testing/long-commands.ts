@@ -1,4 +1,4 @@
-/** Collections that are large enough for commands to take steps, and such commands. */
+/** Collections that are large enough for commands to run in several steps, and commands that do so. */
 
 const LENGTH = 6_000;
 
@@ -47,7 +47,7 @@ export const UNORDERED_READS: readonly string[] = [
   'HRANDFIELD hash 6000 WITHVALUES',
 ];
 
-/** Each with a read that shows what it has done. */
+/** Each write is paired with a read that shows its effect. */
 export const LONG_WRITES: readonly (readonly [write: string, read: string])[] = [
   ['SINTERSTORE to set even', 'SMEMBERS to'],
   ['SDIFFSTORE to set even', 'SMEMBERS to'],

@@ -1,6 +1,6 @@
 /**
- * The dumb oracle of the store's property tests: a plain map, searched from end to end for everything, with
- * the rules written down a second time and as simply as they can be.
+ * The reference model for the store's property tests. It is a plain map that is scanned in full for every
+ * operation, with the rules implemented independently and as simply as possible.
  */
 import { commandByCode } from '../execution/registry.ts';
 import type { LogStep } from './commands.arbitrary.ts';
@@ -57,7 +57,7 @@ export class NaiveStore {
     return gone.length;
   }
 
-  /** A key past its deadline is absent, whether it is deleted or not. */
+  /** An expired key is absent, whether or not it has been deleted. */
   #find(key: string): NaiveRecord | undefined {
     const record = this.records.get(key);
     return record?.expiresAtMs === 0 || (record?.expiresAtMs ?? 0) > this.#nowMs ? record : undefined;
@@ -168,7 +168,7 @@ export class NaiveStore {
 
   #whenPositive(text: string, name: string, then: (amount: number) => Reply): Reply {
     if (!isInteger(text)) return NOT_AN_INTEGER;
-    // All absolute deadlines of these tests are far below the limit, so only lifetimes can pass it.
+    // All absolute expiry times in these tests are far below the limit, so only relative TTLs can exceed it.
     return BigInt(text) <= 0n || BigInt(text) === INT64_MAX ? invalidExpire(name) : then(Number(text));
   }
 

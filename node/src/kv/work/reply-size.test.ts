@@ -1,6 +1,6 @@
 /**
- * A short request must not fill the heap with copies of long values: in the log it would end every replica,
- * at each start again.
+ * A short request must not fill the heap with copies of long values. Once in the log, it would crash every
+ * replica, again after each restart.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

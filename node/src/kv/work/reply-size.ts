@@ -27,7 +27,7 @@ export const REPLY_TOO_LONG = limitError(
 /** Smaller replies are negligible for any budget, so most commands skip the budget lookup. */
 const UNCHECKED_REPLY_BYTES_MAX = 1024 * 1024;
 
-/** The most that RESP adds to a popped element: lengths, line ends and a score. */
+/** The maximum RESP overhead of a popped element: lengths, line endings and a score. */
 const FRAMING_BYTES = 64;
 
 /** Whether a long reply of the current command may be streamed. */
@@ -96,7 +96,8 @@ export function readTexts<Item, Text extends string | null>(
     bytes += text?.length ?? 0;
     const refusal = refuse(bytes);
     if (refusal !== undefined) {
-      // A transaction or a script can't tell from the error how much was copied.
+      // Charge the work here, because a transaction or a script cannot tell from the error how much was
+      // copied.
       keyspace.chargeWork(bytes / COPIED_BYTES);
       return refusal;
     }

@@ -1,4 +1,7 @@
-/** Codes of the commands that only our own servers send: what HTTP needs, transactions and sessions. */
+/**
+ * The codes of internal commands, which only PaxosKV itself sends, such as those for HTTP, transactions and
+ * sessions.
+ */
 export const INTERNAL = {
   exec: 200,
   put: 201,
@@ -27,7 +30,7 @@ export const INTERNAL = {
   uploadPiece: 231,
   runUpload: 232,
   dropUpload: 233,
-  /** Clients that wait for an element: see `waits.ts`. */
+  /** Blocked clients. See `waits.ts`. */
   beginWait: 312,
   takeForWait: 313,
   endWait: 314,

@@ -15,7 +15,10 @@ function run(store: Store, ...words: string[]): Reply {
   return store.executor.execute(code, args, CONTEXT);
 }
 
-/** Watches a key, lets something happen, then sets `result` in a transaction; true when it went through. */
+/**
+ * Watches a key, runs `happen`, then sets `result` in a transaction. Returns whether the transaction
+ * succeeded.
+ */
 function survives(store: Store, key: string, happen: () => void): boolean {
   const [storeRevision, revision] = store.executor.execute(INTERNAL.watch, [key], CONTEXT) as number[];
   happen();

@@ -14,7 +14,7 @@ const HEAD = 4;
 /** Identifies a client's request. */
 export interface OnceKey {
   readonly session: string;
-  /** 1 to 2^53 − 1; higher with each new request of the session. */
+  /** From 1 to 2^53 − 1. It increases with each new request in the session. */
   readonly sequence: number;
 }
 

@@ -1,4 +1,4 @@
-/** From source to a function that can be called. */
+/** Compiles source code into a callable function. */
 import { spendBytes, spendSteps } from '../budget.ts';
 import type { Unit } from './function-code.ts';
 import { parse } from './parser.ts';
@@ -6,11 +6,11 @@ import { RUNTIME } from '../runtime.ts';
 import { closureCode } from './statement-compiler.ts';
 import type { LuaFunction, LuaTable } from '../values.ts';
 
-/** Makes the main function of a chunk. It keeps nothing of a run. */
+/** Creates the main function of a chunk. It keeps no state between runs. */
 export type Chunk = (globals: LuaTable) => LuaFunction;
 
 const CHUNK_STEPS = 20_000;
-/** About what V8 takes for the code of an empty chunk. */
+/** The approximate memory that V8 uses for the code of an empty chunk. */
 const CHUNK_BYTES = 4096;
 const STEPS_PER_SOURCE_BYTE = 100;
 const BYTES_PER_SOURCE_BYTE = 100;

@@ -28,7 +28,7 @@ export class ExpressionCompiler {
     this.#closure = closure;
   }
 
-  /** May be a local variable itself, which later code can change, as in Lua. */
+  /** The result may be a local variable itself, which later code can change, as in Lua. */
   operand(expression: Expression): string {
     const first = this.#code.temporaryCount;
     const chain: (Binary | Call | Index)[] = [];
@@ -39,7 +39,7 @@ export class ExpressionCompiler {
     return atom;
   }
 
-  /** Stays as it is while later expressions are evaluated. */
+  /** The result does not change while later expressions are evaluated. */
   value(expression: Expression): string {
     return this.#fixed(expression, this.operand(expression));
   }
@@ -247,7 +247,7 @@ function withoutParentheses(expression: Expression): Expression {
   return expression.kind === 'parentheses' ? withoutParentheses(expression.inner) : expression;
 }
 
-/** A comparison with it is one step, and calls no metamethod. */
+/** Comparing with such a constant takes one step and calls no metamethod. */
 function isSmallConstant(expression: Expression): boolean {
   return (
     expression.kind === 'constant' && (typeof expression.value !== 'string' || expression.value.length <= 64)

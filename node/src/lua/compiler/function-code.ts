@@ -1,6 +1,6 @@
 /**
- * The JavaScript of one function while it is written. It holds no text of the script: strings and positions
- * are entries of the array `K`, and variables have numbers for names.
+ * Builds the JavaScript of one function. The code contains no text from the script: strings and positions are
+ * entries of the array `K`, and variables are named by number.
  */
 import type { OperandName, Site } from '../site.ts';
 import type { Variable } from './syntax-tree.ts';
@@ -15,13 +15,10 @@ export interface Unit {
   readonly constants: Constant[];
 }
 
-/** Of the native stack: for a call of a function without variables, and for each variable. */
+/** Native stack use: the base cost of a call, and the cost of each variable. */
 const FRAME_BYTES = 288;
 const REGISTER_BYTES = 12;
-/**
- * Optimized code keeps more in its frame: results that it uses again, and variables of the functions that it
- * inlines.
- */
+/** Optimized code keeps more in its frame: reused results, and the variables of inlined functions. */
 const OPERATION_BYTES = 4;
 const OPTIMIZED_OPERATIONS_MAX = 32_000;
 const INLINED_OPERATION_BYTES = 8;
@@ -37,7 +34,7 @@ const INTERNED_LENGTH_MAX = 64;
 
 export class FunctionCode {
   readonly unit: Unit;
-  /** How many temporaries are in use. Setting it back frees the later ones. */
+  /** The number of temporaries in use. Lowering it frees the later ones. */
   temporaryCount = 0;
   readonly #lines: string[] = [];
   readonly #registers = new Set<string>(['m']);
@@ -57,7 +54,7 @@ export class FunctionCode {
     return this.#depth;
   }
 
-  /** A generous estimate of the native stack that a call takes, whichever way V8 executes it. */
+  /** A generous estimate of the native stack that a call uses, in any of V8's execution tiers. */
   frameBytes(levels: number): number {
     return (
       FRAME_BYTES +
@@ -80,7 +77,7 @@ export class FunctionCode {
     this.#steps += steps;
   }
 
-  /** A block pays for all of its own operations and captured variables when it is entered. */
+  /** A block is charged for all of its own operations and captured variables when it is entered. */
   block(head: string, write: () => void): void {
     const outerSteps = this.#steps;
     const outerBytes = this.#bytes;
@@ -126,7 +123,7 @@ export class FunctionCode {
     return temporary;
   }
 
-  /** Captured variables are declared in their block, so that each turn of a loop has its own. */
+  /** Captured variables are declared in their block, so that each loop iteration has its own. */
   variable({ isCaptured, id, slot }: Variable): string {
     return isCaptured ? `u${id}` : this.#register(`r${slot}`);
   }
@@ -137,12 +134,12 @@ export class FunctionCode {
     this.emit(`${variable.isCaptured ? 'let ' : ''}${this.use(variable)}=${value};`);
   }
 
-  /** The flag that says that nothing has seen a variable since it was appended to: see `concat`. */
+  /** The flag that indicates that a variable has not been read since it was appended to. See `concat`. */
   unseenFlag(variable: Variable): string | undefined {
     return variable.isAppendedTo && !variable.isCaptured ? this.#register(`p${variable.slot}`) : undefined;
   }
 
-  /** For any reading or writing but an append. */
+  /** For any read or write other than an append. */
   use(variable: Variable): string {
     const flag = this.unseenFlag(variable);
     if (flag !== undefined) this.emit(`${flag}=false;`, 0);
@@ -168,7 +165,7 @@ export class FunctionCode {
   }
 }
 
-/** V8 compares names of properties by their address. */
+/** V8 compares property names by address. */
 function interned(text: string): string {
   return Object.keys({ __proto__: null, [text]: true })[0] ?? text;
 }

@@ -6,14 +6,14 @@ import { parseNumber } from '../numbers.ts';
 export interface Token {
   /** A keyword, a symbol, `<name>`, `<string>`, `<number>` or `<eof>`. */
   readonly kind: string;
-  /** As messages quote it. */
+  /** The token as error messages quote it. */
   readonly text: string;
   readonly value: string | number;
 }
 
-/** Keeps the generated code far below the limits of V8, and compiling it near a second. */
+/** Keeps the generated code far below V8's limits, and the compile time to about a second. */
 const TOKENS_MAX = 250_000;
-/** Keeps messages that quote a token, and the time to read it, small. */
+/** Bounds the size of messages that quote a token, and the time to read a token. */
 const SOURCE_BYTES_MAX = 16 * 1024 * 1024;
 const LABEL_WIDTH = 80;
 
@@ -37,7 +37,7 @@ const NEWLINES = new RegExp(NEWLINE, 'g');
 export class Lexer {
   token: Token = tokenOf('<eof>');
   line = 1;
-  /** Of the token before the current one. */
+  /** The line of the previous token. */
   lastLine = 1;
   readonly #source: string;
   readonly #chunkName: string;
@@ -55,7 +55,7 @@ export class Lexer {
     this.next();
   }
 
-  /** Returns the token that it leaves. */
+  /** Advances, and returns the token that was current before. */
   next(): Token {
     const left = this.token;
     this.lastLine = this.line;

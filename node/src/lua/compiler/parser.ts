@@ -13,7 +13,7 @@ import type {
   Variable,
 } from './syntax-tree.ts';
 
-/** The limits of Lua. They also bound the native stack that parsing, compiling and one call take. */
+/** Lua's own limits. They also bound the native stack used by parsing, compiling and a single call. */
 const LEVELS_MAX = 200;
 const LOCALS_MAX = 200;
 const UPVALUES_MAX = 60;
@@ -26,7 +26,7 @@ const PRECEDENCE: ReadonlyMap<string, number> = new Map(
 );
 const BLOCK_ENDS = new Set(['else', 'elseif', 'end', 'until', '<eof>']);
 
-/** Of a function that is being read. */
+/** The scope of a function that is being parsed. */
 class Scope {
   readonly outer: Scope | undefined;
   readonly line: number;
@@ -120,7 +120,7 @@ class Parser {
     return names;
   }
 
-  /** Leaves their variables in scope. */
+  /** Parses statements, and leaves their variables in scope. */
   #statements(): Block {
     this.#enterLevel();
     const block: Statement[] = [];
@@ -330,7 +330,7 @@ class Parser {
     return list;
   }
 
-  /** Takes the operators that bind more tightly than `limit`. */
+  /** Consumes the operators that bind more tightly than `limit`. */
   #expression(limit: number = 0): Expression {
     const lexer = this.#lexer;
     this.#enterLevel();

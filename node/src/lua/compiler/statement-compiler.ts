@@ -157,7 +157,7 @@ class StatementCompiler {
     const [counter = '', limit, step] = ['initial value', 'limit', 'step'].map((what, place) =>
       code.store(`loopNumber(${atoms[place]},'${what}',${site})`),
     );
-    // Lua, too, steps back first, which rounds fractions.
+    // Lua also subtracts the step first, which affects the rounding of fractions.
     const start = `${counter}=${counter}-${step}+${step}`;
     code.loop(
       (reclaim) =>

@@ -1,4 +1,4 @@
-/** What the parser makes of a chunk. Names are already resolved to variables. */
+/** The syntax tree of a chunk. Names are already resolved to variables. */
 
 export interface Variable {
   readonly name: string;
@@ -7,9 +7,9 @@ export interface Variable {
   /** Unique among the variables of its function that are in scope with it. */
   readonly slot: number;
   isRead: boolean;
-  /** By an inner function. */
+  /** Whether an inner function captures the variable. */
   isCaptured: boolean;
-  /** After its declaration. */
+  /** Whether the variable is assigned after its declaration. */
   isAssigned: boolean;
   /** As in `text = text .. more`. */
   isAppendedTo: boolean;
@@ -18,18 +18,18 @@ export interface Variable {
 export interface FunctionNode {
   readonly kind: 'function';
   readonly parameters: readonly Variable[];
-  /** The table `arg`, which a function gets that declares `...` and does not use it. */
+  /** The table `arg`, which exists in a function that declares `...` but does not use it. */
   readonly argumentTable: Variable | undefined;
   readonly usesVarargs: boolean;
   readonly slotCount: number;
-  /** How deeply blocks and expressions nest in it, with those of inner functions. */
+  /** The maximum nesting depth of blocks and expressions, including inner functions. */
   readonly levels: number;
   readonly body: Block;
 }
 
 /**
- * An expression that begins with another one. Their chains are the only part of a tree whose depth has no
- * limit.
+ * An expression that begins with another expression. Such chains are the only part of a tree with unbounded
+ * depth.
  */
 interface Chained<Kind> {
   readonly kind: Kind;

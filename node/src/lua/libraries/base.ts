@@ -1,4 +1,4 @@
-/** The basic functions that the sandbox of Redis has. */
+/** The basic functions that Redis's sandbox provides. */
 import {
   anyArgument,
   argumentError,
@@ -45,12 +45,12 @@ import {
 import { JSON_NULL } from './json-settings.ts';
 import { beforeZero, TextBuilder } from './text-builder.ts';
 
-/** How much more of the native stack the compiler may take than any library function. */
+/** The additional native stack that the compiler may use, compared with any library function. */
 const COMPILER_STACK_BYTES = 200 * 1024;
 const OBJECT_BYTES = 64;
 const SLOW_CONVERSION_STEPS = 30;
 const UINT64_MAX = 0xffff_ffff_ffff_ffffn;
-/** What `collectgarbage` answers to its options but `count`. It never collects. */
+/** The results of `collectgarbage` for every option except `count`. It never collects. */
 const COLLECTOR_ANSWERS: Readonly<Record<string, LuaValue>> = {
   stop: 0,
   restart: 0,
@@ -61,7 +61,7 @@ const COLLECTOR_ANSWERS: Readonly<Record<string, LuaValue>> = {
 };
 const COLLECTOR_OPTIONS = ['count', ...Object.keys(COLLECTOR_ANSWERS)];
 
-/** Objects are numbered as a run prints them. */
+/** Objects are numbered in the order in which a run prints them. */
 const addresses = perRun(() => new Map<LuaValue, number>());
 
 export const BASE: Library = {

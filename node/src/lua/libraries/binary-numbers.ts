@@ -5,13 +5,13 @@ import { toUnsigned } from '../numbers.ts';
 const NUMBER_STEPS = 12;
 const scratch = new DataView(new ArrayBuffer(8));
 
-/** Beyond eight bytes there are zeros. */
+/** Bytes beyond the eighth are zero. */
 export function integerBytes(value: number, size: number, isLittleEndian: boolean = false): string {
   scratch.setBigUint64(0, toUnsigned(value), true);
   return fromScratch(size, isLittleEndian);
 }
 
-/** Every NaN gets the same bits, whichever the processor has made. */
+/** Every NaN is encoded with the same bits, regardless of the processor. */
 export function floatBytes(value: number, size: number, isLittleEndian: boolean = false): string {
   if (Number.isNaN(value)) scratch.setBigUint64(0, size === 4 ? 0x7fc0_0000n : 0x7ff8n << 48n, true);
   else if (size === 4) scratch.setFloat32(0, value, true);

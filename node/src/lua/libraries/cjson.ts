@@ -16,9 +16,9 @@ import { JSON_NULL, JsonSettings } from './json-settings.ts';
 /** Changes one setting if the argument is not nil, and returns it. */
 type Option = (settings: JsonSettings, args: Arguments, place: number) => LuaValue;
 
-/** The settings are `int`s of C. */
+/** The settings are C `int`s. */
 const INT_MAX = 0x7fff_ffff;
-/** The functions and settings that `cjson.new` makes. */
+/** The memory for the functions and settings that `cjson.new` creates. */
 const INSTANCE_BYTES = 4096;
 
 export const CJSON: Library = instance(perRun(() => new JsonSettings()));

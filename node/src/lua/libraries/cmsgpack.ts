@@ -15,7 +15,7 @@ const PACK_DEPTH_MAX = 16;
 const UNPACK_DEPTH_MAX = 500;
 const VALUE_STEPS = 5;
 
-/** The first tag of each kind. Those that follow it are for twice the bytes each, or hold a length. */
+/** The first tag of each kind. The tags after it either double the size each time or contain a length. */
 const TAG = {
   shortMap: 0x80,
   shortArray: 0x90,
@@ -83,14 +83,19 @@ function numberBytes(value: number): string {
   return tagged(value < 0 ? TAG.signed : TAG.unsigned, value, 1);
 }
 
-/** The integer in the fewest bytes from `size` on, for which `tag` stands. */
+/**
+ * Encodes the integer in as few bytes as possible, but at least `size`, which is the size that `tag` denotes.
+ */
 function tagged(tag: number, value: number, size: number): string {
   const range = size < 4 ? 1 << (8 * size) : 0x1_0000_0000;
   if (size < 8 && (value >= range || value < -range / 2)) return tagged(tag + 1, value, 2 * size);
   return String.fromCharCode(tag) + integerBytes(value, size);
 }
 
-/** Without a limit and an offset, all values. Otherwise the next offset comes first, or -1 at the end. */
+/**
+ * Without a limit and an offset, returns all values. Otherwise the first result is the next offset, or -1 at
+ * the end.
+ */
 function unpack(args: Arguments, limit: number, offset: number): LuaValue[] {
   const bytes = stringArgument(args, 0);
   if (offset < 0 || limit < 0)

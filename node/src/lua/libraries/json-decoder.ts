@@ -35,7 +35,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   f: '\f',
   r: '\r',
 };
-/** A pair of surrogates, or one code that is none. */
+/** Matches a surrogate pair, or a single code unit that is not a surrogate. */
 const UNICODE_ESCAPE =
   /^(?:\\u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}|\\u(?![dD][89a-fA-F])[\da-fA-F]{4})/;
 
@@ -51,8 +51,7 @@ class Decoder {
   readonly #settings: JsonSettings;
   #at = 0;
   /**
-   * Of the current token: its name in messages or what is wrong with it, its start, and its value if it has
-   * one.
+   * The current token: its name in messages (or why it is invalid), its start, and its value if it has one.
    */
   #kind = '';
   #start = 0;

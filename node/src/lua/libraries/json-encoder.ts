@@ -61,7 +61,7 @@ function scalarText(value: LuaValue, { encodeInvalidNumbers, precision }: JsonSe
   return precision === 14 ? numberText(value) : floatText(value, 'g', precision);
 }
 
-/** 0 for a table that becomes an object. */
+/** Returns 0 for a table that is encoded as an object. */
 function arrayLength(table: LuaTable, { sparseConvert, sparseRatio, sparseSafe }: JsonSettings): number {
   const { count, highest } = shapeOf(table);
   if (highest === undefined) return 0;

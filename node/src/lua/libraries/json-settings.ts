@@ -14,9 +14,9 @@ export class JsonSettings {
   encodeDepthMax = JSON_DEPTH_MAX;
   decodeDepthMax = JSON_DEPTH_MAX;
   precision = 14;
-  /** Changes no result. */
+  /** This setting does not affect any result. */
   keepBuffer = 1;
-  /** 2 writes `null`. */
+  /** The value 2 writes `null`. */
   encodeInvalidNumbers = 0;
   decodeInvalidNumbers = 1;
 }

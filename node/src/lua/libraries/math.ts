@@ -1,4 +1,4 @@
-/** The library `math`, with the random numbers of Redis. */
+/** The library `math`, with the same random number generator as Redis. */
 import { argumentError, type Arguments, integerArgument, numberArgument } from '../arguments.ts';
 import { spendSteps } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
@@ -8,16 +8,16 @@ import { perRun, runSettings } from '../run.ts';
 import { type FunctionBody, type Library, NO_RESULTS } from '../values.ts';
 
 const RADIANS_PER_DEGREE = Math.PI / 180;
-/** The generator gives 31 bits, as that of Redis. */
+/** The generator returns 31 bits, as in Redis. */
 const RANDOM_MAX = 0x7fff_ffff;
 const FUNCTION_STEPS = 5;
 const SERIES_STEPS = 150;
 const LONG_DIVISION_STEPS = 100;
 
-/** The 48 bits of `lrand48`. */
+/** The 48-bit state of `lrand48`. */
 const generator = perRun(() => ({ state: seeded(runSettings().seed) }));
 const remainder = ofTwo((left, right) => {
-  // The processor works through the quotient bit by bit.
+  // The processor computes the quotient bit by bit, so a large one is slow.
   if (Math.abs(left / right) > Number.MAX_SAFE_INTEGER) spendSteps(LONG_DIVISION_STEPS);
   return left % right;
 });

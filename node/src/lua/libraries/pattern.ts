@@ -1,4 +1,4 @@
-/** The patterns of Lua, matched by backtracking that pays for each step. */
+/** Lua patterns, matched by backtracking. Each step is charged to the budget. */
 import { overLimit, spendSteps } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
 import { isDigit } from '../numbers.ts';
@@ -6,11 +6,11 @@ import { beforeZero, substring } from './text-builder.ts';
 
 /** As in Lua 5.1. */
 const CAPTURES_MAX = 32;
-/** Of captures and repetitions in one match, each of which takes native stack. */
+/** The limit on captures and repetitions in one match, each of which uses native stack. */
 const DEPTH_MAX = 500;
 const SETUP_STEPS = 10;
 export const NO_MATCH = -1;
-/** In place of the end of a capture. */
+/** A marker that is stored instead of the end position of a capture. */
 const OPEN = -1;
 const POSITION = -2;
 const PERCENT = 37;
@@ -29,7 +29,7 @@ const CLASSES: Readonly<Record<string, RegExp>> = {
   x: /[\dA-Fa-f]/,
 };
 
-/** By the character behind a `%`, if it names a class: 1 for each byte that belongs to it. */
+/** For each character that names a class after `%`, a table with 1 for every byte in the class. */
 const MEMBERS = Array.from({ length: 256 }, (_, code): Uint8Array | undefined => {
   const name = String.fromCharCode(code | 32);
   const members = CLASSES[name];
@@ -45,7 +45,7 @@ function isInClass(byte: number, escaped: number): boolean {
   return members === undefined ? byte === escaped : members[byte] === 1;
 }
 
-/** In its methods, `at` is a place in the text and `item` one in the pattern. */
+/** In these methods, `at` is a position in the text and `item` is a position in the pattern. */
 export class Matcher {
   readonly isAnchored: boolean;
   readonly #text: string;
@@ -66,7 +66,7 @@ export class Matcher {
     return Math.min(this.#pattern.length >> 1, CAPTURES_MAX);
   }
 
-  /** Of the last match. */
+  /** The start of the last match. */
   get start(): number {
     return this.#start;
   }
@@ -85,7 +85,7 @@ export class Matcher {
     return substring(this.#text, this.#start, this.#end);
   }
 
-  /** A pattern without captures has the whole match as its first. */
+  /** If a pattern has no captures, its first capture is the whole match. */
   capture(place: number): string | number {
     const capture = this.#captures[place];
     if (capture === undefined) {
@@ -177,7 +177,7 @@ export class Matcher {
     return isComplement;
   }
 
-  /** Outside of the text there are zero bytes. */
+  /** Positions outside the text count as zero bytes. */
   #isFrontier(at: number, item: number, end: number): boolean {
     return (
       !this.#isInSet(this.#text.charCodeAt(at - 1) || 0, item, end) &&

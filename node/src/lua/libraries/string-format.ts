@@ -1,4 +1,4 @@
-/** `string.format`, which follows `printf` of C. */
+/** `string.format`, which follows C's `printf`. */
 import { argumentError, type Arguments, longArgument, numberArgument, stringArgument } from '../arguments.ts';
 import { spendSteps } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
@@ -13,10 +13,10 @@ interface Conversion {
 }
 
 const CONVERSION = /([-+ #0]{0,6})(\d{0,2})(?:\.(\d{0,2}))?([^]?)/y;
-/** As in Lua 5.1: as many as there are different flags. */
+/** The number of distinct flags, as in Lua 5.1. */
 const FLAGS_MAX = 5;
 const CONVERSION_STEPS = 30;
-/** From here on, Lua does not hand a string without a precision to C. */
+/** Lua does not pass a string of this length or more to C, unless the format has a precision. */
 const UNFORMATTED_LENGTH = 100;
 const ESCAPES = escapeTable({ '"': '\\"', '\\': '\\\\', '\n': '\\\n', '\r': '\\r', '\0': '\\000' });
 

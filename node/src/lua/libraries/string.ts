@@ -27,14 +27,14 @@ import { Matcher, NO_MATCH } from './pattern.ts';
 import { format } from './string-format.ts';
 import { beforeZero, substring, TextBuilder } from './text-builder.ts';
 
-/** The function that `gmatch` returns, with the state of its match. */
+/** The memory for the function that `gmatch` returns, including the state of its match. */
 const ITERATOR_BYTES = 512;
 /** The iterator keeps each capture of its last match. */
 const CAPTURE_BYTES = 56;
 /** V8 repeats a string by doubling it, with one node for each step. */
 const DOUBLING_BYTES = 32;
 const BUFFER_STEPS = 30;
-/** V8 may compare a needle at each place of a text, so it gets only this much of one. */
+/** V8 may compare the needle at every position of the text, so it is given only a prefix of this length. */
 const NEEDLE_LENGTH_MAX = 4;
 const GMATCH = new LuaFunction(gmatch);
 
@@ -73,7 +73,7 @@ export const STRING: Library = {
   upper: (args) => changed(args, (bytes) => switchCase(bytes, 'a')),
 };
 
-/** From 1; a negative argument counts from the end. */
+/** Positions count from 1. A negative argument counts from the end. */
 function position(args: Arguments, place: number, text: string, fallback?: number): number {
   const given = longArgument(args, place, fallback);
   return given < 0 ? Math.max(text.length + given + 1, 0) : given;

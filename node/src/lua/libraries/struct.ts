@@ -67,7 +67,7 @@ class Format {
     return false;
   }
 
-  /** How many bytes align the item at this offset. */
+  /** The padding needed to align the item at this offset. */
   padding(offset: number): number {
     if (this.size === 0 || this.letter === 'c') return 0;
     const unit = Math.min(this.size, this.#alignment);
@@ -98,7 +98,7 @@ class Format {
 function pack(args: LuaValue[]): string {
   const format = new Format(args);
   const output = new TextBuilder();
-  // Redis calls the first missing argument nil.
+  // Redis reports the first missing argument as nil.
   args.push(undefined);
   for (let place = 1; format.advance();) {
     const { letter, size, isLittleEndian } = format;

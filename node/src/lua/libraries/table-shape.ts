@@ -1,4 +1,4 @@
-/** What tells an array from a map when a table is encoded. */
+/** Distinguishes arrays from maps when a table is encoded. */
 import type { LuaTable } from '../values.ts';
 
 /** The number of keys, and the highest one if all are positive integers of 32 bits. */

@@ -27,7 +27,7 @@ type Order = (left: LuaValue, right: LuaValue) => boolean;
 
 const COMPARISON_STEPS = 3;
 const MOVE_STEPS = 3;
-/** For elements that move in one piece. */
+/** The cost of elements that are moved in bulk. */
 const ELEMENTS_PER_STEP_LOG2 = 3;
 
 export const TABLE: Library = {
@@ -149,7 +149,7 @@ function sort(args: Arguments): Results {
   return NO_RESULTS;
 }
 
-/** The pivot is the last but one. Returns where it ends. */
+/** The pivot is the second-to-last element. Returns its final position. */
 function partition(table: LuaTable, low: number, high: number, isBefore: Order): number {
   const pivot = table.get(high - 1);
   let up = low;

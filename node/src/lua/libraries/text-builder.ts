@@ -1,8 +1,8 @@
-/** A string that is made of pieces, each paid for before it is added. */
+/** Builds a string from pieces. Each piece is charged to the budget before it is added. */
 import { checkStringLength, spendBytes, spendScan, spendSteps, spendString } from '../budget.ts';
 
 const PIECE_STEPS = 4;
-/** Joined this often, pieces take no more memory than their bytes. */
+/** Pieces are joined at this count, so that they take no more memory than their bytes. */
 const PIECES_MAX = 1024;
 
 export class TextBuilder {
@@ -27,21 +27,21 @@ export class TextBuilder {
   }
 }
 
-/** V8 copies a few bytes at most, and otherwise points into the text. */
+/** V8 copies at most a few bytes. A longer substring is a reference into the text. */
 export function substring(text: string, start: number, end: number): string {
   spendSteps(2);
   if (end - start > 1) spendString(0);
   return text.slice(start, end);
 }
 
-/** Where Lua hands a string to C, it ends at the first zero byte. */
+/** A string that Lua passes to C ends at the first zero byte. */
 export function beforeZero(text: string): string {
   spendScan(text.length);
   const end = text.indexOf('\0');
   return end < 0 ? text : text.slice(0, end);
 }
 
-/** By byte: what stands for it between quotes, if not itself. */
+/** The escape sequence of each byte, or undefined if it needs none. */
 export type Escapes = readonly (string | undefined)[];
 
 export function escapeTable(escapes: Readonly<Record<string, string>>): Escapes {

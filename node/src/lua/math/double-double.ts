@@ -46,7 +46,9 @@ export function squareRoot(value: Wide): Wide {
   return wide(root.high, minus(value, times(root, root)).high / (2 * root.high));
 }
 
-/** The constant comes first. This is `plus` and `times` without an object for each term. */
+/**
+ * The constant term comes first. This inlines `plus` and `times` to avoid allocating an object for each term.
+ */
 export function polynomial(coefficients: readonly Wide[], x: Wide): Wide {
   let high = 0;
   let low = 0;
@@ -60,13 +62,13 @@ export function polynomial(coefficients: readonly Wide[], x: Wide): Wide {
   return wide(high, low);
 }
 
-/** What rounding took from a sum, exactly (Knuth). */
+/** The exact rounding error of a sum (Knuth). */
 function sumError(left: number, right: number, sum: number): number {
   const ofRight = sum - left;
   return left - (sum - ofRight) + (right - ofRight);
 }
 
-/** The same for a product (Dekker): products of halves need no rounding. */
+/** The exact rounding error of a product (Dekker). The products of the halves need no rounding. */
 function productError(left: number, right: number, product: number): number {
   const leftHigh = left * SPLITTER - (left * SPLITTER - left);
   const rightHigh = right * SPLITTER - (right * SPLITTER - right);

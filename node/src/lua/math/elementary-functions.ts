@@ -1,7 +1,7 @@
 /**
- * Functions of C's `math.h` from the four operations and square roots, which every processor rounds alike.
- * Those of `Math` differ in the last bit between x64 and arm64. Each sums a Taylor series to 70 bits or more,
- * so its result is nearly always the nearest double.
+ * The functions of C's `math.h`, built from basic arithmetic and square roots, which all processors round
+ * identically. The functions of `Math` differ in the last bit between x64 and arm64. Each function here sums
+ * a Taylor series to 70 bits or more, so its result is nearly always the nearest double.
  */
 import {
   minus,
@@ -20,9 +20,9 @@ const ONE = wide(1);
 const LN2 = wide(Math.LN2, 2.3190468138462996e-17);
 const PI = wide(Math.PI, 1.2246467991473532e-16);
 const HALF_PI = times(PI, wide(0.5));
-/** Below it, an odd function rounds to its argument. */
+/** Below this value, an odd function rounds to its argument. */
 const TINY = 1e-9;
-/** Beyond it, e^x is zero or infinite. */
+/** Beyond this magnitude, e^x is zero or infinite. */
 const EXPONENT_MAX = 800;
 
 /** 1/n! */
@@ -33,7 +33,10 @@ const SINE = EXPONENTIAL.filter((_, n) => n % 2 === 1);
 const ODD_RECIPROCALS = Array.from({ length: 15 }, (_, n) => over(ONE, wide(2 * n + 1)));
 const LN10 = logarithm(10);
 
-/** Bits behind the point with which the remainder of even the largest angle has `REMAINDER_BITS` right. */
+/**
+ * The number of fractional bits needed for the remainder of even the largest angle to have `REMAINDER_BITS`
+ * correct bits.
+ */
 const POINT = 1200;
 const REMAINDER_BITS = 160;
 /** By Machin's formula. */
@@ -144,7 +147,7 @@ function logarithmAtEdge(x: number): number {
   return x < 0 ? Number.NaN : x;
 }
 
-/** |x| as right angles and a rest of at most half of one. */
+/** Splits |x| into a number of right angles and a remainder of at most half a right angle. */
 function reduced(x: number): [rest: Wide, quarters: number] {
   if (!Number.isFinite(x)) return [wide(Number.NaN), 0];
   if (Math.abs(x) <= Math.PI / 4) return [wide(Math.abs(x)), 0];
@@ -162,16 +165,16 @@ function sine(rest: Wide, quarters: number): Wide {
   return quarters % 4 < 2 ? value : negated(value);
 }
 
-/** In a right triangle with the hypotenuse 1. */
+/** The other leg of a right triangle whose hypotenuse is 1. */
 function otherLeg(leg: number): Wide {
   return squareRoot(times(wide(1, leg), wide(1, -leg)));
 }
 
-/** Of a point that is not below the x axis. */
+/** The angle of a point on or above the x axis. */
 function angle(y: Wide, x: Wide): Wide {
   if (x.high < 0) return minus(PI, angle(y, negated(x)));
   if (y.high > x.high) return minus(HALF_PI, angle(x, y));
-  // The series is short only for small angles.
+  // The series converges quickly only for small angles.
   const tangent = ofHalfAngle(ofHalfAngle(over(y, x)));
   return times(times(tangent, wide(4)), polynomial(ODD_RECIPROCALS, negated(times(tangent, tangent))));
 }

@@ -4,16 +4,19 @@
  */
 import { spendSteps } from '../budget.ts';
 
-/** Numbers in fixed point have this many bits behind the point. */
+/** The number of fractional bits in fixed-point numbers. */
 const POINT = 160n;
 const ONE = 1n << POINT;
 const LN2 = 0xb17217f7d1cf79abc9e3b39803f2f6af40f34326n;
-/** These low bits hold the errors of the series. Without them, an exact result rounds as one. */
+/**
+ * These low bits contain the error of the series. They are dropped so that an exact result is rounded as an
+ * exact value.
+ */
 const NOISE_BITS = 70n;
 const SERIES_STEPS = 2000;
 const bits = new DataView(new ArrayBuffer(8));
 
-/** `ldexp` of C. */
+/** C's `ldexp`. */
 export function timesPowerOfTwo(value: number, exponent: number): number {
   let result = value;
   // The odd part goes first, so that only the last product can be too small for all of its bits.
@@ -27,7 +30,7 @@ export function timesPowerOfTwo(value: number, exponent: number): number {
   return result;
 }
 
-/** `frexp` of C: the fraction is at least 0.5 and less than 1. */
+/** C's `frexp`: the fraction is at least 0.5 and less than 1. */
 export function fractionAndExponent(value: number): [number, number] {
   if (value === 0 || !Number.isFinite(value)) return [value, 0];
   const shift = Math.abs(value) < 1 ? 64 : 0;
@@ -36,10 +39,10 @@ export function fractionAndExponent(value: number): [number, number] {
   return [timesPowerOfTwo(value, -exponent), exponent];
 }
 
-/** `pow` of C. */
+/** C's `pow`. */
 export function power(base: number, exponent: number): number {
   if (base === 1 || (base === -1 && Math.abs(exponent) === Infinity)) return 1;
-  // The standard of JavaScript fixes these results.
+  // The JavaScript standard specifies these results exactly.
   if (base === 0 || exponent === 0 || !Number.isFinite(base) || !Number.isFinite(exponent))
     return base ** exponent;
   if (exponent === 2) return base * base;
@@ -58,7 +61,7 @@ export function power(base: number, exponent: number): number {
 function bySeries(base: number, exponent: number): number {
   spendSteps(SERIES_STEPS);
   const [fraction, twos] = fractionAndExponent(base);
-  // Beyond this, every base but 1 gives zero or infinity.
+  // Beyond this magnitude, every base except 1 gives zero or infinity.
   const factor = fixed(Math.max(-1e20, Math.min(1e20, exponent)));
   const product = ((logarithm(fixed(fraction)) + BigInt(twos) * LN2) * factor) >> POINT;
   const rounded = (exponential(product % LN2) + (1n << (NOISE_BITS - 1n))) >> NOISE_BITS;

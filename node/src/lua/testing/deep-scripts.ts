@@ -1,6 +1,6 @@
 /**
- * A program that recurses in every way until Lua reports a stack overflow, and there does what takes most of
- * the native stack. It fails if V8 runs out of stack first.
+ * A program that recurses in every possible way until Lua reports a stack overflow, and at that depth runs
+ * the operations that use the most native stack. It fails if V8 runs out of stack first.
  */
 import assert from 'node:assert/strict';
 import { evaluate } from './evaluate.ts';

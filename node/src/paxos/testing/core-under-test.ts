@@ -97,7 +97,7 @@ function merged(steps: readonly Step[]): Step {
   return { messages, writes, messagesAfterSync, reads };
 }
 
-/** A, B and C are members and slot 1, the configuration, is chosen; the rest as given. */
+/** A, B and C are members, and the configuration in slot 1 is chosen. `given` overrides these defaults. */
 export function restored(given: Partial<Restored> = {}): Restored {
   return {
     promised: BALLOT_NONE,
@@ -142,7 +142,7 @@ export function prepare(replica: CoreUnderTest, voters: readonly ReplicaId[]): B
   assert.fail('the replica does not preVote');
 }
 
-/** Lets the replica lead with the promises of `voters`, who report nothing. */
+/** Makes the replica the leader, with empty promises from `voters`. */
 export function lead(replica: CoreUnderTest, voters: readonly ReplicaId[] = [B]): Ballot {
   const ballot = prepare(replica, voters);
   const { chosen } = replica.core;

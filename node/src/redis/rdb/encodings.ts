@@ -2,7 +2,7 @@
 import { ByteCursor, MalformedData } from './byte-cursor.ts';
 import { Allocation, type Decoder, read } from './decoder.ts';
 
-/** About Redis's longest string, and JavaScript's. */
+/** Roughly the maximum string length of both Redis and JavaScript. */
 const STRING_BYTES_READ_MAX = 500 * 1024 * 1024;
 /** Three bytes of LZF stand for at most 264. */
 const EXPANSION_MAX = 88;

@@ -12,7 +12,7 @@ const ZIPMAP_UNCOUNTED = 0xfe;
 /** In a ziplist or a zipmap, four bytes of length follow this byte. */
 const LONG_LENGTH = 0xfe;
 
-/** Bytes of an integer, by the byte before it. */
+/** The size of an integer in bytes, by its encoding byte. */
 const LISTPACK_INTEGERS: Readonly<Record<number, number>> = { 0xf1: 2, 0xf2: 3, 0xf3: 4, 0xf4: 8 };
 const ZIPLIST_INTEGERS: Readonly<Record<number, number>> = { 0xfe: 1, 0xc0: 2, 0xf0: 3, 0xd0: 4, 0xe0: 8 };
 
@@ -83,7 +83,7 @@ function lengthFrom(first: number, cursor: ByteCursor): number {
 function listpackItem(first: number, cursor: ByteCursor): string {
   if (first < 0x80) return String(first);
   if (first < 0xc0) return cursor.text(first & 0x3f);
-  // 13 bits with a sign.
+  // A signed 13-bit integer.
   if (first < 0xe0) return String((((first << 8) | cursor.byte()) << 19) >> 19);
   if (first < 0xf0) return cursor.text(((first & 0x0f) << 8) | cursor.byte());
   if (first === 0xf0) return cursor.text(cursor.bytes(4).readUInt32LE());
@@ -93,8 +93,8 @@ function listpackItem(first: number, cursor: ByteCursor): string {
 }
 
 /**
- * An item ends with its length, seven bits in a byte. Some releases write a zero before a length that fills
- * its bytes.
+ * An item ends with its length, stored as seven bits per byte. Some releases write an extra zero before a
+ * length that exactly fills its bytes.
  */
 function skipBackLength(cursor: ByteCursor, length: number): void {
   const bytes = Math.ceil((32 - Math.clz32(length)) / 7) + (cursor.buffer[cursor.at] === 0 ? 1 : 0);

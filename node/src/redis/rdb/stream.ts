@@ -176,7 +176,7 @@ function findPending(pending: readonly RdbPending[], id: string): RdbPending | u
   return pending[low]?.id === id ? pending[low] : undefined;
 }
 
-/** What `XADD … IDMP` remembers: two settings, the recent ids of each producer, two counters. */
+/** Skips the state of `XADD … IDMP`: two settings, the recent IDs of each producer, and two counters. */
 function* skipProducers(): Decoder<never> {
   yield* read(readTwo);
   for (let producers = yield* read(readLength); producers > 0; producers -= 1) {

@@ -26,7 +26,7 @@ export const STRING_ENCODING = 0;
 /** A node of a list is one long element, or a listpack. */
 const PLAIN_NODE = 1;
 const PACKED_NODE = 2;
-/** In the place of the length of a score. */
+/** These bytes appear instead of the length of a score. */
 const SPECIAL_SCORES: Readonly<Record<number, string>> = { 253: 'nan', 254: 'inf', 255: '-inf' };
 
 /** By the first byte of a value. */
@@ -49,7 +49,7 @@ export const ENCODINGS: Readonly<Record<number, Encoding>> = {
   19: { type: 'stream', layout: 2 },
   20: { type: 'set', decode: packed(listpackItems, 1) },
   21: { type: 'stream', layout: 3 },
-  // Valkey's. No release of Redis has this number.
+  // Specific to Valkey. No Redis release uses this number.
   22: { type: 'hash', decode: counted(valkeyField) },
   24: { type: 'hash', decode: largeDatedHash },
   25: { type: 'hash', decode: packedDatedHash },
@@ -108,7 +108,7 @@ function* valkeyField(): Decoder<Element> {
   yield deadline === '-1' ? pair : [...pair, deadline];
 }
 
-/** Deadlines count from the earliest, which is 1. */
+/** Expiry times are relative to the earliest one, which is stored as 1. */
 function* largeDatedHash(): Decoder<Element> {
   const earliestMs = yield* read(readTimeMs);
   yield* counted(function* () {
@@ -119,7 +119,7 @@ function* largeDatedHash(): Decoder<Element> {
 }
 
 function* packedDatedHash(): Decoder<Element> {
-  // The earliest deadline.
+  // The earliest expiry time.
   yield* read(readTimeMs);
   yield* packed(listpackItems, 3, (items) => (items[2] === '0' ? items.slice(0, 2) : items))();
 }

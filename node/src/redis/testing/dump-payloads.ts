@@ -1,7 +1,7 @@
 const DATED = 'HSET k a 1; HPEXPIREAT k 4000000000000 FIELDS 1 a';
 
 /**
- * What `DUMP` of these releases returned: encodings that Redis 7.0, which the other tests run, does not
+ * `DUMP` payloads from these releases. They use encodings that Redis 7.0, which the other tests run, does not
  * write.
  */
 export const PAYLOADS: readonly (readonly [origin: string, base64: string, commands: string])[] = [

@@ -83,7 +83,7 @@ export class ChunkReader {
   /** The newest piece. Its first `#used` bytes have been consumed. */
   #piece: Buffer = Buffer.alloc(0);
   #used = 0;
-  /** The beginning of a chunk, from earlier pieces: its first `#gatheredBytes` bytes. */
+  /** The start of a chunk, collected from earlier pieces. Only the first `#gatheredBytes` bytes are valid. */
   #gathered: Buffer = Buffer.alloc(0);
   #gatheredBytes = 0;
   #offset = 0;

@@ -6,7 +6,7 @@ import { restored, snapshotOf } from './testing/store-snapshots.ts';
 
 const KEYS = ['a', 'b', 'c'];
 
-/** Some hundred elements at a time, so that collections are large. */
+/** Changes a few hundred elements at a time, so that collections use the large encoding. */
 const change = fc.record({
   key: fc.constantFrom(...KEYS),
   kind: fc.constantFrom(
@@ -59,7 +59,7 @@ function apply(caller: Caller, { key, kind, first, count, bytes }: Change): void
   else if (kind === 'RENAME') caller.words(kind, key, KEYS[first % KEYS.length] as string);
   else if (kind === 'SET') caller.words(kind, key, 'text');
   else caller.words(kind, ...(kind === 'DEL' ? [key] : []));
-  // What a replica does in each of its turns.
+  // A replica does this in each iteration of its event loop.
   caller.store.reclaimer.reclaim();
   caller.nowMs += 100;
   caller.store.state.timeMs = caller.nowMs;
@@ -90,7 +90,7 @@ describe('the elements of large collections in a snapshot', () => {
           assert.equal(copy.store.expiry.earliestDeadlineMs(), twin.store.expiry.earliestDeadlineMs());
           copy.nowMs = twin.nowMs;
           copy.store.state.timeMs = twin.store.state.timeMs;
-          // It goes on like one that was never restored.
+          // The restored store behaves like one that was never restored.
           for (const each of during) {
             apply(copy, each);
             apply(twin, each);

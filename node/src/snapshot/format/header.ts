@@ -34,13 +34,13 @@ const FIXED_BYTES = 99;
 /** The sum of the fields above. */
 const CONFIGURATION_FIXED_BYTES = 10;
 
-/** How far the log has been applied, and what decides which batch counts next. */
+/** How far the log has been applied, and the state that determines which batch is valid next. */
 export interface ApplierState {
   readonly applied: Slot;
-  /** The newest leadership that has opened, and the number of its batch that was applied last. */
+  /** The newest leadership that has opened, and the number of its last applied batch. */
   readonly epoch: Ballot;
   readonly batchNumber: number;
-  /** The stamp of the newest batch. */
+  /** The timestamp of the newest batch. */
   readonly stampMs: number;
 }
 

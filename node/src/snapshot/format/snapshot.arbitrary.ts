@@ -1,9 +1,9 @@
-/** Generators of the part of a snapshot that the store does not make. */
+/** Generators for the part of a snapshot that does not come from the store. */
 import * as fc from 'fast-check';
 import { record, someBallot, someConfiguration, uint48 } from '../../codec/codec.arbitrary.ts';
 import type { SnapshotHeader } from './header.ts';
 
-/** A snapshot's header but what the store gives. */
+/** A snapshot header without the fields that the store provides. */
 export type SnapshotDraft = Omit<SnapshotHeader, 'store'>;
 
 export const someSnapshotDraft: fc.Arbitrary<SnapshotDraft> = record({

@@ -1,6 +1,4 @@
-/**
- * Snapshots: what is written comes back, whatever happens meanwhile, and what has changed since is noticed.
- */
+/** Tests that snapshots round-trip despite concurrent writes, and that corruption is detected. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -52,7 +50,7 @@ function bytesOf(store: Store): Buffer {
   return Buffer.concat(chunksOf(store));
 }
 
-/** Gives the bytes to a reader or verifier, in pieces that end at the given places. */
+/** Feeds the bytes to a reader or verifier, in pieces that end at the given offsets. */
 function feed(
   reader: SnapshotReader | SnapshotVerifier,
   bytes: Buffer,
@@ -82,7 +80,7 @@ function contents(store: Store): RecordImage[] {
   return images;
 }
 
-/** Everything that a command can find out about a store. */
+/** Compares everything that a command can observe about a store. */
 function assertSame(actual: Store, expected: Store): void {
   assert.equal(actual.state.digest.text, expected.state.digest.text);
   assert.equal(actual.state.revision, expected.state.revision);
@@ -141,7 +139,7 @@ test('a snapshot restores the store of its moment, despite later writes and howe
         const reader = new SnapshotReader(copy);
         const summary = feed(reader, bytes, cuts);
         assert.equal(reader.ended, true);
-        // The snapshot says which version is agreed on, and older ones execute some commands otherwise.
+        // The snapshot records the agreed version, and older versions execute some commands differently.
         twin.state.agreedVersion = copy.state.agreedVersion;
         const { store: storeHeader, ...header } = summary.header;
         assert.deepEqual(header, draft);

@@ -105,8 +105,8 @@ export class SnapshotWriter {
   #items = 0;
 
   /**
-   * `header.store` is the view's header, and the rest was taken in the same turn in which the view was
-   * opened.
+   * `header.store` must be the view's header. The other fields must be captured in the event loop iteration
+   * in which the view was opened.
    */
   constructor(header: SnapshotHeader, view: ViewContent) {
     this.#header = header;
@@ -155,7 +155,7 @@ export class SnapshotWriter {
   }
 }
 
-/** What a snapshot was found to hold. */
+/** A summary of a snapshot's contents. */
 export interface SnapshotSummary {
   readonly header: SnapshotHeader;
   readonly bytes: number;
@@ -203,7 +203,7 @@ export class SnapshotVerifier {
     while (this.step());
   }
 
-  /** As `step`, and returns the chunk. */
+  /** Like `step`, but returns the chunk. */
   next(): SnapshotChunk | undefined {
     if (this.ended) {
       this.#refuseMore();
@@ -215,8 +215,8 @@ export class SnapshotVerifier {
   }
 
   /**
-   * To be called when all bytes were given and `step` has returned false. Throws `Corruption` unless the
-   * snapshot is whole.
+   * Call this after all bytes have been pushed and `step` has returned false. Throws `Corruption` if the
+   * snapshot is incomplete.
    */
   finish(): SnapshotSummary {
     const { offset, pending } = this.#chunks;
@@ -312,7 +312,7 @@ export class SnapshotReader {
     return this.#verifier;
   }
 
-  /** As `SnapshotVerifier.push`. */
+  /** See `SnapshotVerifier.push`. */
   push(bytes: Uint8Array): void {
     this.#verifier.push(bytes);
   }

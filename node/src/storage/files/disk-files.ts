@@ -17,7 +17,8 @@ import type { Done, File, Files } from './files.ts';
 const CHUNKS_MAX = 1_000;
 
 /**
- * A log or a snapshot contains all data, whatever passwords protect the ports: only the owner may read it.
+ * Only the owner may read these files. A log or a snapshot contains all data, regardless of the passwords on
+ * the ports.
  */
 const FILE_MODE = 0o600;
 /** The mode with which a replica's directory is created. */

@@ -4,7 +4,7 @@ import { describe, type TestContext, test } from 'node:test';
 import { toPromise } from '../to-promise.ts';
 import type { Done, File, Files } from './files.ts';
 
-/** `makeFiles` makes an empty directory; what it must clean up goes into the test context's `after`. */
+/** `makeFiles` creates an empty directory, and registers any cleanup with the test context's `after`. */
 export function testFiles(name: string, makeFiles: (context: TestContext) => Files): void {
   describe(name, () => {
     testDirectory(makeFiles);
@@ -165,7 +165,7 @@ function testCompletions(makeFiles: (context: TestContext) => Files): void {
   });
 }
 
-/** As `completion`, but fails when the completion comes before `begin` has returned. */
+/** Like `completion`, but fails if the callback runs before `begin` has returned. */
 function later<T>(begin: (done: Done<T>) => void): Promise<T> {
   let returned = false;
   const promise = toPromise<T>((done) => {

@@ -16,11 +16,11 @@
 export type Done<T = void> = (error: Error | undefined, value: T) => void;
 
 export interface Files {
-  /** Names of the files in the directory, in no order. */
+  /** Lists the files in the directory, in no particular order. */
   list(done: Done<string[]>): void;
-  /** Makes a new, empty file; fails with EEXIST when there is one of that name. */
+  /** Creates an empty file. Fails with EEXIST if the file exists. */
   create(name: string, done: Done<File>): void;
-  /** Opens a file that exists; fails with ENOENT when there is none. */
+  /** Opens an existing file. Fails with ENOENT if it does not exist. */
   open(name: string, done: Done<File>): void;
   /** Renames a file, replacing any file that has the new name. */
   rename(from: string, to: string, done: Done): void;
@@ -36,9 +36,9 @@ export interface File {
   /** Reads up to `length` bytes; fewer only at the end of the file. The bytes belong to the caller. */
   read(offset: number, length: number, done: Done<Uint8Array>): void;
   /**
-   * Reads as many bytes as `target` has, fewer only at the end of the file, and returns their number. It
-   * saves memory when hundreds of megabytes are read: a new buffer for each piece would make V8 collect the
-   * whole heap again and again.
+   * Fills `target`, unless the file ends first, and returns the number of bytes read. Reusing a buffer
+   * matters for reads of hundreds of megabytes, where a new buffer for each piece would trigger repeated full
+   * garbage collections.
    */
   readInto(offset: number, target: Uint8Array, done: Done<number>): void;
   /** Writes the chunks one after the other, from `offset` on; the file grows as needed. */

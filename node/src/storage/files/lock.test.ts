@@ -38,7 +38,7 @@ test('lockDirectory() fails as the system does when there is no such directory',
   assert.throws(() => lockDirectory(join(tmpdir(), 'paxoskv-no-such-directory')), { code: 'ENOENT' });
 });
 
-/** A process that locks the directory, says so, and lives until its input ends or it is killed. */
+/** Starts a process that locks the directory, reports that, and runs until its input ends or it is killed. */
 function startHolder(context: TestContext, directory: string): ChildProcess {
   const program = `
     import { lockDirectory } from ${JSON.stringify(import.meta.resolve('./lock.ts'))};

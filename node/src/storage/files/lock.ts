@@ -22,7 +22,7 @@ export class DirectoryNotLocked extends NodeError {
 export class LockUnavailable extends DirectoryNotLocked {}
 
 export interface DirectoryLock {
-  /** Unlocks the directory. Not needed before the process ends. */
+  /** Unlocks the directory. The lock is also released when the process exits. */
   release(): void;
 }
 

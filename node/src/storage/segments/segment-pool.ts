@@ -68,7 +68,7 @@ export class SegmentPool {
     this.#heldBackBytes = bytes + (overwritesTakeSpace ? PREPARED_SEGMENTS * this.#segmentBytes : 0);
   }
 
-  /** Length of all segments, used ones and spares. */
+  /** The total size of all segments, including spares. */
   get bytes(): number {
     return this.#bytes;
   }

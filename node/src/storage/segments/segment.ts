@@ -22,7 +22,7 @@ export function segmentName(number: number): string {
   return `log-${String(number).padStart(12, '0')}`;
 }
 
-/** The number of the segment of this name; undefined for every other file. */
+/** Returns the segment number in a file name, or undefined if the file is not a segment. */
 export function segmentNumber(name: string): number | undefined {
   const digits = NAME.exec(name)?.[1];
   return digits === undefined ? undefined : Number(digits);

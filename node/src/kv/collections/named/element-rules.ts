@@ -6,8 +6,8 @@ export interface ElementRules {
   /** False if an element consists only of its name. */
   readonly hasPayload: boolean;
   /**
-   * A collection with more elements than that, or a longer name or payload, is large, as in Redis with its
-   * default settings.
+   * A collection that exceeds this number of elements, or the limits on name and payload length, uses the
+   * large encoding, as in Redis with its default settings.
    */
   readonly packedMax: number;
   readonly packedBytesMax: number;

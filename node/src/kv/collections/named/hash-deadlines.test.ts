@@ -6,15 +6,15 @@ import { Caller } from '../../testing/caller.ts';
 
 interface Field {
   value: string;
-  /** Infinity for none. */
+  /** Infinity if the field has no TTL. */
   deadlineMs: number;
 }
 
-/** What Redis's documentation says, over a plain map. */
+/** A reference model that implements the behavior in Redis's documentation on a plain map. */
 class NaiveHash {
   readonly fields = new Map<string, Field>();
 
-  /** Forgets fields that have ended: whether they are deleted already is not to be seen. */
+  /** Drops expired fields. Clients must not be able to tell whether the store has deleted them yet. */
   advance(nowMs: number): void {
     for (const [name, { deadlineMs }] of this.fields) if (deadlineMs <= nowMs) this.fields.delete(name);
   }

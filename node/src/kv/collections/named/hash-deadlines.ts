@@ -17,10 +17,10 @@ export interface HashDeadlines {
   readonly bytes: number;
 }
 
-/** The latest deadline of a field, as in Redis: more than 2,000 years from now. */
+/** The latest allowed expiry time of a field, as in Redis: more than 2,000 years from now. */
 export const FIELD_DEADLINE_MS_MAX = 2 ** 46 - 1;
 
-/** The fields above. */
+/** The total size of the fields above. */
 export const DEADLINES_BYTES = 18;
 /** A large hash has one sequence for its elements, and two for the deadlines of its fields. */
 const SEQUENCES_WITH_DEADLINES = 3;
@@ -31,7 +31,7 @@ export function deadlinesText({ firstMs, lastMs, bytes }: HashDeadlines): string
   return integerText(firstMs, 6) + integerText(lastMs, 6) + integerText(bytes, 6);
 }
 
-/** `value` may be cut off after `VALUE_HEAD_BYTES`. Undefined when no field has a deadline. */
+/** `value` may be truncated after `VALUE_HEAD_BYTES`. Returns undefined if no field has an expiry time. */
 export function hashDeadlines(type: StoredType, value: string): HashDeadlines | undefined {
   if (type !== 'hash') return undefined;
   if (isSortedValue(value)) return readDeadlines(value, 1);

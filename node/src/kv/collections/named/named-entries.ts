@@ -22,7 +22,7 @@ import { prefixOf, wordIn, wordText } from '../pages/page-layout.ts';
 
 /** The size of the hash that precedes the name. */
 const HASH_BYTES = 4;
-/** A scan is at its end when it has passed the last hash. */
+/** A scan is complete when its cursor has passed the highest hash value. */
 const HASHES = 2 ** 32;
 
 export interface NamedEntry {
@@ -51,7 +51,7 @@ export class NamedEntries {
     return this.#sequence;
   }
 
-  /** The payload of an element; undefined when there is none of that name. */
+  /** Returns the payload of an element, or undefined if there is no element with that name. */
   get(name: string): StoredEntry | undefined {
     const cursor = this.#find(name);
     return cursor.isFound ? this.#sequence.entryAt(cursor, payloadOffset(name.length)) : undefined;

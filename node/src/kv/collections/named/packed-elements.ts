@@ -17,7 +17,7 @@ import type { NamedEntry } from './named-entries.ts';
 import { isEntryAt } from '../pages/entry-text.ts';
 
 interface PackedEntry extends NamedEntry {
-  /** 0 for none. */
+  /** The expiry time, or 0 if there is none. */
   readonly deadlineMs: number;
 }
 

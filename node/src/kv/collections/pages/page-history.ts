@@ -29,9 +29,9 @@ interface Copy {
 export class PageHistory {
   /** The number of open readers of the key order. A deleted key stays in memory for them. */
   keyReaders = 0;
-  /** The moment whose pages are read; undefined for the present. */
+  /** The moment (a saved version of the pages) that is being read, or undefined for the current pages. */
   #shown: number | undefined;
-  /** The moment before the write that is paused. */
+  /** The moment just before the paused write. */
   #beforeWrite: number | undefined;
   readonly #heap: RecordHeap;
   /** The open moments in ascending order. */
@@ -53,7 +53,7 @@ export class PageHistory {
     this.#heap = heap;
   }
 
-  /** Keeps what is shown now, until the returned moment is closed. */
+  /** Preserves the currently visible pages until the returned moment is closed. */
   open(revision: number): number {
     if (this.#shown === undefined) this.#newest += 1;
     this.#revision = revision;
@@ -93,7 +93,7 @@ export class PageHistory {
     return moment >= (this.#open[0] ?? Number.POSITIVE_INFINITY);
   }
 
-  /** Works with the pages of a moment, or with the present ones. */
+  /** Runs `work` on the pages of a moment, or on the current pages. */
   at<Result>(moment: number | undefined, work: () => Result): Result {
     this.#shown = moment;
     const result = work();
@@ -111,7 +111,7 @@ export class PageHistory {
     this.#shown = this.#beforeWrite = undefined;
   }
 
-  /** The record that holds a page as it is shown. */
+  /** The record that holds the currently visible version of a page. */
   idOf(page: number): number {
     return this.#shown === undefined ? page : this.#idAt(page, this.#shown);
   }

@@ -1,6 +1,6 @@
 /**
- * A fuzz of the pages of sequences. `PAXOSKV_TEST_OPERATIONS=1000000` makes it long, `PAXOSKV_TEST_SEED`
- * another one.
+ * Fuzzes the pages of sequences. Set `PAXOSKV_TEST_OPERATIONS=1000000` for a long run, and
+ * `PAXOSKV_TEST_SEED` for a different one.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -15,7 +15,7 @@ import { Sequence, type SequenceRoot } from './sequence.ts';
 
 const OPERATIONS = Number(process.env['PAXOSKV_TEST_OPERATIONS'] ?? 15_000);
 const SEED = process.env['PAXOSKV_TEST_SEED'] ?? '1';
-/** Small ones, so that few entries make a tall tree. */
+/** Small pages, so that a few entries make a tall tree. */
 const SIZES = { leafBytes: 100, leafEntries: 6, children: 4 };
 
 class CountedPages extends Pages {

@@ -97,7 +97,7 @@ export class Pages {
     return id;
   }
 
-  /** Puts `inserted` in the place of `removed` bytes. */
+  /** Replaces `removed` bytes with `inserted`. */
   splice(id: number, position: number, removed: number, inserted: string): void {
     this.#touch(id);
     this.#heap.splice(id, position, removed, inserted);

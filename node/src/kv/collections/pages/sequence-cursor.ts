@@ -23,7 +23,7 @@ export class SequenceCursor {
   /** The number of entries in the cursor's page, and how many of them precede the cursor. */
   count: number;
   index = 0;
-  /** Bytes of its leaf. */
+  /** The size of the current leaf. */
   leafBytes = 0;
   /** Whether `seek` found an exact match. */
   isFound = false;

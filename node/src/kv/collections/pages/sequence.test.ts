@@ -9,10 +9,10 @@ import { Sequence } from './sequence.ts';
 import type { CompareEntry } from './sequence-cursor.ts';
 import { childPages } from './page-layout.ts';
 
-/** Small ones, so that few entries make a tall tree. */
+/** Small pages, so that a few entries make a tall tree. */
 const SIZES = { leafBytes: 60, leafEntries: 5, children: 4 };
 
-/** A sequence in a heap of its own, of which each abandoned part is given back at once. */
+/** A sequence in its own heap, in which every abandoned part is freed immediately. */
 function emptySequence(sizes = SIZES) {
   const heap = new RecordHeap();
   const changed = new Set<number>();

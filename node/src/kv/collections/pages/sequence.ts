@@ -43,7 +43,7 @@ export interface PageSizes {
   readonly children: number;
 }
 
-/** A search reads half of a leaf on average, and a change moves as much. */
+/** On average, a search reads half of a leaf, and a change moves half of a leaf. */
 export const PAGE_SIZES: PageSizes = { leafBytes: SHORT_ENTRY_BYTES_MAX, leafEntries: 64, children: 128 };
 
 /**
@@ -212,7 +212,7 @@ export class Sequence {
     bytes.latin1Write(piece, this.#pages.start + lengthBytes(entryBytes) + offset, piece.length);
   }
 
-  /** The entries of a text, from `start` on, that a leaf has room for. */
+  /** The entries of a text, starting at `start`, that fit into one leaf. */
   #fitting(
     text: string,
     start: number,

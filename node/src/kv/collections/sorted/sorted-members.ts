@@ -1,6 +1,6 @@
 /**
- * The members of a sorted set in the order of score and member: what both forms have in common, and the form
- * of a large set. A member's position in that order is its rank.
+ * The members of a sorted set, ordered by score and then by member. This file has the interface that both
+ * encodings share, and the large encoding. A member's position in this order is its rank.
  */
 import type { SequenceRoot, Sequence } from '../pages/sequence.ts';
 import {
@@ -29,7 +29,7 @@ export interface SortedMembers {
   scoreOf(member: string): number | undefined;
   /** Counts the members with a lower score, or also an equal one if `orEqual` is set. */
   countBelow(score: number, orEqual: boolean): number;
-  /** The position of a member that is there. */
+  /** The position of an existing member. */
   positionOf(entry: ScoredMember): number;
   at(position: number): ScoredMember;
   /** The result is negative if the member at a position sorts before `member`, and 0 if it is the same. */
@@ -40,7 +40,7 @@ export interface SortedMembers {
   names(from: number, to: number): string[];
   /** Iterates from a position in the given direction. The set must not change during the iteration. */
   from(position: number, direction: 1 | -1): Iterable<ScoredMember>;
-  /** `before` is the member's score until now; undefined for a new one. */
+  /** `before` is the member's previous score, or undefined for a new member. */
   put(entry: ScoredMember, before: number | undefined): void;
   remove(entry: ScoredMember): void;
   /** Removes the members in the range [from, to). */

@@ -37,7 +37,7 @@ export class SortedRows {
     return cursor.isFound ? this.#valueAt(cursor, key) : undefined;
   }
 
-  /** Returns the value that it replaces. */
+  /** Returns the previous value. */
   set(key: string, value: string): string | undefined {
     const cursor = this.#find(key);
     const row = newEntry(lengthText(key.length), key, value);

@@ -171,7 +171,7 @@ export class StreamGroup {
     return this.#rows.last(this.#key('p'))?.key;
   }
 
-  /** Takes the entry from its former owner, if it has one. */
+  /** Removes the entry from its previous owner, if it has one. */
   setPending({ id, owner, deliveredMs, deliveries }: PendingEntry): void {
     const before = this.#rows.set(
       this.#key('p', id),

@@ -23,7 +23,7 @@ export const LAST_ID: StreamId = '\u00ff'.repeat(2 * HALF_BYTES);
 export interface ParsedId {
   /** If the text has no sequence number, the id takes that of `missing`. */
   readonly id: StreamId;
-  /** False for `1526919030474-*`: the number is still to be chosen. */
+  /** False for an ID such as `1526919030474-*`, whose sequence number is still to be generated. */
   readonly hasNumber: boolean;
 }
 

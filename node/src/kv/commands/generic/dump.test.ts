@@ -6,7 +6,7 @@ import { openPayload, sealPayload } from '../../dump/payload.ts';
 import { ErrorReply, OK } from '../../../redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
-/** By key: how all of its value is read, `$` being the key. */
+/** For each key, the commands that read its whole value. `$` stands for the key. */
 const READS: Readonly<Record<string, readonly string[]>> = {
   string: ['GET $'],
   list: ['LRANGE $ 0 -1'],
@@ -16,7 +16,7 @@ const READS: Readonly<Record<string, readonly string[]>> = {
   stream: ['XINFO STREAM $ FULL COUNT 0'],
 };
 
-/** What meets each part of a value. */
+/** Writes that exercise each part of a value. */
 const WRITES = [
   'LPOP $',
   'SPOP $ 2',

@@ -5,7 +5,7 @@ import { Caller } from '../../testing/caller.ts';
 
 const PERMANENT = 'permanent';
 
-/** A small hash and a large one behave alike: each test runs with both. */
+/** Runs each test with a small and a large hash, which must behave identically. */
 function withSizes(title: string, test: (client: Caller, others: number) => void): void {
   for (const others of [0, 1_000]) {
     it(`${title}: among ${others} other fields`, () => {

@@ -6,7 +6,7 @@ import { Caller } from '../../testing/caller.ts';
 const CORRUPTED = new ErrorReply('INVALIDOBJ Corrupted HLL object detected');
 const NOT_A_HYPERLOGLOG = new ErrorReply('WRONGTYPE Key is not a valid HyperLogLog string value.');
 
-/** Words that differ from each other. */
+/** Returns distinct elements. */
 function elements(count: number, prefix = 'e'): string[] {
   return Array.from({ length: count }, (_, index) => `${prefix}${index}`);
 }

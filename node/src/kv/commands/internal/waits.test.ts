@@ -12,7 +12,7 @@ function nameOf({ process, number }: Wait): string {
   return process + number;
 }
 
-/** A store, and what the replicas hear of those who wait: `offer a1`, `end a1`. */
+/** A store that records the notifications about blocked clients, such as `offer a1` and `end a1`. */
 class Waiters extends Caller {
   heard: string[] = [];
 
@@ -25,7 +25,7 @@ class Waiters extends Caller {
     };
   }
 
-  /** `client` is a letter for its process and a digit. */
+  /** `client` is a letter, which identifies its process, followed by a digit. */
   begin(client: string, line: string, ticket = '0'): Reply {
     const [name = '', ...args] = line.split(' ');
     const code = commandByName(name)?.code;
@@ -44,7 +44,7 @@ class Waiters extends Caller {
     return this.#execute(INTERNAL.endWaitsOf, process);
   }
 
-  /** What was heard since the last call. */
+  /** The notifications since the last call. */
   news(): string[] {
     return this.heard.splice(0);
   }
@@ -68,7 +68,7 @@ describe('clients that wait', () => {
     for (const client of ['a1', 'b1', 'a2']) assert.equal(store.begin(client, 'BLPOP l 0'), WAITING);
     store.call('RPUSH l 1 2');
     assert.deepEqual(store.news(), ['offer a1', 'offer b1']);
-    // The second is faster, and gets the second element all the same.
+    // The second client takes its element first, but still gets the second element.
     assert.deepEqual(store.take('b1'), ['l', '2']);
     assert.deepEqual(store.take('a1'), ['l', '1']);
     assert.equal(store.call('EXISTS l'), 0);

@@ -37,7 +37,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant('remove' as const), element }),
 );
 
-/** What an array makes of the same step. */
+/** Applies the same step to a plain array. */
 function applyTo(twin: readonly string[], each: Step): string[] {
   switch (each.kind) {
     case 'push':

@@ -144,7 +144,7 @@ function describe(library: Library, withCode: boolean): Reply {
   return mapOf(withCode ? { ...fields, library_code: library.code } : fields);
 }
 
-/** No script runs while another command does. */
+/** A script can never be running while this command executes. */
 function stats(store: StoreScope): Reply {
   const libraries = allLibraries(store);
   const counts = mapOf({ libraries_count: libraries.length, functions_count: functionCount(libraries) });

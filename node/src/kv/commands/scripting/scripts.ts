@@ -53,7 +53,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
     expectedWork: SCRIPT_WORK,
     run: running(findScript, 'read-write'),
   }),
-  // It goes through the log, since all replicas must know its script afterwards.
+  // This command goes through the log, because all replicas must store its script.
   storeCommand({
     syntax: 'EVAL_RO script numkeys [key ...] [arg ...]',
     summary: 'Run a script that only reads',

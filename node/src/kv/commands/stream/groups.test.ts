@@ -5,7 +5,7 @@ import { ErrorReply, type KeyedReply, type MapReply, NULL_ARRAY } from '../../..
 import type { Reply } from '../../../redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
-/** The stream `s` with entries from 1-0 on, and the group `g` that has read none. */
+/** Creates the stream `s` with entries starting at 1-0, and the group `g`, which has not read any. */
 function withGroup(entries: number, value = 'v'): Caller {
   const client = new Caller();
   client.call('XGROUP CREATE s g 0 MKSTREAM');

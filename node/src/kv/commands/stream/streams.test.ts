@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { ErrorReply, KeyedReply, type MapReply, NULL_ARRAY, OK, type Reply } from '../../../redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
-/** Adds entries `from`-0 up to, but without, `to`-0. */
+/** Adds entries from `from`-0 (inclusive) to `to`-0 (exclusive). */
 function addMany(client: Caller, key: string, from: number, to: number): void {
   for (let ms = from; ms < to; ms += 1) client.words('XADD', key, `${ms}-0`, 'n', String(ms));
 }

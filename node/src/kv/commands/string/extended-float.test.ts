@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { addExtended, formatExtended, parseExtended } from './extended-float.ts';
 
 /**
- * As `INCRBYFLOAT` prints it; undefined when a text is refused. Expected values are those of redis-server
- * 7.0.15.
+ * The sum as `INCRBYFLOAT` prints it, or undefined if an operand is rejected. The expected values come from
+ * redis-server 7.0.15.
  */
 function sum(left: string, right: string): string | undefined {
   const [first, second] = [parseExtended(left), parseExtended(right)];

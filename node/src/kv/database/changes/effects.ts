@@ -16,7 +16,7 @@ export interface KeyChange {
   readonly type: ValueType;
 }
 
-/** It follows the changes that the command has made. */
+/** This effect comes after the changes that the command has made. */
 export interface ExecutedCommand {
   readonly kind: 'command';
   readonly database: number;

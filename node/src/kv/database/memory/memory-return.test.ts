@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 
 test('an idle store returns the memory of deleted keys, although nobody calls the collector', () => {
-  // In a process of its own, in which V8 begins no collection just because time has passed.
+  // Runs in a separate process, in which V8 does not start garbage collections on a timer.
   const program = `
     import { Store } from ${JSON.stringify(import.meta.resolve('../../store.ts'))};
     const store = new Store();
@@ -24,7 +24,8 @@ test('an idle store returns the memory of deleted keys, although nobody calls th
 });
 
 /**
- * Runs a program that calls `note` at each stage, in a process of its own whose memory nothing else changes.
+ * Runs a program that calls `note` at each stage, in a separate process so that nothing else affects its
+ * memory.
  */
 function assertMemoryFollowsSize(stages: string): void {
   const program = `
