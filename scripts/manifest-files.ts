@@ -1,4 +1,4 @@
-/** The files that are made, and what must be in them. `manifests/install.yaml` is one more: Helm makes it. */
+/** The generated files and their contents, except for `manifests/install.yaml`, which Helm renders. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { dump } from 'js-yaml';
@@ -11,7 +11,7 @@ import { alertsTableIn, rulesFile, runbookWith } from './prometheus-rules.ts';
 import { readmeWith, valueRows } from './value-table.ts';
 
 export interface ManifestFile {
-  /** From the root of the repository. */
+  /** Relative to the root of the repository. */
   readonly path: string;
   readonly text: string;
 }
@@ -35,7 +35,7 @@ export function manifestFiles(): ManifestFile[] {
     readme('charts/paxoskv-cluster', clusterValues()),
     { path: 'manifests/prometheus-rules.yaml', text: rulesFile() },
     { path: 'charts/paxoskv-operator/files/prometheus-rules.yaml', text: rulesFile() },
-    { path: 'docs/operate/monitoring.md', text: alertsTableIn(read('docs/operate/monitoring.md')) },
+    { path: 'docs/reference/alerts.md', text: alertsTableIn(read('docs/reference/alerts.md')) },
     ...ALERTS.map((alert) => {
       const file = `docs/runbooks/${alert.name}.md`;
       return { path: file, text: runbookWith(read(file), alert) };

@@ -7,9 +7,9 @@ import type { Alert } from '../monitoring/alerts/alert.ts';
 import { ALERTS, ruleGroups } from '../monitoring/alerts/rules.ts';
 
 const FIRST_CHAPTER = '\n## Meaning\n';
-/** In commands of the runbooks about clusters. */
+/** Identifies the runbooks whose commands use the example cluster. */
 const EXAMPLE_NAMESPACE = '-n shop ';
-/** These lines enclose the table in docs/operate/monitoring.md. */
+/** These lines enclose the table in docs/reference/alerts.md. */
 const TABLE = ['<!-- alerts: made by `npm run manifests` -->', '<!-- end of alerts -->'] as const;
 
 /** For a Prometheus that reads rule files, and for the chart. */
@@ -24,9 +24,9 @@ export function rulesFile(): string {
 export function runbookWith(page: string, { name, severity, for: time, expr }: Alert): string {
   const chapters = page.indexOf(FIRST_CHAPTER);
   if (chapters === -1) throw new Error(`docs/runbooks/${name}.md has no chapter "${FIRST_CHAPTER.trim()}"`);
-  const fires = time === '0m' ? 'fires at once' : `fires after ${time}`;
+  const fires = time === '0m' ? 'fires immediately' : `fires after ${time}`;
   const example = page.includes(EXAMPLE_NAMESPACE)
-    ? '\nThe [commands](../operate/monitoring.md#commands-in-the-runbooks) use the cluster `shop/demo`.'
+    ? '\nThe [commands](../reference/alerts.md#commands-in-the-runbooks) use the cluster `shop/demo`.'
     : '';
   const head = `**${capitalized(severity)}**, ${fires}.${example}\n\n\`\`\`promql\n${expr}\n\`\`\``;
   return `# ${name}\n\n${head}\n${page.slice(chapters)}`;
@@ -36,18 +36,18 @@ function capitalized(word: string): string {
   return word.slice(0, 1).toUpperCase() + word.slice(1);
 }
 
-/** `docs/operate/monitoring.md` with one table row for each alert. */
+/** `docs/reference/alerts.md` with one table row for each alert. */
 export function alertsTableIn(page: string): string {
   const rows = ALERTS.map(({ name, severity, for: time, summary }) => {
     const text = summary
       .replaceAll(/\{\{ with .*?\{\{ end \}\}/g, '')
       .replaceAll(/\{\{ \$labels\.(\w+) \}\}/g, '*$1*');
-    return `| [\`${name}\`](../runbooks/${name}.md) | ${severity} | ${time === '0m' ? 'at once' : time} | ${text} |`;
+    return `| [\`${name}\`](../runbooks/${name}.md) | ${severity} | ${time === '0m' ? 'immediately' : time} | ${text} |`;
   });
-  const table = ['| alert | severity | after | what it says |', '| --- | --- | --- | --- |', ...rows].join(
+  const table = ['| Alert | Severity | Fires after | Summary |', '| --- | --- | --- | --- |', ...rows].join(
     '\n',
   );
-  return within(page, TABLE, table, 'docs/operate/monitoring.md');
+  return within(page, TABLE, table, 'docs/reference/alerts.md');
 }
 
 function within(page: string, [begin, end]: readonly [string, string], text: string, file: string): string {

@@ -51,7 +51,7 @@ story('a cluster is backed up to S3 and to a volume, and restored to a moment', 
   const moment = (await inPod(demo, 'date -u +%FT%T.%3NZ')).trim();
   const atEnd = await write(demo, 901, 'too late');
   assert.deepEqual([atMoment.length, atEnd.length], [1_500, 1_900]);
-  await follow('A backup now');
+  await follow('On-demand backups');
   assert.partialDeepStrictEqual((await demo.read()).status?.backup, { backups: 2, gaps: 0 });
 
   await Promise.all([follow('Restoring', moment), follow('To a volume')]);

@@ -1,5 +1,5 @@
 /**
- * docs/kubernetes/operator.md explains every condition, reason and event; docs/reference/paxoscluster.md
+ * docs/reference/status.md explains every condition, reason and event; docs/reference/paxoscluster.md
  * lists every field.
  */
 import assert from 'node:assert/strict';
@@ -11,7 +11,7 @@ import { paxosClusterPage } from '../testing/paxos-cluster-page.ts';
 
 const root = path.join(import.meta.dirname, '../..');
 const FIELDS = path.join(root, 'docs/reference/paxoscluster.md');
-const read = (): string => readFileSync(path.join(root, 'docs/kubernetes/operator.md'), 'utf8');
+const read = (): string => readFileSync(path.join(root, 'docs/reference/status.md'), 'utf8');
 
 test('docs/reference/paxoscluster.md lists every field of a PaxosCluster as it is', () => {
   const fresh = paxosClusterPage();
@@ -19,8 +19,8 @@ test('docs/reference/paxoscluster.md lists every field of a PaxosCluster as it i
   else assert.equal(readFileSync(FIELDS, 'utf8'), fresh, 'stale: RECORD=1 npm test -- kubernetes-doc');
 });
 
-test('no condition is ever renamed: docs/kubernetes/operator.md promises each of them, and no other', () => {
-  const [, table = ''] = read().split('| condition | healthy | meaning and reasons |\n');
+test('no condition is ever renamed: docs/reference/status.md lists exactly the existing ones', () => {
+  const [, table = ''] = read().split('| Condition | Healthy status | Meaning and reasons |\n');
   const rows = table.slice(0, table.indexOf('\n\n')).split('\n').slice(1);
   assert.deepEqual(
     rows.map((row) => /^\| `(\w+)` /.exec(row)?.[1]),
@@ -28,8 +28,8 @@ test('no condition is ever renamed: docs/kubernetes/operator.md promises each of
   );
 });
 
-test('docs/kubernetes/operator.md tells every condition, every reason of one, and every event', () => {
-  const page = readFileSync(path.join(root, 'docs/kubernetes/backups.md'), 'utf8') + read();
+test('docs/reference/status.md explains every condition, reason and event', () => {
+  const page = read();
   const sources = globSync('operator/src/{plan,controller}/**/*.ts', { cwd: root }).filter(
     (name) => !name.endsWith('.test.ts'),
   );
