@@ -195,7 +195,7 @@ test(
       ],
       [
         ['--tls-cert-file', certificate],
-        /^--tls-key-file must be given when another --tls option is: it is undefined\n/,
+        /^--tls-key-file is required with the other --tls options: it is undefined\n/,
       ],
       [
         [

@@ -42,11 +42,11 @@ test('a replica says which peer it waits for, then whose list differs, and boots
   const peers = `--peers=127.0.0.1:${one.peerPort},127.0.0.1:${two.peerPort}`;
   const place = `127\\.0\\.0\\.1:${two.peerPort}`;
   one.start(peers);
-  const silent = new RegExp(`${place} is unreachable since \\d{4}-[-\\dT:]+Z: connect ECONNREFUSED`);
+  const silent = new RegExp(`${place} has been unreachable since \\d{4}-[-\\dT:]+Z: connect ECONNREFUSED`);
   await eventually('it says who is not there, why and since when', () => one.says(silent));
   assert.match(
     (await one.status())?.unreadyReasons.join() ?? '',
-    new RegExp(`^it belongs to no cluster: waiting for ${place}, which can't be reached$`),
+    new RegExp(`^it has not joined a cluster: waiting for ${place}, which cannot be reached$`),
   );
 
   two.start(`${peers},127.0.0.1:${two.addresses.redisPort}`);

@@ -58,7 +58,7 @@ test('requests to change members say why they are refused, and may be repeated',
   const operator = new RealOperator(cluster);
   const [zero, one, two] = await Promise.all([0, 1, 2].map((index) => operator.status(index)));
   assert.ok(zero && one && two);
-  assert.match(zero.unreadyReasons.join(), /it belongs to no cluster/);
+  assert.match(zero.unreadyReasons.join(), /it has not joined a cluster/);
   const wrong = await operator.ask(0, 'POST', '/v1/bootstrap', { cluster: CLUSTER_ID, replica: one.id });
   assert.equal(wrong?.status, 409);
   await operator.found(0);
@@ -104,5 +104,5 @@ test('requests to change members say why they are refused, and may be repeated',
   assert.equal(await cluster.ended(2), 'exit code 4');
   assert.ok(cluster.lines(2).some((line) => /was removed from the cluster/.test(line)));
   const back = await operator.tell('POST', '/v1/members', { id: two.id, ...cluster.address(2) });
-  assert.match(String(back.body['detail']), /was removed, and ids are never used again/);
+  assert.match(String(back.body['detail']), /was removed, and ids are never reused/);
 });

@@ -1,4 +1,4 @@
-/** The page: passes each message of the live channel to all panels. */
+/** The page's entry point. It passes each message from the live channel to all panels. */
 import { byId, setAttribute, setHidden, setText } from './elements.js';
 import { EventList } from './event-list.js';
 import { Keys } from './keys.js';

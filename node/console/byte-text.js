@@ -1,11 +1,11 @@
-/** Bytes as people read them: as text where they are text, else in hexadecimal digits. */
+/** Displays bytes as text if they are valid UTF-8, and otherwise as hexadecimal. */
 import { arrayOf } from './key-store.js';
 
-// A mark of the byte order is part of the value, like all else.
+// A byte order mark is kept, because it is part of the value.
 const STRICT = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const LENIENT = new TextDecoder('utf-8', { ignoreBOM: true });
 const HEX_PER_LINE = 16;
-/** As much of a key as anybody reads. */
+/** Longer keys are truncated for display. */
 const KEY_CHARACTERS_MAX = 200;
 
 /** @param {Uint8Array} bytes */
@@ -20,7 +20,7 @@ export function isText(bytes) {
 }
 
 /**
- * Whether it comes out of a text field as it went in: there each end of a line becomes LF.
+ * Returns true if a text field would preserve the value. Text fields convert every line ending to LF.
  * @param {Uint8Array} bytes
  */
 export function isEditable(bytes) {
@@ -34,7 +34,7 @@ export function textOf(bytes) {
   return LENIENT.decode(bytes);
 }
 
-/** Offset, bytes and what of them is ASCII. @param {Uint8Array} bytes */
+/** Formats a hex dump with offsets and an ASCII column. @param {Uint8Array} bytes */
 export function hexOf(bytes) {
   const lines = [];
   for (let offset = 0; offset < bytes.length; offset += HEX_PER_LINE) {
@@ -47,7 +47,7 @@ export function hexOf(bytes) {
 }
 
 /**
- * A key on one line, with nothing in it that looks like something else.
+ * Formats a key on one line, and escapes characters that could be mistaken for others.
  * @param {string} key one byte per character
  */
 export function keyText(key) {

@@ -18,7 +18,7 @@ const items = (list) => /** @type {Item[]} */ (list ?? []);
 /** @type {Cell} */
 const positionCell = (_, position) => [grouped(position)];
 
-/** By their headings. @type {Record<CollectionPage['type'], Record<string, Cell>>} */
+/** The columns of each type, by heading. @type {Record<CollectionPage['type'], Record<string, Cell>>} */
 const COLUMNS = {
   list: { Index: positionCell, Value: (element) => [text(element, 'value')] },
   set: { Member: (element) => [text(element, 'member')] },
@@ -42,7 +42,7 @@ const COLUMNS = {
   },
 };
 
-/** One phrase, or none without a deadline. @param {unknown} expiresAtMs */
+/** Returns the expiry time as one phrase, or an empty list if there is none. @param {unknown} expiresAtMs */
 export function untilText(expiresAtMs) {
   return typeof expiresAtMs === 'number' ? [`until ${new Date(expiresAtMs).toLocaleString()}`] : [];
 }

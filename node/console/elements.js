@@ -1,6 +1,6 @@
 /**
- * Making elements, and changing them only where they differ: what does not change does not flicker, and is
- * not read out again.
+ * Creates and updates DOM elements. Unchanged content is not touched, so it does not flicker and screen
+ * readers do not announce it again.
  */
 
 /**
@@ -19,7 +19,7 @@ export function make(name, attributes = {}, ...content) {
 }
 
 /**
- * The element of the page with this id: the page and its modules belong together.
+ * Returns the element with this id, which must exist in the page.
  * @param {string} id
  * @returns {HTMLElement}
  */
@@ -45,7 +45,7 @@ export function setAttribute(element, name, value) {
 }
 
 /**
- * Elements that stand for things with names, in order. Those that stay are the same elements as before.
+ * An ordered list of elements, keyed by name. An item that remains in the list keeps its DOM element.
  * @template Thing
  */
 export class Rows {

@@ -6,11 +6,11 @@ import { byId, make, Rows, setText } from './elements.js';
 
 const TIME = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', second: '2-digit' });
 const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
-/** Logs have UTC, this page the time zone of the browser. */
+/** The page uses the browser's time zone, whereas logs use UTC. */
 const ZONE = TIME.resolvedOptions().timeZone;
 /**
- * The peer in the sentences that `recent-events.ts` composes. All other text quotes messages of the log, whose
- * ids must stay: they may be arguments of a command.
+ * The peer in the sentences that `recent-events.ts` composes. All other text quotes messages of the log,
+ * whose ids must stay: they may be arguments of a command.
  */
 const PEER = /(?<=^(?:has a new leader:|connected to|lost its connection to) )[0-9a-f]{12}\b/;
 
@@ -52,7 +52,7 @@ function lineOf({ atMs, by, text }, names) {
   };
 }
 
-/** With the day, if it is not today. @param {Date} at @param {Date} now */
+/** Includes the date unless it is today. @param {Date} at @param {Date} now */
 function timeText(at, now) {
   return DAY.format(at) === DAY.format(now) ? TIME.format(at) : `${DAY.format(at)} ${TIME.format(at)}`;
 }

@@ -1,6 +1,4 @@
-/**
- * Keys and values as this port gives them. Keys are bytes, one per character: so binary ones pass unharmed.
- */
+/** A client for the console's key routes. Keys have one byte per character, so binary keys are preserved. */
 import { problemText } from './live.js';
 import { authorization } from './session.js';
 
@@ -15,10 +13,10 @@ import { authorization } from './session.js';
 
 const PAGE_KEYS = 20;
 const PAGE_ELEMENTS = 20;
-/** What is shown of a value; the rest is not fetched. */
+/** Only this much of a value is fetched and shown. */
 const VALUE_BYTES_SHOWN_MAX = 64 * 1024;
 
-/** The port wants a secret, or another one. */
+/** The secret is missing or wrong. */
 export class Unauthorized extends Error {}
 
 export class KeyStore {
@@ -30,7 +28,7 @@ export class KeyStore {
   database = 0;
 
   /**
-   * A page of keys that begin with `prefix`, from behind the key `after` on.
+   * Returns a page of the keys that begin with `prefix` and sort after the key `after`.
    * @param {string} prefix @param {string} after @param {boolean} stale
    * @returns {Promise<KeyPage>}
    */
@@ -66,8 +64,8 @@ export class KeyStore {
   }
 
   /**
-   * Fails when the key was changed since that revision; '' means that there must be none. A key that expires
-   * does so when it would have.
+   * Fails if the key has changed since `revision`. An empty revision means that the key must not exist. The
+   * key keeps its expiry time.
    * @param {string} key
    * @param {Uint8Array<ArrayBuffer>} bytes
    * @param {Pick<Value, 'revision' | 'expiresAtMs'>} before
@@ -82,7 +80,7 @@ export class KeyStore {
   }
 
   /**
-   * One that has passed meanwhile is for the replica to refuse, since the key is gone.
+   * If the key has expired in the meantime, the replica rejects the write, because the key no longer exists.
    * @param {number | undefined} expiresAtMs
    */
   #lifetime(expiresAtMs) {
@@ -117,7 +115,7 @@ async function beginningOf(response) {
   for await (const chunk of response.body ?? []) {
     chunks.push(chunk);
     length += chunk.length;
-    // To leave the loop gives the rest up.
+    // Leaving the loop cancels the rest of the response.
     if (length > VALUE_BYTES_SHOWN_MAX) break;
   }
   const all = new Uint8Array(await new Blob(/** @type {BlobPart[]} */ (chunks)).arrayBuffer());
@@ -132,8 +130,8 @@ function condition(revision) {
 }
 
 /**
- * Browsers take `.` and `..` out of a path: these keys go as a parameter.
- * @param {string} key @param {string} parameter one more; '' for none
+ * Browsers remove `.` and `..` from paths, so these keys are sent as a query parameter.
+ * @param {string} key @param {string} parameter an additional query parameter, or ''
  */
 function addressOf(key, parameter) {
   if (key === '.' || key === '..') return `keys/?key=${key}${parameter === '' ? '' : `&${parameter}`}`;
@@ -149,7 +147,7 @@ function encoded(bytes) {
 }
 
 /**
- * The bytes of a member of an answer, one per character.
+ * Returns the bytes of a field of a response, one per character.
  * @param {Readonly<Record<string, unknown>>} record
  * @param {string} name
  */

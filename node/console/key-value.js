@@ -1,6 +1,6 @@
 /**
- * One key: its value as text or in hexadecimal digits, or its elements, and, where the replica allows it, a
- * way to change it.
+ * Shows one key: its value as text or hexadecimal, or its elements. Includes an editor if the replica allows
+ * writes.
  */
 import { hexOf, isEditable, isText, keyText, textOf } from './byte-text.js';
 import { collectionView, untilText } from './collection-view.js';
@@ -14,7 +14,7 @@ import { size } from './numbers.js';
  */
 
 export class KeyValue {
-  /** Whether the replica takes changes. */
+  /** Whether the replica allows writes from the console. */
   writes = false;
   element = make('div.value', { hidden: '' });
   #store;
@@ -66,7 +66,8 @@ export class KeyValue {
   }
 
   /**
-   * The button that had the focus is gone afterwards. @param {string} key @param {readonly string[]} cursors
+   * Turning the page removes the button that had the focus. @param {string} key @param {readonly string[]}
+   * cursors
    */
   async #turn(key, cursors) {
     await this.open(key, cursors);
@@ -82,7 +83,7 @@ export class KeyValue {
   }
 
   /**
-   * On a narrow screen it is below the list, out of sight, so the page scrolls to it, unless the user is
+   * On a narrow screen, the value is below the list and out of sight. Scrolls to it unless the user is
    * typing.
    * @param {HTMLElement} title
    */
@@ -114,7 +115,7 @@ export class KeyValue {
     const title = make(
       'summary',
       {},
-      isNew ? 'Create it' : isKept ? 'Change it' : 'Put text in its place, or delete it',
+      isNew ? 'Create it' : isKept ? 'Change it' : 'Replace with text, or delete',
     );
     return [make('details', isNew ? { open: '' } : {}, title, area, make('div.row', {}, save, remove))];
   }
@@ -142,7 +143,7 @@ export class KeyValue {
 
 /** @param {Value} value */
 function factsOf({ bytes, isCut, revision, expiresAtMs }) {
-  const length = isCut ? `the first ${size(bytes.length)} of more` : size(bytes.length);
+  const length = isCut ? `first ${size(bytes.length)} only` : size(bytes.length);
   return [length, `revision ${revision}`, ...untilText(expiresAtMs)].join(', ');
 }
 

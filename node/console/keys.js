@@ -33,7 +33,7 @@ export class Keys {
   #sign = make('div');
   #form;
   #value;
-  /** Of the pages before this one: behind which key each began. @type {string[]} */
+  /** The `after` key of each previous page. @type {string[]} */
   #trail = [];
   #after = '';
   /** @type {string | undefined} */
@@ -50,7 +50,7 @@ export class Keys {
       { role: 'search' },
       make('label.database', {}, make('span', {}, 'Database'), this.#database),
       make('label', {}, make('span', {}, 'Keys that begin with'), this.#prefix),
-      make('label.check', {}, this.#stale, 'as this replica has them (stale)'),
+      make('label.check', {}, this.#stale, 'stale read from this replica'),
       make('button.main', { type: 'submit' }, 'Show'),
       this.#exact,
     );
@@ -101,9 +101,9 @@ export class Keys {
       this.#note,
       open
         ? writes
-          ? 'may be changed here'
+          ? 'editable'
           : 'read-only'
-        : 'not here: clients of this cluster must show a certificate, which this port does not ask for',
+        : 'unavailable: this cluster requires client certificates, which the admin port does not check',
     );
   }
 

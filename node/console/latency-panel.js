@@ -1,6 +1,6 @@
 /**
- * What clients wait for, over the last minute: a slot's round at the leader, the leader's disk, commands at
- * all replicas.
+ * Charts the latencies of the last minute: consensus rounds and fsyncs on the leader, and commands on all
+ * replicas.
  */
 import { byId, make, setText } from './elements.js';
 import { grouped, milliseconds } from './numbers.js';
@@ -14,19 +14,19 @@ const LINES = [
   [
     'round',
     'Round',
-    'rounds/s: a slot from its proposal to its being chosen',
+    'rounds/s: time from proposing a slot until it is chosen',
     (frame) => leading(frame)?.latencies?.round,
   ],
   [
     'fsync',
     'Disk',
-    "writes/s: a batch until it is on the leader's disk",
+    "writes/s: time to sync a batch to the leader's disk",
     (frame) => leading(frame)?.latencies?.fsync,
   ],
   [
     'command',
     'Commands',
-    'commands/s: from arrival to answer, at all replicas',
+    'commands/s: time from request to reply, across all replicas',
     ({ replicas }) => allCommands(replicas.map(({ report }) => report)),
   ],
 ];
@@ -84,7 +84,7 @@ function leading({ replicas, leader }) {
 }
 
 /**
- * Means weigh as much as there were commands; of the 99ths nothing better is known than the worst.
+ * Means are weighted by the number of commands. Percentiles cannot be combined, so the worst one is used.
  * @param {readonly (ShownStatus | undefined)[]} reports
  * @returns {Measured | undefined}
  */

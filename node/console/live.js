@@ -1,6 +1,6 @@
 /**
- * The live channel: server-sent events, read by `fetch`, since `EventSource` can't send the cluster secret.
- * It reconnects for ever.
+ * The live channel. It reads server-sent events with `fetch`, because `EventSource` cannot send the cluster
+ * secret, and reconnects indefinitely.
  */
 import { authorization } from './session.js';
 
@@ -12,7 +12,7 @@ import { authorization } from './session.js';
 
 const RETRY_MS_MIN = 500;
 const RETRY_MS_MAX = 4_000;
-/** Three frames: a connection that is silent for so long is dead, whatever the system says. */
+/** A connection that has missed three frames is considered dead, even if its socket is still open. */
 const SILENCE_MS_MAX = 3_500;
 
 export class LiveChannel {
@@ -36,7 +36,7 @@ export class LiveChannel {
     this.#onPage = onPage;
   }
 
-  /** Goes on for as long as the page is open. */
+  /** Runs for as long as the page is open. */
   async run() {
     for (;;) {
       const outcome = await this.#once();
@@ -45,7 +45,7 @@ export class LiveChannel {
     }
   }
 
-  /** Tries again at once, after a secret was entered. */
+  /** Reconnects immediately. Called after a secret has been entered. */
   hurry() {
     this.#retryMs = RETRY_MS_MIN;
     this.#wake?.();
@@ -64,9 +64,9 @@ export class LiveChannel {
       }
       this.#onPage(response.headers.get('PaxosKV-Page'));
       await this.#read(response.body.pipeThrough(new TextDecoderStream()).getReader(), silence);
-      return { kind: 'away', why: 'the connection has ended' };
+      return { kind: 'away', why: 'the connection was closed' };
     } catch (error) {
-      const why = this.#abort.signal.aborted ? 'no data for some seconds' : String(error);
+      const why = this.#abort.signal.aborted ? 'no data for several seconds' : String(error);
       return { kind: 'away', why };
     } finally {
       silence.end();
@@ -92,7 +92,7 @@ export class LiveChannel {
     }
   }
 
-  /** @param {boolean} forGood until `hurry` */
+  /** ↵@param {boolean} forGood wait until `hurry` is called */
   async #pause(forGood) {
     await new Promise((resolve) => {
       this.#wake = () => resolve(undefined);
@@ -102,7 +102,7 @@ export class LiveChannel {
   }
 }
 
-/** Calls when nothing has come for too long. */
+/** A watchdog that fires when no data has arrived for too long. */
 class Silence {
   #timer;
   #onTooLong;
@@ -124,7 +124,7 @@ class Silence {
 }
 
 /**
- * The reason of a refusal.
+ * Returns the reason for an error response.
  * @param {Response} response
  */
 export async function problemText(response) {
@@ -132,7 +132,7 @@ export async function problemText(response) {
   try {
     return String(JSON.parse(text).detail);
   } catch {
-    // A proxy's page, or nothing.
+    // The body is empty, or is the error page of a proxy.
     return `HTTP status ${response.status}`;
   }
 }

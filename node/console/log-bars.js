@@ -1,6 +1,6 @@
 /**
- * The log of each replica as bars: how far it has accepted, knows as chosen and has applied, within the last
- * slots of the cluster. The ticks stand at slots, so they move with the log.
+ * Draws the log of each replica as bars that show its accepted, chosen and applied positions within the
+ * cluster's most recent slots. Tick marks are tied to slot numbers, so they move with the log.
  */
 import { byId, make, Rows, setAttribute, setText } from './elements.js';
 import { counted, grouped } from './numbers.js';
@@ -9,10 +9,10 @@ import { counted, grouped } from './numbers.js';
 /** @typedef {{replica: ShownReplica, isLeader: boolean, first: number, last: number}} Shown */
 
 const KINDS = /** @type {const} */ (['accepted', 'chosen', 'applied']);
-/** What a bar shows at least: one slot is then still to be seen. */
+/** The minimum number of slots that a bar spans. At this scale, a single slot is still visible. */
 const SPAN_MIN = 100;
 const TICKS = 10;
-/** Replicas are not asked at the same instant: less says nothing. */
+/** A smaller lag is noise, because the replicas are not polled at the same instant. */
 const LAG_SHOWN_MIN = 64;
 
 export class LogBars {
@@ -51,8 +51,8 @@ export class LogBars {
 }
 
 /**
- * A round number of slots that includes the replica furthest behind. It changes seldom, so that the bars move
- * and not the scale.
+ * Returns a round number of slots that includes the replica furthest behind. It rarely changes, so the bars
+ * move while the scale stays fixed.
  * @param {number} spread
  */
 function spanFor(spread) {
@@ -68,7 +68,9 @@ function row({ replica }) {
   const track = make('div.track', { role: 'img' }, ticks, ...bars);
   const [who, slots] = [make('span.who'), make('span.slots')];
   const element = make('div.replica-log', { 'data-replica': replica.id }, who, track, slots);
-  /** What it said last: one that is silent now falls behind from there. @type {readonly number[]} */
+  /**
+   * The last reported positions, which are kept if the replica stops responding. @type {readonly number[]}
+   */
   let marks = [0, 0, 0];
   return {
     element,
@@ -102,7 +104,7 @@ function slotsText({ chosen, applied }, lagSlots) {
 }
 
 /**
- * Where the ticks stand, which are the same from one to the next.
+ * Returns the offset of the evenly spaced tick marks.
  * @param {number} width @param {number} first @param {number} span
  */
 function tickOffset(width, first, span) {

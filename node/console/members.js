@@ -1,10 +1,10 @@
-/** The members, how they are, and what each of them waits for. */
+/** The table of members, with the state of each member and what it is waiting for. */
 import { byId, make, Rows, setAttribute, setText } from './elements.js';
 import { counted, lapse, milliseconds, size } from './numbers.js';
 
 /** @import {FeedMessage, ShownReplica} from '../src/admin/console/feed-message.ts' */
 
-const COLUMNS = ['Member', 'Role', 'Waits for', 'Lag', 'Link', 'Memory', 'Disk', 'Release'];
+const COLUMNS = ['Member', 'Role', 'Waiting for', 'Lag', 'Link', 'Memory', 'Disk', 'Release'];
 
 export class Members {
   /** @type {Rows<ShownReplica>} */
@@ -43,7 +43,7 @@ function row({ id }) {
     { 'data-replica': id },
     make('td.wide', { 'data-label': 'Member' }, name, address, make('small.id', {}, id)),
     make('td', { 'data-label': 'Role' }, badge),
-    make('td', { 'data-label': 'Waits for' }, waits),
+    make('td', { 'data-label': 'Waiting for' }, waits),
     make('td.amount', { 'data-label': 'Lag' }, lag),
     make('td', { 'data-label': 'Link' }, link),
     memory.element,
@@ -72,7 +72,8 @@ function row({ id }) {
 }
 
 /**
- * Lets a line break only between the words. A browser would break a host name at its hyphens, but not its dots.
+ * Lets a line break only between the words. A browser would break a host name at its hyphens, but not its
+ * dots.
  * @param {HTMLElement} element @param {readonly string[]} words
  */
 function setWords(element, words) {
@@ -104,7 +105,7 @@ function roleOf({ state, report, voter }) {
 
 /** @param {ShownReplica} replica */
 function linkText({ isHere, linked, roundTripMs }) {
-  if (isHere) return linked === false ? 'not linked to the leader' : '–';
-  const roundTrip = roundTripMs === undefined ? '' : `${milliseconds(roundTripMs)} and back`;
-  return linked === false ? 'not linked to the leader' : roundTrip || '–';
+  if (isHere) return linked === false ? 'not connected to the leader' : '–';
+  const roundTrip = roundTripMs === undefined ? '' : `${milliseconds(roundTripMs)} round trip`;
+  return linked === false ? 'not connected to the leader' : roundTrip || '–';
 }

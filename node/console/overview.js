@@ -25,7 +25,7 @@ const FIGURES = [
         `round ${roundOf(ballot)}`,
         roundOf(highest) > roundOf(ballot)
           ? `promised: round ${roundOf(highest)}`
-          : 'no higher one is promised',
+          : 'no higher ballot promised',
       ];
     },
   ],
@@ -50,7 +50,7 @@ const FIGURES = [
     ({ replicas }) => {
       const rates = replicas.map(({ report }) => report?.latencies?.command.rate ?? 0);
       const sum = rates.reduce((total, rate) => total + rate, 0);
-      return [`${grouped(Math.round(sum))} /s`, 'at all replicas together'];
+      return [`${grouped(Math.round(sum))} /s`, 'across all replicas'];
     },
   ],
 ];
@@ -81,7 +81,7 @@ export class Overview {
   }
 }
 
-/** The status of the leader, or without one that of the replica that serves the page. */
+/** Returns the leader's status or, if there is no leader, the status of the replica that serves the page. */
 function leading(/** @type {FeedMessage} */ { replicas, leader, here }) {
   return replicas.find(({ id }) => id === leader)?.report ?? here;
 }

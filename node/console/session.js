@@ -1,6 +1,6 @@
 /**
- * The secrets that the person at this page has typed: kept in this tab only, until it is closed, and sent as
- * a header with each request. They are never part of an address.
+ * The secrets that the user has entered. They are kept only in this tab, until it is closed, and are sent in
+ * a header with each request. They never appear in a URL.
  */
 
 /** @typedef {'cluster secret' | 'password'} SecretKind */

@@ -1,11 +1,11 @@
-/** Asks for a secret that a port wants. */
+/** Prompts for the cluster secret or the client password. */
 import { make } from './elements.js';
 import { remember } from './session.js';
 
 /** @import {SecretKind} from './session.js' */
 
 /**
- * A form; `done` is called when something was typed and is remembered.
+ * Creates the form. `done` is called after the entered secret has been stored.
  * @param {SecretKind} kind
  * @param {boolean} wasTried
  * @param {() => void} done
@@ -38,6 +38,6 @@ export function signInForm(kind, wasTried, done) {
 
 const EXPLANATIONS = {
   'cluster secret':
-    'Enter the cluster secret, which is in the file of --cluster-secret-file. The browser forgets it when you close this tab.',
-  password: 'Enter the password of clients to see keys. The browser forgets it when you close this tab.',
+    'Enter the cluster secret, from the file given as --cluster-secret-file. The browser forgets it when you close this tab.',
+  password: 'Enter the client password to browse keys. The browser forgets it when you close this tab.',
 };

@@ -1,6 +1,6 @@
 /**
- * One small chart: a mean and what lies above nearly all, one point a second. Where nothing was measured the
- * line is open.
+ * A small chart of a mean and a high percentile, with one point per second. The line has gaps where nothing
+ * was measured.
  */
 import { setAttribute } from './elements.js';
 
@@ -61,7 +61,7 @@ function line(values, top) {
     if (value === undefined) continue;
     const x = ((offset + index) / (POINTS_MAX - 1)) * WIDTH;
     const y = HEIGHT - 1 - (value / top) * (HEIGHT - 2);
-    // A point without neighbours is a short line: else it could not be seen.
+    // An isolated point is drawn as a short line, so that it is visible.
     const begins = values[index - 1] === undefined;
     commands += begins
       ? `M${(x - 1).toFixed(1)} ${y.toFixed(1)}L${x.toFixed(1)} ${y.toFixed(1)}`

@@ -15,7 +15,10 @@ export class Verdict {
   /** @type {string | undefined} why there are no frames; undefined while there are */
   #away;
   #panel = byId('verdict');
-  /** For those who listen; outside of the panel, since what was hidden is not read out when it is shown. */
+  /**
+   * The live region for screen readers. It is outside the panel, because content that was hidden is not
+   * announced when it is shown.
+   */
   #spoken = byId('spoken');
   #spokenOf = '';
   /** @type {Rows<Finding>} */
@@ -41,14 +44,14 @@ export class Verdict {
     this.refresh();
   }
 
-  /** Until the user has signed in. */
+  /** Clears the panel until the user has signed in. */
   clear() {
     this.#frame = undefined;
     this.#away = undefined;
     this.refresh();
   }
 
-  /** To be called each second: a page that gets no frames says how old it is. */
+  /** Must be called every second, so that a page that receives no frames shows the age of its data. */
   refresh() {
     const findings = this.#findings();
     setHidden(this.#panel, findings.length === 0);
@@ -60,7 +63,7 @@ export class Verdict {
   }
 
   /**
-   * Figures change each second: what is read out is what has come up, or gone.
+   * Announces only findings that appear or disappear, because their figures change every second.
    * @param {readonly Finding[]} findings
    */
   #speak(findings) {
@@ -87,8 +90,8 @@ function stale(frame, why, ageMs) {
     level: 'critical',
     sentence:
       frame === undefined
-        ? 'This page gets no answer from the replica that serves it.'
-        : `This page is stale: ${name} has not answered for ${lapse(ageMs)}.`,
+        ? 'The replica that serves this page is not responding.'
+        : `This page is stale: ${name} has not responded for ${lapse(ageMs)}.`,
     advice:
       others.length === 0
         ? `The page keeps trying (${why}). paxosctl status shows all replicas.`

@@ -98,7 +98,7 @@ test('parseLocalOptions() takes the files that say who may speak, TLS whole or n
   );
   refuses(
     ['--dir', directory, '--tls-client-ca-file', 'c'],
-    '--tls-cert-file must be given when another --tls option is: it is undefined',
+    '--tls-cert-file is required with the other --tls options: it is undefined',
   );
 });
 

@@ -1,4 +1,4 @@
-/** Failures that a caller can act on. Broken invariants are not here: they are assertions. */
+/** The base class of failures that a caller can handle. Broken invariants are assertions instead. */
 export abstract class NodeError extends Error {
   abstract readonly code: string;
   override get name(): string {
@@ -6,7 +6,7 @@ export abstract class NodeError extends Error {
   }
 }
 
-/** A bad option, field or file: says which, what was given and what the rule is. */
+/** An invalid option, field or file. The message has its name, the rule and the given value. */
 export class InvalidInput extends NodeError {
   readonly code = 'INVALID_INPUT';
   constructor(field: string, value: unknown, rule: string, options?: ErrorOptions) {
@@ -28,7 +28,7 @@ function shown(value: unknown): string {
   }
 }
 
-/** Bytes on disk or on a link that can't have been written by us, or have changed since. */
+/** Data on disk or from a peer that PaxosKV cannot have written, or that has been damaged since. */
 export class Corruption extends NodeError {
   readonly code = 'CORRUPTION';
 }

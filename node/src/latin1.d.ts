@@ -1,6 +1,6 @@
 /**
- * Methods that every Buffer of Node.js has and its type declarations leave out: the fastest way from bytes to
- * strings.
+ * Buffer methods that Node.js has but its type declarations omit. They are the fastest way to convert bytes
+ * to strings.
  */
 interface Buffer {
   latin1Slice(start?: number, end?: number): string;

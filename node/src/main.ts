@@ -75,7 +75,7 @@ import type { TracesChoice } from './process/options/traces-options.ts';
 import { WatchHub } from './watch/watch-hub.ts';
 import { watchLimitsFor } from './watch/limits.ts';
 
-/** One segment of the log: a second or two of the fastest writing. */
+/** The size of one log segment, which holds a second or two of writes at full speed. */
 const SEGMENT_BYTES = 32 * 1024 * 1024;
 /** How often the disk is measured, and refused writes are looked for. */
 const CAPACITY_REVIEW_MS = 1_000;
@@ -85,11 +85,12 @@ const EXIT_REFUSED = 3;
 /** A write failed, or the data directory can't be used now: supervisors restart the replica. */
 const EXIT_TRY_AGAIN = 1;
 const EXIT_USAGE = 2;
-/** The replica has left its cluster for good: a restart does not help, either. */
+/** The replica has left its cluster permanently, so a restart does not help either. */
 const EXIT_RETIRED = { removed: 4, forgot: 5, superseded: 5, outdated: 6 } as const;
 
-// V8 counts new buffers as growth of its heap, which is small here, and would collect all of it for each few
-// megabytes of log. This is the growth between two collections that it allows a busy heap by itself.
+// V8 counts new buffers as heap growth. The heap is small here, so V8 would run a full collection for every
+// few megabytes of log. This sets the growth between collections to the value that V8 itself uses for a busy
+// heap.
 setFlagsFromString('--heap-growing-percent=300');
 // V8's own cache would keep the code of scripts that our bounded cache has dropped.
 setFlagsFromString('--no-compilation-cache');
@@ -157,7 +158,7 @@ let leave = (code: number): void => process.exit(code);
 /** Closes everything but the admin port; set once the replica runs. */
 let stopServing: (() => void) | undefined;
 let trail: ApplyTrail | undefined;
-/** Undefined: tracing is off, and its packages are not loaded. */
+/** Undefined if tracing is disabled. Its packages are not loaded in that case. */
 const tracing = options.traces === undefined ? undefined : await traces(options.traces);
 const processMemory = new ProcessMemory();
 const capacity = new CapacityCheck(memory, processMemory, (text) =>
@@ -186,7 +187,11 @@ if (access.tls?.plaintext !== undefined) {
 }
 const descriptors = validOrEnd(() => shareDescriptors(descriptorsMax()));
 const liveness = new LivenessThread(({ message }) =>
-  end(EXIT_TRY_AGAIN, 'liveness-failed', `the liveness thread failed, so this replica stops: ${message}`),
+  end(
+    EXIT_TRY_AGAIN,
+    'liveness-failed',
+    `the liveness thread failed, so this replica is stopping: ${message}`,
+  ),
 );
 
 function validOrEnd<T>(make: () => T): T {
@@ -282,13 +287,13 @@ const descriptorReports = new LogThrottle();
 
 function reportNoDescriptor({ message }: Error): void {
   if (!descriptorReports.admits()) return;
-  notice('no-space', `the log can't open a file, and tries again: ${message}. Raise the limit of open files`);
+  notice('no-space', `cannot open a log file, retrying: ${message}. Raise the open file limit`);
 }
 
 /** Call this only while the directory is locked. */
 function openTrail(): ApplyTrail {
   const file = new TrailFile(path.join(options.directory, TRAIL_NAME), ({ message }) =>
-    notice('apply-interrupted', `the progress of the replay cannot be recorded: ${message}`),
+    notice('apply-interrupted', `cannot record the progress of log replay: ${message}`),
   );
   const opened = new ApplyTrail(file);
   if (opened.previous !== undefined) observe(interruptedEvent(opened.previous, memory.limitBytes));
@@ -329,7 +334,11 @@ function start(): void {
         overwritesTakeSpace: copying !== undefined,
         generateReplicaId: () => randomInt(1, 2 ** 48 - 1),
         fatal: (error) =>
-          end(EXIT_TRY_AGAIN, 'disk-failed', `the disk failed, so this replica stops: ${error.message}`),
+          end(
+            EXIT_TRY_AGAIN,
+            'disk-failed',
+            `the disk failed, so this replica is stopping: ${error.message}`,
+          ),
         onWrite: () => writes.begin(),
         onSynced: (bytes, records) => {
           observe({ kind: 'logSynced', durationMs: writes.end(), bytes, records });
@@ -406,7 +415,7 @@ function makeMemberAddresses({ replica: running, recovered }: Started, by: WebSo
 }
 
 function listening(error: Error | undefined): void {
-  if (error !== undefined) end(EXIT_USAGE, 'cannot-listen', `can't listen: ${error.message}`);
+  if (error !== undefined) end(EXIT_USAGE, 'cannot-listen', `cannot listen: ${error.message}`);
 }
 
 function capacityOf(status: ReplicaStatus): Capacity {

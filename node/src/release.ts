@@ -1,4 +1,7 @@
-/** The version of Redis whose commands and texts this server follows; clients choose their commands by it. */
+/**
+ * The Redis version whose commands and messages this server follows. Clients use it to decide which commands
+ * to send.
+ */
 export const REDIS_VERSION = '7.2.0';
 
 /** `npm run manifests` copies this number from the root `package.json`. */

@@ -68,6 +68,6 @@ const STRANGER: ReplicaReport = {
   changeUnderWay: undefined,
   chosen: 0,
   ready: false,
-  unreadyReasons: ['it belongs to no cluster'],
+  unreadyReasons: ['it has not joined a cluster'],
   version: '0.1.0',
 };

@@ -1,6 +1,6 @@
 /**
- * The source of `docs/openapi.yaml`. The routes say which query parameters they take, and their limits; this
- * file says what they mean.
+ * The source of `docs/openapi.yaml`. The routes define their query parameters and limits, and this file adds
+ * the descriptions.
  */
 import { DELETE_PARAMETERS, GET_PARAMETERS, PUT_PARAMETERS } from '../../node/src/http/keys/kv-routes.ts';
 import { LISTING_PARAMETERS, PAGE_KEYS_MAX } from '../../node/src/http/keys/listing.ts';
@@ -29,23 +29,35 @@ export interface Operation {
 const PARAMETERS = {
   key: [TEXT, 'The key, as percent-encoded bytes'],
   db: [{ type: 'integer', minimum: 0, maximum: DATABASES_MAX - 1 }, 'The database; 0 by default'],
-  prefix: [TEXT, 'Only keys that begin with it'],
-  after: [TEXT, 'Only keys after this one'],
-  limit: [{ type: 'integer', minimum: 1, maximum: PAGE_KEYS_MAX }, 'Keys or elements on a page'],
+  prefix: [TEXT, 'Return only keys with this prefix'],
+  after: [TEXT, 'Return only keys that sort after this key'],
+  limit: [
+    { type: 'integer', minimum: 1, maximum: PAGE_KEYS_MAX },
+    'The maximum number of keys or elements per page',
+  ],
   values: [BOOLEAN, 'With values'],
-  deadlines: [BOOLEAN, 'With deadlines; needs values'],
-  consistency: [{ ...TEXT, enum: ['linearizable', 'stale'] }, 'A stale read needs no quorum'],
-  elements: [BOOLEAN, 'Reads a page of a collection'],
-  cursor: [TEXT, 'Where the page of elements begins'],
-  ttl: [TTL, 'When the key expires'],
-  expiresAtMs: [DEADLINE, 'In place of ttl'],
+  deadlines: [BOOLEAN, 'Include expiry times; requires values=true'],
+  consistency: [
+    { ...TEXT, enum: ['linearizable', 'stale'] },
+    'The read consistency; a stale read does not need a quorum',
+  ],
+  elements: [BOOLEAN, 'Return a page of the elements of a collection'],
+  cursor: [TEXT, 'The position or cursor at which the page of elements starts'],
+  ttl: [TTL, 'The TTL of the key'],
+  expiresAtMs: [DEADLINE, 'The expiry time of the key; an alternative to ttl'],
   from: [INTEGER, 'The first revision to report'],
-  prev: [BOOLEAN, 'With previous values'],
+  prev: [BOOLEAN, 'Include the previous value in each change'],
   session: [TEXT, 'The id of the session'],
-  'If-Match': [TEXT, 'Only if the key has this ETag; * for any'],
-  'If-None-Match': [TEXT, 'Only if the key does not have this ETag; * for a key that does not exist'],
-  'Idempotency-Key': [TEXT, 'SESSION/SEQUENCE: a repeated request is executed once'],
-  'Last-Event-ID': [INTEGER, 'Resumes after this revision'],
+  'If-Match': [TEXT, 'Execute only if the key has this ETag; * matches any existing key'],
+  'If-None-Match': [
+    TEXT,
+    'Execute only if the key does not have this ETag; * requires that the key does not exist',
+  ],
+  'Idempotency-Key': [
+    TEXT,
+    'SESSION/SEQUENCE; a request that is retried with the same value is executed only once',
+  ],
+  'Last-Event-ID': [INTEGER, 'Resume after this revision'],
 } as const satisfies Record<string, readonly [Schema, string]>;
 
 function inside(place: 'path' | 'query' | 'header', ...names: (keyof typeof PARAMETERS)[]): object[] {
@@ -69,7 +81,9 @@ function operation(
   content?: Content,
 ): Operation {
   const body = content === undefined ? {} : { requestBody: { required: true, content } as const };
-  const failure = problem('An error. 503: the request was not executed. 504: it may have been');
+  const failure = problem(
+    'An error. Status 503 means that the request was not executed, and 504 that the write may or may not take effect',
+  );
   return { operationId, summary, parameters, ...body, responses: { ...responses, default: failure } };
 }
 
@@ -78,7 +92,7 @@ const REVISION = { ETag: { schema: TEXT }, 'PaxosKV-Revision': { schema: INTEGER
 const ONE_KEY = [...inside('path', 'key'), ...inside('header', 'If-Match', 'If-None-Match')];
 const ONCE = inside('header', 'Idempotency-Key');
 const ABSENT = { 404: problem('There is no such key') };
-const REJECTED = { 412: problem('A condition does not hold') };
+const REJECTED = { 412: problem('A precondition failed') };
 
 export const PATHS: Readonly<Record<string, Readonly<Record<string, Operation>>>> = {
   '/v1/kv': {
@@ -93,11 +107,11 @@ export const PATHS: Readonly<Record<string, Readonly<Record<string, Operation>>>
       [...ONE_KEY, ...inside('query', ...GET_PARAMETERS)],
       {
         200: {
-          description: 'The value; with elements=true a page of elements',
+          description: 'The value, or a page of elements with elements=true',
           headers: { ...REVISION, 'PaxosKV-Expires-At': { schema: DEADLINE } },
           content: { ...BYTES, ...json(named('CollectionPage')) },
         },
-        304: { description: 'The string has the ETag in If-None-Match', headers: REVISION },
+        304: { description: 'Not modified: the ETag matches If-None-Match', headers: REVISION },
         409: problem('The key holds another type'),
         ...ABSENT,
         ...REJECTED,
@@ -128,9 +142,14 @@ export const PATHS: Readonly<Record<string, Readonly<Record<string, Operation>>>
   '/v1/txn': {
     post: operation(
       'transact',
-      'Execute success if all conditions hold, else failure',
+      'Execute the success operations if all conditions hold, and otherwise the failure operations',
       [...ONCE, ...inside('query', ...TXN_PARAMETERS)],
-      { 200: { description: 'The results of either branch', content: json(named('TransactionResult')) } },
+      {
+        200: {
+          description: 'The results of the branch that was executed',
+          content: json(named('TransactionResult')),
+        },
+      },
       json(named('Transaction')),
     ),
   },
@@ -145,7 +164,7 @@ export const PATHS: Readonly<Record<string, Readonly<Record<string, Operation>>>
             'Server-sent events: created, change, bookmark, ended. The data of a change has the schema Change',
           content: { 'text/event-stream': { schema: TEXT } },
         },
-        410: problem('The replica does not have the changes from this revision on'),
+        410: problem('The history of this replica does not contain the requested revision'),
       },
     ),
   },
@@ -155,13 +174,13 @@ export const PATHS: Readonly<Record<string, Readonly<Record<string, Operation>>>
     }),
   },
   '/v1/sessions/{session}': {
-    delete: operation('endSession', 'End a session', inside('path', 'session'), {
+    delete: operation('endSession', 'Close a session', inside('path', 'session'), {
       204: { description: 'Ended' },
       410: problem('There is no such session'),
     }),
   },
   '/v1/replica': {
-    get: operation('getReplica', 'Ask this replica about itself', [], {
+    get: operation('getReplica', 'Get the status of this replica', [], {
       200: { description: 'Its status', content: json(named('ReplicaStatus')) },
     }),
   },
@@ -173,7 +192,7 @@ export const DOCUMENT = {
     title: 'PaxosKV',
     version: PAXOSKV_VERSION,
     description:
-      'The routes below /v1 of the HTTP port of any replica; docs/develop/http.md and docs/develop/watch.md explain them. /v1/kv?key={key} is the same as /v1/kv/{key}, for keys such as .. that a path cannot hold.',
+      'The /v1 API, which every replica serves on its HTTP port. See docs/develop/http.md and docs/develop/watch.md. /v1/kv?key={key} is the same as /v1/kv/{key}, for keys such as .. that cannot appear in a path.',
     license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
   },
   servers: [{ url: 'http://127.0.0.1:8379' }],

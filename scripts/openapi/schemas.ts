@@ -20,7 +20,7 @@ export const BOOLEAN: Schema = { type: 'boolean' };
 export const TTL: Schema = {
   ...TEXT,
   pattern: '^[0-9]+(s|ms)?$',
-  description: 'A lifetime, such as 30s or 1500ms',
+  description: 'A TTL, such as 30s or 1500ms',
 };
 export const DEADLINE: Schema = { ...INTEGER, description: 'Milliseconds since 1970' };
 
@@ -51,7 +51,11 @@ const KEY = bytes('key');
 const CONTENT = { ...bytes('value', orNull(TEXT)), type: TYPE, expiresAtMs: DEADLINE };
 
 export const SCHEMAS: Properties = {
-  Encoding: { ...TEXT, enum: ['base64'], description: 'Of the field of this name; absent for UTF-8' },
+  Encoding: {
+    ...TEXT,
+    enum: ['base64'],
+    description: 'The encoding of the corresponding field; absent for UTF-8',
+  },
   KeyPage: object(
     { revision: INTEGER, items: list(object({ ...KEY, revision: INTEGER }, CONTENT)) },
     { next: NEXT },
@@ -86,7 +90,7 @@ export const SCHEMAS: Properties = {
     {},
     { compare: branch('Condition'), success: branch('Operation'), failure: branch('Operation') },
   ),
-  Condition: object(KEY, { revision: INTEGER, exists: BOOLEAN }, 'With either revision or exists'),
+  Condition: object(KEY, { revision: INTEGER, exists: BOOLEAN }, 'Requires either revision or exists'),
   Operation: object(
     {},
     {

@@ -259,14 +259,14 @@ suite('the console', { skip: withoutBrowser }, () => {
     await sentence(
       opened,
       new RegExp(
-        `^${away} does not answer\\. The cluster still works, but does not tolerate the loss of another voter\\.$`,
+        `^${away} does not respond\\. The cluster still works, but does not tolerate the loss of another voter\\.$`,
       ),
     );
     assert.match(
       await opened.text('#verdict .advice'),
       /^First find out whether and why it has ended: .*OOMKilled.* Otherwise start it again/,
     );
-    assert.match(await opened.text('#verdict .document'), /docs\/operations\.md#a-replica-is-down$/);
+    assert.match(await opened.text('#verdict .document'), /docs\/operate\/operations\.md#a-replica-is-down$/);
     assert.equal(await opened.attribute('.finding', 'data-level'), 'warning');
     const successor = addressOf(cluster, await cluster.leader());
     await eventually('it shows who leads now', async () =>
@@ -314,7 +314,7 @@ suite('the console', { skip: withoutBrowser }, () => {
     await sentence(opened, /^Healthy: .* leads, 3 of 3 voters reachable \(quorum: 2\)\.$/);
 
     cluster.signal(here, 'SIGSTOP');
-    await sentence(opened, /^This page is stale: .* has not answered for \d+ s\.$/);
+    await sentence(opened, /^This page is stale: .* has not responded for \d+ s\.$/);
     assert.deepEqual(await spokenWhileTextChanges(opened), { sameRow: true, spoken: 0 });
     assert.equal(await opened.text('#connection'), 'stale');
     cluster.signal(here, 'SIGCONT');

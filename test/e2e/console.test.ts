@@ -54,7 +54,7 @@ story('the console shows all clusters and each of them, also while a replica is 
   await namespace.must('scale', 'statefulset', 'demo', '--replicas=2');
   await sentence(
     shown,
-    /^demo-2 does not answer\. The cluster still works, but does not tolerate the loss of another voter\.$/,
+    /^demo-2 does not respond\. The cluster still works, but does not tolerate the loss of another voter\.$/,
   );
   await fleetSays(/1 of 1 clusters needs attention, shown first\./);
   await cluster.names('VoterMissing');

@@ -9,7 +9,10 @@ function haltedAt(name: string, slot: number, chosen = slot, error = 'TypeError'
 test('the remedy asks for all directories, or for that of the replica that got furthest', () => {
   const replicas = [haltedAt('early', 5), haltedAt('late', 26), { name: 'running', applied: 25 }];
   assert.match(haltAdvice(replicas, 0) ?? '', /a --dir for each replica.*must be that of late,/);
-  assert.match(haltAdvice(replicas, 1) ?? '', /that of late, which got furthest of those that answer/);
+  assert.match(
+    haltAdvice(replicas, 1) ?? '',
+    /that of late, which got furthest among the reachable replicas/,
+  );
   assert.match(haltAdvice([haltedAt('a', 26), haltedAt('b', 26, 28)], 0) ?? '', /must be that of b,/);
 });
 

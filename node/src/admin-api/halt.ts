@@ -47,7 +47,7 @@ export function stepText({ slot, position, command }: Omit<Halt, 'error'>): stri
 }
 
 export function outcomeText(error: string): string {
-  return error === PROCESS_DIED ? 'ends the process' : `fails with ${error}`;
+  return error === PROCESS_DIED ? 'crashes the process' : `fails with ${error}`;
 }
 
 export function haltText(halt: Halt): string {
@@ -87,20 +87,20 @@ export function haltAdvice(replicas: readonly Progress[], silent: number): strin
     const remedy =
       running > halted.length
         ? `Restart ${all}; replace a replica that halts again. Do not run paxosctl recover`
-        : `Restart ${all}. If too few replicas run for a quorum after that, restore a backup of ${ahead.name} as a new cluster, which loses nothing that it has applied`;
+        : `Restart ${all}. If there is still no quorum after that, restore a backup of ${ahead.name} as a new cluster, which loses nothing that it has applied`;
     return `${finding} ${ahead.name} has applied that slot. ${remedy}. ${RUNBOOK}.`;
   }
   const memory =
     halt.error === PROCESS_DIED
-      ? ' The data may not fit into memory: give the replicas more before anything else.'
+      ? ' The data may not fit in memory: raise the memory limit of the replicas first.'
       : '';
   const first =
     silent > 0
-      ? 'First start the members that do not answer: if one of them applies the slot, replace the halted replicas. Otherwise'
+      ? 'First start the unreachable members: if one of them applies the slot, replace the halted replicas. Otherwise'
       : 'If a restart does not help,';
   return (
     `${finding} No reachable replica has applied that slot.${memory} ${first} stop all replicas and run paxosctl recover --on-failure skip ` +
     `with a --dir for each replica. If you pass only one directory, it must be that of ${furthest.name}, ` +
-    `which got furthest${silent > 0 ? ' of those that answer' : ''}: another one may lack acknowledged writes. ${RUNBOOK}.`
+    `which got furthest${silent > 0 ? ' among the reachable replicas' : ''}: another one may lack acknowledged writes. ${RUNBOOK}.`
   );
 }

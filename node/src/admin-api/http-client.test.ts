@@ -110,9 +110,9 @@ test('a request times out if the headers do not arrive', async (t) => {
   const server = await serve(t, () => undefined);
   const client = clientFor(t);
   await assert.rejects(client.send(server, { ...GET, timeoutMs: 20 }), RequestTimeout);
-  await assert.rejects(client.open(server, { ...GET, timeoutMs: 20 }), /no answer within 20 ms/);
+  await assert.rejects(client.open(server, { ...GET, timeoutMs: 20 }), /no response within 20 ms/);
   const connected = client.open(server, { ...GET, connectTimeoutMs: 60_000, timeoutMs: 30 });
-  await assert.rejects(connected, /no answer within 30 ms/);
+  await assert.rejects(connected, /no response within 30 ms/);
 });
 
 test('the timeout covers the body with send(), but not with open()', async (t) => {

@@ -68,7 +68,7 @@ export class RequestTimeout extends Error {
   override readonly name = 'RequestTimeout';
 
   constructor(timeoutMs: number) {
-    super(`no answer within ${timeoutMs} ms`);
+    super(`no response within ${timeoutMs} ms`);
   }
 }
 

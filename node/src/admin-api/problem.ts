@@ -19,7 +19,7 @@ export function parseProblem(status: number, body: unknown): Problem {
   return {
     status,
     name: typeof type === 'string' ? type.slice(type.lastIndexOf('/') + 1) : `http-${status}`,
-    detail: typeof detail === 'string' ? detail : `it answered with HTTP status ${status}`,
+    detail: typeof detail === 'string' ? detail : `it returned HTTP status ${status}`,
     members,
   };
 }

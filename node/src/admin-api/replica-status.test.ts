@@ -47,7 +47,7 @@ const UNJOINED = {
   promised: '0.000000000000',
   digest: { slot: 0, value: '' },
   ready: false,
-  unreadyReasons: ['it belongs to no cluster'],
+  unreadyReasons: ['it has not joined a cluster'],
   members: [],
   removed: [],
 };

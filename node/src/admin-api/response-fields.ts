@@ -15,7 +15,7 @@ export class ResponseFields {
   /** @throws {MalformedResponse} */
   constructor(value: unknown, path = '') {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-      throw new MalformedResponse(`${path === '' ? 'the answer' : path.slice(0, -1)} is no JSON object`);
+      throw new MalformedResponse(`${path === '' ? 'the response' : path.slice(0, -1)} is not a JSON object`);
     }
     this.#record = value as Readonly<Record<string, unknown>>;
     this.#path = path;

@@ -70,7 +70,7 @@ test('a client that takes a backup too slowly is cut, and the backup is closed',
   await once(slow, 'connect');
   slow.on('error', () => undefined).write('GET /v1/backup HTTP/1.1\r\nHost: a\r\n\r\n');
   await once(slow, 'data');
-  // A little now and then: the connection is never silent for long.
+  // Read a little at intervals, so that the connection is never idle for long.
   slow.pause();
   const sips = setInterval(() => slow.read(1_000), 20);
   t.after(() => {

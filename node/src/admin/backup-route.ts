@@ -19,7 +19,7 @@ import { type Halting, refuseIfHalted } from './halt-guard.ts';
 /** Each backup keeps copies of changed data, so only one runs at a time. */
 const BACKUPS_MAX = 1;
 
-/** `windowMs` is the tests' to choose. */
+/** Tests override `windowMs`. */
 export function addBackupRoute(
   routes: Express,
   replica: Halting,
@@ -38,13 +38,16 @@ export function addBackupRoute(
     if (underWay === BACKUPS_MAX) {
       sendProblem(
         response,
-        busy('another backup of this replica is in progress: wait, or ask another replica'),
+        busy('another backup of this replica is in progress: wait, or use another replica'),
       );
       return;
     }
     const backup = source.openBackup(() => response.destroy());
     if (backup === undefined) {
-      sendProblem(response, busy('this replica belongs to no cluster, or has applied nothing yet'));
+      sendProblem(
+        response,
+        busy('this replica has not joined a cluster, or has not applied any entries yet'),
+      );
       return;
     }
     underWay += 1;
@@ -86,7 +89,7 @@ function send(backup: OpenBackup, response: Response, windowMs: number): void {
     if (response.destroyed) return;
     const chunk = backup.next();
     if (chunk === undefined) response.end();
-    // The next chunk is written into the same memory: this one must have left first.
+    // The next chunk reuses this buffer, so this chunk must be sent first.
     else {
       const { length } = chunk;
       response.write(chunk, (error) => {

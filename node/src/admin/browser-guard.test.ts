@@ -49,7 +49,7 @@ test('other host names need a secret', () => {
   for (const host of others) assert.equal(refused(host)?.status, 403, host);
   assert.match(
     refused('evil.example:9379')?.detail ?? '',
-    /^without a cluster secret Host must be an IP address, .*"db-1\.example\.com", as --host says: it is "evil\.example:9379"$/,
+    /^without a cluster secret, the Host header must be an IP address, .*"db-1\.example\.com" \(the value of --host\): it is "evil\.example:9379"$/,
   );
 });
 
@@ -75,7 +75,7 @@ test('a page of another site changes nothing, with a secret or without', () => {
 
 async function runPort(t: TestContext) {
   const { port } = await runningAdmin(t, new StoreReplica('later'), { host: 'db-1.example.com' });
-  // `fetch` would name the host by itself.
+  // `fetch` would set the Host header itself.
   return (method: string, path: string, headers: Record<string, string>): Promise<number> =>
     new Promise((resolve, reject) => {
       const asked = request({ host: '127.0.0.1', port, method, path, headers }, (response) => {

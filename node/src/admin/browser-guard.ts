@@ -1,7 +1,7 @@
 /**
- * What a browser may be made to ask of the admin port by a page that has no business here: to change
- * something, by a request that a form could send; or to read, under a name of the page's own whose owner lets
- * it point here (DNS rebinding). Where a cluster secret is in force the latter gets nowhere without it.
+ * Protects the admin port from malicious web pages. Such a page could change state with a request that a form
+ * can send (CSRF), or read data through a host name that its owner points at this machine (DNS rebinding). If
+ * a cluster secret is configured, it already prevents DNS rebinding.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
@@ -10,31 +10,31 @@ import type { Problem } from '../http/transport/problem.ts';
 
 export interface BrowserRequest {
   readonly method: string;
-  /** As it stands in the request line. */
+  /** The target as it appears in the request line. */
   readonly target: string;
   readonly headers: IncomingHttpHeaders;
 }
 
 export interface BrowserTerms {
-  /** What the others dial this replica by. */
+  /** The host that other replicas use to connect to this one. */
   readonly ownHost: string;
   readonly hasSecret: boolean;
-  /** Targets that are answered under any name. */
+  /** Targets that are served regardless of the Host header. */
   readonly nameless: ReadonlySet<string>;
 }
 
 const READS: readonly string[] = ['GET', 'HEAD', 'OPTIONS'];
 
 /**
- * The net's own DNS has none of them: `localhost` is this machine, the others are of a cluster, a link or a
- * private network.
+ * These suffixes do not exist in public DNS. They name this machine, a Kubernetes cluster, the local link or
+ * a private network.
  */
 const PRIVATE_ENDS: readonly string[] = ['.localhost', '.svc', '.local', '.internal'];
 
 /** `host`, `host:port`, `[address]` or `[address]:port`. */
 const HOST_HEADER = /^(?:\[(?<address>[^\]]*)\]|(?<name>[^:]*))(?::\d*)?$/;
 
-/** Why a request is refused; undefined: it is not. */
+/** Returns the reason for rejecting a request, or undefined if it is allowed. */
 export function refusedBrowser(
   { method, target, headers }: BrowserRequest,
   { ownHost, hasSecret, nameless }: BrowserTerms,
@@ -44,13 +44,13 @@ export function refusedBrowser(
     if (problem !== undefined) return problem;
   }
   const { host } = headers;
-  // Every browser names the host.
+  // Browsers always send a Host header.
   if (hasSecret || host === undefined || nameless.has(target) || isOwnName(host, ownHost)) return undefined;
   const rule =
-    'without a cluster secret Host must be an IP address, localhost, a name without a dot, ' +
-    `a name that ends in .svc, .local or .internal, or ${JSON.stringify(ownHost)}, as --host says`;
+    'without a cluster secret, the Host header must be an IP address, localhost, a name without a dot, ' +
+    `a name that ends in .svc, .local or .internal, or ${JSON.stringify(ownHost)} (the value of --host)`;
   const detail = `${rule}: it is ${JSON.stringify(host)}`;
-  return { status: 403, name: 'foreign-name', title: 'A name that others may own', detail };
+  return { status: 403, name: 'foreign-name', title: 'Host not allowed', detail };
 }
 
 /** Whether the name in the header is the replica's own, or can't belong to a host on the internet. */
@@ -63,7 +63,7 @@ function isOwnName(header: string, ownHost: string): boolean {
   return PRIVATE_ENDS.some((end) => bare.endsWith(end));
 }
 
-/** A name may end in the dot of the root, and is the same. */
+/** A trailing dot does not change the meaning of a host name. */
 function withoutRoot(name: string): string {
   return name.endsWith('.') ? name.slice(0, -1) : name;
 }

@@ -33,7 +33,7 @@ export function refuseIfHalted(replica: Halting, response: Response): boolean {
     status: 503,
     name: 'halted',
     title: 'Replica halted',
-    detail: `this replica has halted because ${haltText(halt)}: ask another replica, and see paxosctl status`,
+    detail: `this replica has halted because ${haltText(halt)}: use another replica, and see paxosctl status`,
   });
   return true;
 }

@@ -1,10 +1,10 @@
 /**
- * `GET /v1/log/entries?from=`: chosen entries as the records of the log, for `paxosctl archive`. The replica
- * keeps nothing for its caller.
+ * `GET /v1/log/entries?from=` returns chosen entries as log records, for `paxosctl archive`. The replica
+ * keeps no state for the caller.
  *
- * If a quorum confirms it, two headers say that every write acknowledged before `PaxosKV-Time` is in a slot
- * up to `PaxosKV-Slot`. So an archive can tell an idle cluster from a replica that is cut off. Without
- * `from`, they are the whole answer.
+ * If a quorum confirms it, two headers state that every write acknowledged before `PaxosKV-Time` is in a slot
+ * up to `PaxosKV-Slot`. This lets an archiver distinguish an idle cluster from a replica that is cut off.
+ * Without `from`, the response has only these headers.
  */
 import type { Express, Response } from 'express';
 import { catchUp } from '../auth/replica-as-user.ts';

@@ -1,4 +1,4 @@
-/** `GET` and `PUT /v1/log-level`: how much this replica writes to its log, until it ends. */
+/** `GET` and `PUT /v1/log-level` read and set the log level. A change lasts until the process exits. */
 import type { Express, Response } from 'express';
 import { InvalidInput } from '../errors.ts';
 import { sendJson } from '../http/transport/responses.ts';

@@ -1,6 +1,6 @@
 /**
- * `GET /v1/log?from=&limit=`: which value this replica's log holds for each slot, without the values
- * themselves. For comparing replicas slot by slot.
+ * `GET /v1/log?from=&limit=` identifies the value in each slot of this replica's log, without returning the
+ * values. It is used to compare replicas slot by slot.
  */
 import type { Express, Response } from 'express';
 import { valueSummary } from '../codec/value-checksum.ts';
@@ -12,7 +12,7 @@ import { ballotText, type Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 
-/** The log, as far as this port needs it: see `Log` in `storage/write-ahead-log.ts`. */
+/** The part of `Log` (see `storage/write-ahead-log.ts`) that this port needs. */
 export interface ReadableLog {
   /** The lowest slot that the log still holds; 0 when it holds none. */
   readonly firstSlot: Slot;
@@ -25,11 +25,11 @@ export interface ReadableLog {
   ): void;
 }
 
-/** A line of JSON for each: an answer stays below 200 KiB. */
+/** Each entry is one line of JSON, so a response stays below 200 KiB. */
 const ENTRIES_MAX = 1_000;
-/** Read from disk for one answer: one piece of a catch-up. */
+/** The number of bytes read from disk for one response, the same as for one catch-up message. */
 const READ_BYTES_MAX = 1024 * 1024;
-/** As many digits as a parameter has at most: far above any slot. */
+/** The largest value that a query parameter can have, which is far above any real slot. */
 export const SLOT_MAX = 10 ** 15 - 1;
 
 export function addLogRoute(routes: Express, log: ReadableLog, replica: Pick<ReplicaApi, 'status'>): void {
@@ -40,7 +40,7 @@ export function addLogRoute(routes: Express, log: ReadableLog, replica: Pick<Rep
       const from = integerParameter(parameters, 'from', 1, SLOT_MAX, Math.max(1, log.firstSlot));
       const limit = integerParameter(parameters, 'limit', 1, ENTRIES_MAX, 100);
       const { chosen, durable } = replica.status();
-      // What is chosen need not be on this disk yet.
+      // A chosen slot may not be on this replica's disk yet.
       const end = Math.min(chosen, durable);
       const answer = (entries: readonly Entry[]): void => {
         const next = from + entries.length;
@@ -81,18 +81,18 @@ export function readEntries(
   });
 }
 
-/** Older slots went away when a snapshot had them. */
+/** Older slots were removed after a snapshot covered them. */
 function sendNotHeld(response: Response, from: Slot, firstSlot: Slot): void {
   sendProblem(response, {
     status: 410,
     name: 'not-held',
-    title: 'Not in the log any more',
-    detail: `the log holds slots from ${firstSlot} on, not slot ${from}: a snapshot holds what lies before`,
+    title: 'No longer in the log',
+    detail: `slot ${from} has been compacted into a snapshot: the log starts at slot ${firstSlot}`,
     more: { firstSlot },
   });
 }
 
 function sendUnreadable(response: Response, error: Error): void {
-  const detail = `the log can't be read: ${error.message}`;
+  const detail = `cannot read the log: ${error.message}`;
   sendProblem(response, { status: 500, name: 'log-unreadable', title: 'Log unreadable', detail });
 }

@@ -1,6 +1,6 @@
 /**
- * Members, leadership transfer and bootstrap, for operators. Only the leader changes members: others say who
- * leads.
+ * The routes for membership changes, leadership transfer and bootstrap. Only the leader changes the
+ * membership. Other replicas respond with the identity of the leader.
  */
 import type { Express, NextFunction, Request, Response } from 'express';
 import { sendJson } from '../http/transport/responses.ts';
@@ -13,12 +13,12 @@ import { replicaText } from '../paxos/ballot.ts';
 import type { AdminAnswer, AdminRefusal, ReplicaAdmin } from '../replica/admin-api.ts';
 import { parseBootstrapRequest, parseNewMember, parseReplica, parseTransfer } from './request-body.ts';
 
-/** What is refused now and may be granted soon. */
+/** For refusals that are temporary. */
 const RETRY_AFTER_SECONDS = 1;
 
 export function addMemberRoutes(routes: Express, admin: ReplicaAdmin, observer: Observer | undefined): void {
   const bodies = new BodyReader(observer);
-  /** Reads the content and hands it on; what is wrong with it is the client's to hear. */
+  /** Reads the request body and passes it to the handler. Invalid input is reported to the client. */
   const withBody =
     (act: (body: Buffer, done: (answer: AdminAnswer) => void) => void) =>
     (request: Request, response: Response, next: NextFunction): void => {
@@ -105,18 +105,18 @@ const SOON: readonly AdminRefusal['code'][] = [
 ];
 
 const PROBLEMS: Readonly<Record<AdminRefusal['code'], readonly [number, string]>> = {
-  'not-leader': [421, 'Another replica leads'],
+  'not-leader': [421, 'Not the leader'],
   'not-done': [503, 'Not done'],
   'unknown-outcome': [504, 'Outcome unknown'],
   'unknown-id': [404, 'No such member'],
-  'address-differs': [409, 'A member at other addresses'],
+  'address-differs': [409, 'Member exists with different addresses'],
   'change-under-way': [409, 'Another change is in progress'],
   'transfer-under-way': [409, 'Another transfer is in progress'],
   'members-max': [409, 'Too many members'],
   'not-caught-up': [409, 'Not caught up'],
-  'older-release': [409, 'A member is of an older release'],
+  'older-release': [409, 'A member runs an older release'],
   'quorum-at-risk': [409, 'Quorum at risk'],
-  'removed-before': [409, 'Removed for good'],
+  'removed-before': [409, 'Permanently removed'],
   'other-cluster': [409, 'Another cluster'],
   'other-replica': [409, 'Another replica'],
 };

@@ -1,15 +1,15 @@
 /**
- * What `/metrics` answers. Anybody may ask for it, and to gather it takes milliseconds: so it is gathered
- * once for all who ask within a moment.
+ * Caches the response of `/metrics`. The route is public and collecting the metrics takes milliseconds, so
+ * requests that arrive close together share one result.
  */
 
-/** Where the text comes from: see `observe/metrics.ts`. */
+/** The source of the metrics. See `observe/metrics.ts`. */
 export interface Exposition {
   readonly contentType: string;
   text(): Promise<string>;
 }
 
-/** How old the answer may be: a fraction of any interval at which metrics are asked for. */
+/** The maximum age of the cached response, which is a fraction of any realistic scrape interval. */
 export const METRICS_AGE_MAX_MS = 1_000;
 
 export class MetricsPage {
@@ -31,7 +31,7 @@ export class MetricsPage {
     const bytes = this.#metrics.text().then((text) => Buffer.from(text, 'utf8'));
     this.#bytes = bytes;
     this.#sinceMs = nowMs;
-    // What went wrong is tried again.
+    // A failure is not cached.
     bytes.catch(() => {
       if (this.#bytes === bytes) this.#bytes = undefined;
     });

@@ -1,4 +1,4 @@
-/** What operators send: JSON records, each field checked by name. */
+/** Parses and validates the JSON bodies of admin requests. */
 import { InvalidInput } from '../errors.ts';
 import { DEFAULT_USER, USERS_MAX } from '../kv/acl/users.ts';
 import { findSetting, settingName, UNSET } from '../kv/state/settings.ts';
@@ -9,9 +9,9 @@ import { requireReachable } from '../net/reachable-host.ts';
 import type { BootstrapRequest } from '../replica/admin-api.ts';
 
 const ADDRESS_FIELDS = ['host', 'peerPort', 'redisPort', 'clusterPort', 'httpPort', 'adminPort'] as const;
-/** The longest name that DNS knows. */
+/** The maximum length of a DNS name. */
 const HOST_CHARACTERS_MAX = 253;
-/** A configuration has no room for more. */
+/** The maximum number of members in a configuration. */
 const INITIAL_MEMBERS_MAX = 64;
 
 export interface NewMember {
@@ -19,7 +19,7 @@ export interface NewMember {
   readonly addresses: Addresses;
 }
 
-/** The record in a request's content; an empty one where there is none. Throws `InvalidInput`. */
+/** Parses a request body as a JSON object. An empty body counts as an empty object. Throws `InvalidInput`. */
 export function parseRecord(
   body: Uint8Array,
   fieldsKnown: readonly string[],
@@ -56,7 +56,7 @@ export function parseLogLevel(body: Uint8Array): Level {
 export function parseBootstrapRequest(body: Uint8Array): BootstrapRequest {
   const { cluster, replica, members } = parseRecord(body, ['cluster', 'replica', 'members']);
   if (typeof cluster !== 'string' || !/^[0-9a-f]{32}$/.test(cluster)) {
-    throw new InvalidInput('cluster', cluster, 'must be 32 hexadecimal digits in lower case');
+    throw new InvalidInput('cluster', cluster, 'must be 32 lowercase hexadecimal digits');
   }
   return {
     cluster,
@@ -70,7 +70,7 @@ export function parseUsers(body: Uint8Array): Map<string, string> {
   const { users } = parseRecord(body, ['users']);
   // Errors quote no rules, which may hold passwords.
   if (!Array.isArray(users) || users.length > USERS_MAX)
-    throw new InvalidInput('users', typeof users, `must be a list of at most ${USERS_MAX} records`);
+    throw new InvalidInput('users', typeof users, `must be a list of at most ${USERS_MAX} objects`);
   const byName = new Map<string, string>();
   for (const [index, user] of users.entries()) {
     const field = `users[${index}]`;
@@ -84,7 +84,7 @@ export function parseUsers(body: Uint8Array): Map<string, string> {
       throw new InvalidInput(
         `${field}.name`,
         name,
-        'must be 1 to 256 characters of ASCII without spaces, neither default nor the name of another',
+        'must be a unique name of 1 to 256 ASCII characters without spaces, other than "default"',
       );
     }
     if (typeof rules !== 'string') throw new InvalidInput(`${field}.rules`, typeof rules, 'must be a string');
@@ -104,20 +104,21 @@ export function parseSettingChanges(body: Uint8Array): { settings: Map<string, s
 export function parseManagedSettings(body: Uint8Array): Map<string, string> {
   const settings = settingsIn(parseRecord(body, ['settings'])['settings']);
   for (const [name, value] of settings)
-    if (value === UNSET) throw new InvalidInput(name, value, 'must be left out to be no longer managed');
+    if (value === UNSET)
+      throw new InvalidInput(name, value, 'must be omitted if it should no longer be managed');
   return settings;
 }
 
 /** Returns the values in the form in which they are stored. */
 function settingsIn(value: unknown): Map<string, string> {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new InvalidInput('settings', value, 'must be a record');
+    throw new InvalidInput('settings', value, 'must be an object');
   const settings = new Map<string, string>();
   for (const [given, text] of Object.entries(value)) {
     const name = settingName(given);
     const setting = findSetting(name);
     if (setting === undefined)
-      throw new InvalidInput('the name', given, 'must be that of a setting, which paxosctl config get lists');
+      throw new InvalidInput('the name', given, 'must be one of the settings that paxosctl config get lists');
     if (text !== null && typeof text !== 'string')
       throw new InvalidInput(name, text, 'must be a string or null');
     const parsed = text === null ? UNSET : setting.parse(text);
@@ -128,17 +129,16 @@ function settingsIn(value: unknown): Map<string, string> {
   return settings;
 }
 
-/** As it stands in paths and fields: twelve hexadecimal digits. */
+/** Parses a replica id as it appears in paths and fields: twelve hexadecimal digits. */
 export function parseReplica(value: unknown, field: string): ReplicaId {
   const id = typeof value === 'string' && /^[0-9a-f]{12}$/.test(value) ? Number.parseInt(value, 16) : 0;
-  if (id === 0)
-    throw new InvalidInput(field, value, 'must be 12 hexadecimal digits in lower case, not all zero');
+  if (id === 0) throw new InvalidInput(field, value, 'must be 12 lowercase hexadecimal digits, not all zero');
   return id;
 }
 
 function parseInitialMembers(value: unknown): Pick<Member, 'id' | 'addresses'>[] {
   if (!Array.isArray(value) || value.length > INITIAL_MEMBERS_MAX) {
-    throw new InvalidInput('members', value, `must be a list of at most ${INITIAL_MEMBERS_MAX} records`);
+    throw new InvalidInput('members', value, `must be a list of at most ${INITIAL_MEMBERS_MAX} objects`);
   }
   const members = value.map((each: unknown, index) => {
     const name = `members[${index}]`;
@@ -155,7 +155,7 @@ function memberIn(fields: Readonly<Record<string, unknown>>, prefix: string): Ne
     const rule = `must be a host name or an address of at most ${HOST_CHARACTERS_MAX} characters`;
     throw new InvalidInput(`${prefix}host`, host, rule);
   }
-  requireReachable(`${prefix}host`, host, 'as the --host or --announce-host of that replica says');
+  requireReachable(`${prefix}host`, host, 'use the --host or --announce-host of that replica');
   const port = (name: string): number => {
     const value = fields[name];
     if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= 65_535) return value;
@@ -180,9 +180,9 @@ function recordOf(
   fieldsKnown: readonly string[],
 ): Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new InvalidInput(name, value, 'must be a record');
+    throw new InvalidInput(name, value, 'must be an object');
   }
-  // A mistyped field must not pass for absent.
+  // A misspelled field must not be silently ignored.
   const unknown = Object.keys(value).find((field) => !fieldsKnown.includes(field));
   if (unknown !== undefined) {
     throw new InvalidInput(`a field of ${name}`, unknown, `must be one of ${fieldsKnown.join(', ')}`);

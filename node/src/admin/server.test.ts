@@ -19,7 +19,7 @@ import { AdminServer, type AdminServerOptions } from './server.ts';
 
 type Done = (answer: AdminAnswer) => void;
 
-/** Writes down what it is asked, and answers what it was told to. */
+/** Records its calls and returns scripted results. */
 class ScriptedAdmin implements ReplicaAdmin {
   answer: AdminAnswer = { kind: 'done', already: false, text: 'done' };
   readonly asked: unknown[] = [];
@@ -71,7 +71,7 @@ class FakeLog implements ReadableLog {
   }
 }
 
-/** Knows its level, and who changed it. */
+/** The fake logger records its level and who changed it. */
 async function runAdmin(
   context: TestContext,
   metrics?: Exposition,
@@ -125,7 +125,7 @@ async function runAdmin(
 
 test('livez answers 200 whatever the replica says of itself', async (t) => {
   const { ask, replica } = await runAdmin(t);
-  replica.statusChanges = { ready: false, unreadyReasons: ['it belongs to no cluster'] };
+  replica.statusChanges = { ready: false, unreadyReasons: ['it has not joined a cluster'] };
   const live = await ask('/livez');
   assert.equal(live.status, 200);
   assert.match(await live.text(), /^\{"live":true,"id":"[0-9a-f]{12}"\}\n$/);
@@ -163,11 +163,11 @@ test('readyz answers 200 or 503, with the reasons', async (t) => {
   const ready = await ask('/readyz');
   assert.equal(ready.status, 200);
   assert.deepEqual(await ready.json(), { ready: true, reasons: [] });
-  replica.statusChanges = { ready: false, unreadyReasons: ['it belongs to no cluster'] };
+  replica.statusChanges = { ready: false, unreadyReasons: ['it has not joined a cluster'] };
   const unready = await ask('/readyz?verbose');
   assert.equal(unready.status, 503);
   const body = (await unready.json()) as { reasons: string[]; status: { role: string } };
-  assert.deepEqual(body.reasons, ['it belongs to no cluster']);
+  assert.deepEqual(body.reasons, ['it has not joined a cluster']);
   assert.equal(body.status.role, 'leader');
   assert.equal((await ask('/readyz?verbos')).status, 400);
 });
@@ -381,8 +381,12 @@ test('what operators send is checked field by field', async (t) => {
   const cluster = 'c1'.repeat(16);
   for (const [path, body, expected] of [
     ['/v1/members', 'no JSON', /must be JSON/],
-    ['/v1/members', '[]', /the content must be a record/],
-    ['/v1/members', JSON.stringify({ id: 'xyz', ...ADDRESSES }), /id must be 12 hexadecimal digits/],
+    ['/v1/members', '[]', /the content must be an object/],
+    [
+      '/v1/members',
+      JSON.stringify({ id: 'xyz', ...ADDRESSES }),
+      /id must be 12 lowercase hexadecimal digits/,
+    ],
     ['/v1/members', JSON.stringify({ id: ID, ...ADDRESSES, host: 'a b' }), /host must be a host name/],
     ['/v1/members', JSON.stringify({ id: ID, ...ADDRESSES, host: '::' }), /host must .* can connect to/],
     [
@@ -393,8 +397,8 @@ test('what operators send is checked field by field', async (t) => {
     ['/v1/members', JSON.stringify({ id: ID, ...ADDRESSES, peerPort: 0 }), /peerPort must be a whole number/],
     ['/v1/members', JSON.stringify({ id: ID, ...ADDRESSES, voter: true }), /must be one of id, host/],
     ['/v1/members/12/promote', '', /the id in the path must be/],
-    ['/v1/transfer', '{"to":5}', /to must be 12 hexadecimal digits/],
-    ['/v1/bootstrap', '{}', /cluster must be 32 hexadecimal digits/],
+    ['/v1/transfer', '{"to":5}', /to must be 12 lowercase hexadecimal digits/],
+    ['/v1/bootstrap', '{}', /cluster must be 32 lowercase hexadecimal digits/],
     ['/v1/bootstrap', JSON.stringify({ cluster, members: [{ id: ID }] }), /members\[0\].host must be/],
   ] as const) {
     const response = await ask(path, { method: 'POST', body });

@@ -41,16 +41,16 @@ export interface AdminServerOptions extends ProcessFacts {
   readonly digests: DigestHistory;
   readonly backups: BackupSource;
   readonly contentChecks: ContentChecking;
-  /** Takes a snapshot and answers with its slot: see `SnapshotTaker.request`. */
+  /** Takes a snapshot and reports its slot. See `SnapshotTaker.request`. */
   readonly takeSnapshot: SnapshotTaking;
   /** The host that other replicas use. */
   readonly host: string;
   readonly listenHost: string;
-  /** 0: the system chooses one, which `listen` reports. */
+  /** With 0, the system chooses a port, which `listen` reports. */
   readonly listenPort: number;
-  /** Undefined: no secret is required. */
+  /** Undefined if no secret is required. */
   readonly secrets: SecretFile | undefined;
-  /** Undefined: no TLS. */
+  /** Undefined if TLS is disabled. */
   readonly tls: Tls | undefined;
   readonly observer: Observer | undefined;
   /** Separate from those of clients, so that clients can't block operators. No limit by default. */
@@ -191,7 +191,7 @@ function answerMetrics(page: MetricsPage, response: Response): void {
       response.end(bytes);
     },
     (error: unknown) => {
-      const detail = `a metric can't be read: ${error instanceof Error ? error.message : String(error)}`;
+      const detail = `cannot read a metric: ${error instanceof Error ? error.message : String(error)}`;
       sendProblem(response, { status: 500, name: 'metrics-unreadable', title: 'Metrics unreadable', detail });
     },
   );

@@ -1,4 +1,6 @@
-/** `POST /v1/snapshot`: takes a snapshot now, so that the log can go that it stands for. */
+/**
+ * `POST /v1/snapshot` takes a snapshot immediately, so that the log entries that it covers can be removed.
+ */
 import type { Express } from 'express';
 import { sendJson } from '../http/transport/responses.ts';
 import { busy, sendProblem } from '../http/transport/problem.ts';
@@ -14,7 +16,7 @@ export function addSnapshotRoute(routes: Express, take: SnapshotTaking): void {
       request.resume();
       take((error, slot) => {
         if (error === undefined) sendJson(response, 200, { slot });
-        else sendProblem(response, busy(`there is no snapshot: ${error.message}`));
+        else sendProblem(response, busy(`no snapshot was taken: ${error.message}`));
       });
     })
     .all(onlyMethods('POST'));

@@ -1,4 +1,4 @@
-/** A replica's status as JSON: ids and ballots as people read them everywhere else. */
+/** Converts a replica's status to JSON, with ids and ballots in their usual text form. */
 import type { Capacity } from '../admin-api/capacity.ts';
 import { ballotText, replicaText } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';

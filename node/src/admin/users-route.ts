@@ -1,6 +1,6 @@
 /**
- * `PUT /v1/users`: all users that are managed from outside, as by the operator. Only what differs is written
- * to the log.
+ * `PUT /v1/users` sets all externally managed users, such as those of the operator. Only the differences are
+ * written to the log.
  */
 import type { Express, Response } from 'express';
 import { hashedRule } from '../auth/passwords.ts';
@@ -50,7 +50,10 @@ async function replaceUsers(replica: ReplicaApi, body: Uint8Array, response: Res
   sendJson(response, 200, { changed, refused });
 }
 
-/** By name: the new record, '' for a user that goes, or why its rules are wrong. */
+/**
+ * Returns the new record of each changed user by name ('' for a deleted user), or the reason why the rules
+ * are invalid.
+ */
 function changesFor(
   replica: ReplicaApi,
   wanted: ReadonlyMap<string, string>,

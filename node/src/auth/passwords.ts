@@ -1,4 +1,4 @@
-/** Passwords of users. They become hashes here, before anything enters the log. */
+/** The passwords of ACL users. They are hashed here, before anything enters the log. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { DEFAULT_USER, PROOF, PROOF_DIGITS, type Users } from '../kv/acl/users.ts';
 import type { Login } from '../kv/wrappers/as-user-command.ts';
@@ -6,7 +6,7 @@ import type { Secret } from './secret.ts';
 import type { SecretFile } from './secret-file.ts';
 
 export interface ClientLogin extends Login {
-  /** The password, if it is one of the file. */
+  /** The password, if it comes from the password file. */
   readonly secret?: Secret;
 }
 
@@ -22,8 +22,8 @@ export function hashedRule(rule: string): string {
 }
 
 /**
- * Undefined unless the user may log in with this password, or with none. The passwords of the file are those
- * of `default`, who then needs one whatever its rules say.
+ * Returns undefined unless the user may log in with this password (or without one). The passwords in the file
+ * belong to the `default` user, which then requires a password regardless of its rules.
  */
 export function authenticate(
   users: Users,
@@ -31,7 +31,7 @@ export function authenticate(
   user: string,
   given: string | undefined,
 ): ClientLogin | undefined {
-  // Compared for every name, so that the time does not show which users exist.
+  // The comparison runs for every user name, so that timing does not reveal which users exist.
   const secret = given === undefined ? undefined : file?.match(given);
   const record = users.get(user)?.record;
   const usesFile = user === DEFAULT_USER && file !== undefined;

@@ -1,7 +1,7 @@
 /**
- * The replica as one user may use it. A request is judged by the permissions of the moment at which it takes
- * effect, however far this replica is behind: a write takes the login into the log, and a read is judged when
- * it has been executed.
+ * A view of the replica that enforces one user's permissions. A request is checked against the permissions at
+ * the moment when it takes effect, even if this replica lags. A write carries the login into the log, and a
+ * read is checked after it has been executed.
  */
 import { type Denial, denialError } from '../kv/acl/denial.ts';
 import { encodeAsUser } from '../kv/wrappers/as-user-command.ts';
@@ -101,7 +101,7 @@ class JudgedSink implements Required<ReplySink> {
     this.#sink.beginWait?.(token, leave, isTaking);
   }
 
-  /** A long read is judged before the server gets any of it. */
+  /** A long read is checked before the server receives any part of it. */
   takeSteps(token: number, read: PausedRead): boolean {
     return this.#judge(null) === null && this.#sink.takeSteps?.(token, read) === true;
   }
@@ -116,8 +116,8 @@ class JudgedSink implements Required<ReplySink> {
 }
 
 /**
- * Calls back when the replica has applied all that was acknowledged before. By way of the log, it also waits
- * for earlier writes.
+ * Calls back when the replica has applied everything that was acknowledged before this call. If it goes
+ * through the log, it also waits for earlier writes.
  */
 export function catchUp(
   replica: RequestTarget,

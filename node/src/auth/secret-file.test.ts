@@ -12,7 +12,7 @@ test('a secret file holds one secret a line, up to two, in any bytes but control
   const { file } = secretsOf(t, ['first', 'se cond\u00e0\r', '']);
   assert.equal(file.current.length, 2);
   assert.equal(file.match('first'), file.current[0]);
-  // Bytes of UTF-8, as they come over a wire.
+  // UTF-8 bytes, as they arrive from the network.
   assert.equal(file.match(Buffer.from('se cond\u00e0').toString('latin1')), file.current[1]);
   for (const wrong of ['', 'firs', 'first ', 'First', 'second']) assert.equal(file.match(wrong), undefined);
 });
@@ -21,7 +21,7 @@ test('a secret file that breaks a rule is refused by option, name and rule, and 
   const cases: [string, RegExp][] = [
     ['', /^--password-file must name a file with a password in it: it is "\S+"$/],
     ['\n\n', /with a password in it/],
-    ['hush1\nhush2\nhush3', /of at most 2 lines, a password each/],
+    ['hush1\nhush2\nhush3', /of at most 2 lines, with one password per line/],
     ['hush\nhush', /whose passwords differ/],
     ['good\n hush', /have no space at either end: line 2 begins with one/],
     ['hush ', /have no space at either end: line 1 ends with one/],
@@ -87,7 +87,7 @@ test('a file that is not UTF-8 is refused by encoding and line, and never quoted
     [Buffer.from('hush\r\n', 'utf16le'), /not UTF-16/],
     [
       Buffer.from('hush\nhush p\u00e4ss', 'latin1'),
-      /line 2 has another encoding \(Windows-1252\?\): save it again .* "A secret in another encoding" in docs\/security\.md/,
+      /line 2 has another encoding \(Windows-1252\?\): save it again .* "A secret in another encoding" in docs\/operate\/security\.md/,
     ],
   ];
   for (const [bytes, rule] of cases) {

@@ -8,9 +8,9 @@ import { readSmallFile } from '../config-files/small-files.ts';
 import { matchingSecret, Secret } from './secret.ts';
 import { givenSecret, secretLines, type SecretLine } from './secret-lines.ts';
 
-/** The present secret and its replacement. */
+/** The current secret and its replacement. */
 const SECRETS_MAX = 2;
-/** Redis's own bound of a password. */
+/** Redis's limit for a password. */
 const SECRET_BYTES_MAX = 512;
 /** Two secrets, their line ends, and room for some empty lines. */
 const FILE_BYTES_MAX = 4_096;
@@ -19,7 +19,7 @@ const FILE_BYTES_MAX = 4_096;
 const CONTROL = /[\u0000-\u001f\u007f]/;
 
 export interface SecretFileOptions {
-  /** With its dashes, for errors. */
+  /** The option name, including its dashes, for error messages. */
   readonly option: string;
   readonly name: string;
   /** The name of a secret in messages: `password`. */
@@ -59,8 +59,8 @@ export class SecretFile {
   }
 
   /**
-   * The secrets for links between replicas, at most two. Older releases take a byte order mark for a part of
-   * the secret. So that they can still connect, one of the two contains the mark.
+   * The secrets for peer connections, at most two. Older releases treat a byte order mark as part of the
+   * secret, so one of the two includes the mark to let them connect.
    */
   get linking(): readonly Secret[] {
     return this.#files.value.linking;
@@ -97,7 +97,7 @@ function secretsOf(lines: readonly SecretLine[], noun: string, previous: Secrets
   const hash = lines.find(({ text }) => text.startsWith('#'));
   return {
     current: lines.map(({ text }) => secretOf(text)),
-    // The first as this release reads it, and the last as older releases read it.
+    // The first secret as this release reads it, and the last secret as older releases read it.
     linking: [...new Set([lines[0]?.text ?? '', lines.at(-1)?.written ?? ''])].map(secretOf),
     doubt:
       hash &&
@@ -113,15 +113,15 @@ function readLines({ option, name, noun, bytesMin }: SecretFileOptions): SecretL
   };
   if (lines.length === 0)
     refuse(`with a ${noun} in it${bytes.includes('#') ? ', not only comments ("# …")' : ''}`);
-  if (lines.length > SECRETS_MAX) refuse(`of at most ${SECRETS_MAX} lines, a ${noun} each`);
+  if (lines.length > SECRETS_MAX) refuse(`of at most ${SECRETS_MAX} lines, with one ${noun} per line`);
   for (const { text, number } of lines) {
     const refuseLine = (rule: string, what: string): never =>
       refuse(`whose ${noun}s ${rule}: line ${number} ${what}`);
     if (text.length < bytesMin) refuseLine(`have at least ${bytesMin} bytes each`, `has ${text.length}`);
     if (text.length > SECRET_BYTES_MAX)
       refuseLine(`have at most ${SECRET_BYTES_MAX} bytes each`, `has ${text.length}`);
-    if (CONTROL.test(text)) refuseLine('hold no control characters', 'does');
-    // HTTP headers lose spaces at their ends.
+    if (CONTROL.test(text)) refuseLine('contain no control characters', 'contains one');
+    // HTTP strips leading and trailing spaces from header values.
     if (text.startsWith(' ')) refuseLine('have no space at either end', 'begins with one');
     if (text.endsWith(' ')) refuseLine('have no space at either end', 'ends with one');
   }

@@ -2,10 +2,10 @@
 import { BYTE_ORDER_MARK, LINE_END, requireUtf8 } from '../config-files/small-files.ts';
 
 export interface SecretLine {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly number: number;
   readonly text: string;
-  /** With the byte order mark, which older releases take for a part of the secret. */
+  /** The text including any byte order mark, which older releases treat as part of the secret. */
   readonly written: string;
 }
 
@@ -27,7 +27,7 @@ export function secretLines(field: string, name: string, bytes: Buffer): SecretL
 }
 
 /**
- * Removes the byte order mark and the carriage return that a shell may read from a file of Windows. No secret
+ * Removes the byte order mark and carriage return that a shell may read from a Windows file. No secret
  * contains them.
  */
 export function givenSecret(text: string): string {

@@ -1,13 +1,13 @@
 /**
- * What a replica tells its observers (metrics, log lines). One union, one function: the code that
- * does the work does not know who listens.
+ * The events that a replica reports to its observers (metrics and logging). There is one union type and one
+ * callback, so the code that emits an event does not know who consumes it.
  */
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 
 export type ClientPort = 'redis' | 'cluster' | 'http' | 'admin';
 
 /**
- * Why a connection was refused or closed, other than by its client, its request, or the end of this process.
+ * The reason why the server refused or closed a connection. Invalid requests and shutdown are not included.
  */
 export type CutReason =
   | 'too-many'
@@ -20,7 +20,7 @@ export type CutReason =
   | 'idle'
   | 'password-revoked';
 
-/** Limits that an HTTP request is answered 503 for. */
+/** The limits that cause an HTTP request to be rejected with status 503. */
 export type ServerLimit = 'calls' | 'bodies' | 'unread-answers';
 
 export type ClientEvent =
@@ -29,7 +29,7 @@ export type ClientEvent =
   | { readonly kind: 'clientCut'; readonly reason: CutReason }
   | { readonly kind: 'refusedForLimit'; readonly limit: ServerLimit };
 
-/** What happens so seldom that a sentence says it all. */
+/** Rare events, which carry a message instead of structured fields. */
 export type NoticeName =
   | 'accept-failed'
   | 'apply-interrupted'
@@ -78,7 +78,7 @@ export type NoticeName =
 
 export type ReplicaEvent =
   | ClientEvent
-  /** From the proposal of a slot at its leader to its being chosen. */
+  /** The duration is the time on the leader from proposing the slot until it is chosen. */
   | {
       readonly kind: 'roundDone';
       readonly slot: Slot;
@@ -103,20 +103,18 @@ export type ReplicaEvent =
       readonly bytes: number;
       readonly text: () => string;
     }
-  /** A message of the peer was not taken in, since too much waits for the disk. */
+  /** A peer's message was dropped because too much data is waiting for the disk. */
   | { readonly kind: 'droppedForDisk'; readonly peer: ReplicaId }
   | { readonly kind: 'applied'; readonly slot: Slot; readonly commands: number; readonly durationMs: number }
   | { readonly kind: 'caughtUp'; readonly slot: Slot; readonly slots: number }
-  /** This replica's own state, up to that slot, is on disk as a snapshot. */
+  /** This replica has written a snapshot of its state up to the slot. */
   | {
       readonly kind: 'snapshotTaken';
       readonly slot: Slot;
       readonly bytes: number;
       readonly durationMs: number;
     }
-  /**
-   * A peer's snapshot has taken the place of this replica's state; the duration is from the first byte on.
-   */
+  /** A peer's snapshot has replaced this replica's state. The duration starts at the first byte. */
   | {
       readonly kind: 'snapshotInstalled';
       readonly slot: Slot;
@@ -132,7 +130,7 @@ export type ReplicaEvent =
       readonly outcome: 'ok' | 'error' | 'notDone' | 'unknown';
       readonly durationMs: number;
     }
-  /** This replica takes no part any more: its process ends. */
+  /** This replica has left the cluster permanently, and its process exits. */
   | {
       readonly kind: 'retired';
       readonly why: 'removed' | 'forgot' | 'superseded' | 'outdated';

@@ -253,7 +253,7 @@ export class ReplyMemory {
       if (!this.#delaysOthers(holder)) continue;
       holder.cut(
         'memory',
-        `the ${this.#limitBytes} bytes of memory for clients are used up, and this client has not read ` +
+        `the ${this.#limitBytes} bytes of client memory are exhausted, and this client has not read ` +
           `${holder.memoryBytes} bytes of replies: send fewer requests at a time, and read the replies`,
       );
     }
@@ -271,7 +271,7 @@ export class ReplyMemory {
     this.#heldLogMs = 0;
     largest.cut(
       'memory',
-      `its ${largest.memoryBytes} bytes of unread replies have held up all writes for ${HELD_LOG_MS_MAX} ms: ` +
+      `its ${largest.memoryBytes} bytes of unread replies have blocked all writes for ${HELD_LOG_MS_MAX} ms: ` +
         'read the replies faster, or give the replicas more memory',
     );
   }

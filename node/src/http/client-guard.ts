@@ -58,7 +58,7 @@ export function clientGuard(replica: ReplicaApi, options: Omit<GuardOptions, 'op
 /** Guards routes that no ACL rule covers. Returns a problem unless the user has all permissions. */
 export function refuseRestricted(replica: ReplicaApi, request: IncomingMessage): Problem | undefined {
   if (usersOf(replica).of(loginOf(request))?.mayDoAll === true) return undefined;
-  return refused(new ErrorReply('NOPERM this route is for users with the rules ~* &* +@all'));
+  return refused(new ErrorReply('NOPERM this route requires a user with the ACL rules ~* &* +@all'));
 }
 
 function credentialsOf(request: IncomingMessage): [user: string, password: string | undefined] {

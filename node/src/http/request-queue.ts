@@ -55,7 +55,7 @@ interface Call {
   readonly origin: RequestOrigin | undefined;
 }
 
-/** Where a call comes from, for traces. */
+/** The origin of a request, for tracing. */
 export interface RequestOrigin {
   /** The time at which the request's headers arrived. */
   readonly arrivedMs: number;
@@ -182,7 +182,7 @@ export class RequestQueue implements ReplySink, InputGate {
     if (this.#smallBytes + smallPart(bytes) > CALLS_WAITING_BYTES_MAX)
       return this.#refuse(
         call,
-        `${CALLS_WAITING_BYTES_MAX} bytes of requests wait already, which is the limit`,
+        `${CALLS_WAITING_BYTES_MAX} bytes of requests are already waiting, which is the limit`,
       );
     const queue = this.#replica.admission[call.write ? 'writes' : 'reads'];
     const resume = (): void => {

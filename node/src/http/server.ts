@@ -34,7 +34,7 @@ export interface HttpApiServerOptions {
   readonly listenHost: string;
   /** With 0 the system picks a port, and `listen` reports it. */
   readonly listenPort: number;
-  /** Whether `GET /crash` may end this process, as by kill -9. */
+  /** Whether `GET /crash` may terminate this process, like `kill -9`. */
   readonly crashEnabled: boolean;
   readonly printLog: LogPrinter;
   /** Receives an event for each answered command. */

@@ -150,7 +150,7 @@ test('without the secret a peer gets a challenge and no link, whatever it answer
   const answers: [string | Buffer, RegExp][] = [
     [wrong, /different cluster secrets/],
     [hello(), /proofs must be a list of 1 to 2/],
-    ['{"proofs":["xyz"]}', /proofs must be texts of 64 hexadecimal digits/],
+    ['{"proofs":["xyz"]}', /proofs must be strings of 64 hexadecimal digits/],
     [`{"proofs":["${'0'.repeat(64)}","${'0'.repeat(64)}","${'0'.repeat(64)}"]}`, /a list of 1 to 2/],
     ['proofs!', /must be JSON/],
     [Buffer.from('binary'), /proofs must be a text frame/],
@@ -228,7 +228,7 @@ test('a peer without the secret gets no proof from its caller, and cannot use th
 
   // Reflect the caller's own hello to its peer port, in an attempt to obtain a proof for it.
   const oracle = await dialRaw(one, await caller.frame(0));
-  assert.match(await oracle.frame(0), /both ends have the replica id 000000000001/);
+  assert.match(await oracle.frame(0), /both sides have the same replica id, 000000000001/);
   await oracle.closed();
   assert.equal(oracle.frames.length, 1);
 

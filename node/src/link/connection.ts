@@ -56,7 +56,7 @@ export interface ConnectionFacts {
   readonly purpose: Purpose;
   /** The peer's process id, from its hello. */
   readonly process: string;
-  /** True when the end with the lower replica id opened it. */
+  /** True if the replica with the lower id opened the connection. */
   readonly dialledByLower: boolean;
   readonly dialledHere: boolean;
   /** The cluster secrets that both ends know. Empty if none are in use. */
@@ -189,7 +189,7 @@ export class Connection {
     else this.#receivedText(bytes.toString('utf8'));
   }
 
-  /** After the hello, only a refusal is text. */
+  /** After the hello, the only valid text frame is a refusal. */
   #receivedText(text: string): void {
     const refusal = refusalIn(text);
     if (refusal !== undefined) {
@@ -197,7 +197,7 @@ export class Connection {
       return this.end(`refused by the peer: ${refusal.reason}`);
     }
     this.#webSocket.close(CLOSE_UNSUPPORTED, 'a text frame after the hello');
-    // The close frame is in the kernel's buffer by now, and leaves before the socket is destroyed.
+    // The close frame is already in the kernel's buffer, so it is sent before the socket is destroyed.
     this.end('the peer sent a text frame after its hello');
   }
 

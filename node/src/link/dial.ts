@@ -181,7 +181,7 @@ class Attempt {
     return this.#socket;
   }
 
-  /** Names the likely mistake when a connection ends before its hello. */
+  /** Adds the likely cause when a connection closes before its hello. */
   #withHint(reason: string): string {
     if (this.#target.tls?.allowsPlaintext === true)
       return `${reason} (check that both replicas trust each other's certificates)`;

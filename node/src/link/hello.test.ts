@@ -100,7 +100,7 @@ test('parseHello() names the field, the value and the rule', () => {
     ['version', 2, /hello\.version must be 1: it is 2/],
     ['authentication', 'token', /hello\.authentication must be "none" or "hmac-sha256": it is "token"/],
     ['authentication', 'hmac-sha256', /hello\.nonce must be 64 hexadecimal digits: it is null/],
-    ['nonce', 'ab'.repeat(32), /hello\.nonce must be null, the authentication being "none": it is "ab/],
+    ['nonce', 'ab'.repeat(32), /hello\.nonce must be null if the authentication is "none": it is "ab/],
     ['purpose', 'chat', /hello\.purpose must be "consensus", "bulk" or "probe": it is "chat"/],
     ['cluster', '', /hello\.cluster must be 32 hexadecimal digits or null: it is ""/],
     ['sender', 'B0B', /hello\.sender must be 12 hexadecimal digits: it is "B0B"/],
@@ -143,7 +143,7 @@ test('refusalOf() refuses another cluster, another receiver, no receiver and its
   assert.match(refusalOf(MINE, { ...THEIRS, receiver: undefined }) ?? '', /must name its receiver/);
   assert.match(
     refusalOf(MINE, { ...THEIRS, sender: 0x1 }) ?? '',
-    /^both ends have the replica id 000000000001$/,
+    /^both sides have the same replica id, 000000000001$/,
   );
 });
 

@@ -12,7 +12,7 @@ import { BALLOT_NONE, ballotText, replicaText } from '../paxos/ballot.ts';
 export const PROTOCOL = 'paxoskv-peer';
 export const VERSION = 1;
 
-/** A hello is about 500 bytes, of which a host name may fill 253 more; the rest is room for later fields. */
+/** A hello has about 500 bytes, plus up to 253 for a host name. The rest is room for future fields. */
 export const HELLO_BYTES_MAX = 4_096;
 /**
  * All reasons below fit in this length. A longer text from another program is truncated before it is logged.
@@ -34,7 +34,7 @@ export type Purpose = 'consensus' | 'bulk' | 'probe';
 /** This is at least as many members as a configuration may have. */
 const INITIAL_MEMBERS_MAX = 64;
 
-/** The cluster that a replica without one would bootstrap: see `bootstrap.ts`. */
+/** The cluster that an unjoined replica would bootstrap. See `bootstrap.ts`. */
 export interface Intent {
   /** The initial members, sorted by id. Empty until the replica knows all of them. */
   readonly initialMembers: readonly ReplicaId[];
@@ -175,7 +175,7 @@ export function mismatchOf(mine: Hello, theirs: Hello): string | undefined {
 export function refusalOf(mine: Hello, theirs: Hello): string | undefined {
   if (theirs.purpose === 'probe') return undefined;
   if (theirs.sender === mine.sender) {
-    return `both ends have the replica id ${replicaText(mine.sender)}`;
+    return `both sides have the same replica id, ${replicaText(mine.sender)}`;
   }
   if (mine.cluster !== undefined && theirs.cluster !== undefined && mine.cluster !== theirs.cluster) {
     const [one, other] = [replicaText(theirs.sender), replicaText(mine.sender)];
@@ -249,7 +249,7 @@ function parseNonce(fields: Record<string, unknown>): string | undefined {
     throw new InvalidInput('hello.authentication', authentication, `must be "${UNPROVEN}" or "${BY_SECRET}"`);
   }
   if (nonce === null || nonce === undefined) return undefined;
-  throw new InvalidInput('hello.nonce', nonce, `must be null, the authentication being "${UNPROVEN}"`);
+  throw new InvalidInput('hello.nonce', nonce, `must be null if the authentication is "${UNPROVEN}"`);
 }
 
 function parsePurpose(value: unknown): Purpose {

@@ -1,4 +1,4 @@
-/** The time limits of links. */
+/** The timeouts of peer connections. */
 import type { BackoffPolicy } from '../retry/backoff.ts';
 
 export interface LinkTiming {
@@ -29,7 +29,7 @@ export const LINK_TIMING: LinkTiming = {
   // allows 0.3 s for each, which is enough between continents.
   handshakeMsMax: 2_000,
   backoff: {
-    // A peer that was restarted on the same machine is back within some 100 ms.
+    // A peer that restarts on the same machine is back within a few hundred milliseconds.
     initialMs: 50,
     // A peer that stays down is dialled once per second on average.
     maxMs: 2_000,

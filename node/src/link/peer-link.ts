@@ -46,7 +46,7 @@ export interface PeerTarget {
   readonly peerPort: number;
 }
 
-/** What the links to all peers share. */
+/** The state that the links to all peers share. */
 export interface PeerLinkOwner {
   readonly listener: PeerListener;
   readonly observer: Observer;
@@ -171,7 +171,7 @@ export class PeerLink implements ConnectionOwner {
     this.#adopt(hello, webSocket, socket, secrets, false);
   }
 
-  /** Closes the connections that rely on a withdrawn secret. */
+  /** Closes the connections that were authenticated with a secret that has been removed. */
   keepOnly(current: readonly Secret[]): void {
     for (const connection of [this.#bulk, this.#consensus]) {
       if (connection !== undefined && !connection.facts.secrets.some((secret) => current.includes(secret))) {

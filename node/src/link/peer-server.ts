@@ -20,7 +20,7 @@ import type { Hello } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
 import { FALLBACK_HEADER, PEER_PATH, WEB_SOCKET_OPTIONS, discard, refuse } from './web-socket-options.ts';
 
-/** The response to a client without TLS on a port with TLS. */
+/** The response to a plaintext client on a TLS port. paxosctl recognizes it by the words "speaks TLS". */
 const PLAIN_ANSWER =
   'HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\nThis port speaks TLS.\n';
 

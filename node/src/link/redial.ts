@@ -43,7 +43,7 @@ export class Redial {
     this.#state = { kind: 'idle' };
   }
 
-  /** The link has ended after `livedMs`: a short life counts as one more failure. */
+  /** Reports that the link closed after `livedMs`. A short-lived link counts as another failure. */
   lost(livedMs: number): void {
     this.#failures = livedMs >= this.#timing.backoff.maxMs ? 0 : this.#failures + 1;
   }

@@ -31,7 +31,7 @@ export interface Transcript {
   readonly dialler: string;
   /** The accepting end's hello as it was sent. */
   readonly acceptor: string;
-  /** What only the two ends of this TLS connection know; empty without TLS. */
+  /** The channel binding, which only the two sides of this TLS connection know. Empty without TLS. */
   readonly channel: Uint8Array;
 }
 
@@ -56,7 +56,7 @@ export function parseProofs(value: unknown): Buffer[] {
   }
   return proofs.map((proof: unknown) => {
     if (typeof proof === 'string' && PROOF.test(proof)) return Buffer.from(proof, 'hex');
-    throw new InvalidInput('proofs', typeof proof, 'must be texts of 64 hexadecimal digits');
+    throw new InvalidInput('proofs', typeof proof, 'must be strings of 64 hexadecimal digits');
   });
 }
 

@@ -86,7 +86,7 @@ test(
     const two = await start(context, { id: 2, tls: tlsOf(context, theirs.replicaFiles()) });
     introduce(one, two);
     await eventually('both said why', () => complaints(one).trim() !== '' && complaints(two).trim() !== '');
-    assert.match(complaints(one), /is unreachable since .*(certificate|issuer)/);
+    assert.match(complaints(one), /has been unreachable since .*(certificate|issuer)/);
     assert.match(complaints(two), /the TLS handshake failed: /);
     assert.deepEqual([one.story, two.story], [[], []]);
 
@@ -99,7 +99,7 @@ test(
       /the TLS handshake failed: invalid certificate: UNABLE_TO_VERIFY/.test(refusals(last)),
     );
     await eventually('told', () =>
-      /is unreachable since .*\(check that the other replica uses TLS/.test(complaints(zero)),
+      /has been unreachable since .*\(check that the other replica uses TLS/.test(complaints(zero)),
     );
     assert.deepEqual([zero.story, last.story], [[], []]);
   },
@@ -181,7 +181,7 @@ test(
     );
     for (const [index, socket] of sockets.entries()) {
       socket.on('error', () => undefined);
-      // Half of them begin a record and go no further.
+      // Half of them start a TLS record and then stall.
       if (index % 2 === 0) socket.write(Buffer.from('1603010200', 'hex'));
     }
     await eventually('all are cut off', () => sockets.every(({ closed }) => closed));

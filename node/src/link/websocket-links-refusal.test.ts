@@ -182,7 +182,8 @@ test('a peer that accepts connections and never speaks is given up and tried aga
   const one = await start(context, { id: 1, timing: { ...QUICK, handshakeMsMax: 50 } });
   one.links.setPeers([{ id: 2, host: '127.0.0.1', peerPort: (server.address() as AddressInfo).port }]);
   await eventually('three attempts', () => sockets.length >= 3);
-  const silent = /^replica 000000000002 at 127\.0\.0\.1:\d+ is unreachable since .*Z: no hello within 50 ms$/;
+  const silent =
+    /^replica 000000000002 at 127\.0\.0\.1:\d+ has been unreachable since .*Z: no hello within 50 ms$/;
   await eventually('told', () =>
     one.events.some((event) => event.kind === 'notice' && silent.test(event.text)),
   );

@@ -35,7 +35,7 @@ import { channelOf, generateNonce, encodeProofs, secretsProven } from './secret-
 import { discard, refuse } from './web-socket-options.ts';
 
 /**
- * Twice the members that a configuration may have: a new member may connect before the configuration that
+ * Twice the maximum size of a configuration, because a new member may connect before the configuration that
  * contains it arrives.
  */
 const PEERS_MAX = 128;
@@ -235,7 +235,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     for (const cancel of this.#probes) cancel();
     this.#probes.clear();
     process.nextTick(() => {
-      for (const link of this.#links.values()) link.retire('this replica closes its links');
+      for (const link of this.#links.values()) link.retire('this replica is closing its peer connections');
       this.#acceptor.close(done);
     });
   }
@@ -374,7 +374,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
 
   reportUnreachable(peer: string, where: string, reason: string): void {
     this.#faults.failed(peer, reason, (since) => {
-      const text = `${peer} at ${where} is unreachable since ${since}: ${reason}`;
+      const text = `${peer} at ${where} has been unreachable since ${since}: ${reason}`;
       this.observer({ kind: 'notice', name: 'peer-unreachable', text });
     });
   }

@@ -71,7 +71,7 @@ test('debug and trace messages are throttled too', () => {
   for (let lines = 0; lines < 10_005; lines += 1) written.logger.log('trace', 'sent', 'a message');
   assert.equal(written.lines.length, 10_000);
   written.logger.close();
-  assert.match(written.lines.at(-1) ?? '', /omitted 5 more messages of sent$/);
+  assert.match(written.lines.at(-1) ?? '', /omitted 5 more messages for the event sent$/);
 });
 
 test('an idle logger has no timer', () => {

@@ -49,7 +49,7 @@ export class Logger {
           burst: RANK[level] <= RANK.info ? MESSAGES_MAX : DETAIL_MESSAGES_MAX,
           schedule: options.schedule,
           onSuppressed: (event, lines) => {
-            const message = `omitted ${lines} more messages of ${event}`;
+            const message = `omitted ${lines} more messages for the event ${event}`;
             this.write(level, 'lines-left-out', message, { of: event, lines });
           },
         }),

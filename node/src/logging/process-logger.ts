@@ -14,7 +14,7 @@ export function processLogger({ format, level }: LoggingOptions): Logger {
   const logger = new Logger({
     format,
     level,
-    // Writing to the streams directly would end the process when their reader ends.
+    // Writing to the streams directly would crash the process when their reader exits.
     write: (line, of) => (of === 'error' ? console.error(line) : console.log(line)),
     clockMs: Date.now,
     schedule: scheduleInBackground,

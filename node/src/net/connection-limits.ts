@@ -98,7 +98,7 @@ export class ConnectionLimiter {
     const full =
       open >= max
         ? `their port has reached its limit of ${max} connections`
-        : `${this.max} connections are open, the maximum for the present limit of open files (ulimit -n, LimitNOFILE=)`;
+        : `${this.max} connections are open, the maximum for the current open file limit (ulimit -n, LimitNOFILE=)`;
     this.#report(
       `refusing connections from ${callers}: ${full}. Check for clients that open connections and never close them`,
     );

@@ -5,7 +5,7 @@ export type StartTimer = (onExpiry: () => void, durationMs: number) => () => voi
 
 /** Keeps a timer from spinning while its clock stands still. */
 const RECHECK_MS_MIN = 50;
-/** Bounds the time in which a timer notices that its clock has stopped for good. */
+/** Bounds the time in which a timer notices that its clock has stopped permanently. */
 const RECHECK_MS_MAX = 1_000;
 
 export const startRealTimer: StartTimer = (onExpiry, durationMs) => {
@@ -15,7 +15,7 @@ export const startRealTimer: StartTimer = (onExpiry, durationMs) => {
 
 /**
  * Returns timers that run on a clock that may be slower than real time. The clock returns undefined once it
- * has stopped for good. A timer then expires as soon as its duration has passed in real time.
+ * has stopped permanently. A timer then expires as soon as its duration has passed in real time.
  */
 export function timersOn(clockMs: () => number | undefined): StartTimer {
   return (onExpiry, durationMs) => {

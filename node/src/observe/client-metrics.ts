@@ -1,8 +1,10 @@
-/** Numbers about clients: how many are connected, and who was turned away or cut for which limit. */
+/**
+ * Metrics about clients: open connections, and connections that were refused or closed because of a limit.
+ */
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { ClientPort, ClientEvent, CutReason, ServerLimit } from '../events/replica-events.ts';
 
-/** Each is shown from the start, at 0: an alert on a rise needs a beginning. */
+/** Every series starts at 0, because an alert on an increase needs an initial sample. */
 const CLIENT_PORTS: readonly ClientPort[] = ['redis', 'cluster', 'http', 'admin'];
 const REASONS: readonly CutReason[] = [
   'too-many',
@@ -38,7 +40,7 @@ export class ClientMetrics {
     });
     this.#refused = new Counter({
       name: 'paxoskv_http_busy_total',
-      help: `HTTP requests answered 503 because of a limit, by limit (${LIMITS.join(', ')})`,
+      help: `HTTP requests rejected with status 503, by limit (${LIMITS.join(', ')})`,
       labelNames: ['limit'],
       registers,
     });

@@ -1,4 +1,4 @@
-/** Commands by name and outcome: counted in plain fields, since this runs once for every command. */
+/** Counts commands by name and outcome. It uses plain fields, because it runs once for every command. */
 import { Counter, type Registry } from 'prom-client';
 import type { ReplicaEvent } from '../events/replica-events.ts';
 import { type BucketCounts, BucketHistogram, type Buckets, DURATION_BOUNDS_SECONDS } from './histogram.ts';
@@ -6,8 +6,8 @@ import { type BucketCounts, BucketHistogram, type Buckets, DURATION_BOUNDS_SECON
 export type CommandOutcome = Extract<ReplicaEvent, { kind: 'commandDone' }>['outcome'];
 
 /**
- * Names that get series of their own. The command table has fewer; what is above, some server took from a
- * client, and counts as `other`, so that no client can fill the memory of Prometheus.
+ * The maximum number of names with their own series. The command table has fewer, so any further names come
+ * from client input. They count as `other`, so that a client cannot exhaust the memory of Prometheus.
  */
 const NAMES_MAX = 512;
 const OTHER = 'other';
@@ -34,16 +34,16 @@ export class CommandMetrics {
       labelNames: ['command', 'outcome'],
       registers: [registry],
     });
-    // There from the start, at 0: a series of its own begins with its first one, and no alert sees a rise in
-    // that.
+    // This counter exists from the start, at 0. A per-command series appears only with its first sample,
+    // which an alert cannot see as an increase.
     this.#unknownTotal = new Counter({
       name: 'paxoskv_unknown_outcomes_total',
-      help: 'Commands of any name with an unknown outcome',
+      help: 'Total number of commands with an unknown outcome',
       registers: [registry],
     });
     this.#duration = new BucketHistogram(registry, {
       name: 'paxoskv_command_duration_seconds',
-      help: 'Time from receiving a command to answering it',
+      help: 'Time from receiving a command to sending its reply',
       bounds: DURATION_BOUNDS_SECONDS,
       label: 'command',
     });
@@ -69,8 +69,8 @@ export class CommandMetrics {
   }
 
   /**
-   * Hands the counts to prom-client: outcomes that have not been yet at 0, so that the first ones are seen as
-   * a rise.
+   * Copies the counts to prom-client. Outcomes that have not occurred yet are reported as 0, so that their
+   * first occurrence shows as an increase.
    */
   collect(): void {
     this.#total.reset();

@@ -4,7 +4,7 @@ import { Registry } from 'prom-client';
 import { Digest } from '../kv/state/digest.ts';
 import { DigestCheckpoints } from './digest-checkpoints.ts';
 
-/** As many slots as are applied, with the same commands everywhere. */
+/** Applies the given number of slots, always with the same commands. */
 function applied(slots: number, falsify = false): DigestCheckpoints {
   const checkpoints = new DigestCheckpoints(falsify);
   const digest = new Digest();

@@ -12,15 +12,15 @@ import { Digest } from '../kv/state/digest.ts';
 import { DigestHistory } from '../kv/state/digest-history.ts';
 
 /**
- * Slots, powers of two. With scrapes each 30 s they serve up to about 1, 70 and 4,400 slots a second: more
- * than a cluster chooses.
+ * The intervals in slots, which are powers of two. With a scrape every 30 s, they cover rates of up to about
+ * 1, 70 and 4,400 slots per second. The last is more than a cluster can choose.
  */
 export const CHECKPOINT_INTERVALS: readonly number[] = [64, 4_096, 262_144];
 
-/** The shortest divides all others: the one question that is asked at each slot. */
+/** The shortest interval divides all others, so it is the only one that is checked for every slot. */
 const SHORTEST = CHECKPOINT_INTERVALS[0] as number;
 
-/** What a gauge holds exactly: the first 53 of the digest's 64 bits. */
+/** A gauge represents 53 bits exactly, so it holds the first 53 of the digest's 64 bits. */
 const SECOND_BITS = 21;
 
 interface Checkpoint {
@@ -33,13 +33,13 @@ type LatestCheck = () => { readonly slot: number; readonly digest: string } | un
 
 export class DigestCheckpoints extends DigestHistory {
   readonly #checkpoints = new Map<number, Checkpoint>();
-  /** Undefined: digests are told as they are. */
+  /** Undefined unless digests are falsified. */
   readonly #falsified: Digest | undefined;
   readonly #latestCheck: LatestCheck;
 
   /**
-   * `falsify`: every digest that is noted or told is wrong, so that alarms can be tried. The state, and its
-   * own digest, stay right.
+   * With `falsify`, every recorded or reported digest is wrong, so that alerts can be tested. The state and
+   * its own digest remain correct.
    */
   constructor(falsify = false, latestCheck: LatestCheck = () => undefined) {
     super();
@@ -60,7 +60,7 @@ export class DigestCheckpoints extends DigestHistory {
     return value.replaceAll(/./g, (digit) => (15 - Number.parseInt(digit, 16)).toString(16));
   }
 
-  /** Gauges of the checkpoints that were passed since the start, read at each scrape. */
+  /** Registers gauges for the checkpoints passed since startup. They are read at each scrape. */
   register(registry: Registry): void {
     const gauge = (name: string, help: string, valueOf: (checkpoint: Checkpoint) => number): void => {
       const made: Gauge = new Gauge({
@@ -81,7 +81,7 @@ export class DigestCheckpoints extends DigestHistory {
     );
     gauge(
       'paxoskv_digest_checkpoint',
-      'First 53 bits of the digest at paxoskv_digest_checkpoint_slot; equal at all replicas with the same slot',
+      'First 53 bits of the digest at paxoskv_digest_checkpoint_slot; equal on all replicas that report the same slot',
       ({ digest }) => digest,
     );
   }

@@ -1,21 +1,21 @@
 /**
- * What the file system says of its size. A disk that hangs may not even say that, and all other numbers are
- * wanted most then.
+ * Reads the size of the file system, with a timeout. On a hung disk even `statfs` can block, and that is when
+ * the other metrics matter most.
  */
 import type { StatsFs } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 
-/** Well below any time in which metrics must be told. */
+/** Well below any scrape timeout. */
 const ANSWER_MS_MAX = 500;
 
 export class DiskSpace {
   readonly #directory: string;
   readonly #statfs: (directory: string) => Promise<StatsFs>;
-  /** One at a time: each that hangs takes a thread of the few that all files of the process share. */
+  /** Only one call is in flight, because each hung call occupies one of the few threads in the I/O pool. */
   #underWay: Promise<StatsFs | undefined> | undefined;
   #latest: StatsFs | undefined;
 
-  /** `ask` as `statfs`. */
+  /** `ask` has the signature of `statfs`. */
   constructor(directory: string, ask: (directory: string) => Promise<StatsFs> = statfs) {
     this.#directory = directory;
     this.#statfs = ask;
@@ -27,7 +27,7 @@ export class DiskSpace {
     return { diskUsedBytes: (blocks - bavail) * bsize, diskTotalBytes: blocks * bsize };
   }
 
-  /** Undefined when the disk does not say, or not in time. */
+  /** Returns undefined if the call fails or times out. */
   async ask(): Promise<StatsFs | undefined> {
     this.#underWay ??= this.#begin().finally(() => (this.#underWay = undefined));
     const { promise: late, resolve } = Promise.withResolvers<undefined>();

@@ -6,8 +6,8 @@ import type { Level } from '../logging/level.ts';
 import type { NoticeName, ReplicaEvent } from '../events/replica-events.ts';
 
 /**
- * Up to `info`: rare events that operators want to know. Events that clients cause have `debug`, and are
- * counted in metrics.
+ * Levels up to `info` are for rare events that matter to operators. Events that clients cause have the level
+ * `debug`, and are counted in metrics.
  */
 export const LINE_LEVELS = {
   'leader-changed': 'info',
@@ -84,7 +84,7 @@ export const LINE_LEVELS = {
 
 export type LineName = keyof typeof LINE_LEVELS;
 
-/** By an event's kind; of two kinds more than the kind counts. */
+/** The event names by kind. For two kinds, the name also depends on the event's fields. */
 export const LINE_NAMES = {
   sent: 'sent',
   received: 'received',

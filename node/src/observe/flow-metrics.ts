@@ -12,7 +12,7 @@ export function registerFlowMetrics(registry: Registry, sources: FlowSources): v
   const registers = [registry];
   const depths: Gauge = new Gauge({
     name: 'paxoskv_queue_depth',
-    help: 'Waiting entries, by queue',
+    help: 'Entries waiting in each queue',
     labelNames: ['queue'],
     registers,
     collect: () => {
@@ -21,7 +21,7 @@ export function registerFlowMetrics(registry: Registry, sources: FlowSources): v
   });
   const rateLimit: Gauge = new Gauge({
     name: 'paxoskv_write_rate_limit',
-    help: 'Cost per second to which the leader limits writes for a follower that is behind; 0 without a limit',
+    help: 'Write rate limit, in cost units per second, that the leader applies while a follower lags; 0 if there is no limit',
     registers,
     collect: () => rateLimit.set(sources.writeRateLimit?.() ?? 0),
   });

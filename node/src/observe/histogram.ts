@@ -1,11 +1,11 @@
 /**
- * A histogram for hot paths: an observation is a short search and two additions, with no objects made.
- * prom-client's own looks up labels and buckets by strings each time; here it only sees the counts when
- * somebody scrapes.
+ * A histogram for hot paths. An observation takes a short search and two additions, and allocates nothing.
+ * The histogram of prom-client looks up labels and buckets by string for every observation, so prom-client
+ * only receives the counts at scrape time.
  */
 import type { Metric, Registry } from 'prom-client';
 
-/** Upper bounds for durations, in seconds: from a loopback round trip to a disk in trouble. */
+/** The bucket bounds for durations, in seconds. They range from a loopback round trip to a failing disk. */
 export const DURATION_BOUNDS_SECONDS: readonly number[] = [
   0.0001, 0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10,
 ];
@@ -13,14 +13,14 @@ export const DURATION_BOUNDS_SECONDS: readonly number[] = [
 /** Upper bounds for how many commands share one slot. */
 export const COUNT_BOUNDS: readonly number[] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096];
 
-/** What was counted so far: per bucket, not cumulative; the last one is for what is above all bounds. */
+/** The counts per bucket, not cumulative. The last bucket counts values above the highest bound. */
 export interface BucketCounts {
   readonly bounds: readonly number[];
   readonly counts: readonly number[];
   readonly sum: number;
 }
 
-/** Of what clients wait for, in seconds. */
+/** The latencies that affect clients, in seconds. */
 export interface LatencyCounts {
   readonly round: BucketCounts;
   readonly fsync: BucketCounts;
@@ -30,7 +30,7 @@ export interface LatencyCounts {
 /** The observations that share one set of labels. */
 export class Buckets {
   readonly #bounds: readonly number[];
-  /** Observations per bucket, not cumulative; the last one is for what is above all bounds. */
+  /** The counts per bucket, not cumulative. The last bucket counts values above the highest bound. */
   readonly #counts: Float64Array;
   #sum = 0;
 
@@ -51,7 +51,7 @@ export class Buckets {
     return { bounds: this.#bounds, counts: [...this.#counts], sum: this.#sum };
   }
 
-  /** As prom-client writes a histogram: cumulative counts, then the sum and the count. */
+  /** Returns the samples in prom-client's order: the cumulative counts, then the sum and the count. */
   samples(name: string, labels: Readonly<Record<string, string>>): Sample[] {
     const samples: Sample[] = [];
     let cumulative = 0;
@@ -75,12 +75,12 @@ interface Sample {
 export interface HistogramOptions {
   readonly name: string;
   readonly help: string;
-  /** Upper bounds of the buckets, rising. */
+  /** The upper bounds of the buckets, in ascending order. */
   readonly bounds: readonly number[];
   readonly label?: string;
 }
 
-/** Stands in a registry like any of prom-client's metrics; it has one label at most. */
+/** Can be registered like any prom-client metric. It has at most one label. */
 export class BucketHistogram {
   readonly name: string;
   readonly help: string;
@@ -97,11 +97,13 @@ export class BucketHistogram {
     this.#bounds = options.bounds;
     this.#label = options.label;
     this.labelNames = options.label === undefined ? [] : [options.label];
-    // To write itself out, the registry reads the fields above and calls `get`: nothing else.
+    // The registry only reads the fields above and calls `get`.
     registry.registerMetric(this as unknown as Metric);
   }
 
-  /** The buckets for one value of the label, made when first asked for: keep them at hand. */
+  /**
+   * Returns the buckets for one label value, and creates them on first use. Callers should cache the result.
+   */
   buckets(labelValue = ''): Buckets {
     let buckets = this.#bucketsByValue.get(labelValue);
     if (buckets === undefined) {

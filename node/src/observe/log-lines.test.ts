@@ -9,7 +9,7 @@ import { EVENT_EXAMPLES, PEER } from './testing/event-examples.ts';
 
 const text = () => assert.fail('made');
 
-/** The lines for a terminal without their time, which is the same for all. */
+/** Returns the lines in text format, without their timestamps. */
 function linesOf(level: Level, events: readonly ReplicaEvent[]): string[] {
   const written = new WrittenLines(level);
   const observe = logLines(written.logger);

@@ -37,7 +37,7 @@ function sentenceOf(event: ReplicaEvent): string {
     case 'refusedLink':
       return `peer connection refused: ${event.reason}`;
     case 'refusedAccess':
-      return `refused wrong credentials of ${event.from} at the ${event.door} port`;
+      return `rejected invalid credentials from ${event.from} on the ${event.door} port`;
     case 'clientOpened':
       return `client connected to the ${event.door} port`;
     case 'clientClosed':
@@ -55,7 +55,7 @@ function sentenceOf(event: ReplicaEvent): string {
     case 'snapshotInstalled':
       return `installed a snapshot of slot ${event.slot}: ${event.bytes} bytes, ${milliseconds(event.durationMs)}`;
     case 'retired':
-      return `stopping for good: ${event.reason}`;
+      return `stopping permanently: ${event.reason}`;
     case 'notice':
       return event.text;
     case 'roundDone':

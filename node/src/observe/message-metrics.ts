@@ -1,4 +1,4 @@
-/** Numbers about messages between clients and about client-side caching, as the broker counts them. */
+/** Metrics for pub/sub and client-side caching, from the broker's counters. */
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { Broker } from '../pubsub/broker.ts';
 
@@ -12,29 +12,33 @@ const ROWS: readonly Row[] = [
   ],
   [
     'paxoskv_pubsub_messages_total',
-    'Messages of the whole cluster that have reached this replica',
+    'Pub/sub messages that this replica has received, from publishers on any replica',
     ({ counts }) => counts.messages,
   ],
   [
     'paxoskv_pubsub_deliveries_total',
-    'Messages sent to subscribers, counted for each subscription',
+    'Pub/sub messages delivered to subscribers, counted once per subscription',
     ({ counts }) => counts.deliveries,
   ],
   [
     'paxoskv_pubsub_unconfirmed_total',
-    'Messages published here that their leader never confirmed: they may be lost',
+    'Pub/sub messages published on this replica that the leader did not confirm and that may have been lost',
     ({ counts }) => counts.unconfirmed,
   ],
-  ['paxoskv_tracking_clients', 'Clients with CLIENT TRACKING on', ({ tracking }) => tracking.clients],
-  ['paxoskv_tracking_keys', 'Keys that clients may have in their caches', ({ tracking }) => tracking.keys],
+  [
+    'paxoskv_tracking_clients',
+    'Clients that have enabled CLIENT TRACKING',
+    ({ tracking }) => tracking.clients,
+  ],
+  ['paxoskv_tracking_keys', 'Keys tracked for client-side caching', ({ tracking }) => tracking.keys],
   [
     'paxoskv_tracking_invalidations_total',
-    'Invalidations, counted for each client',
+    'Cache invalidations sent, counted once per client',
     ({ tracking }) => tracking.invalidations,
   ],
 ];
 
-/** `broker` gives undefined until the replica runs. */
+/** `broker` returns undefined until the replica is running. */
 export function registerMessageMetrics(registry: Registry, broker: () => Broker | undefined): void {
   for (const [name, help, read] of ROWS) {
     const collect = (): void => {

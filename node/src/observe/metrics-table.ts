@@ -4,7 +4,7 @@
  */
 import type { Registry } from 'prom-client';
 
-/** What is behind each metric that the type declarations of prom-client leave out. */
+/** The fields of a metric that prom-client's type declarations omit. */
 interface Described {
   readonly name: string;
   readonly help: string;
@@ -12,7 +12,7 @@ interface Described {
   readonly labelNames?: readonly string[];
 }
 
-/** A Markdown table of those of the registry's metrics that have such a name. */
+/** Returns a Markdown table of the registry's metrics whose names `isWanted` accepts. */
 export function metricsTable(registry: Registry, isWanted: (name: string) => boolean): string {
   const rows = (registry.getMetricsAsArray() as unknown as Described[])
     .filter((metric) => isWanted(metric.name))

@@ -120,7 +120,7 @@ test('the limit of the heap is what --max-old-space-size gives, without young ob
 test("the memory limit of a process is its container's, or the machine's if the system names none", (t) => {
   for (const [told, limit] of [
     [512 * 2 ** 20, 512 * 2 ** 20],
-    // As the system's interfaces say it, of the one kind and of the other.
+    // The values that the system's two interfaces may report.
     [0, totalmem()],
     [2 ** 64, totalmem()],
   ] as const) {
@@ -221,7 +221,7 @@ test('commands are counted by name and outcome, and names have a bound', async (
   const samples = await scrape(metrics);
   assert.equal(samples.get('paxoskv_commands_total{command="GET",outcome="ok"}'), 2);
   assert.equal(samples.get('paxoskv_commands_total{command="GET",outcome="not-done"}'), 1);
-  // There before it first rises: Prometheus sees no rise in where a series begins.
+  // The series exists before its first increase, because Prometheus does not count a first sample as one.
   assert.equal(samples.get('paxoskv_commands_total{command="GET",outcome="unknown"}'), 0);
   assert.equal(samples.get('paxoskv_command_duration_seconds_count{command="GET"}'), 3);
   assert.equal(samples.get('paxoskv_commands_total{command="other",outcome="error"}'), 1000 - 511);
@@ -249,10 +249,10 @@ test('what a former leader knew of its peers does not stay behind', async (t) =>
   assert.equal(following.get('paxoskv_is_leader'), 0);
 });
 
-/** `RECORD=1 npm test -- observe/metrics` writes the tables anew. */
+/** `RECORD=1 npm test -- observe/metrics` regenerates the tables. */
 test(
   'docs/reference/metrics.md lists every metric as it is',
-  // Elsewhere the system offers fewer of the numbers of the process.
+  // Other systems provide fewer process metrics.
   { skip: process.platform !== 'linux' },
   () => {
     const file = path.join(import.meta.dirname, '../../../docs/reference/metrics.md');

@@ -25,7 +25,7 @@ import { type FlowSources, registerFlowMetrics } from './flow-metrics.ts';
 import { registerMessageMetrics } from './message-metrics.ts';
 import { WatchMetrics } from './watch-metrics.ts';
 
-/** Where numbers come from that no event carries; asked at each scrape. */
+/** The sources of values that no event carries. They are read at each scrape. */
 export interface MetricSources extends MachineSources, FlowSources {
   /** This program's version, for `paxoskv_build_info`. */
   readonly version: string;
@@ -39,24 +39,24 @@ export interface MetricSources extends MachineSources, FlowSources {
 
 /** Counters without labels, each with the number that it shows. */
 const COUNTERS = {
-  leaderChanges: ['paxoskv_leader_changes_total', 'Changes of leader that this replica has seen'],
+  leaderChanges: ['paxoskv_leader_changes_total', 'Leader changes that this replica has seen'],
   logBytes: ['paxoskv_log_written_bytes_total', 'Bytes written to the log and synced'],
   logRecords: ['paxoskv_log_written_records_total', 'Records written to the log and synced'],
   droppedForDisk: [
     'paxoskv_dropped_for_disk_total',
-    'Messages dropped because too many records waited for the disk; peers send them again',
+    'Peer messages dropped because too many records were waiting for the disk; peers resend them',
   ],
   reads: [
     'paxoskv_linearizable_reads_total',
-    'Linearizable reads that a quorum round of this replica confirmed',
+    'Linearizable reads on this replica that were confirmed by a quorum round',
   ],
   appliedCommands: ['paxoskv_applied_commands_total', 'Commands applied to the store'],
   caughtUpSlots: ['paxoskv_caught_up_slots_total', 'Chosen slots fetched from peers to catch up'],
   snapshotsTaken: ['paxoskv_snapshots_taken_total', 'Snapshots taken'],
-  snapshotBytes: ['paxoskv_snapshots_taken_bytes_total', 'Size of the snapshots taken'],
+  snapshotBytes: ['paxoskv_snapshots_taken_bytes_total', 'Total size of the snapshots taken'],
   snapshotsInstalled: [
     'paxoskv_snapshots_installed_total',
-    'Snapshots installed from a peer, because no log reached back far enough',
+    'Snapshots installed from a peer because the missing log entries had been compacted',
   ],
   refusedLinks: ['paxoskv_links_refused_total', 'Peer connections refused'],
   refusedAccess: [
@@ -68,7 +68,7 @@ const COUNTERS = {
 type CounterName = keyof typeof COUNTERS;
 const COUNTER_NAMES = Object.keys(COUNTERS) as CounterName[];
 
-/** What is counted for one peer. */
+/** The counters for one peer. */
 interface PeerNumbers {
   readonly peer: string;
   sentBytes: number;
@@ -135,7 +135,7 @@ export class ReplicaMetrics {
     }).buckets();
     this.#readRounds = this.#durations(
       'paxoskv_read_round_duration_seconds',
-      'Time of a quorum round, which confirms all reads that were waiting',
+      'Duration of a quorum round that confirms the pending linearizable reads',
     );
     this.#applications = this.#durations(
       'paxoskv_apply_duration_seconds',
@@ -153,7 +153,7 @@ export class ReplicaMetrics {
     );
     this.#roundTrip = new BucketHistogram(this.registry, {
       name: 'paxoskv_peer_round_trip_seconds',
-      help: 'Round trip to a peer, including its event loop',
+      help: 'Round-trip time to a peer, including its event loop delay',
       bounds: DURATION_BOUNDS_SECONDS,
       label: 'peer',
     });
@@ -164,13 +164,13 @@ export class ReplicaMetrics {
     this.#linkFailures = perPeer('paxoskv_peer_link_failures_total', 'Lost connections to a peer');
     this.#logSize = new Gauge({
       name: 'paxoskv_log_size_bytes',
-      help: "Size of the log's files, including preallocated space",
+      help: 'Size of the log files, including preallocated space',
       registers,
     });
     registerFlowMetrics(this.registry, sources);
     new Gauge({
       name: 'paxoskv_build_info',
-      help: 'Always 1; the labels have the versions of the program and of Node.js',
+      help: 'Always 1; the labels contain the PaxosKV and Node.js versions',
       labelNames: ['version', 'node_version'],
       registers,
     }).set({ version: sources.version, node_version: process.version }, 1);
@@ -178,7 +178,7 @@ export class ReplicaMetrics {
     sources.digests.register(this.registry);
   }
 
-  /** Counts one event: pass it to the replica as (one of) its observers. */
+  /** Counts one event. Must be registered as an observer of the replica. */
   readonly observe = (event: ReplicaEvent): void => {
     switch (event.kind) {
       case 'commandDone':
@@ -244,12 +244,12 @@ export class ReplicaMetrics {
       case 'linkUp':
       case 'notice':
       case 'retired':
-        // Whether a link is up comes from the status; the others are for people.
+        // The state of a link comes from the status. The other events are only logged.
         return;
     }
   };
 
-  /** The same as a `commandDone` event, for servers that would rather not make one for each command. */
+  /** Equivalent to a `commandDone` event, but avoids allocating one for each command. */
   commandDone(name: string, outcome: CommandOutcome, durationMs: number): void {
     this.#commands.done(name, outcome, durationMs);
   }
@@ -267,7 +267,7 @@ export class ReplicaMetrics {
     return this.registry.contentType;
   }
 
-  /** Everything in Prometheus's text format. Rejects when a number can't be read from the system. */
+  /** Returns all metrics in the Prometheus text format. Rejects if a value cannot be read from the system. */
   text(): Promise<string> {
     this.#collect();
     return this.registry.metrics();
@@ -307,7 +307,7 @@ export class ReplicaMetrics {
     return numbers;
   }
 
-  /** Losing sight of a leader is not a change; the same ballot seen again is none either. */
+  /** Losing the leader does not count as a change, and neither does seeing the same ballot again. */
   #leaderChanged(leader: ReplicaId | undefined, ballot: Ballot): void {
     if (leader === undefined) return;
     const last = this.#lastLeaderBallot;
@@ -317,7 +317,7 @@ export class ReplicaMetrics {
   }
 }
 
-/** Makes a counter show a number that was counted elsewhere. */
+/** Sets a counter to a total that was counted elsewhere. */
 function show(counter: Counter, labels: Record<string, string>, total: number): void {
   counter.remove(labels);
   counter.inc(labels, total);

@@ -1,6 +1,6 @@
 /**
- * What surrounds the replica and may bring it down: its process, disk, heap, clock and certificate. Asked for
- * at each scrape.
+ * Gauges for the replica's environment: its process, disk, heap, clock and certificate. They are read at each
+ * scrape.
  */
 import type { StatsFs } from 'node:fs';
 import { totalmem } from 'node:os';
@@ -13,27 +13,31 @@ export interface MachineSources {
   readonly diskSpace: DiskSpace;
   /** The value of `--memory-limit`, if it is given. */
   readonly memoryLimitBytes?: number | undefined;
-  /** How long the log's present write has taken; 0 while there is none. */
+  /** The elapsed time of the log write in progress, or 0 if there is none. */
   writeUnderWayMs(): number;
-  /** What records that are not on disk yet take of the memory. */
+  /** The memory used by records that are not on disk yet. */
   unwrittenBytes(): number;
-  /** When the certificate in force ends, in milliseconds since 1970; undefined without TLS. */
+  /** The expiry time of the current certificate, in milliseconds since 1970. Undefined without TLS. */
   certificateEndMs(): number | undefined;
 }
 
-/** In Node.js 24 without an option. */
+/** The default in Node.js 24. */
 const SEMI_SPACE_MIB = 64;
 
 /**
- * Of the limit that V8 tells: three semi-spaces for what is young. Data does not stay there, and the process
- * ends when the rest is full. Of the options of Node.js the last one counts.
+ * Returns the part of V8's heap limit that is reserved for the young generation (three semi-spaces). Data
+ * does not stay there, so the process crashes when the rest is full. If the Node.js option is repeated, the
+ * last one applies.
  */
 export function youngBytes(nodeOptions: readonly string[]): number {
   const given = /.*--max.semi.space.size=(\d+)/.exec(nodeOptions.join(' '))?.[1];
   return 3 * Number(given ?? SEMI_SPACE_MIB) * 1024 * 1024;
 }
 
-/** Precision of the event loop's delay: coarser than prom-client's 10 ms, since each sample is a wake-up. */
+/**
+ * The sampling interval for the event loop delay. It is coarser than prom-client's 10 ms, because each sample
+ * wakes the process.
+ */
 const EVENT_LOOP_SAMPLE_MS = 20;
 
 export function registerMachineGauges(registry: Registry, sources: MachineSources): void {
@@ -42,36 +46,36 @@ export function registerMachineGauges(registry: Registry, sources: MachineSource
   registerDiskGauges(registry, sources.diskSpace);
   const write: Gauge = new Gauge({
     name: 'paxoskv_log_write_under_way_seconds',
-    help: 'Time that the current write to the log has taken so far; 0 without one',
+    help: 'Elapsed time of the log write in progress; 0 if there is none',
     registers,
     collect: () => write.set(sources.writeUnderWayMs() / 1000),
   });
   const unwritten: Gauge = new Gauge({
     name: 'paxoskv_log_unwritten_bytes',
-    help: 'Memory of records that are not on disk yet; above 64 MiB the replica accepts no entries from peers',
+    help: 'Memory used by log records that are not yet on disk; above 64 MiB the replica accepts no entries from peers',
     registers,
     collect: () => unwritten.set(sources.unwrittenBytes()),
   });
   new Gauge({
     name: 'paxoskv_heap_limit_bytes',
-    help: 'Limit of nodejs_heap_size_used_bytes without young objects; above it the process ends',
+    help: 'Limit for nodejs_heap_size_used_bytes, excluding the young generation; the process crashes if it is exceeded',
     registers,
   }).set(heapLimitBytes());
   const memory: Gauge = new Gauge({
     name: 'paxoskv_memory_limit_bytes',
-    help: "Limit of process_resident_memory_bytes: the container's, or the memory of the machine",
+    help: "Limit for process_resident_memory_bytes: the container's memory limit, or the machine's memory",
     registers,
     collect: () => memory.set(memoryLimitBytes(sources.memoryLimitBytes)),
   });
   const clock: Gauge = new Gauge({
     name: 'paxoskv_clock_seconds',
-    help: "The machine's clock, in seconds since 1970, up to 1 s old",
+    help: "The machine's clock as Unix time, sampled up to 1 s earlier",
     registers,
     collect: () => clock.set(Date.now() / 1000),
   });
   const certificate: Gauge = new Gauge({
     name: 'paxoskv_certificate_expiry_timestamp_seconds',
-    help: 'Expiry of the current certificate, in seconds since 1970; only with TLS',
+    help: 'Expiry time of the current certificate as Unix time; only with TLS',
     registers,
     collect: () => {
       certificate.remove();
@@ -79,7 +83,7 @@ export function registerMachineGauges(registry: Registry, sources: MachineSource
       if (endMs !== undefined) certificate.set(endMs / 1000);
     },
   });
-  // Without labels it would be there as 0 from the start.
+  // A gauge without labels would otherwise be exported as 0 from the start.
   certificate.remove();
 }
 
@@ -111,12 +115,12 @@ function registerDiskGauges(registry: Registry, space: DiskSpace): void {
   };
   gauge(
     'paxoskv_disk_size_bytes',
-    'Size of the file system of the data directory; absent while the disk does not answer',
+    'Size of the file system of the data directory; absent while the disk is unresponsive',
     ({ blocks, bsize }) => blocks * bsize,
   );
   gauge(
     'paxoskv_disk_free_bytes',
-    'Free space of the file system of the data directory; absent while the disk does not answer',
+    'Free space of the file system of the data directory; absent while the disk is unresponsive',
     ({ bavail, bsize }) => bavail * bsize,
   );
 }

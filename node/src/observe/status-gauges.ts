@@ -1,4 +1,4 @@
-/** What a replica says about itself when it is asked, as gauges; read once for each scrape. */
+/** Gauges derived from the replica's status, which is read once per scrape. */
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { replicaText } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
@@ -10,18 +10,18 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
     '1 when this replica knows a leader',
     (status) => Number(status.leader !== undefined),
   ],
-  ['paxoskv_is_leader', '1 when this replica leads', (status) => Number(status.role === 'leader')],
+  ['paxoskv_is_leader', '1 when this replica is the leader', (status) => Number(status.role === 'leader')],
   [
     'paxoskv_is_learner',
-    '1 when this replica is a member without a vote',
+    '1 when this replica is a learner (a non-voting member)',
     (status) => Number(own(status)?.voter === false),
   ],
   [
     'paxoskv_is_voter',
-    '1 when this replica is a member with a vote; a replica that is neither voter nor learner is no member',
+    '1 when this replica is a voter; a replica that is neither a voter nor a learner is not a member',
     (status) => Number(own(status)?.voter === true),
   ],
-  ['paxoskv_is_ready', '1 when /readyz answers 200', (status) => Number(status.ready)],
+  ['paxoskv_is_ready', '1 when /readyz returns 200', (status) => Number(status.ready)],
   [
     'paxoskv_halted_slot',
     'The slot that this replica cannot apply, if it has halted; otherwise 0',
@@ -35,13 +35,13 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ],
   [
     'paxoskv_chosen_slot',
-    'Highest slot up to which all slots are chosen, as this replica knows',
+    'Highest slot up to which this replica knows that all slots are chosen',
     (status) => status.chosen,
   ],
   ['paxoskv_applied_slot', 'Highest slot applied to the store', (status) => status.applied],
   [
     'paxoskv_durable_slot',
-    'Highest slot up to which the log is on disk as accepted in the current ballot, or is chosen',
+    'Highest slot up to which every entry is either chosen, or accepted in the current ballot and on disk',
     (status) => status.durable,
   ],
   ['paxoskv_revision', 'Revision of the store', (status) => status.revision],
@@ -49,15 +49,19 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ['paxoskv_sessions', 'Open sessions (exactly-once writes)', (status) => status.sessions.open],
   [
     'paxoskv_data_bytes',
-    'Size of the data as the quota counts it: keys, values and overhead',
+    'Data size that counts toward the quota: keys, values and overhead',
     (status) => status.data.bytes,
   ],
   [
     'paxoskv_data_evictable_bytes',
-    'Estimated part of the data that eviction policies could delete to make room',
+    'Estimated size of the data that the eviction policies could evict',
     (status) => status.data.evictableBytes,
   ],
-  ['paxoskv_data_quota_bytes', 'The data quota in effect; 0 without one', (status) => status.data.quotaBytes],
+  [
+    'paxoskv_data_quota_bytes',
+    'The data quota in effect; 0 if there is none',
+    (status) => status.data.quotaBytes,
+  ],
   [
     'paxoskv_data_safe_quota_bytes',
     'Data size that the member with the least memory can hold; 0 until the cluster has agreed on it',
@@ -70,12 +74,12 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ],
   [
     'paxoskv_script_memory_budget_bytes',
-    'Memory that one script may use, as the cluster has agreed',
+    'Cluster-wide memory budget for one script',
     (status) => status.scriptMemory.budgetBytes,
   ],
   [
     'paxoskv_script_memory_affordable_bytes',
-    'Largest memory budget of scripts that this replica can afford',
+    'Largest script memory budget that this replica can support',
     (status) => status.scriptMemory.affordableBytes,
   ],
 ];
@@ -96,12 +100,12 @@ export class StatusGauges {
     const registers = [registry];
     this.#evicted = new Counter({
       name: 'paxoskv_sessions_evicted_total',
-      help: 'Sessions evicted because there were too many',
+      help: 'Sessions evicted because the session limit was reached',
       registers,
     });
     this.#evictedKeys = new Counter({
       name: 'paxoskv_keys_evicted_total',
-      help: 'Keys that an eviction policy has deleted to make room',
+      help: 'Keys evicted by an eviction policy',
       registers,
     });
     this.#plain = PLAIN.map(([name, help, numberOf]) => [new Gauge({ name, help, registers }), numberOf]);
@@ -113,13 +117,13 @@ export class StatusGauges {
     });
     this.#databaseKeys = new Gauge({
       name: 'paxoskv_database_keys',
-      help: 'Keys in database 0, and in each other database that has any',
+      help: 'Keys in each database; empty databases other than 0 are omitted',
       labelNames: ['db'],
       registers,
     });
     this.#databaseBytes = new Gauge({
       name: 'paxoskv_database_bytes',
-      help: 'The part of paxoskv_data_bytes that the keys of this database take',
+      help: 'The share of paxoskv_data_bytes that this database uses',
       labelNames: ['db'],
       registers,
     });
@@ -131,7 +135,7 @@ export class StatusGauges {
     });
     this.#memberInfo = new Gauge({
       name: 'paxoskv_member_info',
-      help: 'Always 1, for each member: the address of its peer port and its role (voter, learner)',
+      help: 'Always 1 for each member; the labels contain its peer address and its role (voter, learner)',
       labelNames: ['peer', 'address', 'role'],
       registers,
     });
@@ -143,7 +147,7 @@ export class StatusGauges {
     });
     this.#lag = new Gauge({
       name: 'paxoskv_peer_lag_slots',
-      help: 'Slots by which this peer is behind the leader; leader only',
+      help: 'Number of slots by which this peer lags behind the leader; leader only',
       labelNames: ['peer'],
       registers,
     });
@@ -160,7 +164,7 @@ export class StatusGauges {
     const voters = status.members.filter((member) => member.voter).length;
     this.#members.set({ role: 'voter' }, voters);
     this.#members.set({ role: 'learner' }, status.members.length - voters);
-    // A member that was removed, or a lead that was lost, must not leave its last number behind.
+    // Remove stale series after a member was removed or this replica lost leadership.
     this.#memberInfo.reset();
     this.#connected.reset();
     this.#lag.reset();

@@ -1,4 +1,4 @@
-/** Numbers about watches, as the hub counts them. */
+/** Metrics for watches, from the hub's counters. */
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { HubCounts } from '../watch/watch-hub.ts';
 
@@ -21,11 +21,11 @@ export class WatchMetrics {
     this.#historyBytes = gauge('paxoskv_watch_history_bytes', 'Approximate memory of the watch history');
     this.#queuedBytes = gauge(
       'paxoskv_watch_queued_bytes',
-      'Changes waiting for slow watchers, counted for each watcher',
+      'Size of the changes queued for slow watchers, counted once per watcher',
     );
     this.#eventsSent = new Counter({
       name: 'paxoskv_watch_events_sent_total',
-      help: 'Changes sent to watchers, counted for each watcher',
+      help: 'Changes sent to watchers, counted once per watcher',
       registers,
     });
     this.#ended = new Counter({

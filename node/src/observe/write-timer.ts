@@ -1,12 +1,9 @@
-/**
- * How long the log's writes take, of which there is one at a time, and how long the present one has taken so
- * far.
- */
+/** Times the writes to the log, including the one in progress. Only one write runs at a time. */
 export class WriteTimer {
   readonly #nowMs: () => number;
   #beganMs: number | undefined;
 
-  /** `nowMs` as `performance.now`. */
+  /** `nowMs` is a clock such as `performance.now`. */
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs;
   }
@@ -15,7 +12,7 @@ export class WriteTimer {
     this.#beganMs = this.#nowMs();
   }
 
-  /** It is on disk; answers with how long that took, in milliseconds. */
+  /** Marks the write as complete, and returns its duration in milliseconds. */
   end(): number {
     const tookMs = this.underWayMs;
     this.#beganMs = undefined;
@@ -23,8 +20,8 @@ export class WriteTimer {
   }
 
   /**
-   * Since the present write began; 0 while there is none. A disk that hangs never ends one, so no histogram
-   * tells of it.
+   * The elapsed time of the write in progress, or 0 if there is none. A hung write never completes, so it
+   * appears in no histogram.
    */
   get underWayMs(): number {
     return this.#beganMs === undefined ? 0 : this.#nowMs() - this.#beganMs;

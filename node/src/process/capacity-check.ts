@@ -84,7 +84,7 @@ export class CapacityCheck {
 
   #refuse(what: string): void {
     this.#stop(
-      `this replica stops, because its memory limit of ${mebibytesText(this.#budget.limitBytes)} is too low for ${what}. ` +
+      `this replica is stopping because its memory limit of ${mebibytesText(this.#budget.limitBytes)} is too low for ${what}. ` +
         'Nothing is damaged. Raise the limit of its container or --memory-limit, and start it again. To run it with ' +
         'this limit afterwards, delete data as needed, and run paxosctl snapshot first',
     );

@@ -68,7 +68,7 @@ function diskMessage(status: Status, members: readonly ReplicaId[], machine: Mac
   );
   const owners = names.length === 0 ? 'the leader, or of too many followers,' : LIST.format(names);
   const subject = names.length > 1 ? `the disks of ${owners} have` : `the disk of ${owners} has`;
-  return `${REFUSED}, because ${subject} no room for more log beside the space that is reserved for a snapshot of ${bytesText(status.data.bytes)} of data.`;
+  return `${REFUSED}, because ${subject} no room for more log entries beyond the space that is reserved for a snapshot of ${bytesText(status.data.bytes)} of data.`;
 }
 
 function quotaMessage({ bytes, quotaBytes, configuredQuotaBytes }: DataStatus): string {

@@ -46,7 +46,7 @@ export class CopyCheck {
       'quarantined',
       `the data directory ${directory} is a copy (${this.#evidence}) and may lack acknowledged writes. ` +
         'This replica is quarantined until it has heard from every voter and has caught up. Start all voters; ' +
-        'if one is lost for good, see "paxosctl member trust --help"',
+        'if one is permanently lost, see "paxosctl member trust --help"',
     );
   }
 
@@ -92,7 +92,7 @@ export class CopyCheck {
     const { directory, notice } = this.#options;
     notice(
       'mark-failed',
-      `cannot update the marks that detect copies of ${directory}: ${error.message}. The replica tries again later`,
+      `cannot update the marks that detect copies of ${directory}: ${error.message}. The replica will retry later`,
     );
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Divides the limit of open files: the log, the peers and the admin port have their own share, so that
- * clients which leak connections can only block other clients.
+ * Divides the open file limit. The log, the peers and the admin port each have their own share, so that
+ * clients that leak connections can block only other clients.
  */
 import { InvalidInput } from '../errors.ts';
 import { PENDING_CONNECTIONS_MAX } from '../link/peer-server.ts';

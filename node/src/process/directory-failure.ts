@@ -31,7 +31,7 @@ export function directoryFailure(directory: string, error: Error): DirectoryFail
   const { code } = error as NodeJS.ErrnoException;
   // Anything other than a system error is a bug.
   if (code === undefined || !/^E[A-Z0-9]+$/.test(code)) return { isTemporary: false, text: stackText(error) };
-  const text = `data directory ${directory} can't be used: ${error.message}`;
+  const text = `data directory ${directory} cannot be used: ${error.message}`;
   return { isTemporary: !BAD_PATH.includes(code), text: text + remedyOf(error) };
 }
 

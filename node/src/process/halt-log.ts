@@ -8,7 +8,7 @@ import { mebibytesText } from '../replica/writes/memory-agreement.ts';
 export function haltedEvent({ halt, details }: ApplyFailure): ReplicaEvent {
   const stack = halt.error === PROCESS_DIED ? '' : ` Stack: ${details.frames}`;
   const text =
-    `halted: ${haltText(halt)}: ${details.message}. This replica no longer votes or serves clients; only its admin port answers. ` +
+    `halted: ${haltText(halt)}: ${details.message}. This replica no longer votes or serves clients; only its admin port responds. ` +
     'Run paxosctl status. If another replica has applied this slot, restart this one, and replace it if it halts again. ' +
     `If no replica can apply it, run paxosctl recover --on-failure (see the runbook PaxosKVReplicaHalted).${stack}`;
   return { kind: 'notice', name: 'halted', text, slot: halt.slot };
@@ -17,7 +17,7 @@ export function haltedEvent({ halt, details }: ApplyFailure): ReplicaEvent {
 export function interruptedEvent(record: TrailRecord, limitBytes: number): ReplicaEvent {
   const where = record.deaths > 0 ? stepText(record) : `the log at or shortly after slot ${record.slot}`;
   const text =
-    `the previous process ended while applying ${where}. Trying again; if one command keeps ending the process, this replica will halt before it. ` +
+    `the previous process died while applying ${where}. Trying again; if one command keeps crashing the process, this replica will halt before it. ` +
     `If the process was killed for lack of memory, raise its limit of ${mebibytesText(limitBytes)}`;
   return { kind: 'notice', name: 'apply-interrupted', text, slot: record.slot };
 }

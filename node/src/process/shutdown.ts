@@ -60,7 +60,7 @@ export class Shutdown {
   request(): void {
     if (this.#stage === 'running') return this.#isHalted ? this.#close() : this.#leave();
     if (this.#stage === 'stopped') return;
-    this.#parts.notice('shutting down at once, after a second signal');
+    this.#parts.notice('shutting down immediately after a second signal');
     if (this.#stage === 'leaving') this.#close();
     this.#stop();
   }

@@ -14,7 +14,7 @@ class Follower {
     { deliver: ({ number }) => this.seen.push(number), missed: () => this.seen.push('missed') },
   );
 
-  /** The leader's batch of this number, from 0 on. */
+  /** Receives the leader's batch with this number, counted from 0. */
   take(number: number, slot: number): void {
     const messages = [{ isSharded: false, channel: '', payload: '' }];
     this.queue.take({

@@ -27,14 +27,14 @@ const GENERIC: ReadonlySet<string> = new Set(
 const MOVES_KEY: ReadonlySet<string> = new Set(['rename_from', 'move_from']);
 
 /**
- * Events that take elements away: `del` follows when none is left. Any other command that deletes a key has
- * `del` alone.
+ * Events that remove elements. They are followed by `del` if the key becomes empty. Any other command that
+ * deletes a key emits only `del`.
  */
 const TAKES_ELEMENTS = /^([lrs]pop|[ls]rem|ltrim|zrem.*|zpop.*|hdel|hexpired)$/;
 
 /**
- * The messages of one command of the log, in order: those that it has published, and its notifications of
- * these classes.
+ * Returns the messages of one log command in order: those that it published, and its keyspace notifications
+ * of the given classes.
  */
 export function messagesOf(effects: readonly Effect[], classes: string): ChannelMessage[] {
   const messages: ChannelMessage[] = [];
@@ -84,7 +84,7 @@ export function messagesOf(effects: readonly Effect[], classes: string): Channel
       changes.set(qualifiedKey(effect.database, effect.key), effect);
     }
   }
-  // Without a command only fields of hashes change, at their deadlines.
+  // The only change without a command is the expiry of hash fields.
   explain(
     Array.from(changes.values(), ({ key, database }) => ['hexpired', key, database]),
     0,

@@ -10,6 +10,6 @@ export interface Peers {
   send(peer: ReplicaId, message: PubSubMessage): boolean;
   /** Returns the monotonic time. */
   nowMs(): number;
-  /** Asks for a turn of the replica's loop. */
+  /** Schedules a turn of the replica's loop. */
   wake(): void;
 }

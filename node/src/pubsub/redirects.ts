@@ -20,7 +20,7 @@ export class Redirects {
     this.#peers = peers;
   }
 
-  /** Whether a client with this id takes invalidations, at this replica or at a connected one. */
+  /** Whether a client with this id receives invalidations, on this replica or on a connected one. */
   has(client: number): boolean {
     return this.#subscriptions.count('redirect', String(client)) > 0;
   }

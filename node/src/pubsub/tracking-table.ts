@@ -49,7 +49,7 @@ export class TrackingTable {
     return this.#byKey.size;
   }
 
-  /** Keys, counted for each client. */
+  /** The number of tracked keys, counted once per client. */
   get items(): number {
     return this.#items;
   }
@@ -148,7 +148,7 @@ export class TrackingTable {
     if (this.#isCutOff && !wasCutOff) this.invalidateAll();
   }
 
-  /** The author keeps the key, since it may cache what it has written. */
+  /** The key stays tracked for the client that wrote it, because that client may cache its own write. */
   #invalidateKey(key: string, author: Cache | undefined): void {
     for (const cache of this.#byKey.get(key) ?? []) {
       if (cache === author) continue;

@@ -178,7 +178,7 @@ function restore(
     if (error !== undefined) return done(damaged(slot, error), []);
     const { header } = restored;
     if (header.applier.applied !== slot || header.cluster !== (recovered.cluster ?? header.cluster)) {
-      return done(damaged(slot, new Corruption('it is of another slot or another cluster')), []);
+      return done(damaged(slot, new Corruption('it belongs to a different slot or cluster')), []);
     }
     applier.takeOver(header.applier, store);
     done(undefined, header.configurations);

@@ -3,7 +3,7 @@
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-/** Arguments of one request; Redis's own limit. */
+/** The maximum number of arguments in one request. */
 export const ARGUMENTS_MAX = 1024 * KIB;
 
 /**
@@ -82,7 +82,10 @@ export const GROWING_BYTES_MIN = 64 * KIB;
 /** While such requests wait, the one ahead of them must grow by `GROWING_BYTES_MIN` in this time. */
 export const GROWTH_INTERVAL_MS = 1_000;
 
-/** A request with more bytes is large: only `LARGE_REQUESTS_MAX` of these arrive or execute at a time. */
+/**
+ * A request above this size is large. At most `LARGE_REQUESTS_MAX` large requests are received or executed at
+ * a time.
+ */
 export const LARGE_REQUEST_BYTES = MIB;
 
 /** The number of concurrent large requests. The others wait unread, so that these are answered in time. */

@@ -1,4 +1,4 @@
-/** The server for Redis clients: one port, its connections, and the order in which they work. */
+/** The server for Redis clients. It owns one port and schedules the work of its connections. */
 import type { AddressInfo, Server, Socket } from 'node:net';
 import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
@@ -25,7 +25,10 @@ import { createSocketServer } from './socket-server.ts';
 import { type LoadBalancer, Topology } from './topology.ts';
 import { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
 
-/** Connections that the kernel completes while the process is busy; Redis's default of `tcp-backlog`. */
+/**
+ * The number of connections that the kernel accepts while the process is busy. This is Redis's default for
+ * `tcp-backlog`.
+ */
 const BACKLOG = 511;
 
 /**

@@ -8,7 +8,7 @@ import type { Tls } from '../tls/tls.ts';
 const KEEP_ALIVE_DELAY_MS = 300_000;
 
 /** The error for a client that does not use TLS on a port that does. */
-const TLS_REQUIRED = '-ERR this port speaks TLS: connect with TLS, as redis-cli does with --tls\r\n';
+const TLS_REQUIRED = '-ERR this port speaks TLS: enable it in your client (redis-cli --tls)\r\n';
 
 /** A socket reports that it has drained only after it has buffered `highWaterMark` bytes. */
 export function createSocketServer(

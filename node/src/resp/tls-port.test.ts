@@ -125,7 +125,7 @@ test('a client without TLS gets an error at once on a port with TLS', { skip }, 
   const server = await runServer(t, new StoreReplica(), { tls: tlsOf(t, new Authority(t)) });
   const client = await RawClient.open(server.port);
   client.send('*1\r\n$4\r\nPING\r\n');
-  await client.expect('-ERR this port speaks TLS: connect with TLS, as redis-cli does with --tls\r\n');
+  await client.expect('-ERR this port speaks TLS: enable it in your client (redis-cli --tls)\r\n');
   await client.expectClosed();
 });
 

@@ -71,8 +71,8 @@ export class Topology {
   }
 
   /**
-   * The error that sends a request for this key to the leader; undefined if this replica leads. `nowMs` is a
-   * monotonic time.
+   * Returns the error that redirects a request for this key to the leader, or undefined if this replica is
+   * the leader. `nowMs` is a monotonic time.
    */
   redirectionOf(key: string, nowMs: number): ErrorReply | undefined {
     const status = this.recentStatus(nowMs);

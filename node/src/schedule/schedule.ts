@@ -10,7 +10,7 @@ export type ParsedSchedule =
   | { readonly schedule?: undefined; readonly rule: string };
 
 export function parseSchedule(text: string): ParsedSchedule {
-  // The library would take it for a single date.
+  // The library would interpret it as a single date.
   if (text.includes(':')) return invalid('a time of day is written as minute and hour, without a colon');
   try {
     const cron = new Cron(text, { utcOffset: 0, sloppyRanges: true });
@@ -28,7 +28,7 @@ function invalid(reason: string): ParsedSchedule {
 /** Rewords the library's messages for the mistakes that are easiest to make. */
 function reasonOf(message: string): string {
   const [, stepMax] = /steps cannot be greater .*\((\d+)\)/.exec(message) ?? [];
-  if (stepMax !== undefined) return `a step counts within its field, so this one can be at most ${stepMax}`;
+  if (stepMax !== undefined) return `a step applies within its own field, so it can be at most ${stepMax}`;
   if (message.includes('From value is larger')) return 'a range must ascend: write 22-2 as 22-23,0-2';
   return message.replace(/^CronPattern: /, '');
 }

@@ -16,7 +16,7 @@ import type { Session } from './session.ts';
 
 const REQUEST_LIMIT = { max: REQUEST_BYTES_MAX, text: String(REQUEST_BYTES_MAX) };
 const TOO_LARGE = new ErrorReply(
-  `ERR request is too large: the Sentinel port accepts ${UNAUTHENTICATED_ARGUMENTS_MAX} words and ${REQUEST_BYTES_MAX} bytes`,
+  `ERR request is too large: the Sentinel port accepts ${UNAUTHENTICATED_ARGUMENTS_MAX} arguments and ${REQUEST_BYTES_MAX} bytes`,
 );
 
 export class SentinelConnection {
@@ -50,7 +50,7 @@ export class SentinelConnection {
   }
 
   /**
-   * ioredis closes for good if its failover detector receives a switch while it is asking for the address,
+   * ioredis closes permanently if its failover detector receives a switch while it is asking for the address,
    * which it does repeatedly once its master has died. With the delay, it finds the new master first and
    * closes this connection. A client whose master hangs is not asking, and still gets the message.
    */

@@ -1,13 +1,11 @@
 /** Waits for a condition instead of for a time. */
 import { setTimeout as pause } from 'node:timers/promises';
 
-/** Generous: it only ends a test that has failed. */
+/** The timeout is generous, because it only matters for a test that has already failed. */
 const DEADLINE_MS = 30_000;
 const POLL_MS = 10;
 
-/**
- * Resolves with the first answer that is neither undefined nor false; rejects with `what` when none comes.
- */
+/** Resolves with the first result that is neither undefined nor false. Rejects with `what` on timeout. */
 export async function eventually<Answer>(
   what: string | (() => string),
   ask: () => Answer | Promise<Answer>,

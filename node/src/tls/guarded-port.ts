@@ -7,9 +7,9 @@ import type { Server } from 'node:tls';
 
 /** The first byte of a TLS record that begins a handshake. */
 export const HANDSHAKE_RECORD = 22;
-/** Four times the connections that the kernel completes while we are busy. */
+/** Four times the listen backlog. */
 const HANDSHAKES_MAX = 2_048;
-/** For a client without TLS to read the error. */
+/** The time that a plaintext client has to read the error. */
 const ANSWER_MS = 1_000;
 /** A server has no event for the beginning of its close, which would wait for silent connections. */
 const CLOSE_CHECK_MS = 200;
@@ -105,7 +105,7 @@ function answerPlainly(socket: Socket, answer: string): void {
   socket.once('close', () => clearTimeout(cut));
 }
 
-/** The same for a TLS socket and the plain one below it. */
+/** The name is the same for a TLS socket and its underlying TCP socket. */
 function nameOf(socket: Socket): string {
   return `${socket.remoteAddress} ${socket.remotePort} ${socket.localPort}`;
 }

@@ -6,7 +6,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { InvalidInput } from '../errors.ts';
 import { BYTE_ORDER_MARK, LINE_END, refuseUtf16 } from '../config-files/small-files.ts';
 
-/** A file as it was named, and what it holds. */
+/** A file's name, as it was given, and its content. */
 export interface NamedBytes {
   /** The option or the variable that named it. */
   readonly field: string;
@@ -72,7 +72,7 @@ export function keyOf(file: NamedBytes): { key: KeyObject; pem: Buffer } {
   const text = pemText(file, 'a private key');
   const rule = 'must contain a private key in PEM without a passphrase, but';
   if (LOCKED.test(text)) {
-    const way = '"openssl pkey -in FILE -out NEWFILE" takes it off';
+    const way = '"openssl pkey -in FILE -out NEWFILE" removes it';
     throw new InvalidInput(field, name, `${rule} its key has a passphrase: ${way}`);
   }
   if (!text.includes('PRIVATE KEY-----'))
@@ -96,7 +96,7 @@ export function requirePair(
   throw new InvalidInput(field, name, `must contain the key of the first certificate in ${certificateField}`);
 }
 
-/** Names the content by the labels of PEM. */
+/** Describes the content according to its PEM labels. */
 function contentOf(text: string): string {
   const labels = [...text.matchAll(LABEL)].map(([, label = '']) => label);
   const known = labels.map((label) => {

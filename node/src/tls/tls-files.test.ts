@@ -14,7 +14,7 @@ import { Authority, withoutOpenssl } from './testing/certificates.ts';
 import { readTlsFiles, type TlsFileNames } from './tls-files.ts';
 import { Tls } from './tls.ts';
 
-/** Writes the file again as an editor of Windows does with what was copied out of a manifest. */
+/** Rewrites the file as a Windows editor would save text that was copied from a manifest. */
 function saved(name: string): string {
   const text = readFileSync(name, 'utf8').replaceAll(/^/gm, '    ').replaceAll('\n', '\r\n');
   writeFileSync(`${name}.saved`, `\uFEFF${text}`);
@@ -107,7 +107,7 @@ test(
       ],
       [
         { authority: good.certificate },
-        /^--tls-ca-file must contain only CA certificates, not the one of CN=issued 1/,
+        /^--tls-ca-file must contain only CA certificates, not the certificate of CN=issued 1/,
       ],
       [
         { clientAuthority: file('nil', '') },

@@ -15,7 +15,7 @@ export interface TlsFileNames {
   readonly key: string;
   /** The CA certificates for replicas. PEM. */
   readonly authority: string;
-  /** The same for clients; undefined: clients need no certificate. */
+  /** The CA certificates for clients, or undefined if clients need no certificate. */
   readonly clientAuthority: string | undefined;
 }
 
@@ -71,7 +71,7 @@ function readAuthority(option: string, name: string): Buffer {
   const { certificates, pem } = certificatesOf(read(option, name));
   for (const certificate of certificates) {
     if (!certificate.ca) {
-      const rule = `must contain only CA certificates, not the one of ${oneLine(certificate.subject)}`;
+      const rule = `must contain only CA certificates, not the certificate of ${oneLine(certificate.subject)}`;
       throw new InvalidInput(option, name, rule);
     }
   }

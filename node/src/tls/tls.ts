@@ -1,11 +1,10 @@
 /**
- * TLS for every port of a replica, from one set of files. New certificates are for new connections; those
- * that are open stay as they are.
+ * TLS for every port of a replica, from one set of files. Reloaded certificates apply only to new
+ * connections.
  *
- * Between replicas both ends show a certificate that the authority of `--tls-ca-file` has signed. The end
- * that dials also checks that the certificate is for the host that it dials. The end that is dialled knows no
- * name to check: whoever has a certificate of that authority is let in, so the authority must be the
- * cluster's own, or a cluster secret must decide.
+ * Between replicas, both sides present a certificate signed by the CA in `--tls-ca-file`. The connecting side
+ * also verifies the host name. The accepting side has no name to verify, and admits any certificate from that
+ * CA. The CA must therefore be dedicated to the cluster, or a cluster secret must be used as well.
  */
 import type { ConnectionOptions, SecureContextOptions, Server, TlsOptions } from 'node:tls';
 import { isIP } from 'node:net';
@@ -19,7 +18,7 @@ export interface TlsSettings extends TlsFileNames {
   readonly allowsPlaintext?: boolean;
 }
 
-/** A handshake is two round trips, and a busy machine. */
+/** Allows for two round trips on a busy machine. */
 const HANDSHAKE_MS_MAX = 10_000;
 
 export class Tls {
@@ -44,12 +43,12 @@ export class Tls {
     return this.plaintext !== undefined;
   }
 
-  /** Describes the present certificate. */
+  /** Describes the current certificate. */
   get text(): string {
     return this.#files.value.text;
   }
 
-  /** The expiry time of the present certificate, in milliseconds since 1970. */
+  /** The expiry time of the current certificate, in milliseconds since 1970. */
   get certificateEndMs(): number {
     return this.#files.value.endMs;
   }

@@ -172,7 +172,8 @@ function ignore(): void {}
 function countRejectedSpans(losses: LossReport): void {
   const report = (_message: string, detail?: unknown): void => {
     const [, rejected = '0'] = /"rejectedSpans":"?(\d+)/.exec(String(detail)) ?? [];
-    if (Number(rejected) > 0) losses.addDroppedSpans(Number(rejected), new Error('it refuses them'));
+    if (Number(rejected) > 0)
+      losses.addDroppedSpans(Number(rejected), new Error('the collector rejected them'));
   };
   const logger = { error: report, warn: report, info: ignore, debug: ignore, verbose: ignore };
   diag.setLogger(logger, { logLevel: DiagLogLevel.WARN, suppressOverrideMessage: true });

@@ -1,4 +1,4 @@
-/** OpenTelemetry is most of an installation's size, so the package installs it only on request. */
+/** OpenTelemetry would make up most of an installation's size, so it is an optional dependency. */
 import { readFileSync } from 'node:fs';
 
 /** Explains why the tracing code failed to load. Returns undefined if the cause is not a missing package. */

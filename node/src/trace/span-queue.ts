@@ -98,7 +98,7 @@ export class SpanQueue implements SpanProcessor {
   #onExported(spans: number, { code, error }: ExportResult): void {
     this.#batchesInFlight -= 1;
     this.#spansInFlight -= spans;
-    if (code !== ExportResultCode.SUCCESS) this.#onDropped(spans, error ?? new Error('no reason is given'));
+    if (code !== ExportResultCode.SUCCESS) this.#onDropped(spans, error ?? new Error('no reason was given'));
     if (this.#queued.length > 0) this.#timer ??= setTimeout(() => this.#sendOne(), DELAY_MS).unref();
     this.#scheduleSend();
   }

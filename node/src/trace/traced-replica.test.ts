@@ -6,7 +6,7 @@ import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { Failure, type Outcome, type ReplicaStatus, type ReplySink } from '../replica/replica-api.ts';
 import { type RequestTrace, Tracing } from './traced-replica.ts';
 
-/** Answers when it is told to, as a leader at one slot. */
+/** A leader at one slot, which replies only when the test tells it to. */
 class SlowReplica extends StoreReplica {
   readonly held: { sink: ReplySink; token: number }[] = [];
   slot = 5;
@@ -41,7 +41,7 @@ function setUp() {
     settle: (token, outcome) => void answers.push([token, outcome]),
     originMs: () => 90,
   };
-  /** As a core that has come so far. */
+  /** Simulates a consensus core that has reached these positions. */
   const look = (accepted: number, durable: number, chosen: number) =>
     tracing.traceHook({ chosen, window: { last: accepted }, durableThrough: durable } as Parameters<
       Tracing['traceHook']

@@ -3,8 +3,8 @@ import type { WatchEnd } from './watch.ts';
 
 export function compacted(resumeFrom: number): WatchEnd {
   const detail =
-    `this replica no longer knows, or never knew, every change before revision ${resumeFrom}: ` +
-    `read what you need, and watch from the revision after that of the reading`;
+    `the history of this replica does not contain all changes before revision ${resumeFrom}: ` +
+    `read the keys again, then watch from the revision of that read plus one`;
   return { code: 'compacted', detail, resumeFrom };
 }
 
@@ -12,25 +12,25 @@ export function compacted(resumeFrom: number): WatchEnd {
 export function swapped(database: number, revision: number): WatchEnd {
   const detail =
     `SWAPDB replaced all keys of database ${database} at revision ${revision}: ` +
-    `read what you need, and watch from the revision after that of the reading`;
+    `read the keys again, then watch from the revision of that read plus one`;
   return { code: 'compacted', detail, resumeFrom: revision + 1 };
 }
 
 /** `revision` is the cluster's current revision, which covers everything that has been chosen. */
 export function futureRevision(from: number, revision: number): WatchEnd {
   const detail =
-    `this cluster is at revision ${revision}, and ${from} is beyond the next: it was given by another cluster, or before a restore. ` +
-    `Read what you need, and watch from the revision after that of the reading`;
+    `this cluster is at revision ${revision}, so revision ${from} is in the future: it came from another cluster, or from before a restore. ` +
+    `Read the keys again, then watch from the revision of that read plus one`;
   return { code: 'compacted', detail, resumeFrom: revision + 1 };
 }
 
 export function slow(resumeFrom: number): WatchEnd {
-  const detail = `changes came faster than they were taken: watch from revision ${resumeFrom}, soon, for they are not remembered for long`;
+  const detail = `the client did not read changes fast enough: watch again from revision ${resumeFrom} before it leaves the history`;
   return { code: 'slow', detail, resumeFrom };
 }
 
 export function closing(resumeFrom: number): WatchEnd {
-  const detail = `this replica is shutting down: watch from revision ${resumeFrom} at another one, and nothing is missed`;
+  const detail = `this replica is shutting down: watch from revision ${resumeFrom} on another replica to continue without a gap`;
   return { code: 'closing', detail, resumeFrom };
 }
 
@@ -45,7 +45,7 @@ export interface Revoked {
 }
 
 export function revoked(resumeFrom: number): Revoked {
-  const detail = `the password or permission that opened this watch is not in force any more: watch from revision ${resumeFrom} with one that is`;
+  const detail = `the password or permission that opened this watch has been revoked: watch from revision ${resumeFrom} with valid credentials`;
   return { code: 'unauthorized', detail, resumeFrom };
 }
 

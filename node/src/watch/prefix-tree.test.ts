@@ -28,7 +28,7 @@ test('match() finds what a list would find, and the shape of the tree depends on
   fc.assert(
     fc.property(changes, fc.array(prefixes, { maxLength: 10 }), (steps, keys) => {
       const tree = new PrefixTree<number>();
-      // An item is added with one prefix only, as a watch is: number and prefix together are the item here.
+      // Like a watch, an item has only one prefix, so the number and the prefix together identify it.
       const held = new Map<string, { prefix: string; item: number }>();
       for (const { adds, prefix, item } of steps) {
         if (adds) {

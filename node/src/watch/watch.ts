@@ -12,7 +12,7 @@ export interface WatchRequest {
    * now.
    */
   readonly from: number | undefined;
-  /** Whether the subscriber wants to see what keys held before. */
+  /** Whether the subscriber wants the previous values of keys. */
   readonly previous: boolean;
   /** The number that the subscriber has assigned to the watch. */
   readonly tag: number;
@@ -49,7 +49,7 @@ export class Watch {
   readonly previous: boolean;
   readonly tag: number;
   readonly subscriber: Subscriber;
-  /** Everything from this revision on is reported, nothing before it. */
+  /** The first revision to report. */
   readonly from: number;
   state: WatchState = 'live';
   /** The position in the history while the watch is catching up. */

@@ -4,7 +4,7 @@ import type { ClusterView } from './cluster-view.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { Finding } from './finding.ts';
 
-/** From here on there is little time left to act. */
+/** Above this share of the quota, there is little time left to act. */
 const QUOTA_SHARE_NOTABLE = 0.9;
 
 const REFUSALS: Readonly<Record<RefusalCause, Pick<Finding, 'code' | 'document'>>> = {
@@ -74,9 +74,9 @@ export function safeQuotaNearlyReached(view: ClusterView): Finding[] {
     {
       code: 'safe-quota-not-enforced',
       level: 'warning',
-      sentence: `The data takes ${percent(data.bytes / safeBytes)} of what the smallest member can safely hold, and no quota stops it there.`,
+      sentence: `The data takes ${percent(data.bytes / safeBytes)} of what the smallest member can safely hold, and no quota enforces that limit.`,
       advice:
-        'Raise the memory limit of all replicas or delete keys, before the kernel kills them. Then run CONFIG SET enforce-memory-budget yes',
+        'Raise the memory limit of all replicas or delete keys, before the replicas run out of memory. Then run CONFIG SET enforce-memory-budget yes',
       document: 'operate/memory.md#upgraded-clusters',
     },
   ];

@@ -1,14 +1,11 @@
-/**
- * The whole cluster, put together from the status of the replica that serves the console and those of the
- * other members.
- */
+/** A view of the whole cluster, built from the statuses of the serving replica and the other members. */
 import { adminAddressText, memberName } from '../../admin-api/member-name.ts';
 import { compareBallotTexts, type MemberStatus } from '../../admin-api/replica-status.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { OutageDurations } from './outage-timers.ts';
 import { waitsFor } from './waiting-reasons.ts';
 
-/** The last answer of a member. */
+/** The result of the last poll of a member. */
 export type Asked =
   | { readonly kind: 'answer'; readonly status: ConsoleStatus }
   /** No process listens at its address, or it did not answer in time. */
@@ -20,11 +17,11 @@ export type MemberState = 'answers' | 'silent' | 'refuses' | 'lost';
 
 export interface ReplicaView {
   readonly id: string;
-  /** For people: the first part of its host's name, or its address where that has none. */
+  /** The display name: the first label of its host name, or its address if it has no host name. */
   readonly name: string;
   readonly address: string;
   readonly voter: boolean;
-  /** It serves this page. */
+  /** True for the replica that serves this page. */
   readonly isHere: boolean;
   /**
    * `lost`: another replica, or a member of another cluster, answers at its address, so the disk with its id
@@ -33,9 +30,9 @@ export interface ReplicaView {
   readonly state: MemberState;
   /** A member of another cluster answers at its address. */
   readonly isElsewhere: boolean;
-  /** It answers, if only to refuse, or is linked to the replica that serves the page. */
+  /** True if it responds, even with a refusal, or is connected to the replica that serves the page. */
   readonly alive: boolean;
-  /** Why it does not answer; empty when it does. */
+  /** The reason why it does not respond, or empty if it does. */
   readonly why: string;
   /** Slots behind the leader; undefined unless both have answered. */
   readonly lagSlots: number | undefined;
@@ -43,7 +40,7 @@ export interface ReplicaView {
   readonly linked: boolean | undefined;
   /** Undefined when it does not answer. */
   readonly status: ConsoleStatus | undefined;
-  /** What it waits for, in words; often empty. */
+  /** Descriptions of what it is waiting for. Often empty. */
   readonly waitsFor: readonly string[];
 }
 
@@ -51,8 +48,8 @@ export interface ClusterView extends OutageDurations {
   readonly here: ConsoleStatus;
   readonly replicas: readonly ReplicaView[];
   /**
-   * Leads in the highest ballot. If it does not answer: the leader that the replica knows that serves the
-   * page.
+   * The leader with the highest ballot. If no leader responds, this is the leader that the serving replica
+   * knows.
    */
   readonly leader: ReplicaView | undefined;
   readonly votersAnswering: number;
@@ -62,9 +59,8 @@ export interface ClusterView extends OutageDurations {
 }
 
 /**
- * The answers that count: those of this cluster's members. An address may belong to a replica of another
- * cluster by now. Its list of members must not be followed, since those addresses must not receive the
- * cluster secret.
+ * Returns the statuses of this cluster's members only. An address may now belong to a replica of another
+ * cluster, whose member list must be ignored, because those addresses must not receive the cluster secret.
  */
 export function memberStatuses(
   here: ConsoleStatus,
@@ -114,7 +110,7 @@ export function leaderOf(statuses: readonly ConsoleStatus[]): ConsoleStatus | un
     .toSorted((a, b) => compareBallotTexts(b.ballot, a.ballot))[0];
 }
 
-/** A member that answers says itself whether it leads. */
+/** A member that responds reports its own role, so this applies only to one that does not respond. */
 function unaskedLeader({ leader }: ConsoleStatus, replicas: readonly ReplicaView[]): ReplicaView | undefined {
   return replicas.find(({ id, alive, state }) => id === leader && alive && state !== 'answers');
 }
@@ -128,7 +124,7 @@ function replicaView(
   const isHere = member.id === here.id;
   const answer: Asked = isHere
     ? { kind: 'answer', status: here }
-    : (asked.get(member.id) ?? { kind: 'silent', why: 'this replica has not asked it yet' });
+    : (asked.get(member.id) ?? { kind: 'silent', why: 'this replica has not polled it yet' });
   const isElsewhere = answer.kind === 'answer' && isOfAnother(answer.status.cluster, here.cluster);
   const isLost = answer.kind === 'answer' && (isElsewhere || answer.status.id !== member.id);
   const status = answer.kind === 'answer' && !isLost ? answer.status : undefined;
@@ -155,7 +151,7 @@ function replicaView(
 
 const STATES = { answer: 'answers', silent: 'silent', refused: 'refuses' } as const;
 
-/** A replica that has not joined a cluster yet belongs to none. */
+/** An unjoined replica does not belong to another cluster. */
 function isOfAnother(theirs: string | undefined, ours: string | undefined): boolean {
   return theirs !== undefined && theirs !== ours;
 }

@@ -1,6 +1,6 @@
 /**
- * What a replica answers at `/console/self`: its status, and what only the console shows. The replica that
- * serves the page asks the other members for theirs.
+ * The response of `/console/self`: a replica's status plus the data that only the console shows. The replica
+ * that serves the page polls this route on the other members.
  */
 import { ResponseFields } from '../../admin-api/response-fields.ts';
 import { parseReplicaStatus, type ReplicaStatus } from '../../admin-api/replica-status.ts';
@@ -16,9 +16,9 @@ export interface ConsoleStatus extends ReplicaStatus {
   };
   /** Undefined until the replica has measured for a second or two. */
   readonly latencies: Latencies | undefined;
-  /** How long the log's present write has taken; 0 while there is none. */
+  /** The elapsed time of the log write in progress, or 0 if there is none. */
   readonly writeUnderWayMs: number;
-  /** `happenings` in JSON. */
+  /** Named `happenings` in JSON. */
   readonly recentEvents: readonly RecentEvent[];
 }
 

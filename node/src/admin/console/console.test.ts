@@ -65,7 +65,7 @@ test('the page and its files are public and load nothing from elsewhere', async 
     assert.match(policy, /^default-src 'none'; /);
     assert.doesNotMatch(policy, /unsafe|\*|https?:|data:/);
     assert.equal(response.headers.get('x-content-type-options'), 'nosniff');
-    // What is written into the page itself could not run.
+    // The content security policy would block inline code.
     if (name.endsWith('.html'))
       assert.doesNotMatch(await response.text(), /<style|style=|<script(?! type="module" src=")| on\w+=/);
   }
@@ -165,7 +165,7 @@ test('the live channel shows all members, whatever release they run', async (t) 
 
 const NEWER = 0xa1d;
 
-/** What a follower answers at `/console/self`. */
+/** A follower's response to `/console/self`. */
 function statusText(id: number, changes: object = {}): string {
   const status = { ...new StoreReplica('later').status(), id, role: 'follower' } as const;
   const figures = {

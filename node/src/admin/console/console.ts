@@ -21,13 +21,13 @@ import { StatusFeed } from './status-feed.ts';
 import { PageFiles } from './page-files.ts';
 import { parseConsoleStatus, type ConsoleStatus, consoleStatusRecord } from './console-status.ts';
 
-/** What only the console needs of the replica. */
+/** The parts of the replica that only the console needs. */
 export interface ConsoleParts extends Pick<
   KeyAccessOptions,
   'replica' | 'passwords' | 'clientsShowCertificates' | 'writes'
 > {
   readonly latencies: () => LatencyCounts;
-  /** How long the log's present write has taken; 0 while there is none. */
+  /** The elapsed time of the log write in progress, or 0 if there is none. */
   readonly writeUnderWayMs: () => number;
   readonly recentEvents: RecentEvents;
 }
@@ -60,8 +60,8 @@ export class Console {
   }
 
   /**
-   * To be called before the admin port's own check of the secret: the console has public files and routes for
-   * clients.
+   * Must be called before the admin port installs its check of the cluster secret, because the console has
+   * public files and routes that use the client password.
    */
   add(routes: Express): void {
     const { secrets, observer } = this.#options;
@@ -92,7 +92,7 @@ export class Console {
 
   #sendFile(request: Request, response: Response): void {
     const name = request.params['name'] ?? '';
-    // The page uses relative URLs of its files.
+    // The page refers to its files by relative URLs, so it needs the trailing slash.
     if (name === '' && !request.originalUrl.startsWith('/console/')) response.redirect(302, 'console/');
     else this.#files.send(String(name), request, response);
   }

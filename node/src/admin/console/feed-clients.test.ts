@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { Secret } from '../../auth/secret.ts';
 import { FeedClients, STREAMS_MAX } from './feed-clients.ts';
 
-/** An answer that takes what it is told to, and closes when the test says so. */
+/** A fake response. The test controls how much it accepts and when it closes. */
 class Answer extends EventEmitter {
   writableLength = 0;
   writableEnded = false;

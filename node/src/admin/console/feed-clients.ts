@@ -2,7 +2,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Secret } from '../../auth/secret.ts';
 
-/** Each gets a message a second, of up to 100 KB in a large cluster. */
+/** Each stream receives one message per second, of up to 100 KB in a large cluster. */
 export const STREAMS_MAX = 16;
 /**
  * Two messages of a large cluster. A console with more unread data misses messages, each of which has the
@@ -13,11 +13,11 @@ const UNSENT_BYTES_MAX = 256 * 1024;
 const MISSED_FRAMES_MAX = 30;
 
 /**
- * A console is not replaced by a new one before this time: pages reconnect by themselves, and would replace
- * each other for ever.
+ * A new console cannot displace one that has been connected for less than this. Pages reconnect
+ * automatically, and would otherwise displace each other forever.
  */
 const STAY_MS_MIN = 60_000;
-/** For a browser to read the rest before its connection is destroyed. */
+/** The time that a browser has to read the remaining data before its connection is destroyed. */
 const END_MS_MAX = 2_000;
 
 const HEADERS = {
@@ -36,14 +36,14 @@ interface Stream {
 }
 
 export interface FeedClientsOptions {
-  /** Is called when the last one has gone. */
+  /** Called when the last console has disconnected. */
   readonly onEmpty: () => void;
-  /** As `performance.now`. */
+  /** A clock such as `performance.now`. */
   readonly nowMs: () => number;
 }
 
 export class FeedClients {
-  /** In the order in which they came; without those that end. */
+  /** In connection order. Streams that are closing are not included. */
   readonly #streams = new Set<Stream>();
   readonly #options: FeedClientsOptions;
 
@@ -69,7 +69,7 @@ export class FeedClients {
     return true;
   }
 
-  /** Begins the answer. */
+  /** Starts the response. */
   add(response: ServerResponse, secret: Secret | undefined): void {
     const stream = { response, secret, sinceMs: this.#options.nowMs(), missed: 0 };
     response.writeHead(200, HEADERS);
@@ -79,7 +79,7 @@ export class FeedClients {
     response.on('error', () => response.destroy());
   }
 
-  /** `text`: a whole event. */
+  /** `text` is a complete event. */
   send(text: string): void {
     for (const stream of this.#streams) {
       const { response } = stream;
@@ -94,7 +94,7 @@ export class FeedClients {
     }
   }
 
-  /** Ends those whose secret is not in force any more. */
+  /** Closes the streams whose secret is no longer valid. */
   endAllBut(current: readonly Secret[]): void {
     for (const stream of this.#streams) {
       if (stream.secret === undefined || !current.includes(stream.secret)) this.#end(stream);
@@ -109,7 +109,7 @@ export class FeedClients {
   #stalest(): Stream | undefined {
     const behind = [...this.#streams].toSorted((a, b) => unsentBytes(b) - unsentBytes(a))[0];
     if (behind === undefined || unsentBytes(behind) > 0) return behind;
-    // Without unsent bytes all are equal, and the first one that came stands first.
+    // If no stream has unsent bytes, this is the oldest one.
     return this.#options.nowMs() - behind.sinceMs < STAY_MS_MIN ? undefined : behind;
   }
 

@@ -1,6 +1,6 @@
 /**
- * What the page receives each second. Only what it shows: a message of the largest cluster stays below 128
- * KiB.
+ * The message that the page receives every second. It contains only what the page shows, which keeps it below
+ * 128 KiB even for the largest cluster.
  */
 import type { DatabaseSize } from '../../admin-api/replica-status.ts';
 import type { ClusterView, ReplicaView } from './cluster-view.ts';
@@ -10,7 +10,7 @@ import { findingsOf } from './findings.ts';
 import type { KeyTerms } from './key-access.ts';
 import type { RecentEvent } from './recent-events.ts';
 
-/** Of all replicas together. */
+/** The limit for all replicas together. */
 const EVENTS_SHOWN_MAX = 60;
 const DATABASES_SHOWN_MAX = 64;
 
@@ -19,7 +19,7 @@ export interface ShownEvent extends RecentEvent {
   readonly by: string;
 }
 
-/** Without what the page does not show. */
+/** A status without the fields that the page does not show. */
 export type ShownStatus = Omit<
   ConsoleStatus,
   'members' | 'removed' | 'recentEvents' | 'databases' | 'writesRefused'

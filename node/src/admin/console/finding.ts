@@ -17,9 +17,9 @@ export interface Finding {
    */
   readonly subject?: string;
   readonly sentence: string;
-  /** What to do. */
+  /** The recommended action. */
   readonly advice: string;
-  /** Where to read more: a file in `docs`, and a heading of it. */
+  /** A link to further reading: a file in `docs`, with an optional heading. */
   readonly document: string | undefined;
 }
 

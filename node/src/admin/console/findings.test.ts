@@ -53,7 +53,7 @@ const CASES: readonly (readonly [string, World, Finding['level'], string, string
     withAsked([C, SILENT]),
     'warning',
     'replica-down',
-    'shop-2 does not answer. The cluster still works, but does not tolerate the loss of another voter.',
+    'shop-2 does not respond. The cluster still works, but does not tolerate the loss of another voter.',
   ],
   [
     'two of three are down',
@@ -67,7 +67,7 @@ const CASES: readonly (readonly [string, World, Finding['level'], string, string
     }),
     'critical',
     'no-quorum',
-    'No quorum: this replica reaches 1 of 3 voters (quorum: 2). It refuses writes and answers only stale reads.',
+    'No quorum: this replica reaches 1 of 3 voters (quorum: 2). It refuses writes and serves only stale reads.',
   ],
   [
     'the others refuse the secret, one of which leads',
@@ -104,7 +104,7 @@ const CASES: readonly (readonly [string, World, Finding['level'], string, string
     }),
     'warning',
     'admin-port-silent',
-    'shop-0 is linked to this replica, but its admin port does not answer: no process listens at its address.',
+    'shop-0 is connected to this replica, but its admin port does not respond: no process listens at its address.',
   ],
   [
     'the leader is gone and no other one is elected yet',
@@ -115,7 +115,7 @@ const CASES: readonly (readonly [string, World, Finding['level'], string, string
     }),
     'warning',
     'electing',
-    'No replica leads: an election is in progress.',
+    'There is no leader: an election is in progress.',
   ],
   [
     'a quorum is reachable and elects no leader',
@@ -210,7 +210,7 @@ const CASES: readonly (readonly [string, World, Finding['level'], string, string
     withAsked(answer(A, { members: [member(A), member(B), member(C, { connected: false })] })),
     'warning',
     'link-down',
-    'shop-2 runs but has no link to the leader, shop-0.',
+    'shop-2 is running but not connected to the leader, shop-0.',
   ],
   [
     'a replica is not ready for a reason of its own',
@@ -262,7 +262,7 @@ test('notices come after the finding that the cluster is healthy', () => {
   });
   const { here } = world();
   const asked = answers(learner, status(C), status(D, { chosen: 100, applied: 100, durable: 100 }));
-  // Its leader knows the newest members, since it is furthest on.
+  // Its leader knows the newest members, because it is furthest ahead.
   learnerIsAhead(asked, learner);
   const codes = findingsOf(viewWith(here, asked)).map((finding) => finding.code);
   assert.deepEqual(codes, ['healthy', 'learner-behind', 'members-changing', 'releases-differ']);

@@ -1,4 +1,4 @@
-/** The state of a cluster for people: what is wrong and what to do about it, the worst first. */
+/** Diagnoses a cluster: lists what is wrong and what to do about it, with the most severe finding first. */
 import { haltAdvice, haltText } from '../../admin-api/halt.ts';
 import { quotaNearlyReached, refusedWrites, safeQuotaNearlyReached } from './capacity-findings.ts';
 import type { ClusterView, ReplicaView } from './cluster-view.ts';
@@ -15,14 +15,14 @@ import { LAG_SLOTS_NOTABLE } from './waiting-reasons.ts';
 
 export type { Finding, Level };
 
-/** A disk that takes so long for a batch delays all writes. */
+/** An fsync that takes this long delays all writes. */
 const FSYNC_MS_NOTABLE = 250;
-/** A disk that is merely busy takes less. */
+/** A write that takes this long is considered hung. A disk that is merely busy takes less. */
 const WRITE_MS_HANGS = 5_000;
-/** More than a busy cluster has in flight, and as much as makes a replica unready after a while. */
+/** This is more than a busy cluster has in flight. A replica that stays this far behind becomes unready. */
 const LAG_SLOTS_ALARMING = 1_000;
 
-/** Within a level, what to look at first comes first. */
+/** Within a level, findings appear in the order of these rules. */
 const RULES: readonly Rule[] = [
   notOfACluster,
   disagreement,
@@ -66,7 +66,7 @@ function healthy({ leader, voters, votersAnswering, quorum }: ClusterView): Find
   const loss =
     spare === 0
       ? voters === 1
-        ? 'The cluster has a single replica and stops with it.'
+        ? 'The cluster has a single replica and is unavailable if that replica fails.'
         : 'The cluster does not tolerate the loss of a voter.'
       : `The cluster tolerates the loss of ${count(spare, 'voter')}.`;
   return {
@@ -85,7 +85,7 @@ function notOfACluster({ here }: ClusterView): Finding[] {
       code: 'stranger',
       level: 'critical',
       sentence: 'This replica has not joined a cluster, so it refuses all requests.',
-      advice: `Reason: ${here.unreadyReasons.join('; ')}. To add it to a running cluster: paxosctl member add ${here.id} HOST:PEERPORT --promote. To create a new cluster: paxosctl bootstrap, at one replica only.`,
+      advice: `Reason: ${here.unreadyReasons.join('; ')}. To add it to a running cluster: paxosctl member add ${here.id} HOST:PEERPORT --promote. To create a new cluster: paxosctl bootstrap, on one replica only.`,
       document: 'operate/operations.md#replacing-a-replica',
     },
   ];
@@ -102,7 +102,7 @@ function disagreement({ replicas }: ClusterView): Finding[] {
         level: 'critical',
         sentence: `${one.name} and ${other.name} hold different data at slot ${differingSlot(one, other)}.`,
         advice:
-          'Back up both replicas and keep their directories. paxosctl verify shows which one differs from the others: replace that one.',
+          'Back up both replicas and keep their directories. paxosctl verify shows which one differs from the others; replace that replica.',
         document: 'operate/operations.md#something-looks-wrong',
       },
     ];
@@ -155,9 +155,9 @@ function cutLinks({ replicas, leader }: ClusterView): Finding[] {
     {
       code: 'link-down',
       level: 'warning',
-      sentence: `${namesOf(cut)} ${cut.length === 1 ? 'runs but has' : 'run but have'} no link to the leader, ${leader.name}.`,
+      sentence: `${namesOf(cut)} ${cut.length === 1 ? 'is' : 'are'} running but not connected to the leader, ${leader.name}.`,
       advice:
-        'Check that the replicas can reach each other at their peer ports. The events below show why the link broke.',
+        'Check that the replicas can reach each other at their peer ports. The events below show why the connection was lost.',
       document: 'operate/operations.md#something-looks-wrong',
     },
   ];
@@ -172,12 +172,12 @@ function laggingMembers({ replicas }: ClusterView): Finding[] {
       subject: id,
       sentence: `${name} is ${count(lagSlots, 'slot')} behind the leader.`,
       advice:
-        'If the number falls, wait: the replica is catching up. If it grows, the disk, processor or network of the replica is too slow.',
+        'If the number falls, wait: the replica is catching up. If it grows, the disk, CPU or network of the replica is too slow.',
       document: 'operate/operations.md#reading-status',
     }));
 }
 
-/** Without those that another finding explains. */
+/** Omits members whose state is explained by another finding. */
 function unreadyMembers({ replicas, leader }: ClusterView): Finding[] {
   return replicas
     .filter(({ status, lagSlots = 0, voter, linked }) => {
@@ -188,9 +188,9 @@ function unreadyMembers({ replicas, leader }: ClusterView): Finding[] {
       code: 'not-ready',
       level: 'warning',
       subject: id,
-      sentence: `${name} is not ready: ${status?.unreadyReasons.join(', ') || 'it gives no reason'}.`,
+      sentence: `${name} is not ready: ${status?.unreadyReasons.join(', ') || 'no reason was reported'}.`,
       advice:
-        'Replicas usually become ready within seconds. Until then, load balancers send this one no clients.',
+        'Replicas usually become ready within seconds. Until then, load balancers do not send clients to this replica.',
       document: 'operate/operations.md#reading-status',
     }));
 }
@@ -218,7 +218,7 @@ function slowDisks({ replicas }: ClusterView): Finding[] {
       subject: id,
       sentence: `The disk of ${name} is slow: an fsync takes ${Math.round(status?.latencies?.fsync.meanMs ?? 0)} ms.`,
       advice:
-        'Check what else uses this disk. If the replica leads, transfer the leadership to another one: paxosctl transfer.',
+        'Check what else uses this disk. If the replica is the leader, transfer leadership to another replica: paxosctl transfer.',
       document: 'reference/metrics.md',
     }));
 }
@@ -252,9 +252,9 @@ function changeUnderWay({ leader }: ClusterView): Finding[] {
     {
       code: 'members-changing',
       level: 'notice',
-      sentence: 'The members of the cluster are changing.',
+      sentence: 'A membership change is in progress.',
       advice:
-        'This usually takes less than a second. Until then, the cluster refuses other changes of its members.',
+        'This usually takes less than a second. Until then, the cluster rejects other membership changes.',
       document: undefined,
     },
   ];

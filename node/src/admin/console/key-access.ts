@@ -1,6 +1,6 @@
 /**
- * Keys and values through the console: the same answers as `/v1/kv` of the HTTP port, and the same that a
- * client must show there. The admin port is no way around the clients' password.
+ * Access to keys through the console. It has the same responses and requires the same credentials as `/v1/kv`
+ * on the HTTP port, so the admin port cannot be used to bypass the client password.
  */
 import type { NextFunction, Request, Response } from 'express';
 import type { SecretFile } from '../../auth/secret-file.ts';
@@ -16,20 +16,20 @@ import { ResponseMemory } from '../../http/transport/response-memory.ts';
 
 export interface KeyAccessOptions {
   readonly replica: ReplicaApi;
-  /** Of clients; undefined: they need none. */
+  /** The client passwords, or undefined if none is required. */
   readonly passwords: SecretFile | undefined;
-  /** Of the admin port; asked for where clients need no password. */
+  /** The cluster secrets, which are required instead if there is no client password. */
   readonly secrets: SecretFile | undefined;
-  /** Clients must show a certificate, which this port can't ask for. */
+  /** True if clients must present a certificate, which this port cannot request. */
   readonly clientsShowCertificates: boolean;
-  /** Keys may be changed, too. */
+  /** True if the console may change keys. */
   readonly writes: boolean;
   readonly observer: Observer | undefined;
 }
 
-/** What the page must know to offer what is allowed. */
+/** Tells the page which operations are allowed. */
 export interface KeyTerms {
-  /** False: keys can't be seen here at all. */
+  /** False if keys cannot be read through the console at all. */
   readonly open: boolean;
   readonly wants: 'password' | 'cluster secret' | null;
   readonly writes: boolean;
@@ -68,7 +68,7 @@ export class KeyAccess {
         name: 'certificate-needed',
         title: 'Certificate needed',
         detail:
-          'clients of this cluster must show a certificate, which this port does not ask for: use the HTTP port',
+          'this cluster requires client certificates, which the admin port does not check: use the HTTP port',
       });
       return;
     }

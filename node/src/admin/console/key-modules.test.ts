@@ -1,4 +1,4 @@
-/** What the page's own modules do with the bytes and the lifetime of a key. */
+/** Tests how the page's modules handle the bytes and the TTL of a key. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -8,7 +8,9 @@ type Change = (
   before: { revision: string; expiresAtMs: number | undefined },
 ) => Promise<void>;
 
-/** By address, since their types stand in comments, which these settings do not read. */
+/**
+ * Imports by URL, because these modules have JSDoc types, which this TypeScript configuration does not read.
+ */
 async function moduleOf<Exports>(name: string): Promise<Exports> {
   return (await import(new URL(`../../../console/${name}`, import.meta.url).href)) as Exports;
 }
@@ -50,7 +52,7 @@ test('a key that expires is saved with what is left of its lifetime, by the cloc
   }
   assert.deepEqual(asked, ['keys/a', 'keys/a?ttl=10500ms', 'keys/a?ttl=1ms']);
   asked.length = 0;
-  // Browsers would take these out of a path.
+  // Browsers would remove these from a path.
   for (const key of ['.', '..'])
     await store.put(key, Buffer.from('x'), { revision: '7', expiresAtMs: undefined });
   await store.put('..', Buffer.from('x'), { revision: '7', expiresAtMs: 1_800_000_012_500 });

@@ -1,10 +1,10 @@
 /**
- * How long things took in the last second, from the histograms that are counted anyway: nothing is recorded
- * for the console's sake, and nothing is read without an open console.
+ * Computes the latencies of the last second from the histograms that the metrics already keep. The console
+ * adds no instrumentation, and nothing is read unless a console is open.
  */
 import type { BucketCounts, LatencyCounts } from '../../observe/histogram.ts';
 
-/** Shorter windows would cut what two consoles ask at nearly the same time into pieces. */
+/** The minimum keeps two consoles that poll at nearly the same time from splitting a window. */
 const WINDOW_MS_MIN = 900;
 /** After a longer pause, the mean would say little about the present. */
 const WINDOW_MS_MAX = 5_000;
@@ -14,16 +14,16 @@ export interface Latency {
   readonly rate: number;
   /** Undefined when nothing was measured in the window. */
   readonly meanMs: number | undefined;
-  /** Within the bucket that holds it, as if all in it were spread evenly. */
+  /** Interpolated linearly within its bucket. */
   readonly p99Ms: number | undefined;
 }
 
 export interface Latencies {
-  /** A slot from its proposal to its being chosen; at the leader only. */
+  /** The time from proposing a slot until it is chosen. Only the leader measures it. */
   readonly round: Latency;
-  /** A batch until it is on disk. */
+  /** The time to write and sync a batch. */
   readonly fsync: Latency;
-  /** A client's command from its arrival to its answer. */
+  /** The time from receiving a command to sending its reply. */
   readonly command: Latency;
 }
 
@@ -39,7 +39,7 @@ export class LatencyMeter {
     this.#nowMs = nowMs;
   }
 
-  /** Of the last full window; undefined after a pause. */
+  /** Returns the latencies of the last full window, or undefined after a pause. */
   latest(): Latencies | undefined {
     const nowMs = this.#nowMs();
     const sinceMs = nowMs - this.#countedAtMs;
@@ -70,7 +70,7 @@ function between(before: BucketCounts, after: BucketCounts, sinceMs: number): La
   };
 }
 
-/** In the unit of the bounds; above all bounds it is the last of them, since nothing more is known. */
+/** The result has the unit of the bounds. A quantile above the highest bound is reported as that bound. */
 function quantile(bounds: readonly number[], counts: readonly number[], rank: number): number {
   let below = 0;
   for (const [bucket, bound] of bounds.entries()) {

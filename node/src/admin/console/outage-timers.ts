@@ -7,7 +7,7 @@ import type { ConsoleStatus } from './console-status.ts';
 
 export interface OutageDurations {
   readonly leaderlessMs: number;
-  /** The leader has proposals on its disk, and no quorum has accepted one of them for so long. */
+  /** How long the leader has had proposals on its disk without a quorum accepting any of them. */
   readonly blockedMs: number;
 }
 
@@ -16,15 +16,15 @@ export class OutageTimers {
   #chosenAtMs: number;
   #chosen = -1;
 
-  /** Times are of `performance.now`, here and below. */
+  /** All times in this class come from `performance.now`. */
   constructor(nowMs: number) {
     this.#ledAtMs = nowMs;
     this.#chosenAtMs = nowMs;
   }
 
   /**
-   * Takes the present status of the replicas. `hasLeader`: a leader is known, though its admin port may not
-   * answer.
+   * Records the current statuses. `hasLeader` is true if a leader is known, even if its admin port does not
+   * respond.
    */
   note(statuses: readonly ConsoleStatus[], hasLeader: boolean, nowMs: number): OutageDurations {
     const leader = leaderOf(statuses);

@@ -1,6 +1,6 @@
 /**
- * The page itself: HTML, style and modules as they lie in `node/console`, read once. They hold no data, so
- * anybody may have them; and they may load nothing but each other, whatever is written into them by mistake.
+ * Serves the HTML, CSS and modules in `node/console`, which are read once. They contain no data, so they are
+ * public. A content security policy prevents them from loading anything except each other.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -35,7 +35,7 @@ const HEADERS = {
   'Cross-Origin-Resource-Policy': 'same-origin',
   'Referrer-Policy': 'no-referrer',
   'X-Content-Type-Options': 'nosniff',
-  // It may be kept, and is asked for again each time: another release has other files.
+  // Browsers may cache the files but must revalidate them, because they change with each release.
   'Cache-Control': 'no-cache',
 } as const;
 
@@ -45,13 +45,16 @@ interface PageFile {
   readonly entityTag: string;
 }
 
-/** Names the page that goes with what is answered: one of another name says that it is of another release. */
+/**
+ * The version of the page that matches a response. A page with a different version reports that it is from
+ * another release.
+ */
 export const PAGE_NAME_HEADER = 'PaxosKV-Page';
-/** Stands in the page for its own name. */
+/** The placeholder in the HTML that is replaced with the page's version. */
 const NAME_PLACE = '{page}';
 
 export class PageFiles {
-  /** Of all files together. */
+  /** A hash of all files. */
   readonly name: string;
   readonly #files: ReadonlyMap<string, PageFile>;
 
@@ -62,7 +65,7 @@ export class PageFiles {
     this.#files = new Map(names.map((name, index) => [name, this.#fileOf(name, texts[index] ?? '')]));
   }
 
-  /** Answers with the file of that name; the page for none. */
+  /** Sends the file with this name, or the HTML page if the name is empty. */
   send(name: string, request: Request, response: Response): void {
     const file = this.#files.get(name === '' ? FIRST : name);
     if (file === undefined) return sendProblem(response, notFound('the console has no such file'));

@@ -9,7 +9,7 @@ import { parseConsoleStatus } from './console-status.ts';
 
 /** A replica responds from memory, so the timeout can be shorter than the polling interval. */
 const TIMEOUT_MS = 800;
-const TIMED_OUT = `no answer within ${TIMEOUT_MS} ms`;
+const TIMED_OUT = `no response within ${TIMEOUT_MS} ms`;
 /** A busy replica may miss this many polls in a row before it is shown as silent. */
 const MISSED_POLLS_MAX = 2;
 /** A status with 64 members and all events is smaller than 64 KiB. */
@@ -50,7 +50,7 @@ export class PeerStatusPoller {
     return answers;
   }
 
-  /** Closes the connections and forgets all answers. */
+  /** Closes the connections and discards all results. */
   reset(): void {
     this.#http.close();
     this.#members.clear();
@@ -73,7 +73,7 @@ export class PeerStatusPoller {
       if (response === undefined) return { kind: 'refused', why: 'it answers 401' };
       return response.status === 200
         ? { kind: 'answer', status: parseConsoleStatus(JSON.parse(response.body.toString('utf8'))) }
-        : { kind: 'silent', why: `it answers with HTTP status ${response.status}` };
+        : { kind: 'silent', why: `it returns HTTP status ${response.status}` };
     } catch (error) {
       return { kind: 'silent', why: deadline.aborted ? TIMED_OUT : reasonOf(error) };
     }

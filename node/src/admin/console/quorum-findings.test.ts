@@ -38,14 +38,17 @@ test('the advice for several replicas without a leader is about links and disks'
 
 test('the advice for blocked writes names the voters that do not answer', () => {
   const { here, asked } = world();
-  assert.match(findingsOf(viewWith(here, asked, BLOCKED))[0]?.advice ?? '', /^The other voters answer, so /);
+  assert.match(
+    findingsOf(viewWith(here, asked, BLOCKED))[0]?.advice ?? '',
+    /^The other voters are reachable, so /,
+  );
   const one = withAsked([C, SILENT]);
   assert.match(
     findingsOf(viewWith(one.here, one.asked, BLOCKED))[0]?.advice ?? '',
-    /^shop-2 does not answer, and the disks of the other voters hang\. /,
+    /^shop-2 does not respond, and the disks of the other voters hang\. /,
   );
   const [alone] = findingsOf(viewWith(status(A, { members: [member(A)] }), new Map(), BLOCKED));
-  assert.match(alone?.sentence ?? '', /the disk of shop-0, the only voter, accepts none\.$/);
+  assert.match(alone?.sentence ?? '', /the disk of shop-0, the only voter, is not completing writes\.$/);
   assert.doesNotMatch(alone?.advice ?? '', /others/);
 });
 
@@ -57,11 +60,14 @@ test('without a leader there is no finding about a learner', () => {
   assert.deepEqual(codes, ['no-leader']);
 });
 
-test('the advice for a replica that does not answer asks why it ended before it suggests a start', () => {
+test('the advice for a replica that does not answer asks why it stopped before it suggests a start', () => {
   const one = withAsked([C, SILENT]);
   const both = withAsked([A, SILENT], [C, SILENT]);
   for (const { here, asked } of [one, both]) {
     const advice = findingsOf(viewWith(here, asked))[0]?.advice ?? '';
-    assert.match(advice, /why .* ended: .*kubectl describe pxc.*OOMKilled.*memory limit.* Otherwise start /);
+    assert.match(
+      advice,
+      /why .* stopped: .*kubectl describe pxc.*OOMKilled.*memory limit.* Otherwise start /,
+    );
   }
 });

@@ -1,11 +1,11 @@
 /**
- * Findings about quorum, leader and reachability, as the replica sees them that serves the page: it may
- * itself be cut off.
+ * Findings about the quorum, the leader and reachability. They reflect the view of the serving replica, which
+ * may itself be cut off.
  */
 import type { ClusterView, ReplicaView } from './cluster-view.ts';
 import { count, type Finding, namesOf } from './finding.ts';
 
-/** An election takes half of it, or less. */
+/** An election takes at most half of this. */
 const ELECTION_MS_MAX = 5_000;
 
 /** A replica that the kernel has killed for its memory is killed again after every restart. */
@@ -13,7 +13,7 @@ function silenceAdvice(silent: readonly ReplicaView[]): string {
   const [subject, object, disk] =
     silent.length === 1 ? ['it has', 'it', 'disk'] : ['they have', 'them', 'disks'];
   return (
-    `find out whether and why ${subject} ended: on Kubernetes with kubectl get pxc and kubectl describe pxc, elsewhere in the logs of the replica and the kernel. ` +
+    `find out whether and why ${subject} stopped: on Kubernetes with kubectl get pxc and kubectl describe pxc, elsewhere in the logs of the replica and the kernel. ` +
     `After an out-of-memory kill (OOMKilled), raise the memory limit: a restart alone does not help. Otherwise start ${object} again with the same ${disk}`
   );
 }
@@ -26,8 +26,8 @@ export function lostQuorum({ here, voters, votersAlive, quorum, replicas }: Clus
     {
       code: 'no-quorum',
       level: 'critical',
-      sentence: `No quorum: this replica reaches ${votersAlive} of ${count(voters, 'voter')} (quorum: ${quorum}). It refuses writes and answers only stale reads.`,
-      advice: `First look at the console of another replica (${consoles}): if it shows a quorum, only this replica is cut off. If ${namesOf(away)} ${away.length === 1 ? 'is' : 'are'} down, ${silenceAdvice(away)}; no data is lost in the meantime. Recover by force only if a majority is lost for good.`,
+      sentence: `No quorum: this replica reaches ${votersAlive} of ${count(voters, 'voter')} (quorum: ${quorum}). It refuses writes and serves only stale reads.`,
+      advice: `First look at the console of another replica (${consoles}): if it shows a quorum, only this replica is cut off. If ${namesOf(away)} ${away.length === 1 ? 'is' : 'are'} down, ${silenceAdvice(away)}; no data is lost in the meantime. Recover by force only if a majority is permanently lost.`,
       document: 'operate/operations.md#recovering-from-a-lost-quorum',
     },
   ];
@@ -47,7 +47,7 @@ export function noLeader({
       {
         code: 'electing',
         level: 'warning',
-        sentence: 'No replica leads: an election is in progress.',
+        sentence: 'There is no leader: an election is in progress.',
         advice: 'Wait: an election takes a second or two. Requests wait for the new leader.',
         document: undefined,
       },
@@ -64,7 +64,7 @@ export function noLeader({
           : `No leader for ${elapsed}, although a quorum is reachable.`,
       advice:
         voters === 1
-          ? 'A replica writes to its disk before it leads. Check whether the disk hangs, and read the log messages of the replica.'
+          ? 'A replica must write to its disk before it can become the leader. Check whether the disk hangs, and read the log messages of the replica.'
           : 'Check that the replicas can reach each other at their peer ports, and that no disk hangs: a vote counts only when it is on disk. The events below and the log messages of the replicas name the reason.',
       document: 'operate/operations.md#something-looks-wrong',
     },
@@ -81,7 +81,7 @@ export function blockedWrites(view: ClusterView): Finding[] {
       level: 'critical',
       sentence:
         voters === 1
-          ? `No write has completed for ${elapsed}: the disk of ${leader.name}, the only voter, accepts none.`
+          ? `No write has completed for ${elapsed}: the disk of ${leader.name}, the only voter, is not completing writes.`
           : `No write has completed for ${elapsed}: ${leader.name} leads, but no quorum accepts its proposals.`,
       advice: `${blockedReason(view, leader)} Writes continue when a quorum accepts them again.`,
       document: 'runbooks/PaxosKVWritesStandStill.md',
@@ -95,10 +95,10 @@ function blockedReason({ voters, replicas }: ClusterView, leader: ReplicaView): 
   const silent = others.filter(({ state }) => state !== 'answers');
   const cause =
     silent.length === 0
-      ? 'The other voters answer, so their disks hang or the network drops large messages.'
+      ? 'The other voters are reachable, so their disks hang or the network drops large messages.'
       : silent.length === others.length
-        ? `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not answer. First ${silenceAdvice(silent)}.`
-        : `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not answer, and the disks of the other voters hang.`;
+        ? `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not respond. First ${silenceAdvice(silent)}.`
+        : `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not respond, and the disks of the other voters hang.`;
   return `${cause} Check the disk and the fsync latency of each replica.`;
 }
 
@@ -115,7 +115,7 @@ export function silentMembers(view: ClusterView): Finding[] {
     {
       code: 'replica-down',
       level: 'warning',
-      sentence: `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not answer. ${rest}`,
+      sentence: `${namesOf(silent)} ${silent.length === 1 ? 'does' : 'do'} not respond. ${rest}`,
       advice: `First ${silenceAdvice(silent)}: ${silent.length === 1 ? 'it catches' : 'they catch'} up.`,
       document: 'operate/operations.md#a-replica-is-down',
     },
@@ -130,7 +130,7 @@ export function unreachableAdminPorts({ replicas }: ClusterView): Finding[] {
       code: 'admin-port-silent',
       level: 'warning',
       subject: id,
-      sentence: `${name} is linked to this replica, but its admin port does not answer: ${why}.`,
+      sentence: `${name} is connected to this replica, but its admin port does not respond: ${why}.`,
       advice:
         'The replica works. Check that this replica can reach its admin port, which also serves its console and its metrics.',
       document: 'operate/operations.md#something-looks-wrong',

@@ -1,6 +1,5 @@
 /**
- * The latest events of this replica that an operator wants to know, as sentences whose subject is the
- * replica.
+ * The recent events of this replica that matter to an operator, as sentences whose subject is the replica.
  */
 import { replicaText } from '../../paxos/ballot.ts';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
@@ -29,7 +28,7 @@ export class RecentEvents {
     return this.#latest;
   }
 
-  /** Pass it to the replica as (one of) its observers. */
+  /** Must be registered as an observer of the replica. */
   readonly observe = (event: ReplicaEvent): void => {
     const text = sentenceOf(event);
     if (text === undefined) return;
@@ -58,7 +57,7 @@ function sentenceOf(event: ReplicaEvent): string | undefined {
     case 'snapshotInstalled':
       return `installed a snapshot of slot ${event.slot}: ${sizeText(event.bytes)} in ${secondsText(event.durationMs)}`;
     case 'retired':
-      return `stopped for good: ${event.reason}`;
+      return `stopped permanently: ${event.reason}`;
     case 'notice':
       return `reports: ${event.text}`;
     default:

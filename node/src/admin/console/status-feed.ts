@@ -16,7 +16,7 @@ import { PeerStatusPoller, type PeerStatusPollerOptions } from './peer-status-po
 import { PAGE_NAME_HEADER } from './page-files.ts';
 import type { ConsoleStatus } from './console-status.ts';
 
-/** People see a change at once, and a replica is asked little. */
+/** Short enough to feel live, and long enough to put little load on the replicas. */
 const INTERVAL_MS = 1_000;
 /** A browser that lost the connection tries again after this time. */
 const RETRY_MS = 1_000;

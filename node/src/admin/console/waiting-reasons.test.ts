@@ -45,13 +45,13 @@ const CASES: readonly (readonly [string, Facts, readonly string[]])[] = [
   ['campaigns', facts({}, { role: 'candidate', leader: undefined }), ['the votes of a quorum']],
   ['knows no leader', facts({}, { leader: undefined }), ['a leader']],
   ['is behind', facts({ lagSlots: 1_234 }), ['1,234 slots from the leader']],
-  ['has much to apply', facts({}, { applied: 4_200 }), ['its own processor, to apply 800 slots']],
+  ['has much to apply', facts({}, { applied: 4_200 }), ['CPU time to apply 800 slots']],
   [
     'leads without enough others',
     facts({ linked: undefined }, { role: 'leader', durable: 5_300 }),
     ['a quorum to accept 300 slots'],
   ],
-  ['has no link', facts({ linked: false }), ['a link to the leader']],
+  ['has no link', facts({ linked: false }), ['a connection to the leader']],
   ['is a learner that has caught up', facts({ voter: false }), ['its promotion to voter']],
   ['is not ready', facts({}, { ready: false, unreadyReasons: ['it shuts down'] }), ['it shuts down']],
 ];

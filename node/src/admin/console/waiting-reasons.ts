@@ -1,7 +1,7 @@
-/** What a member waits for, as the table of members shows it. */
+/** Describes what a member is waiting for, for the table of members. */
 import type { ReplicaView } from './cluster-view.ts';
 
-/** A healthy cluster may have so many slots in flight. */
+/** A healthy cluster can have this many slots in flight. */
 export const LAG_SLOTS_NOTABLE = 64;
 
 export function waitsFor({
@@ -20,11 +20,11 @@ export function waitsFor({
   if (status.role === 'candidate') waits.push('the votes of a quorum');
   else if (status.role === 'stranger') waits.push('a cluster to join');
   else if (status.leader === undefined) waits.push('a leader');
-  if (linked === false) waits.push('a link to the leader');
+  if (linked === false) waits.push('a connection to the leader');
   if (lagSlots !== undefined && lagSlots > LAG_SLOTS_NOTABLE)
     waits.push(`${slots(lagSlots)} from the leader`);
   const unapplied = status.chosen - status.applied;
-  if (unapplied > LAG_SLOTS_NOTABLE) waits.push(`its own processor, to apply ${slots(unapplied)}`);
+  if (unapplied > LAG_SLOTS_NOTABLE) waits.push(`CPU time to apply ${slots(unapplied)}`);
   const inFlight = status.durable - status.chosen;
   if (status.role === 'leader' && inFlight > LAG_SLOTS_NOTABLE) {
     waits.push(`a quorum to accept ${slots(inFlight)}`);

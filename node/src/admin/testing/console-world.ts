@@ -37,7 +37,7 @@ export const USAGE: Usage = {
   diskTotalBytes: 10_240 * MIB,
 };
 
-/** Of a healthy replica; A leads. */
+/** The status of a healthy replica. A is the leader. */
 export function status(id: string, changes: Partial<ConsoleStatus> = {}): ConsoleStatus {
   return {
     release: '0.1.0',

@@ -1,4 +1,4 @@
-/** What the live channel of a console says, as it comes. */
+/** Reads the frames of a console's live channel as they arrive. */
 import assert from 'node:assert/strict';
 import type { FeedMessage } from '../console/feed-message.ts';
 

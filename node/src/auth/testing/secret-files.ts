@@ -1,11 +1,11 @@
-/** Files with secrets, for one test; changes are looked for all the time. */
+/** Secret files for one test, which are polled continuously for changes. */
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { SecretFile, type SecretFileOptions } from '../secret-file.ts';
 
-/** Of the length that a cluster secret must have. */
+/** Long enough to be a cluster secret. */
 export const SECRET = 'one-secret-of-more-than-32-bytes-000';
 export const OTHER_SECRET = 'another-secret-of-more-than-32-bytes';
 
@@ -56,7 +56,7 @@ export function secretsOf(
   };
 }
 
-/** Waits until so many reports have come. */
+/** Waits until `count` reports have arrived. */
 export async function readAgain(reports: readonly string[], count: number): Promise<void> {
   const deadlineMs = performance.now() + 10_000;
   while (reports.length < count) {

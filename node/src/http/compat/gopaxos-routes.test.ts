@@ -102,6 +102,6 @@ test('a path that has lost its key, as clients take . and .. out of it, is not a
   for (const path of ['/store/get/.', '/store/get/..', '/store/set/k/..']) {
     const response = await fetch(url(path));
     assert.equal(response.status, 400, path);
-    assert.match(await response.text(), /asked for as \/v1\/kv\?key=\.\./);
+    assert.match(await response.text(), /request those keys as \/v1\/kv\?key=\.\./);
   }
 });

@@ -27,7 +27,7 @@ export const GOPAXOS_ROUTES_CHANGING = /^\/(?:store\/(?:set|nop)|crash)/;
 export interface GoPaxosRoutesOptions {
   readonly calls: RequestQueue;
   readonly bodies: BodyReader;
-  /** Whether `GET /crash` may end this process. */
+  /** Whether `GET /crash` may terminate this process. */
   readonly crashEnabled: boolean;
 }
 
@@ -181,7 +181,8 @@ function crash(enabled: boolean, response: Response): void {
       status: 403,
       name: 'crash-disabled',
       title: 'Crashing is not enabled',
-      detail: 'start this replica with --enable-crash-route to let anyone who can reach this port end it',
+      detail:
+        'start this replica with --enable-crash-route to let anyone who can reach this port terminate it',
     });
     return;
   }

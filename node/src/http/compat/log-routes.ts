@@ -49,7 +49,7 @@ function print(printer: LogPrinter, file: string, response: Response): void {
     bytes += line.length + 1;
     response.write(`${line}\n`);
     if (bytes <= PRINT_BYTES_MAX) return true;
-    response.write(`cut here: one answer holds at most ${PRINT_BYTES_MAX} bytes\n`);
+    response.write(`truncated: a response contains at most ${PRINT_BYTES_MAX} bytes\n`);
     return false;
   };
   printer.print(file, write, (error) => {
@@ -59,6 +59,6 @@ function print(printer: LogPrinter, file: string, response: Response): void {
 }
 
 function sendUnreadable(response: Response, error: Error): void {
-  const detail = `the log can't be read: ${error.message}`;
+  const detail = `cannot read the log: ${error.message}`;
   sendProblem(response, { status: 500, name: 'log-unreadable', title: 'Log unreadable', detail });
 }

@@ -104,7 +104,7 @@ test('a request that does not fit the key is told what would', async (t) => {
     ['none?elements=true', 404, /no such key/],
     ['tags?elements=true&cursor=-1', 400, /cursor must be/],
     ['tags?elements=true&limit=0', 400, /limit must be/],
-    ['text?limit=1', 400, /limit must come with elements=true/],
+    ['text?limit=1', 400, /limit requires elements=true/],
   ] as const) {
     const response = await fetch(url(`/v1/kv/${path}`));
     assert.equal(response.status, status, path);

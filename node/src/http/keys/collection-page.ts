@@ -67,7 +67,7 @@ export function answerElements(
     throw new InvalidInput(
       'cursor',
       cursor,
-      'must be a position, the id of an entry, or the cursor in "next" of a page',
+      'must be a position, a stream entry id, or the "next" cursor of a page',
     );
   }
   const address = `/v1/kv?key=${percentEncode(key)}&elements=true&limit=${limit}${readOptionsSuffix(options)}`;

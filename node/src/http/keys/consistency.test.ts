@@ -39,6 +39,6 @@ test('pages of a stale listing lead to stale pages', async (t) => {
 
 test('a replica that may not answer stale reads says so', async (t) => {
   const { url, replica } = await runHttpServer(t);
-  replica.failure = new Failure('notDone', 'this replica belongs to no cluster');
+  replica.failure = new Failure('notDone', 'this replica has not joined a cluster');
   assert.equal((await fetch(url('/v1/kv/k?consistency=stale'))).status, 503);
 });

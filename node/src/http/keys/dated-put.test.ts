@@ -50,7 +50,7 @@ test('a put of a transaction takes the same deadline, and has one result', async
   ]);
 });
 
-test('what is no deadline is refused by name and rule', async (t) => {
+test('an invalid expiry time is rejected with the name of the field and the rule', async (t) => {
   const server = await runHttpServer(t);
   for (const query of [
     'expiresAtMs=',
@@ -61,7 +61,10 @@ test('what is no deadline is refused by name and rule', async (t) => {
   ]) {
     const response = await put(server, query);
     assert.equal(response.status, 400, query);
-    assert.match(await response.text(), /expiresAtMs must (?:be milliseconds since 1970|not come with ttl)/);
+    assert.match(
+      await response.text(),
+      /expiresAtMs (?:must be a Unix time in milliseconds|cannot be combined with ttl)/,
+    );
   }
   for (const fields of [{ expiresAtMs: '5' }, { expiresAtMs: null }, { expiresAtMs: 5, ttl: '5s' }]) {
     const success = [{ put: { key: 'a', value: '1', ...fields } }];
@@ -70,6 +73,6 @@ test('what is no deadline is refused by name and rule', async (t) => {
       body: JSON.stringify({ success }),
     });
     assert.equal(response.status, 400);
-    assert.match(await response.text(), /success\[0\]\.put\.expiresAtMs must/);
+    assert.match(await response.text(), /success\[0\]\.put\.expiresAtMs (?:must|cannot)/);
   }
 });

@@ -18,7 +18,7 @@ import { encodeTxn } from '../../kv/wrappers/conditional-txn.ts';
 const DEADLINE_MAX = 2 ** 63;
 
 const PEXPIREAT = commandByName('PEXPIREAT');
-assert(PEXPIREAT !== undefined, 'a key can be given a deadline');
+assert(PEXPIREAT !== undefined, 'a key can be given an expiry time');
 const { code: EXPIRE } = PEXPIREAT;
 
 /** Whether the command sets the expiry time of the preceding put. Such a command has no result of its own. */
@@ -54,13 +54,13 @@ export function replyOfPutUntil(reply: Reply): Reply {
 export function checkDeadline(name: string, value: unknown): number {
   if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= DEADLINE_MAX)
     return value;
-  throw new InvalidInput(name, value, 'must be milliseconds since 1970, a whole number from 1 to 2^63');
+  throw new InvalidInput(name, value, 'must be a Unix time in milliseconds, from 1 to 2^63');
 }
 
 /** Parses the parameter `expiresAtMs`. */
 export function deadlineParameter(values: ReadonlyMap<string, string>): number | undefined {
   const text = values.get('expiresAtMs');
   if (text === undefined) return undefined;
-  if (values.has('ttl')) throw new InvalidInput('expiresAtMs', text, 'must not come with ttl');
+  if (values.has('ttl')) throw new InvalidInput('expiresAtMs', text, 'cannot be combined with ttl');
   return checkDeadline('expiresAtMs', /^\d{1,19}$/.test(text) ? Number(text) : text);
 }

@@ -154,7 +154,7 @@ test('a key that is none is refused by name, value and rule, before anything is 
       const response = await fetch(server.url(path), { ...init, headers });
       assert.equal(response.status, 400, `${path} with ${key}`);
       const { detail } = await problemOf(response);
-      assert.match(String(detail), /^Idempotency-Key must be a session of 16 hexadecimal digits .*: it is "/);
+      assert.match(String(detail), /^Idempotency-Key must be SESSION\/SEQUENCE, .*: it is "/);
     }
   }
   assert.equal(server.replica.writes, 0);

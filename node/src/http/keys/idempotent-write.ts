@@ -65,7 +65,7 @@ function parseKey(text: string | string[] | undefined): OnceKey | undefined {
   const sequence = parseSequence(number);
   if (!SESSION_PATTERN.test(session) || sequence === undefined || more.length > 0) {
     const rule =
-      'must be a session of 16 hexadecimal digits in lower case, a slash, and a whole number from 1 to 2^53 - 1, in double quotes or without';
+      'must be SESSION/SEQUENCE, optionally in double quotes, where SESSION is 16 lowercase hexadecimal digits and SEQUENCE is an integer from 1 to 2^53 - 1';
     throw new InvalidInput('Idempotency-Key', text, rule);
   }
   return { session, sequence };

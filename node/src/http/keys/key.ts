@@ -29,8 +29,8 @@ export function keyMissing(): Problem {
     name: 'invalid-input',
     title: 'Invalid input',
     detail:
-      'the path must name a key, and its end is empty: clients take . and .. out of a path, so these keys are asked for as ' +
-      '/v1/kv?key=.. (keys are listed at /v1/kv, without a slash at its end)',
+      'the path must end with a key. HTTP clients remove . and .. from paths, so request those keys as ' +
+      '/v1/kv?key=.. (to list keys, use /v1/kv without a trailing slash)',
   };
 }
 

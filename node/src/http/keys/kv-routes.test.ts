@@ -179,7 +179,7 @@ test('a mistyped or repeated parameter, and a partial PUT, are refused by name',
       await put(url('/v1/kv/k?tll=3'), 'a'),
       /query parameter must be one of ttl, expiresAtMs, db: it is "tll"/,
     ],
-    [await put(url('/v1/kv/k?ttl=3&ttl=4'), 'a'), /query parameter ttl must come only once/],
+    [await put(url('/v1/kv/k?ttl=3&ttl=4'), 'a'), /query parameter ttl must be given only once/],
     [await fetch(url('/v1/kv/k?x=1')), /must be one of consistency/],
     [await put(url('/v1/kv/k'), 'a', { 'Content-Range': 'bytes 0-0/2' }), /Content-Range must be absent/],
   ] as const;

@@ -115,8 +115,7 @@ export class KvRoutes {
       return;
     }
     for (const name of ['limit', 'cursor']) {
-      if (parameters.has(name))
-        throw new InvalidInput(name, parameters.get(name), 'must come with elements=true');
+      if (parameters.has(name)) throw new InvalidInput(name, parameters.get(name), 'requires elements=true');
     }
     const options = readOptions(parameters);
     const preconditions = preconditionsOf(request);
@@ -147,7 +146,8 @@ export class KvRoutes {
     const expiresAtMs = deadlineParameter(parameters);
     const preconditions = preconditionsOf(request);
     const range = request.headers['content-range'];
-    if (range !== undefined) throw new InvalidInput('Content-Range', range, 'must be absent: a PUT is whole');
+    if (range !== undefined)
+      throw new InvalidInput('Content-Range', range, 'must be absent, because PUT replaces the whole value');
     const write = new IdempotentWrite(this.#calls, request, response, databaseParameter(parameters));
     const store: BodyRead = (problem, body) => {
       if (problem !== undefined) {

@@ -68,7 +68,7 @@ export function answerListing(calls: RequestQueue, query: string, response: Serv
     ...readOptions(parameters),
   };
   if (listing.deadlines && !listing.values) {
-    throw new InvalidInput('deadlines', 'true', 'must come with values=true');
+    throw new InvalidInput('deadlines', 'true', 'requires values=true');
   }
   const after = parameters.get('after') ?? '';
   const problem = keyProblem(listing.prefix) ?? keyProblem(after);

@@ -1,4 +1,4 @@
-/** `/v1/sessions`: clients open a session, use it in `Idempotency-Key`, and end it when they are done. */
+/** `/v1/sessions`: clients open a session, use it in `Idempotency-Key`, and close it when they are done. */
 import { randomBytes } from 'node:crypto';
 import type { Express, Request, Response } from 'express';
 import { InvalidInput } from '../../errors.ts';
@@ -36,12 +36,12 @@ function open(calls: RequestQueue, response: Response): void {
 function end(calls: RequestQueue, request: Request<{ session: string }>, response: Response): void {
   const { session } = request.params;
   if (!SESSION_PATTERN.test(session)) {
-    throw new InvalidInput('the session', session, 'must be 16 hexadecimal digits in lower case');
+    throw new InvalidInput('the session', session, 'must be 16 lowercase hexadecimal digits');
   }
   calls.write(loginOf(response.req), INTERNAL.endSession, [session], (outcome) => {
     const reply = replyOf(outcome, response);
     if (reply === undefined) return;
     if (reply === 1) response.writeHead(204).end();
-    else sendProblem(response, sessionGone(`there is no session ${session}: it has ended, or was evicted`));
+    else sendProblem(response, sessionGone(`there is no session ${session}: it was closed or evicted`));
   });
 }

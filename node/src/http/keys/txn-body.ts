@@ -23,7 +23,7 @@ export function parseTxn(body: Buffer): Txn {
   const success = listOf(fields, 'success').flatMap((item, index) => operation(item, `success[${index}]`));
   const failure = listOf(fields, 'failure').flatMap((item, index) => operation(item, `failure[${index}]`));
   if (success.length + failure.length === 0) {
-    throw new InvalidInput('success', [], 'must hold an operation, unless "failure" does');
+    throw new InvalidInput('success', [], 'must contain an operation if "failure" is empty');
   }
   return {
     comparisons: listOf(fields, 'compare').map((item, index) => comparison(item, `compare[${index}]`)),
@@ -75,7 +75,7 @@ function operation(item: unknown, name: string): QueuedCommand[] {
   if (expiresAtMs === undefined)
     return [{ code: INTERNAL.put, args: [key, value, '', '', ttlOf(own, where)] }];
   const deadline = `${where}.expiresAtMs`;
-  if (ttl !== undefined) throw new InvalidInput(deadline, expiresAtMs, 'must not come with "ttl"');
+  if (ttl !== undefined) throw new InvalidInput(deadline, expiresAtMs, 'cannot be combined with "ttl"');
   return putUntil(key, value, checkDeadline(deadline, expiresAtMs));
 }
 

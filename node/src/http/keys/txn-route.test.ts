@@ -80,7 +80,7 @@ test('errors of a transaction name field, value and rule', async (t) => {
   const refusals: readonly (readonly [unknown, string])[] = [
     ['{', 'the content must be JSON such as {"compare":[],"success":[]}: it is "{"'],
     ['[]', 'the content must be an object: it is []'],
-    [{}, 'success must hold an operation, unless "failure" does: it is []'],
+    [{}, 'success must contain an operation if "failure" is empty: it is []'],
     [{ succes: [] }, 'a field of the content must be one of compare, success, failure: it is "succes"'],
     [{ success: {} }, 'success must be a list: it is {}'],
     [{ success: [{}] }, 'success[0] must have exactly one of "put", "delete" and "get": it is {}'],

@@ -32,7 +32,7 @@ export class EventStream {
     this.#abort.abort();
   }
 
-  /** The first `count` events, once they have come. */
+  /** Waits for the first `count` events and returns them. */
   async first(count: number): Promise<StreamEvent[]> {
     await eventually('enough events came', () => this.events.length >= count || this.isOver);
     return this.events.slice(0, count);

@@ -78,17 +78,17 @@ export async function listeningDuring(
 ): Promise<number> {
   const port = await listening(server);
   const sockets = new Set<Socket>();
-  let hasEnded = false;
+  let isClosed = false;
   const onAccepted = (message: unknown): void => {
     const { socket } = message as { readonly socket: Socket };
     if (socket.localPort !== port) return;
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
-    if (hasEnded) socket.destroy();
+    if (isClosed) socket.destroy();
   };
   subscribe('net.server.socket', onAccepted);
   context.after(async () => {
-    hasEnded = true;
+    isClosed = true;
     await new Promise<void>((resolve) => {
       server.close(resolve);
       for (const socket of sockets) socket.destroy();

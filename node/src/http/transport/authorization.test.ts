@@ -116,7 +116,7 @@ test('a watch ends when the password that opened it is gone, and the others go o
   assert.deepEqual([event, data?.['code'], data?.['resumeFrom']], ['ended', 'unauthorized', 1]);
   const [code, reason] = (await closed) as [number, Buffer];
   assert.equal(code, 1008);
-  assert.match(reason.toString(), /not in force any more/);
+  assert.match(reason.toString(), /has been revoked/);
   assert.equal(hub.counts.watches, 2);
   const heard = once(sockets[1], 'message');
   replica.store.executor.execute(INTERNAL.put, ['a', '1', '', '', ''], { nowMs: 1, random: 0 });
@@ -140,7 +140,7 @@ test('curl speaks HTTPS with it', { skip: withoutOpenssl || !existsSync(CURL) },
   );
   const plain = await curl('-i', url.replace('https', 'http'));
   assert.match(plain.stdout, /^HTTP\/1\.1 400 Bad Request\r\n/);
-  assert.match(plain.stdout, /"detail":"this port speaks TLS: ask with https:\/\/"/);
+  assert.match(plain.stdout, /"detail":"this port speaks TLS: use https:\/\/"/);
   await assert.rejects(run(CURL, ['-sS', url]), /certificate/);
 });
 

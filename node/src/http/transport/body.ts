@@ -51,7 +51,8 @@ const TOO_SLOW: Problem = {
   status: 408,
   name: 'bad-request',
   title: 'Request Timeout',
-  detail: 'the content arrives too slowly, and other requests wait for its memory: send at least 1 MiB/s',
+  detail:
+    'the request body is arriving too slowly, and other requests are waiting for memory: send at least 1 MiB/s',
   headers: { Connection: 'close' },
 };
 
@@ -211,6 +212,6 @@ export class BodyReader {
 
   #busy(): Problem {
     this.#observer?.({ kind: 'refusedForLimit', limit: 'bodies' });
-    return busy('the bodies of other requests take all the memory that this replica has for them');
+    return busy('other requests are using all the memory that this replica reserves for request bodies');
   }
 }

@@ -66,7 +66,7 @@ test('a value too large when decompressed gets 413, and content that is not in i
   for (const body of [whole.slice(0, -3), new TextEncoder().encode('a value'), new Uint8Array()]) {
     const refused = await put(body);
     assert.equal(refused.status, 400);
-    assert.match(await refused.text(), /the content must be what Content-Encoding says, gzip/);
+    assert.match(await refused.text(), /the request body does not match its Content-Encoding, gzip/);
   }
   assert.equal(replica.writes, 0);
   assert.equal((await put(new Uint8Array(gzipSync(Buffer.alloc(BODY_BYTES_MAX))))).status, 201);

@@ -77,7 +77,7 @@ export class ContentDecoder {
       status: 400,
       name: 'invalid-input',
       title: 'Invalid input',
-      detail: `the content must be what Content-Encoding says, ${coding}: ${error.message}`,
+      detail: `the request body does not match its Content-Encoding, ${coding}: ${error.message}`,
     };
   }
 }

@@ -45,7 +45,7 @@ test('a refusal names the header, the value and the rule', () => {
   );
   assert.match(
     crossSiteProblem({ host: HOST, origin: 'http://evil.example' })?.detail ?? '',
-    /Origin must name the host that the Host header names, which is "db\.example:8379": it is "http:\/\/evil\.example"$/,
+    /Origin must match the Host header, "db\.example:8379": it is "http:\/\/evil\.example"$/,
   );
 });
 

@@ -7,7 +7,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { NextFunction, Request, Response } from 'express';
 import { type Problem, sendProblem } from './problem.ts';
 
-/** Values of Sec-Fetch-Site for pages of this port, and for an address that the user has typed. */
+/** The values of Sec-Fetch-Site for same-origin requests, and for URLs that the user has typed. */
 const OWN_SITES: readonly unknown[] = [undefined, 'same-origin', 'none'];
 
 /**
@@ -22,9 +22,7 @@ export function crossSiteProblem(headers: IncomingHttpHeaders): Problem | undefi
   }
   if (origin === undefined || isOfHost(origin, host)) return undefined;
   const here = host === undefined ? 'absent' : JSON.stringify(host);
-  return foreign(
-    `Origin must name the host that the Host header names, which is ${here}: it is ${JSON.stringify(origin)}`,
-  );
+  return foreign(`Origin must match the Host header, ${here}: it is ${JSON.stringify(origin)}`);
 }
 
 /**
@@ -49,6 +47,6 @@ export function refuseWhere(decide: (request: Request) => Problem | undefined) {
 }
 
 function foreign(rule: string): Problem {
-  const detail = `a page of another site may change nothing here: ${rule}`;
-  return { status: 403, name: 'foreign-page', title: 'A page of another site', detail };
+  const detail = `cross-origin requests cannot make changes: ${rule}`;
+  return { status: 403, name: 'foreign-page', title: 'Cross-origin request', detail };
 }

@@ -174,7 +174,7 @@ test('a client that goes away in the middle of its content changes nothing', asy
     socket.resetAndDestroy(),
   );
   await once(socket, 'close');
-  // Requests on another connection are answered after the server has noticed, or before: both are fine.
+  // This request may be served before or after the server has noticed. Both are fine.
   assert.equal((await fetch(url('/v1/kv/k'))).status, 404);
   assert.equal(replica.writes, 0);
 });
@@ -223,6 +223,6 @@ test('a connection over the limit gets 503; an EventSource is disconnected, afte
   const replica = httpServerFor(new StoreReplica('later'), { limiter: new ConnectionLimiter(0) });
   const port = await listeningDuring(t, replica);
   const head = 'GET /v1/watch?key=k HTTP/1.1\r\nHost: x\r\n';
-  assert.match(await exchange(port, `${head}\r\n`), /^HTTP\/1\.1 503 [^]*reached its limit of connections/);
+  assert.match(await exchange(port, `${head}\r\n`), /^HTTP\/1\.1 503 [^]*reached its connection limit/);
   assert.equal(await exchange(port, `${head}Accept: text/event-stream\r\n\r\n`), '');
 });

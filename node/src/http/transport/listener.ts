@@ -40,7 +40,7 @@ const LINGER_MS = 100;
  * Idle connections stay open this long instead if a request arrived within this time, since more are likely.
  */
 const ACTIVE_MS = 1_000;
-const FULL = 'this replica has reached its limit of connections: close some, or use another replica';
+const FULL = 'this replica has reached its connection limit: close some connections, or use another replica';
 const LINGER_STEP_MS = 20;
 
 /** How long `close` lets requests finish. */
@@ -166,7 +166,7 @@ export class HttpListener {
       this.#server.off('error', failed);
       // Later errors concern single connections, as when file descriptors run out. The server keeps running.
       this.#server.on('error', (error) => {
-        const text = `can't accept a connection to the ${this.#options.server} port: ${error.message}`;
+        const text = `cannot accept a connection to the ${this.#options.server} port: ${error.message}`;
         this.#options.observer?.({ kind: 'notice', name: 'accept-failed', text });
       });
       done(undefined, (this.#server.address() as AddressInfo).port);
@@ -253,7 +253,8 @@ function makeServer({
   };
   if (tls === undefined) return createServer(options);
   const server = createSecureServer({ ...options, ...tls.serverOptions(port) });
-  tls.guard(server, port, refusal(400, 'this port speaks TLS: ask with https://'));
+  // paxosctl recognizes this response by the words "speaks TLS".
+  tls.guard(server, port, refusal(400, 'this port speaks TLS: use https://'));
   return server;
 }
 
@@ -267,7 +268,7 @@ function originForm(target: string): string {
 function clientErrorAnswer(error: NodeJS.ErrnoException): string {
   const [status, detail] = CLIENT_ERRORS[error.code ?? ''] ?? [
     400,
-    `the request is not HTTP: ${error.message}`,
+    `the request is not valid HTTP: ${error.message}`,
   ];
   return refusal(status, detail);
 }

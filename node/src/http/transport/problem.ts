@@ -15,7 +15,7 @@ export interface Problem {
   /** The last part of `type`, for machines: lower-case words joined by hyphens. */
   readonly name: string;
   readonly title: string;
-  /** What happened this time, and what would be right. */
+  /** What went wrong with this request, and how to correct it. */
   readonly detail: string;
   /** Extension members, beyond those that RFC 9457 defines. */
   readonly more?: Readonly<Record<string, unknown>>;
@@ -78,7 +78,7 @@ export function preconditionFailed(header: string, revision: number): Problem {
     status: 412,
     name: 'precondition-failed',
     title: 'Precondition failed',
-    detail: `${header} does not hold: the key ${revision === 0 ? 'does not exist' : `is at revision ${revision}`}`,
+    detail: `the ${header} condition failed: the key ${revision === 0 ? 'does not exist' : `is at revision ${revision}`}`,
     more: { currentRevision: revision === 0 ? null : revision },
     ...(revision === 0 ? {} : { headers: { ETag: `"${revision}"` } }),
   };
@@ -122,7 +122,7 @@ const DATABASE_OUT_OF_RANGE: Problem = {
   status: 400,
   name: 'no-such-database',
   title: 'No such database',
-  detail: 'db must be less than the number of databases: CONFIG GET databases shows it',
+  detail: 'db must be less than the number of databases (see CONFIG GET databases)',
   more: { outcome: 'not-done' },
 };
 
@@ -131,16 +131,16 @@ const SESSION_GONE = { status: 410, name: 'session-gone', title: 'No such sessio
 const REFUSALS: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
   ['WRONGTYPE', { status: 409, name: 'wrong-type', title: 'The key holds another type' }],
   ['NOAUTH', { status: 401, name: 'unauthorized', title: 'Unauthorized' }],
-  ['NOPERM', { status: 403, name: 'no-permission', title: 'The user may not do this' }],
-  ['OOM', { status: 507, name: 'out-of-space', title: 'The data quota is used up' }],
+  ['NOPERM', { status: 403, name: 'no-permission', title: 'Permission denied' }],
+  ['OOM', { status: 507, name: 'out-of-space', title: 'Data quota exceeded' }],
   ['MISCONF', { status: 507, name: 'disk-full', title: 'The disk is full' }],
   ['REPLYTOOLARGE', { status: 413, name: 'reply-too-large', title: 'The reply would be too large' }],
   ['NOSESSION', { ...SESSION_GONE, outcome: 'unknown' }],
+  ['OLDSEQUENCE', { status: 409, name: 'old-sequence', title: 'Stale sequence number', outcome: 'unknown' }],
   [
-    'OLDSEQUENCE',
-    { status: 409, name: 'old-sequence', title: 'The session has gone on', outcome: 'unknown' },
+    'OTHERREQUEST',
+    { status: 422, name: 'other-request', title: 'Idempotency key reused for a different request' },
   ],
-  ['OTHERREQUEST', { status: 422, name: 'other-request', title: 'The key was used for another request' }],
   ['REPLYNOTKEPT', { status: 409, name: 'reply-not-kept', title: 'Done before', outcome: 'done' }],
 ]);
 

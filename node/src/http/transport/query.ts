@@ -28,7 +28,7 @@ export function parseQuery(query: string, known: readonly string[]): ReadonlyMap
     if (!known.includes(name)) {
       throw new InvalidInput('query parameter', name, `must be one of ${known.join(', ') || '(none)'}`);
     }
-    if (values.has(name)) throw new InvalidInput(`query parameter ${name}`, value, 'must come only once');
+    if (values.has(name)) throw new InvalidInput(`query parameter ${name}`, value, 'must be given only once');
     values.set(name, value);
   }
   return values;

@@ -76,7 +76,10 @@ export class ResponseMemory {
   admit(response: ServerResponse): boolean {
     if (this.#memory.isOverLimit) {
       this.#observer?.({ kind: 'refusedForLimit', limit: 'unread-answers' });
-      sendProblem(response, busy('the responses that clients have not read fill the memory of this replica'));
+      sendProblem(
+        response,
+        busy('unread responses are using all the memory that this replica reserves for them'),
+      );
       return false;
     }
     response.once('prefinish', () => {

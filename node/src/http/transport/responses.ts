@@ -1,4 +1,4 @@
-/** How outcomes and JSON become responses. */
+/** Converts outcomes and JSON values to HTTP responses. */
 import type { ServerResponse } from 'node:http';
 import { ErrorReply, type Reply } from '../../redis/reply.ts';
 import { Failure, type Outcome } from '../../replica/replica-api.ts';

@@ -11,7 +11,7 @@ export function application(addRoutes: (routes: Express) => void): Express {
   routes.enable('case sensitive routing');
   addRoutes(routes);
   routes.use((request: Request, response: Response) => {
-    sendProblem(response, notFound(`there is nothing at ${request.path}`));
+    sendProblem(response, notFound(`there is no resource at ${request.path}`));
   });
   routes.use(answerError);
   return routes;

@@ -1,4 +1,4 @@
-/** Every bound of the watch server, with its reason. */
+/** The limits of the watch server, each with its reason. */
 
 /**
  * The unsent bytes of one connection, beyond which changes wait in the hub. A fast link sends this much in a

@@ -159,7 +159,7 @@ test('a watch of a revision that the cluster never came near is refused, and tol
   assert.equal(rest['status'], 410);
   assert.equal(rest['code'], 'compacted');
   assert.equal(rest['resumeFrom'], 2);
-  assert.match(String(detail), /at revision 1, and 500 is beyond the next/);
+  assert.match(String(detail), /at revision 1, so revision 500 is in the future/);
   assert.equal((await problem(server, '?key=a', { 'Last-Event-ID': '499' }))['status'], 410);
   const stream = await EventStream.open(server.url('/v1/watch?key=a&from=2'));
   assert.deepEqual((await stream.first(1))[0]?.data, { from: 2, revision: 1 });
@@ -196,7 +196,7 @@ test('an EventSource, which gives up on any status but 200, learns what it misse
   const [ended, ...more] = missed.events;
   assert.deepEqual(more, []);
   const { detail, ...data } = ended?.data ?? {};
-  assert.match(String(detail), /no longer knows/);
+  assert.match(String(detail), /does not contain all changes/);
   assert.deepEqual([ended?.event, data], ['ended', { code: 'compacted', from: 2, resumeFrom: 4 }]);
   const resumed = await asEventSource(server, '?key=k', ended?.id);
   assert.deepEqual(
@@ -257,7 +257,7 @@ test('watchers are told when the replica shuts down, and from where to go on', a
   );
 });
 
-/** Asks for a stream and reads nothing until told to. */
+/** Opens a stream and does not read from it until the test resumes it. */
 async function silentClient(server: RunningHttpServer): Promise<Socket> {
   const socket = connect(server.port, '127.0.0.1');
   await once(socket, 'connect');

@@ -147,7 +147,7 @@ export class WatchRoute {
     const { origin, host } = request.headers;
     // The same-origin policy does not cover WebSockets, so the server must check the origin itself.
     if (origin !== undefined && !isOfHost(origin, host)) {
-      const detail = `a page of ${origin} may not watch ${host ?? 'this replica'}`;
+      const detail = `a page from ${origin} is not allowed to watch ${host ?? 'this replica'}`;
       sendProblem(response, { status: 403, name: 'forbidden', title: 'Forbidden', detail });
       return;
     }
@@ -222,7 +222,7 @@ function parseWatchQuery(query: string, lastEventId: string | string[] | undefin
 
 function afterLastEvent(id: string): number {
   if (!/^\d{1,15}$/.test(id)) {
-    throw new InvalidInput('Last-Event-ID', id, 'must be the id of an event of this stream: a revision');
+    throw new InvalidInput('Last-Event-ID', id, 'must be a revision, as sent in the id of an event');
   }
   return Number(id) + 1;
 }

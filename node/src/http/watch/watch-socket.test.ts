@@ -110,7 +110,7 @@ test('bad messages are refused by member, value and rule, and the connection goe
       { type: 'create', watch: 1, key: 'a', form: 1 },
       'member must be one of type, watch, key, keyEncoding, prefix, prefixEncoding, from, prev, db: it is "form"',
     ],
-    [{ type: 'cancel', watch: 1 }, 'watch must be the number of a watch of this connection: it is 1'],
+    [{ type: 'cancel', watch: 1 }, 'watch must identify an open watch of this connection: it is 1'],
   ] as const) {
     client.say(message);
     const refused = await client.next();

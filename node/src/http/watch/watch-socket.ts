@@ -139,7 +139,7 @@ export class WatchSocket implements Subscriber, WatchConnection, BatchedWriter {
   revoke(): void {
     this.#cancelAll();
     this.#changes = '';
-    this.#close(CLOSE_POLICY, 'the password or a permission of this connection is not in force any more');
+    this.#close(CLOSE_POLICY, 'the password or a permission of this connection has been revoked');
   }
 
   #close(code: number, reason: string): void {
@@ -196,7 +196,7 @@ export class WatchSocket implements Subscriber, WatchConnection, BatchedWriter {
   #create(message: CreateMessage): void {
     const { watch: tag, database, key, isPrefix, from, previous } = message;
     if (this.#watches.has(tag)) {
-      throw new InvalidInput('watch', tag, 'must be a number that no other watch of this connection has');
+      throw new InvalidInput('watch', tag, 'must be unique among the watches of this connection');
     }
     if (this.#watches.size >= WATCHES_PER_CONNECTION_MAX) {
       const limit = `a connection has at most ${WATCHES_PER_CONNECTION_MAX} watches`;
@@ -225,7 +225,7 @@ export class WatchSocket implements Subscriber, WatchConnection, BatchedWriter {
   #cancel(tag: number): void {
     const watch = this.#watches.get(tag);
     if (watch === undefined) {
-      throw new InvalidInput('watch', tag, 'must be the number of a watch of this connection');
+      throw new InvalidInput('watch', tag, 'must identify an open watch of this connection');
     }
     this.#watches.delete(tag);
     if (watch !== 'beginning') this.#options.hub.cancel(watch);

@@ -38,7 +38,7 @@ export interface Replica {
   readonly links: WebSocketLinks;
   readonly port: number;
   readonly peer: Peer;
-  /** `up 2`, `down 2`, `hello 2 c1c1c1c1c1c1c1c1c1c1c1c1c1c1c1c1`, in the order in which they came. */
+  /** The events in order, such as `up 2`, `down 2` and `hello 2 c1c1c1c1c1c1c1c1c1c1c1c1c1c1c1c1`. */
   readonly story: string[];
   readonly frames: { peer: ReplicaId; bytes: Uint8Array }[];
   readonly events: ReplicaEvent[];

@@ -4,7 +4,7 @@ import { LINE_LEVELS, LINE_NAMES } from '../event-lines.ts';
 import type { NoticeName } from '../../events/replica-events.ts';
 
 export const PEER = 0x3f9a00c1d2e4;
-/** Those that speak of a slot. */
+/** The notices that have a slot. */
 const SLOT_NOTICES: ReadonlySet<NoticeName> = new Set([
   'apply-interrupted',
   'halted',

@@ -153,7 +153,7 @@ export class Bootstrap {
     if (member !== undefined) return this.#reportFault('stranger', this.#isLeftOut(member));
     this.#faults.recovered('stranger', () => {});
     const silent = answers.filter(({ hello }) => hello === undefined).map(({ target }) => peerText(target));
-    if (silent.length > 0) return `waiting for ${silent.join(', ')}, which can't be reached`;
+    if (silent.length > 0) return `waiting for ${silent.join(', ')}, which cannot be reached`;
     const fault = this.#disagreementIn(answers, nowMs);
     if (fault !== undefined) return this.#reportFault('bootstrap-waits', fault);
     this.#faults.recovered('bootstrap-waits', () => {});
@@ -174,7 +174,7 @@ export class Bootstrap {
         return `replica ${claims} announces ${peerText(target)}, but replica ${answering} answers there: start ${claims} with a --host that all replicas can reach`;
       }
       if (hello.intent === undefined) {
-        return `${nameOf(hello)} runs an older release, which can't take part in bootstrapping: start it with this release`;
+        return `${nameOf(hello)} runs an older release, which cannot take part in bootstrapping: start it with this release`;
       }
       members.add(hello.sender);
     }
@@ -234,11 +234,11 @@ export class Bootstrap {
       return;
     }
     this.#faults.failed(where, error.message, (since) =>
-      this.#notify('peer-unreachable', `${where} is unreachable since ${since}: ${error.message}`),
+      this.#notify('peer-unreachable', `${where} has been unreachable since ${since}: ${error.message}`),
     );
   }
 
-  /** Logs the text if the fault lasts, and returns it. */
+  /** Logs the text if the fault persists, and returns it. */
   #reportFault(name: 'stranger' | 'bootstrap-waits', text: string): string {
     this.#faults.failed(name, text, () => this.#notify(name, text));
     return text;

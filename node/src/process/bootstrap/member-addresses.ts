@@ -120,7 +120,7 @@ export class MemberAddresses {
   #warn(id: string, before: string, now: string): void {
     this.#faults.failed(id, now, (since) => {
       const text =
-        `replica ${id} announces an address where the others can't reach it since ${since}: ${now}. Clients still get the configured address, ${before}. ` +
+        `replica ${id} has been unreachable since ${since} at the address that it announces, ${now}. Clients still get the configured address, ${before}. ` +
         'Restart it with a --host and ports that clients and replicas can reach';
       this.#options.observe({ kind: 'notice', name: 'peer-unreachable', text });
     });

@@ -24,26 +24,26 @@ export const CREDENTIAL_SPECS: readonly OptionSpec[] = [
   {
     name: 'password-file',
     value: 'FILE',
-    help: 'require a password of clients: one per line, at most two',
+    help: 'file with the client password (at most two, one per line)',
   },
   {
     name: 'cluster-secret-file',
     value: 'FILE',
-    help: 'require a secret at the peer and admin ports: one per line, at most two',
+    help: 'file with the secret for the peer and admin ports (at most two, one per line)',
   },
   { name: 'tls-cert-file', value: 'FILE', help: 'use TLS on all ports, with this certificate (PEM)' },
   { name: 'tls-key-file', value: 'FILE', help: 'private key of the certificate' },
   {
     name: 'tls-ca-file',
     value: 'FILE',
-    help: 'CA of the certificates of all replicas',
+    help: 'CA that issued the certificates of all replicas',
   },
   {
     name: 'tls-client-ca-file',
     value: 'FILE',
     help: 'require client certificates from this CA',
   },
-  { name: 'tls-allow-plaintext', help: 'also allow connections without TLS, while TLS is turned on or off' },
+  { name: 'tls-allow-plaintext', help: 'also accept plaintext connections, while migrating to or from TLS' },
 ];
 
 /** Throws `InvalidInput`; the files are not read yet. */
@@ -84,7 +84,7 @@ function parseTls(line: CommandLine): TlsSettings | undefined {
   }
   if (certificate === undefined || key === undefined || authority === undefined) {
     const missing = TLS_OPTIONS.find((name) => line.text(name) === undefined);
-    throw new InvalidInput(`--${missing}`, undefined, 'must be given when another --tls option is');
+    throw new InvalidInput(`--${missing}`, undefined, 'is required with the other --tls options');
   }
   return Object.freeze({
     certificate,

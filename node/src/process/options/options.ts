@@ -57,7 +57,7 @@ export interface Options extends TracesSettings {
   readonly checksMarks: boolean;
   /** How often this replica starts a content check while it leads. 0 disables the checks. */
   readonly verifyIntervalMs: number;
-  /** `GET /crash` ends the process. */
+  /** Whether `GET /crash` terminates the process. */
   readonly crashRoute: boolean;
   /** Reports wrong digests, to test alerts. */
   readonly falsifiesDigests: boolean;
@@ -90,7 +90,7 @@ const SENTINEL_ADDRESS_SPECS: readonly OptionSpec[] = [
   {
     name: 'sentinel-master-address',
     value: 'ADDRESS',
-    help: 'HOST[:REDISPORT] to give Sentinel clients instead of the address of a replica',
+    help: 'HOST[:REDISPORT] to announce to Sentinel clients instead of a replica's address',
   },
   {
     name: 'sentinel-addresses',
@@ -117,7 +117,7 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'announce-host',
     value: 'HOST',
-    help: 'address to announce instead of --host, behind NAT or a port map',
+    help: 'address to announce instead of --host, behind NAT or port mapping',
   },
   ...PORT_NAMES.map((name) => ({
     name: `announce-${name}`,
@@ -127,7 +127,7 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'load-balancer',
     value: 'ADDRESS',
-    help: 'HOST[:CLUSTERPORT] to give Redis clients instead of the addresses of all replicas',
+    help: 'HOST[:CLUSTERPORT] to announce to Redis clients instead of the replicas' addresses',
   },
   {
     name: 'peers',
@@ -151,17 +151,17 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'memory-limit',
     value: 'SIZE',
-    help: 'memory that the replica may use, such as 2GiB (default: that of its cgroup or machine)',
+    help: 'memory that the replica may use, such as 2GiB (default: the cgroup limit or machine memory)',
   },
   {
     name: 'drain-time',
     value: 'TIME',
-    help: 'how long to serve after SIGTERM while not ready, at most 10m',
+    help: 'how long to keep serving after SIGTERM while reporting not ready, at most 10m',
     fallback: '0s',
   },
   {
     name: 'lease',
-    help: 'answer reads faster, without a quorum; can be stale if a clock is wrong by a fifth',
+    help: 'serve reads without a quorum round; they can be stale if a clock's rate is off by 20%',
   },
   {
     name: 'no-copy-check',
@@ -170,13 +170,13 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'verify-interval',
     value: 'TIME',
-    help: 'how often all replicas compute a digest of their data, for the alerts; 0s: never',
+    help: 'interval between content checks, which feed the alerts; 0s disables them',
     fallback: '60m',
   },
   ...CREDENTIAL_SPECS,
   ...SENTINEL_SPECS,
   ...SENTINEL_ADDRESS_SPECS,
-  { name: 'enable-crash-route', help: 'let GET /crash end the process' },
+  { name: 'enable-crash-route', help: 'let GET /crash terminate the process' },
   {
     name: 'debug-falsify-digests',
     help: 'report wrong digests, to test alerts',

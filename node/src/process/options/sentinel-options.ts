@@ -18,12 +18,12 @@ export const SENTINEL_SPECS: readonly OptionSpec[] = [
   {
     name: 'sentinel-master-name',
     value: 'NAME',
-    help: `name that Sentinel clients ask for (default: ${DEFAULT_MASTER_NAME})`,
+    help: `master name for Sentinel clients (default: ${DEFAULT_MASTER_NAME})`,
   },
   {
     name: 'sentinel-password-file',
     value: 'FILE',
-    help: 'require a password at the Sentinel port: one per line, at most two',
+    help: 'file with the password for the Sentinel port (at most two, one per line)',
   },
 ];
 
@@ -35,7 +35,7 @@ export function parseSentinelChoice(
   if (line.text('sentinel-port') === undefined) {
     const given = [...SENTINEL_SPECS, ...dependents].find(({ name }) => line.text(name) !== undefined);
     if (given === undefined) return undefined;
-    throw new InvalidInput('--sentinel-port', undefined, `must be given when --${given.name} is`);
+    throw new InvalidInput('--sentinel-port', undefined, `is required with --${given.name}`);
   }
   const masterName = line.text('sentinel-master-name') ?? DEFAULT_MASTER_NAME;
   if (!MASTER_NAME.test(masterName)) {

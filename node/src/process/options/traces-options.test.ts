@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { CommandLine } from '../../cli/command-line.ts';
 import { parseTraces, TRACES_SPECS } from './traces-options.ts';
 
-/** Requests that are part of a trace follow it. */
+/** Requests that are part of a trace follow its sampling decision. */
 function choice(url: string, ratio: number) {
   return { url, sampling: { ratio, followsParent: true }, attributes: {} };
 }

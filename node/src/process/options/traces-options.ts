@@ -24,7 +24,7 @@ export const TRACES_SPECS: readonly OptionSpec[] = [
   {
     name: 'traces-ratio',
     value: 'SHARE',
-    help: 'share of requests to trace, 0 to 1 (default: $OTEL_TRACES_SAMPLER, else 0.01)',
+    help: 'fraction of requests to trace, 0 to 1 (default: $OTEL_TRACES_SAMPLER, else 0.01)',
   },
 ];
 

@@ -297,7 +297,8 @@ test('replicas that apply the same log have the same state, whichever requests a
         const tag = { round, replica: 1 };
         const number = (numbers.get(round) ?? 0) + 1;
         numbers.set(round, number);
-        // A server submits to a leadership that has opened; whatever else is in the log came from others.
+        // A server submits only to a leadership that has opened. Everything else in the log came from other
+        // replicas.
         const isOurs = compareBallots(tag, applier.epoch) === 0;
         if (isOurs) for (const [code, ...args] of commands) requests.add(code, args, sink, index, 0);
         const bundles = isOurs

@@ -126,7 +126,7 @@ export class ContentChecks {
       const index = this.#open.findIndex((check) => check.snapshot === snapshot);
       this.#open.splice(index, 1);
     });
-    if (snapshot === undefined) return this.abandon('this replica belongs to no cluster');
+    if (snapshot === undefined) return this.abandon('this replica has not joined a cluster');
     // A replica that is catching up meets many checks in a row. Keep the running one and the newest ones.
     if (this.#open.length === OPEN_CHECKS_MAX) this.#open.splice(1, 1)[0]?.snapshot.close();
     const beganAtMs = this.#options.clock.nowMs();

@@ -14,7 +14,7 @@ interface Written {
   readonly sink: ReplySink;
 }
 
-/** A replica with a log that applies when the test says so. */
+/** A replica whose log is applied only when the test requests it. */
 class Waiting extends Caller {
   clockMs = 0;
   log: Written[] = [];
@@ -41,7 +41,7 @@ class Waiting extends Caller {
     this.clients.begin(command.code, args, plan, sink, 0, this.clockMs);
   }
 
-  /** Applies what is in the log, or fails it, and goes on until it is empty. */
+  /** Applies or fails the entries in the log until it is empty. */
   apply(): void {
     this.clients.work(this.clockMs, true);
     while (this.log.length > 0) {

@@ -6,7 +6,7 @@ import { Caller } from '../../kv/testing/caller.ts';
 import type { Outcome } from '../replica-api.ts';
 import { WaitingReads } from './waiting-reads.ts';
 
-/** A store with one client that reads it, and what the client has been answered. */
+/** A store with one reading client, and the replies that the client has received. */
 class Reader extends Caller {
   clockMs = 0;
   readonly reads = new WaitingReads(
@@ -28,7 +28,7 @@ class Reader extends Caller {
     sink.settle(0, this.call(line));
   }
 
-  /** What has been answered by the end of a turn, since the last one. */
+  /** Finishes a turn and returns the replies since the previous call. */
   answers(): Outcome[] {
     this.reads.work({ nowMs: this.nowMs, random: 0 });
     return this.outcomes.splice(0);

@@ -13,7 +13,7 @@ class Scene {
   hasTransferTarget = true;
   isDone = false;
   readonly notices: string[] = [];
-  /** Transfers that were asked for; the last one waits for its answer. */
+  /** The requested transfers. The last one is still pending. */
   readonly transfers: ((answer: AdminAnswer) => void)[] = [];
   readonly drain: Drain;
 
@@ -106,7 +106,7 @@ test('while no voter has caught up, a leader tries again until its time is over'
   scene.core.patientMs += DRAIN_TRANSFER_MS_MAX;
   scene.drain.review();
   assert.ok(scene.isDone);
-  assert.deepEqual(scene.notices, ['shutting down: keeps leadership: it is not-caught-up']);
+  assert.deepEqual(scene.notices, ['shutting down: leadership was not transferred: it is not-caught-up']);
 });
 
 test('transfers that fail, or come back, are not repeated for ever: each holds up everybody', () => {

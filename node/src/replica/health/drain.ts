@@ -75,9 +75,10 @@ export class Drain {
     if (role === 'leader') {
       this.#wasLeader = true;
       if (!this.#options.hasTransferTarget())
-        return this.#finish('keeps leadership: no other voter is connected');
+        return this.#finish('leadership was not transferred: no other voter is connected');
       if (!this.#isTransferInFlight && this.#transfers < DRAIN_TRANSFERS_MAX) this.#transferLeadership();
-      if (this.#core.patientMs >= this.#deadlineMs) this.#finish(`keeps leadership: ${this.#lastRefusal}`);
+      if (this.#core.patientMs >= this.#deadlineMs)
+        this.#finish(`leadership was not transferred: ${this.#lastRefusal}`);
     } else if (leader !== undefined) this.#finish(`${replicaText(leader)} leads`);
     else if (!this.#wasLeader) this.#finish('no leader is known');
     else if (this.#core.patientMs >= this.#deadlineMs) this.#finish('no new leader yet');
@@ -101,7 +102,7 @@ export class Drain {
     // Most refusals are temporary: voters catch up, and membership changes end. An older release is not.
     else if (answer.code === 'older-release') {
       this.#transfers = DRAIN_TRANSFERS_MAX;
-      this.#finish(`keeps leadership: ${answer.reason}`);
+      this.#finish(`leadership was not transferred: ${answer.reason}`);
     }
   }
 

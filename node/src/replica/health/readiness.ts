@@ -50,9 +50,9 @@ export class Readiness {
     quarantine?: QuarantineStatus,
   ): string[] {
     if (membership === 'unjoined')
-      return [`it belongs to no cluster: ${waitsFor() ?? 'waiting to be added to one'}`];
+      return [`it has not joined a cluster: ${waitsFor() ?? 'waiting to be added to one'}`];
     if (membership === 'catchingUp')
-      return ['it is catching up, and has not reached its own addition to the cluster yet'];
+      return ['it is catching up, and has not yet reached the log entry that added it to the cluster'];
     const reasons: string[] = quarantine === undefined ? [] : [quarantineReason(quarantine)];
     if (!this.#wasCaughtUp) reasons.push('it has not caught up with a leader since it started');
     if (this.#behindMs > BEHIND_MS) reasons.push(`it is more than ${BEHIND_SLOTS_MAX} slots behind`);

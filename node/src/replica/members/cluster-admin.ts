@@ -256,7 +256,7 @@ export class ClusterAdmin implements ReplicaAdmin {
       );
     }
     if (leadership.changeUnderWay) {
-      return refusal('change-under-way', 'a change of members is in progress: try again when it is complete');
+      return refusal('change-under-way', 'a membership change is in progress: try again when it is complete');
     }
     const voters = configurations.at(chosen + 1).members.filter((member) => member.voter);
     const caughtUp = this.#caughtUp(leadership);
@@ -321,9 +321,10 @@ export class ClusterAdmin implements ReplicaAdmin {
   }
 }
 
-const TIMED_OUT = 'the outcome was not known in time: repeat the request, which is safe';
+const TIMED_OUT =
+  'timed out waiting for a quorum; the change may or may not take effect, and it is safe to retry';
 const LEADER_CHANGED =
-  'the leader changed before the outcome was known: repeat the request at the new leader, which is safe';
+  'the leader changed; the change may or may not take effect, and it is safe to retry on the new leader';
 
 function refusal(code: AdminRefusal['code'], reason: string): AdminRefusal {
   return { kind: 'refused', code, reason };

@@ -57,7 +57,7 @@ export function decide(change: Change, view: MembershipView): Decision {
   if (view.changeUnderWay) {
     return refuse(
       'change-under-way',
-      'another change of members is in progress: try again when it is complete',
+      'another membership change is in progress: try again when it is complete',
     );
   }
   if (view.configuration.version < SINCE.changes && change.kind !== 'remove') {
@@ -98,7 +98,7 @@ function addLearner(id: ReplicaId, addresses: Addresses, { configuration }: Memb
   if (configuration.removed.includes(id)) {
     return refuse(
       'removed-before',
-      `${name} was removed, and ids are never used again: start the replica with an empty data directory, which gives it a new id`,
+      `${name} was removed, and ids are never reused: start the replica with an empty data directory, which gives it a new id`,
     );
   }
   const member = memberOf(configuration, id);
@@ -192,7 +192,7 @@ function refuse(code: RefusalCode, reason: string): Decision {
 function unknown(id: ReplicaId, configuration: Configuration): Decision {
   const name = replicaText(id);
   return configuration.removed.includes(id)
-    ? refuse('removed-before', `${name} was removed, and ids are never used again`)
+    ? refuse('removed-before', `${name} was removed, and ids are never reused`)
     : refuse('unknown-id', `${name} is not a member of this cluster`);
 }
 

@@ -1,4 +1,4 @@
-/** How much a peer gets for a `fetch`, from a real log. */
+/** Tests how much of a real log a peer receives in response to a `fetch`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeMessage } from '../../codec/message.ts';

@@ -61,7 +61,7 @@ export class CatchUpServer {
       this.#readingFor.delete(peer);
       if (error instanceof NotHeld && this.#offerSnapshot(peer, from)) return;
       if (error !== undefined) {
-        const text = `can't read slot ${from} for a peer: ${error.message}`;
+        const text = `cannot read slot ${from} for a peer: ${error.message}`;
         this.#observe({ kind: 'notice', name: 'log-unreadable', text, slot: from });
         return;
       }

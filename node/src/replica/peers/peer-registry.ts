@@ -123,7 +123,7 @@ export class PeerRegistry {
   /** Checks a peer's hello. Returns the reason why the peer must stop, if there is one. */
   judge(peer: ReplicaId, diskState: DiskState): Verdict | undefined {
     if (this.#neighbours.removed.includes(peer)) {
-      const reason = `${replicaText(peer)} was removed from the cluster, and ids are never used again`;
+      const reason = `${replicaText(peer)} was removed from the cluster, and ids are never reused`;
       return { kind: 'removed', reason };
     }
     return this.#rollbackDetector.checkHello(peer, diskState);

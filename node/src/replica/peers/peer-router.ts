@@ -114,7 +114,7 @@ export class PeerRouter {
     } catch (error) {
       if (error instanceof NewerData) return this.#loop.retire({ kind: 'outdated', reason: error.message });
       if (!(error instanceof Corruption)) throw error;
-      const text = `dropped an invalid frame of a peer: ${error.message}`;
+      const text = `dropped an invalid frame from a peer: ${error.message}`;
       observe({ kind: 'notice', name: 'frame-dropped', text });
     }
   }

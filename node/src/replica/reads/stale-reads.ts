@@ -93,7 +93,8 @@ export class StaleReads {
 
   read(code: number, args: readonly string[], sink?: ReplySink, token = 0): Outcome {
     this.#usedAtMs = this.#clock.nowMs();
-    if (this.#core.role === 'unjoined') return new Failure('notDone', 'this replica belongs to no cluster');
+    if (this.#core.role === 'unjoined')
+      return new Failure('notDone', 'this replica has not joined a cluster');
     if (this.#applier.failure !== undefined) return new Failure('notDone', 'this replica has halted');
     if (!this.#readiness.wasCaughtUp) {
       return new Failure('notDone', 'this replica has not caught up with a leader since it started');

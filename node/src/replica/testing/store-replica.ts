@@ -60,7 +60,7 @@ export class StoreReplica implements ReplicaApi {
   nowMs = 1_800_000_000_000;
   /** Runs once before the next write is executed, to simulate a concurrent client. */
   beforeWrite: (() => void) | undefined;
-  /** Whether it answers in a later turn, as a cluster does, or within the call. */
+  /** Whether it replies in a later turn, as a cluster does, or synchronously. */
   readonly #answersLater: boolean;
 
   constructor(answers: 'later' | 'at once' = 'at once') {

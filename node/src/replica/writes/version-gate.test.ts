@@ -46,7 +46,7 @@ test('a new command is refused at once beside an older release, and otherwise wh
   world.send('RPUSH a 1');
   assert.match(
     world.refusals.join('\n'),
-    /^this replica does not know yet.*\na member runs an older release/,
+    /^this replica cannot confirm yet.*\na member runs an older release/,
   );
   assert.deepEqual(world.logged, []);
 });

@@ -9,7 +9,7 @@ import { STALL_MS_MAX } from '../../flow/limits.ts';
 import { Failure, type ReplicaApi, type ReplySink } from '../replica-api.ts';
 
 const NOT_AGREED =
-  'this replica does not know yet that all members support this command: it has just started, or a member is down during an upgrade';
+  'this replica cannot confirm yet that all members support this command: it has just started, or a member is down during an upgrade';
 
 export interface VersionGateOptions {
   readonly version: () => number;

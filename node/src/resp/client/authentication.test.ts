@@ -1,4 +1,6 @@
-/** Clients that must give a password: what is as in Redis with `requirepass`, and what only PaxosKV does. */
+/**
+ * Tests password authentication: both what matches Redis with `requirepass` and what is specific to PaxosKV.
+ */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';

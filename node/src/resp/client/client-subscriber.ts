@@ -163,7 +163,7 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     this.end();
     this.#connection.cut(
       'missed-messages',
-      'this replica was behind or cut off, and may have missed messages for it',
+      'this replica was behind or cut off, and may have missed messages for this subscriber',
     );
   }
 

@@ -95,7 +95,7 @@ export class ClientTracking implements Cache, TrackingMode {
       this.isRedirectBroken = true;
       connection.cut(
         'missed-messages',
-        `its invalidations can't reach client ${redirect} of another replica`,
+        `its invalidations cannot reach client ${redirect} on another replica`,
       );
     } else {
       const target = server.clients.get(redirect);
@@ -114,7 +114,7 @@ export class ClientTracking implements Cache, TrackingMode {
   }
 }
 
-/** A script that has read any key counts as having read all that it declares, too, as in Redis. */
+/** As in Redis, a script that reads any key counts as having read all of its declared keys too. */
 function keysReadWithin(effects: readonly Effect[]): string[] {
   const executed = effects
     .filter((effect) => effect.kind === 'command')

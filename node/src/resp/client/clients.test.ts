@@ -101,7 +101,7 @@ test('redis-cli: commands, and following the cluster', { skip: !existsSync(REDIS
   assert.equal(await askCli('-c', '-p', String(cluster), 'incr', 'a'), '1\n');
 });
 
-// Not with --cluster: that needs two masters at least, and there is one.
+// This does not use --cluster, which needs at least two masters, while PaxosKV reports one.
 test('redis-benchmark runs', { skip: !existsSync(REDIS_BENCHMARK) }, async (context) => {
   const port = String(await serve(context, 'plain'));
   const args = ['-p', port, '-t', 'set,get,incr,mset', '-n', '500', '-c', '4', '-P', '4', '--csv'];

@@ -45,7 +45,7 @@ type Table = ReadonlyMap<string, CommandEntry>;
 const PASSWORD_BITS_MAX = 4096;
 
 const NO_FILE = new ErrorReply(
-  'ERR This Redis instance is not configured to use an ACL file. Users are in the log of the cluster: use ACL SETUSER',
+  'ERR This Redis instance is not configured to use an ACL file. Users are replicated across the cluster: use ACL SETUSER',
 );
 
 export function aclCommand(table: Table): ConnectionCommand {
@@ -87,15 +87,19 @@ const USER_SUBCOMMANDS: readonly Subcommand[] = [
   }),
   subcommand({ syntax: 'GETUSER user', summary: 'Describe a user', run: getUser }),
   subcommand({ syntax: 'LIST', summary: 'List all users with their rules', run: list }),
-  subcommand({ syntax: 'LOAD', summary: 'Refused: there is no ACL file', run: () => NO_FILE }),
+  subcommand({
+    syntax: 'LOAD',
+    summary: 'Returns an error, because there is no ACL file',
+    run: () => NO_FILE,
+  }),
   subcommand({
     syntax: 'LOG [count|RESET]',
-    summary: 'Show or clear what this replica has denied',
+    summary: 'Show or clear the log of requests that this replica has denied',
     run: aclLog,
   }),
   subcommand({
     syntax: 'SAVE',
-    summary: 'Accepted: users are on disk as soon as they are set',
+    summary: 'Has no effect, because users are persisted when they are set',
     run: () => OK,
   }),
   subcommand({

@@ -59,33 +59,35 @@ export const CLIENT_COMMAND = containerCommand({
     subcommand({
       syntax: 'LIST [TYPE (NORMAL|MASTER|REPLICA|PUBSUB)] [ID id ...]',
       summary: 'Return information about client connections',
-      difference: 'Covers all replicas that answer within a second',
+      difference: 'Covers all replicas that respond within a second',
       run: list,
     }),
     subcommand({
       syntax:
         'KILL ip:port|[ID id] [ADDR ip:port] [LADDR ip:port] [TYPE type] [USER username] [SKIPME (YES|NO)]',
       summary: 'Close connections',
-      difference: 'With an id or an address, on any replica. Otherwise only on this port of this replica',
+      difference:
+        'An id or an address matches clients on any replica. Other filters match only on this port of this replica',
       arity: -3,
       run: kill,
     }),
     subcommand({
       syntax: 'UNBLOCK id [TIMEOUT|ERROR]',
-      summary: 'End the wait of a connection for an element, on any replica',
+      summary: 'Unblock a client that is waiting in a blocking command, on any replica',
       since: 3,
       run: unblock,
     }),
     subcommand({
       syntax: 'PAUSE timeout [WRITE|ALL]',
-      summary: 'Delay all commands of Redis clients, or only their writes, for some milliseconds',
+      summary:
+        'Delay all commands of Redis clients, or only their writes, for the given number of milliseconds',
       difference: 'Covers both Redis ports of one replica. Other replicas, HTTP and expiry continue',
       since: 4,
       run: pause,
     }),
     subcommand({
       syntax: 'UNPAUSE',
-      summary: 'End the pause of this replica',
+      summary: 'Resume the paused clients of this replica',
       difference: 'Also ends a pause of all commands',
       since: 4,
       run: ({ server }) => {
@@ -100,12 +102,12 @@ export const CLIENT_COMMAND = containerCommand({
     }),
     subcommand({
       syntax: 'NO-EVICT (ON|OFF)',
-      summary: 'Accepted, without effect: a client that uses too much memory is disconnected',
+      summary: 'Has no effect: a client that uses too much memory is always disconnected',
       run: onOrOff,
     }),
     subcommand({
       syntax: 'NO-TOUCH (ON|OFF)',
-      summary: 'Accepted, without effect: keys have no access time',
+      summary: 'Has no effect: keys have no access time',
       run: onOrOff,
     }),
     ...TRACKING_SUBCOMMANDS,

@@ -15,7 +15,7 @@ import { type Arguments } from '../../kv/declaration/syntax.ts';
 
 const SLOT_LAST = SLOT_COUNT - 1;
 
-/** Redis's text. With any other reply, a client would take the plain port for a node of a Redis Cluster. */
+/** Redis's text. With any other reply, a client would mistake the plain port for a Redis Cluster node. */
 const DISABLED = new ErrorReply('ERR This instance has cluster support disabled');
 
 /** After this error a client tries the next replica. It would accept an empty slot list and not retry. */
@@ -49,12 +49,12 @@ const CLUSTER = onlyOnClusterPort(
       }),
       subcommand({
         syntax: 'SLOTS',
-        summary: 'Return the one range of slots, its leader first, then the other voters',
+        summary: 'Return the single slot range, with the leader first and then the other voters',
         run: ({ server }) => clusterSlots(server.topology.announced()),
       }),
       subcommand({
         syntax: 'SHARDS',
-        summary: 'Return the one shard and its nodes',
+        summary: 'Return the single shard and its nodes',
         run: ({ server }) => clusterShards(server.topology.announced(), server.usesTls),
       }),
       subcommand({
@@ -112,7 +112,7 @@ export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
     connectionCommand({
       syntax: 'ASKING',
       summary: 'Follow an ASK redirection',
-      difference: 'Without effect: slots never move',
+      difference: 'Has no effect: slots never move',
       group: 'cluster',
       since: 2,
       flags: ['fast'],

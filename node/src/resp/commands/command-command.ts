@@ -77,7 +77,7 @@ function subcommandsOf(pages: () => Pages): Subcommand[] {
     }),
     subcommand({
       syntax: 'GETKEYSANDFLAGS command [arg ...]',
-      summary: 'Return the keys of a command, and what it does to each',
+      summary: 'Return the keys of a command and their access flags',
       since: 3,
       run: (_caller, args) => listKeys(pages(), args, ({ key, flags }) => [key, statuses(flags)]),
     }),

@@ -1,7 +1,7 @@
 /**
- * CONFIG: the settings of the cluster, which change through the log, and the other parameters that Redis
- * clients and tools look at. To set one of these to its present value succeeds, for tools that insist on a
- * value.
+ * CONFIG covers the cluster settings, which change through the log, and other parameters that Redis clients
+ * and tools read. Setting one of the latter to its current value succeeds, for tools that insist on setting
+ * it.
  */
 import { CONFIGURE } from '../../kv/commands/internal/settings.ts';
 import type { ReadonlyDefinitions } from '../../kv/state/definitions.ts';
@@ -42,7 +42,7 @@ import { hasNoPassword, REQUIREPASS } from './requirepass.ts';
 export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
   syntax: 'CONFIG subcommand [arg ...]',
   summary: 'Read and change parameters',
-  difference: 'Few parameters can be changed, and a change applies to the whole cluster',
+  difference: 'Only some parameters can be changed, and a change applies to the whole cluster',
   group: 'server',
   since: 2,
   flags: ['admin', 'noscript', 'loading', 'stale'],
@@ -54,13 +54,13 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
     }),
     subcommand({
       syntax: 'SET (directive value) ...',
-      summary: 'Change settings for the whole cluster. Other parameters accept only their present value',
+      summary: 'Change settings for the whole cluster. Other parameters accept only their current value',
       run: (caller, args) => refuseChanges(caller, args) ?? OK,
       delegate,
     }),
     subcommand({
       syntax: 'RESETSTAT',
-      summary: 'Set the counters of INFO to zero',
+      summary: 'Reset the statistics that INFO reports',
       run: ({ server }) => {
         server.statistics.connectionsReceived = 0;
         server.statistics.connectionsRejected = 0;
@@ -71,7 +71,7 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
     }),
     subcommand({
       syntax: 'REWRITE',
-      summary: 'Accepted: settings are on disk as soon as they are set',
+      summary: 'Has no effect, because settings are persisted when they are set',
       since: 3,
       run: () => OK,
     }),

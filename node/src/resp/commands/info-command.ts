@@ -1,4 +1,4 @@
-/** INFO: those of Redis's fields that have a meaning here, and PaxosKV's own under `# PaxosKV`. */
+/** INFO reports the Redis fields that apply to PaxosKV, and PaxosKV's own fields under `# PaxosKV`. */
 import { totalmem } from 'node:os';
 import { countFunctions } from '../../kv/scripts/libraries.ts';
 import {
@@ -53,7 +53,7 @@ const LONG_SECTIONS = ['Commandstats', 'Latencystats'];
 export const INFO_COMMAND = connectionCommand({
   syntax: 'INFO [section ...]',
   summary: 'Describe the replica',
-  difference: 'Has the fields that apply, and a section named paxoskv',
+  difference: 'Reports the fields that apply to PaxosKV, and adds a paxoskv section',
   group: 'server',
   since: 2,
   flags: ['loading', 'stale'],
@@ -172,7 +172,7 @@ function memoryFields(
     used_memory_functions: libraryBytes,
     script_memory_budget: status.scriptMemory.budgetBytes,
     script_memory_affordable: status.scriptMemory.affordableBytes,
-    // No state of Lua outlives a script.
+    // No Lua state outlives a script.
     used_memory_lua: 0,
     used_memory_vm_eval: 0,
     used_memory_vm_functions: 0,

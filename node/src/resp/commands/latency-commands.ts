@@ -11,7 +11,7 @@ export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [
   containerCommand({
     syntax: 'SLOWLOG subcommand [arg ...]',
     summary: 'Inspect slow commands',
-    difference: 'Durations include the disk and the quorum',
+    difference: 'Durations include waiting for the disk and the quorum',
     group: 'server',
     since: 2,
     flags: ['admin', 'loading', 'stale'],
@@ -40,7 +40,7 @@ export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [
   containerCommand({
     syntax: 'LATENCY subcommand [arg ...]',
     summary: 'Inspect latency spikes',
-    difference: 'Durations include the disk and the quorum',
+    difference: 'Durations include waiting for the disk and the quorum',
     group: 'server',
     since: 2,
     flags: ['admin', 'noscript', 'loading', 'stale'],
@@ -63,25 +63,25 @@ export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [
       }),
       subcommand({
         syntax: 'GRAPH event',
-        summary: 'Draw the spikes of the event',
+        summary: 'Return a graph of the spikes of the event',
         since: 3,
         run: graph,
       }),
       subcommand({
         syntax: 'DOCTOR',
-        summary: 'Describe the spikes, and where to look',
+        summary: 'Return a latency analysis with advice',
         since: 3,
         run: doctor,
       }),
       subcommand({
         syntax: 'HISTOGRAM [command ...]',
-        summary: 'Return how long the named commands took, or all',
+        summary: 'Return latency histograms for the named commands, or for all',
         since: 3,
         run: histograms,
       }),
       subcommand({
         syntax: 'RESET [event ...]',
-        summary: 'Forget the spikes of the named events, or of all',
+        summary: 'Reset the spikes of the named events, or of all',
         run: ({ server }, [, ...events]) => {
           const { spikes } = server.diagnostics;
           return (events.length > 0 ? events : [...spikes.keys()]).filter((event) => spikes.delete(event))
@@ -140,7 +140,7 @@ function doctor({ server }: Caller): ClientReply {
   const threshold = settingOf(server.replica.definitions, 'latency-monitor-threshold');
   return new Verbatim(
     threshold === '0'
-      ? 'Spikes are not noted: begin with CONFIG SET latency-monitor-threshold <milliseconds>.\n'
+      ? 'Latency monitoring is disabled. Enable it with CONFIG SET latency-monitor-threshold <milliseconds>.\n'
       : `Nothing has taken ${threshold} ms or longer at this replica.\n`,
   );
 }

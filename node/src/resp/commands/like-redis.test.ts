@@ -121,7 +121,7 @@ const EXCHANGES: readonly (readonly string[])[] = [
     'memory usage a samples -1',
     'memory usage a nonsense 1',
   ],
-  // RESP3 has a type for text that people read.
+  // RESP3 has a verbatim string type for human-readable text.
   ['hello 3 setname', 'client nonsense', 'info nonsense-section', 'info cluster'],
   ['reset', 'get', 'set a', 'mget'],
   ['   ', '""', 'set \'a\' "b\\x41"', 'get a'],

@@ -83,7 +83,7 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
       ...channelQueries('', 'channel', 'channels'),
       subcommand({
         syntax: 'NUMPAT',
-        summary: 'Return how many different patterns have subscribers in the cluster',
+        summary: 'Return the number of unique patterns that have subscribers in the cluster',
         run: ({ server }) => server.replica.broker.subscriptions.nameCount('pattern'),
       }),
       ...channelQueries('SHARD', 'shard', 'shard channels'),

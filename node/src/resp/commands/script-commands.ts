@@ -21,8 +21,8 @@ const NO_DEBUGGER = new ErrorReply(
 
 const KILL = subcommand({
   syntax: 'KILL',
-  summary: 'End the running script or function',
-  difference: 'Never finds one, because a budget ends scripts',
+  summary: 'Stop the running script or function',
+  difference: 'Always returns NOTBUSY, because scripts stop when they exceed their budget',
   run: () => NOT_BUSY,
 });
 

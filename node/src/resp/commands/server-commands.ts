@@ -16,13 +16,13 @@ import { processMemory } from './process-memory.ts';
 
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
 const NO_MASTER = new ErrorReply(
-  'ERR PaxosKV cannot be a replica of another server; to copy and follow a Redis, use paxosctl import --from redis://HOST',
+  'ERR PaxosKV cannot be a replica of another server; to replicate from a Redis server, use paxosctl import --from redis://HOST',
 );
 
 export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
     syntax: 'WAIT numreplicas timeout',
-    summary: 'Count the other replicas that have the writes',
+    summary: 'Return the number of other replicas that have the previous writes',
     difference: 'Never waits, because a majority already has them',
     group: 'generic',
     since: 2,
@@ -31,7 +31,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   }),
   connectionCommand({
     syntax: 'WAITAOF numlocal numreplicas timeout',
-    summary: 'Count the disks that have the writes',
+    summary: 'Return the number of replicas that have synced the previous writes to disk',
     difference: 'Never waits, because a majority already has them',
     group: 'generic',
     since: 2,
@@ -73,7 +73,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
     syntax: 'LOLWUT [arg ...]',
     summary: 'Return the version',
-    difference: 'Without a picture',
+    difference: 'Prints no artwork',
     group: 'server',
     since: 4,
     flags: ['readonly', 'fast'],
@@ -83,7 +83,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
     connectionCommand({
       syntax: `${name} host port`,
       summary: 'With NO ONE, confirm that the server is a master',
-      difference: 'Any other master is refused',
+      difference: 'Replicating from another server is not supported',
       group: 'server',
       since: 4,
       flags: ['admin', 'noscript', 'stale'],
@@ -93,7 +93,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   containerCommand({
     syntax: 'MODULE subcommand [arg ...]',
     summary: 'Inspect modules',
-    difference: 'There are none',
+    difference: 'Modules are not supported',
     group: 'server',
     since: 3,
     flags: ['admin', 'noscript'],
@@ -108,7 +108,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   containerCommand({
     syntax: 'MEMORY subcommand [arg ...]',
     summary: 'Inspect memory',
-    difference: 'USAGE returns what a key counts towards the data quota',
+    difference: 'USAGE returns the size that counts toward the data quota',
     group: 'server',
     since: 2,
     flags: ['readonly'],
@@ -135,14 +135,14 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
       }),
       subcommand({
         syntax: 'PURGE',
-        summary: 'Accepted, without effect: free memory returns to the system by itself',
+        summary: 'Has no effect: free memory is returned to the system automatically',
         since: 3,
         run: () => OK,
       }),
       subcommand({
         syntax: 'DOCTOR',
         summary: 'Return where to find information about memory',
-        run: () => new Verbatim('See the metrics of the process for its use of memory.'),
+        run: () => new Verbatim('See the process metrics for memory usage.'),
       }),
     ],
   }),
@@ -198,7 +198,10 @@ function refuseNumbers(args: readonly string[]): ErrorReply | undefined {
   return timeout < 0 ? NEGATIVE_TIMEOUT : undefined;
 }
 
-/** How many other voters have the writes on disk: a quorum does, and so do the voters that are connected. */
+/**
+ * Returns the number of other voters that count as having the writes on disk: at least a quorum, and all
+ * connected voters.
+ */
 function acknowledging(status: ReplicaStatus): number {
   const voters = status.members.filter((member) => member.voter);
   const connected = voters.filter((member) => member.connected && member.id !== status.id).length;

@@ -30,7 +30,7 @@ export const TRACKING_SUBCOMMANDS: readonly Subcommand[] = [
   }),
   subcommand({
     syntax: 'TRACKINGINFO',
-    summary: 'Return how this client is tracked',
+    summary: 'Return the tracking settings of this client',
     run: trackingInfo,
   }),
 ];

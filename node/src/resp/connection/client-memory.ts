@@ -142,7 +142,7 @@ export class ClientMemory {
         if (this.#waiting.size === 0 || request.sinceMs > lateMs) continue;
         holder.cut(
           'large-request',
-          `its large request has not arrived within ${LARGE_REQUEST_MS_MAX} ms, and other clients wait to send theirs`,
+          `its large request has not arrived within ${LARGE_REQUEST_MS_MAX} ms, and other clients are waiting to send theirs`,
         );
         this.remove(holder);
       }

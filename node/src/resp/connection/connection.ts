@@ -134,7 +134,7 @@ export class Connection implements DispatcherOwner {
     if (this.#replies.pushBytes <= UNREAD_PUSHES_BYTES_MAX) return this.workLater();
     this.cut(
       'slow-subscriber',
-      `more than ${UNREAD_PUSHES_BYTES_MAX} bytes of messages wait for it: read them faster`,
+      `more than ${UNREAD_PUSHES_BYTES_MAX} bytes of messages are queued for it: read them faster`,
     );
   }
 
@@ -178,7 +178,7 @@ export class Connection implements DispatcherOwner {
     this.#schedule(this);
   }
 
-  /** Takes all requests that can be taken, and sends all replies that can be sent. */
+  /** Dispatches as many requests and sends as many replies as possible. */
   work(): void {
     this.#scheduled = false;
     if (this.#closed || this.#working) return;

@@ -55,7 +55,7 @@ const VALUE = 'v'.repeat(KIB);
 const BULK = `$${KIB}\r\n${VALUE}\r\n`;
 const COUNT = PIPELINE_BYTES / KIB;
 
-/** Pipelines, and their replies before that to the last PING. */
+/** Pipelines, each with the replies that precede the reply to the final PING. */
 const PIPELINES: readonly (readonly [string, string, string])[] = [
   ['SET with GET', request('SET', 'k', VALUE, 'GET').repeat(COUNT), BULK.repeat(COUNT)],
   ['ECHO, which the connection answers itself', request('ECHO', VALUE).repeat(COUNT), BULK.repeat(COUNT)],

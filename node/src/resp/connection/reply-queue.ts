@@ -24,8 +24,8 @@ const REPORTED_BYTES = 2048;
 const TOKEN_MASK = 0x3fff_ffff;
 
 /**
- * Who answers a request: the server itself, or the replica by a read, a write or a message. Reads and
- * messages may go through the log.
+ * How a request is served: by the server itself, or by the replica as a read, a write or a pub/sub message.
+ * Reads and messages may go through the log.
  */
 export type Route = 'server' | 'read' | 'write' | 'readInLog' | 'message' | 'messageInLog';
 
@@ -89,7 +89,7 @@ export class PendingReply {
   stream: ReplyStream | undefined = undefined;
   /** Releases a long push, which all its subscribers share. */
   unshare: (() => void) | undefined = undefined;
-  /** Makes the reply from the replica's outcome; only transactions and sessions need it. */
+  /** Builds the reply from the replica's outcome. Only transactions and sessions need it. */
   finish: ((outcome: ClientReply) => CommandResult) | undefined = undefined;
 }
 
@@ -181,12 +181,12 @@ export class ReplyQueue {
     return this.#writes;
   }
 
-  /** How many of `reads` and `writes` are messages. */
+  /** How many of `reads` and `writes` are pub/sub messages. */
   get messages(): number {
     return this.#messages;
   }
 
-  /** Bytes of pushes that are not sent. */
+  /** The size of the unsent pushes. */
   get pushBytes(): number {
     return this.#pushBytes;
   }
@@ -196,12 +196,12 @@ export class ReplyQueue {
     return this.#requestBytes;
   }
 
-  /** Roughly the bytes of replies that are known and not sent. */
+  /** The approximate size of the replies that are ready but unsent. */
   get heldBytes(): number {
     return this.#heldBytes + this.#pushBytes + (this.ready()?.stream?.heldBytes ?? 0);
   }
 
-  /** Roughly the bytes of replies that are not known yet. */
+  /** The estimated size of the replies that are still pending. */
   get expectedBytes(): number {
     return this.#long * this.#longBytes;
   }

@@ -3,7 +3,7 @@
 export interface Call {
   /** The command's name in lower case. A subcommand follows after a vertical bar. */
   readonly command: string;
-  /** The name as the client has written it. */
+  /** The name as the client spelled it. */
   readonly spelling: string;
   readonly args: readonly string[];
   readonly database: number;

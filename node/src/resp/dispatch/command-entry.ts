@@ -1,4 +1,4 @@
-/** One row of the command table, and the ways in which a command is answered. Types only. */
+/** Types for an entry of the command table, and for the ways in which a command is handled. */
 import type { Command } from '../../kv/declaration/command.ts';
 import type { ErrorReply, Status } from '../../redis/reply.ts';
 import type { ClientReply, CommandResult } from '../wire/client-reply.ts';
@@ -7,7 +7,9 @@ import type { Transaction } from './transaction.ts';
 
 export type TransactionCommand = 'multi' | 'exec' | 'discard' | 'watch' | 'unwatch' | 'select';
 
-/** Exactly one of `data`, `run`, `transaction` and `submit` is set: it says how the command is answered. */
+/**
+ * Exactly one of `data`, `run`, `transaction` and `submit` is set, and determines how the command is handled.
+ */
 export interface CommandEntry {
   /** Lower case, as in errors, lists and metrics. */
   readonly name: string;
@@ -50,7 +52,7 @@ export type TableCommand = CommandFacts &
 /** Returns a submission for the log, an error that refuses the request, or the lines of the reply. */
 export type Submit = (args: readonly string[], context: SubmitContext) => Submission | ErrorReply | Status[];
 
-/** The command of the log that stands for a request. */
+/** The log command that represents a request. */
 export interface Submission {
   readonly code: number;
   readonly args: readonly string[];

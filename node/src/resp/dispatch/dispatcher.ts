@@ -1,7 +1,7 @@
 /**
- * Decides who answers a request: the connection itself, its transaction, or the replica. It opens a place in
- * the reply queue for each request, and fills it when the reply is known. `command-table.ts` says which
- * command is answered in which way.
+ * Decides what handles a request: the connection itself, its transaction, or the replica. It reserves an
+ * entry in the reply queue for each request, and fills it when the reply is known. `command-table.ts` defines
+ * how each command is handled.
  */
 import type { ClientLogin } from '../../auth/passwords.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
@@ -60,7 +60,7 @@ export class Dispatcher implements ReplySink, Caller {
   /** The monotonic time at which the current request arrived. */
   arrivedMs = 0;
   readonly #connection: DispatcherOwner;
-  /** Holds the present request. */
+  /** Holds the current request. */
   readonly #parser: RequestParser;
   readonly #replies: ReplyQueue;
   readonly #backpressure: Backpressure;
@@ -72,9 +72,9 @@ export class Dispatcher implements ReplySink, Caller {
   /** When the client was last unblocked. Time spent blocked does not count towards a command's duration. */
   #waitEndedMs = Number.NEGATIVE_INFINITY;
   #hasLeft = false;
-  /** Set while the present request, a message, waits for the subscription of another client. */
+  /** Set while the current request, a message, waits for the subscription of another client. */
   #awaitsSubscription = false;
-  /** Set while CLIENT PAUSE holds the present request. It withdraws the client from the pause. */
+  /** Set while CLIENT PAUSE holds the current request. It withdraws the client from the pause. */
   #leavePause: (() => void) | undefined;
   /** Set while the replica holds the arguments of a large write. A connection has at most one. */
   #largeWrite: { readonly token: number; released?: () => void } | undefined;
@@ -121,7 +121,7 @@ export class Dispatcher implements ReplySink, Caller {
     return !this.#awaitsOutcome;
   }
 
-  /** Whether the present request still has to wait for earlier ones. */
+  /** Whether the current request must still wait for earlier ones. */
   mustWait(): boolean {
     if (this.client.subscriber?.isCatchingUp === true || this.#awaitsSubscription) return true;
     const entry = commandEntry(this.#parser.name);
@@ -172,7 +172,7 @@ export class Dispatcher implements ReplySink, Caller {
   }
 
   /**
-   * The cost of the present request and of the rest of its pipeline, which is assumed to be similar. That of
+   * The cost of the current request and of the rest of its pipeline, which is assumed to be similar. That of
    * `EXEC` is estimated from the size of the transaction.
    */
   readonly #expectedCost = (): number => {
@@ -563,7 +563,7 @@ export class Dispatcher implements ReplySink, Caller {
     return true;
   }
 
-  /** Replies to the present request. */
+  /** Replies to the current request. */
   #reply(name: string, value: CommandResult): void {
     this.#settleExecuted(this.#open(name, 'server'), value);
   }

@@ -6,6 +6,6 @@
 export const MISSING_COMMANDS: ReadonlyMap<string, string> = new Map([
   [
     'migrate',
-    'PaxosKV can not move a key to another server atomically; to copy keys, use paxosctl export --format resp | redis-cli --pipe',
+    'PaxosKV cannot move a key to another server atomically; to copy keys, use paxosctl export --format resp | redis-cli --pipe',
   ],
 ]);

@@ -1,7 +1,7 @@
 /**
- * Keeps the requests of one connection in their order. Reads and writes overtake each other inside the
- * replica, so a connection never has both there at once: a read that follows an unanswered write goes through
- * the log too, and a write waits for earlier reads.
+ * Preserves the order of one connection's requests. Reads and writes can overtake each other inside the
+ * replica, so a connection never has both in flight. A read that follows a pending write also goes through
+ * the log, and a write waits for earlier reads.
  */
 import { mayBeUploaded } from '../../kv/wrappers/uploaded-request.ts';
 import type { CommandEntry } from './command-entry.ts';

@@ -70,10 +70,10 @@ test('the error for an invalid argument names it, its value and the rule, and us
     ['pxkv.session', "ERR wrong number of arguments for 'pxkv.session' command"],
     ['pxkv.session open x', "ERR wrong number of arguments for 'pxkv.session|open' command"],
     ['pxkv.session end', "ERR wrong number of arguments for 'pxkv.session|end' command"],
-    ['pxkv.session end x', "ERR session must be 16 hexadecimal digits in lower case: it is 'x'"],
+    ['pxkv.session end x', "ERR session must be 16 lowercase hexadecimal digits: it is 'x'"],
     ['pxkv.session list', "ERR unknown subcommand 'list'. Try PXKV.SESSION HELP."],
     [`pxkv.once ${session} 1`, "ERR wrong number of arguments for 'pxkv.once' command"],
-    ['pxkv.once X 1 get a', "ERR session must be 16 hexadecimal digits in lower case: it is 'X'"],
+    ['pxkv.once X 1 get a', "ERR session must be 16 lowercase hexadecimal digits: it is 'X'"],
     [`pxkv.once ${session} 0 get a`, "ERR sequence must be a whole number from 1 to 2^53 - 1: it is '0'"],
     [
       `pxkv.once ${session} 9007199254740992 get a`,
@@ -85,11 +85,8 @@ test('the error for an invalid argument names it, its value and the rule, and us
       "EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command",
     ],
     [`pxkv.once ${session} 1 exec`, 'ERR EXEC without MULTI'],
-    [`pxkv.once ${session} 1 ping`, "ERR PXKV.ONCE executes only commands about data and EXEC, not 'ping'"],
-    [
-      `pxkv.once ${session} 1 nothing`,
-      "ERR PXKV.ONCE executes only commands about data and EXEC, not 'nothing'",
-    ],
+    [`pxkv.once ${session} 1 ping`, "ERR PXKV.ONCE executes only data commands and EXEC, not 'ping'"],
+    [`pxkv.once ${session} 1 nothing`, "ERR PXKV.ONCE executes only data commands and EXEC, not 'nothing'"],
   ];
   for (const [line, error] of refusals) await client.ask(`${line}\r\n`, `-${error}\r\n`);
   assert.equal(replica.writes, writes);
@@ -119,7 +116,7 @@ test('inside MULTI other session commands are refused, and EXEC fails', async (c
   }
   await client.ask('watch n\r\nmulti\r\nincr n\r\n', '+OK\r\n+OK\r\n+QUEUED\r\n');
   client.send(`pxkv.once ${session} 1 exec\r\n`);
-  await client.expectMatch(/^-EXECABORT .*PXKV\.ONCE can not execute a transaction with watched keys/);
+  await client.expectMatch(/^-EXECABORT .*PXKV\.ONCE cannot execute a transaction with watched keys/);
   await client.ask('exec\r\n', '-ERR EXEC without MULTI\r\n');
   assert.equal(replica.store.state.revision, 0);
 });

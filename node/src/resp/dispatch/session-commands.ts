@@ -40,7 +40,7 @@ const SESSION = commandFacts(
   },
   [
     describe({ syntax: 'OPEN', summary: 'Open a session and return its id' }, 2),
-    describe({ syntax: 'END session', summary: 'End a session' }, 2),
+    describe({ syntax: 'END session', summary: 'Close a session' }, 2),
     describe(HELP_TEXTS, 2),
   ],
 );
@@ -65,7 +65,7 @@ const IN_MULTI = new ErrorReply(
   'ERR PXKV.SESSION and PXKV.ONCE are not allowed inside MULTI, except PXKV.ONCE <session> <sequence> EXEC',
 );
 const WATCHED = new ErrorReply(
-  'ERR PXKV.ONCE can not execute a transaction with watched keys: use EXEC without PXKV.ONCE, or do not use WATCH',
+  'ERR PXKV.ONCE cannot execute a transaction with watched keys: use EXEC without PXKV.ONCE, or do not use WATCH',
 );
 
 function submitSession(args: readonly string[], { transaction }: SubmitContext): ReturnType<Submit> {
@@ -99,9 +99,7 @@ function submitOnce(args: readonly string[], context: SubmitContext): ReturnType
   if (entry?.transaction === 'exec') return submitExec(key, own, context);
   if (context.transaction.open) return IN_MULTI;
   if (entry?.data === undefined) {
-    return new ErrorReply(
-      `ERR PXKV.ONCE executes only commands about data and EXEC, not '${quotable(name)}'`,
-    );
+    return new ErrorReply(`ERR PXKV.ONCE executes only data commands and EXEC, not '${quotable(name)}'`);
   }
   if (!fitsArity(entry.arity, own.length)) return wrongArity(entry.name);
   const refusal = refuseData(entry.data, own, context.caller.server.replica);
@@ -143,7 +141,7 @@ function once(
     code: INTERNAL.once,
     args: encodeOnce(key, fingerprintOf(code, args), code, args),
     local,
-    // The inner command's reply comes in an array. A single error is about the session, or a lack of space.
+    // The inner command's reply is wrapped in an array. A bare error concerns the session or a lack of space.
     finish: (outcome) => (Array.isArray(outcome) ? finish((outcome as [number, Reply])[1]) : outcome),
   };
 }
@@ -154,7 +152,7 @@ function unchanged(outcome: ClientReply): ClientReply {
 
 function refuseSession(id: string): ErrorReply | undefined {
   if (SESSION_PATTERN.test(id)) return undefined;
-  return new ErrorReply(`ERR session must be 16 hexadecimal digits in lower case: it is '${quotable(id)}'`);
+  return new ErrorReply(`ERR session must be 16 lowercase hexadecimal digits: it is '${quotable(id)}'`);
 }
 
 /** Identifies a request. The algorithm must never change, because a client may retry after an upgrade. */

@@ -20,7 +20,7 @@ export const TRANSACTION_COMMANDS: readonly TableCommand[] = [
     ...commandFacts({
       syntax: 'EXEC',
       summary: 'Execute the queued commands atomically',
-      difference: 'Commands about the connection or the server run after all others',
+      difference: 'Connection and server commands run after all other commands',
       group: 'transactions',
       since: 2,
       flags: ['noscript', 'loading', 'stale', 'skip_slowlog'],
@@ -54,7 +54,7 @@ export const TRANSACTION_COMMANDS: readonly TableCommand[] = [
   {
     ...commandFacts({
       syntax: 'UNWATCH',
-      summary: 'Forget the watched keys',
+      summary: 'Stop watching all keys',
       group: 'transactions',
       since: 2,
       flags: FAST,

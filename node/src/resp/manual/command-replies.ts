@@ -1,4 +1,4 @@
-/** A page of the manual in the shapes of `COMMAND INFO` and `COMMAND DOCS`. */
+/** Converts a manual page to the reply formats of `COMMAND INFO` and `COMMAND DOCS`. */
 import { categoriesOf, keySpecsOf } from '../../kv/acl/catalog.ts';
 import { type KeyPlace, type KeySpec } from '../../kv/declaration/key-specs.ts';
 import { mapOf, MapReply, type Reply, SetReply, Status } from '../../redis/reply.ts';

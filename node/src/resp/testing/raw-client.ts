@@ -38,7 +38,9 @@ export class RawClient {
     this.socket.write(text, 'latin1');
   }
 
-  /** Resolves when exactly this text has come since the last call; rejects when another has. */
+  /**
+   * Resolves when exactly this text has arrived since the last call, and rejects if different text arrives.
+   */
   async expect(text: string): Promise<void> {
     // A short wrong reply, mostly an error, fails at once. Long ones are compared when they are complete.
     const wrong = (): boolean => this.received.length < SHORT && !text.startsWith(this.received);

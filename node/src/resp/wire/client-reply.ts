@@ -27,7 +27,7 @@ export class Verbatim {
   }
 }
 
-/** The answer to `SUBSCRIBE` and its relatives: one push for each channel. */
+/** The reply to `SUBSCRIBE` and related commands, with one push for each channel. */
 export class Confirmations {
   readonly pushes: readonly (readonly Reply[])[];
   constructor(pushes: readonly (readonly Reply[])[]) {

@@ -89,7 +89,7 @@ function encodeBulk(value: string): string {
   return `$${value.length}\r\n${value}\r\n`;
 }
 
-/** RESP3 has the format before the text: `txt` for all replies of Redis. */
+/** RESP3 prefixes the text with its format, which is `txt` in all of Redis's replies. */
 function encodeVerbatim(text: string, protocol: Protocol): string {
   return protocol === 3 ? `=${text.length + 4}\r\ntxt:${text}\r\n` : encodeBulk(text);
 }

@@ -46,7 +46,10 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   readonly #owner: OutputOwner;
   /** Encoded replies that the socket has no room for. */
   readonly #encoded = new ByteQueue();
-  /** The client has read nothing for `READING_PAUSE_MS`: it may write everything before it reads. */
+  /**
+   * True if the client has read nothing for `READING_PAUSE_MS`. It may be writing its whole pipeline before
+   * it reads.
+   */
   #readsLater = false;
   /** The timeout after which `#onReadingPause` runs if the client reads nothing, or 0 if no timer is set. */
   #readTimeoutMs = 0;
@@ -254,7 +257,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
     if (this.isDeadlocked) {
       this.#owner.cut(
         'unread-answers',
-        `it has read nothing for ${UNREAD_MS_MAX} ms, and ${this.heldBytes} bytes of replies wait for it: ` +
+        `it has read nothing for ${UNREAD_MS_MAX} ms, and ${this.heldBytes} bytes of replies are queued for it: ` +
           'read replies while writing requests, or send fewer requests at a time',
       );
       return;

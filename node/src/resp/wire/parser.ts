@@ -96,7 +96,7 @@ export class RequestParser {
   #longBulk: GrowingBytes | undefined;
   /** The bytes of the parts, plus any bytes received of the trailing CRLF. */
   #partsBytes = 0;
-  /** The last integer read; NaN when its digits are no integer. */
+  /** The last integer read, or NaN if it was invalid. */
   #integer = 0;
 
   readonly #limits: () => ByteLimits;
@@ -131,7 +131,7 @@ export class RequestParser {
     return this.#missing === 0 || this.excess !== '' ? 0 : this.bytes;
   }
 
-  /** What the bytes of unfinished requests take in memory. */
+  /** The memory used by incomplete requests. */
   get heldBytes(): number {
     if (this.#missing === 0 || this.excess !== '') return this.#chunk.length - this.#at;
     const finished = this.bytes - Math.max(0, this.#bulkLength) + ARGUMENT_BYTES * this.args.length;

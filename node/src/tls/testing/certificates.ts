@@ -1,5 +1,6 @@
 /**
- * Authorities and certificates for one test, made by `openssl`: Node.js can make keys, and no certificates.
+ * CAs and certificates for one test. They are created with `openssl`, because Node.js can generate keys but
+ * not certificates.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,11 +9,11 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import type { TlsFileNames } from '../tls-files.ts';
 
-/** For the option `skip` of a test. */
+/** For the `skip` option of a test. */
 export const withoutOpenssl: string | false =
   spawnSync('openssl', ['version']).status === 0 ? false : 'openssl is not installed';
 
-/** Of a certificate of this machine. */
+/** The subject alternative names for this machine. */
 export const LOCAL_NAMES = 'DNS:localhost,IP:127.0.0.1';
 
 const DAYS = 2;
@@ -23,7 +24,7 @@ export interface Issued {
   readonly key: string;
 }
 
-/** One authority, and what it has signed, as files in a directory of their own. */
+/** A CA and the certificates that it has signed, stored in their own directory. */
 export class Authority {
   readonly directory: string;
   /** The file with its certificate. */
@@ -49,9 +50,7 @@ export class Authority {
     );
   }
 
-  /**
-   * `names` as in a certificate's alternative names; `usage` as in its extended key usage, empty for none.
-   */
+  /** `names` are the subject alternative names. `usage` is the extended key usage, or empty for none. */
   issue(names = LOCAL_NAMES, usage = 'serverAuth,clientAuth', days = DAYS): Issued {
     this.#issued += 1;
     const base = path.join(this.directory, `issued-${this.#issued}`);
@@ -78,7 +77,7 @@ export class Authority {
     return { certificate, key };
   }
 
-  /** The files of one replica; `clientAuthority`: whose clients are let in. */
+  /** Returns the TLS files of one replica. `clientAuthority` is the CA of the clients that it accepts. */
   replicaFiles(names = LOCAL_NAMES, clientAuthority?: Authority): TlsFileNames {
     return { ...this.issue(names), authority: this.file, clientAuthority: clientAuthority?.file };
   }

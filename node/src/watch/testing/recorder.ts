@@ -13,7 +13,7 @@ export class Recorder implements Subscriber {
   readonly changes: Change[] = [];
   readonly ends: { readonly tag: number; readonly end: WatchEnd }[] = [];
   flushes = 0;
-  /** Changes that it takes before it is no longer ready. */
+  /** The number of changes that it accepts before it stops being ready. */
   room = Infinity;
 
   get isReady(): boolean {
