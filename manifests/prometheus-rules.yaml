@@ -37,7 +37,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.job }} has lost its quorum: reads and writes fail'
-          description: 'Voters that respond: {{ $value }}, which is not a majority. Bring the others back on their own disks. No data is lost as long as these disks exist.'
+          description: 'Responding voters: {{ $value }}, which is not a majority. Bring the others back on their own disks. No data is lost as long as these disks exist.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVQuorumLost.md
       - alert: PaxosKVNoLeader
         expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_is_leader) == 0 and paxoskv:voters:count > 0 unless (paxoskv:voters_answering:count < floor(paxoskv:voters:count / 2) + 1 unless on (namespace, job, paxoskv_dev_cluster) (max by (namespace, job, paxoskv_dev_cluster) (paxoskv_has_leader) == 1)) unless on (namespace, job, paxoskv_dev_cluster) (max by (namespace, job, paxoskv_dev_cluster) (paxoskv_has_leader) == 1)
@@ -46,7 +46,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.job }} has no leader: reads and writes fail'
-          description: A majority of the voters responds, but none of them leads. Usually they can't reach each other, or their disks or CPUs stall.
+          description: A majority of the voters responds, but none of them is the leader. Usually they cannot reach each other, or their disks or CPUs stall.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVNoLeader.md
       - alert: PaxosKVWritesStandStill
         expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_durable_slot - paxoskv_chosen_slot and paxoskv_is_leader == 1 and changes(paxoskv_chosen_slot[2m]) == 0) > 0
@@ -55,7 +55,7 @@ groups:
           severity: critical
         annotations:
           summary: Writes to {{ $labels.namespace }}/{{ $labels.job }} make no progress
-          description: 'No quorum accepts the writes of the leader (waiting slots: {{ $value }}). The followers respond, so their disks hang, or the network drops large packets. Reads still work.'
+          description: 'No quorum accepts the writes of the leader (pending slots: {{ $value }}). The followers are responding, so either their disks are hanging or the network is dropping large packets. Reads still work.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVWritesStandStill.md
       - alert: PaxosKVLeaderChangesOften
         expr: max by (namespace, job, paxoskv_dev_cluster) (increase(paxoskv_leader_changes_total[15m])) > 4
@@ -73,7 +73,7 @@ groups:
           severity: warning
         annotations:
           summary: A member of {{ $labels.namespace }}/{{ $labels.job }} is down
-          description: The leader has had no connection to {{ $labels.peer }} at {{ $labels.address }} for 5 minutes. The others serve clients, but the cluster tolerates one failure less.
+          description: The leader has had no connection to {{ $labels.peer }} at {{ $labels.address }} for 5 minutes. The others serve clients, but the cluster tolerates one fewer failure.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVMemberDown.md
       - alert: PaxosKVReplicaSilent
         expr: up == 0 and on (namespace, job, paxoskv_dev_cluster) paxoskv:voters:count
@@ -91,7 +91,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} is not ready'
-          description: The replica has not been ready for 10 minutes, so it gets no clients. Its /readyz returns the reason.
+          description: The replica has not been ready for 10 minutes, so it receives no client traffic. Its /readyz returns the reason.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVReplicaNotReady.md
       - alert: PaxosKVReplicaLagging
         expr: (max by (namespace, job, paxoskv_dev_cluster, peer) ((paxoskv_peer_lag_slots > 1000) and (paxoskv_peer_connected == 1) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))) * on (namespace, job, paxoskv_dev_cluster, peer) group_left (address) max by (namespace, job, paxoskv_dev_cluster, peer, address) (paxoskv_member_info and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
@@ -109,7 +109,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} has lost its volume'
-          description: The replica has started on an empty disk with a new id, and the member with its old id is missing. It can't vote until the new id replaces the old one. The operator does this automatically.
+          description: The replica has started on an empty disk with a new id, and the member with its old id is missing. It cannot vote until the new id replaces the old one. The operator does this automatically.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVVolumeLost.md
       - alert: PaxosKVCatchUpTooLong
         expr: paxoskv_is_learner == 1
@@ -118,7 +118,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} has been a learner for too long'
-          description: 'The replica has been a member without a vote for 30 minutes: it does not catch up, or it was not promoted. Until it votes, the cluster does not tolerate more failures than before.'
+          description: 'The replica has been a member without a vote for 30 minutes: either it is not catching up, or it has not been promoted. It does not improve fault tolerance until it becomes a voter.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVCatchUpTooLong.md
       - alert: PaxosKVVersionsDiffer
         expr: count by (namespace, job, paxoskv_dev_cluster) (count by (namespace, job, paxoskv_dev_cluster, version) (paxoskv_build_info)) > 1
@@ -127,7 +127,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.job }} runs different releases'
-          description: 'The replicas have run {{ $value }} releases for 30 minutes: an upgrade is incomplete. Features of the newer release stay off until all replicas run it.'
+          description: The replicas have been running {{ $value }} different releases for 30 minutes, so an upgrade is incomplete. Features of the newer release stay off until all replicas run it.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVVersionsDiffer.md
       - alert: PaxosKVDiskNearlyFull
         expr: quantile_over_time(0.25, paxoskv:disk_headroom:ratio[10m]) < 0.15
@@ -145,7 +145,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.job }} refuses writes: a disk is full'
-          description: The leader, or too many followers, have no disk space for the log. Reads and deletes still work. Writes resume as soon as there is space.
+          description: Either the leader or too many followers have no disk space for the log. Reads and deletes still work. Writes resume as soon as there is space.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVWritesStoppedByDisk.md
       - alert: PaxosKVQuotaNearlyReached
         expr: paxoskv:data_quota:ratio > 0.85 and paxoskv:data_quota:ratio < 1
@@ -181,7 +181,7 @@ groups:
           severity: critical
         annotations:
           summary: The memory of {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} is nearly full
-          description: '{{ $value | humanizePercentage }} of the memory limit is used by data, or of the JavaScript heap by clients and watches. When it is full, the process exits. All replicas hold the same data, so the others are close to their limit as well.'
+          description: '{{ $value | humanizePercentage }} is in use: either data is filling the memory limit, or clients and watches are filling the JavaScript heap. At 100%, the process exits. All replicas hold the same data, so the others are close to their limit as well.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVMemoryNearlyFull.md
       - alert: PaxosKVMemoryFills
         expr: paxoskv:data_of_memory:ratio > 0.7 and paxoskv:data_of_memory:ratio <= 0.85
@@ -208,7 +208,7 @@ groups:
           severity: warning
         annotations:
           summary: The log of {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} is not trimmed
-          description: 'The log has {{ $value | humanize1024 }}B, more than snapshots should leave: snapshots fail, or a peer still reads an old one. A long log slows down restarts and fills the disk.'
+          description: The log has grown to {{ $value | humanize1024 }}B. Either snapshots are failing, or a peer is still reading an old snapshot. A long log slows down restarts and fills the disk.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVLogGrows.md
       - alert: PaxosKVSlowDisk
         expr: paxoskv:log_fsync_seconds:p99_5m > 0.1
@@ -226,7 +226,7 @@ groups:
           severity: warning
         annotations:
           summary: The disk of {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} hangs
-          description: The current write to the log has taken {{ $value | humanizeDuration }} so far. Until it ends, the replica accepts no writes, and the cluster tolerates one failure less.
+          description: The current write to the log has taken {{ $value | humanizeDuration }} so far. Until it completes, the replica accepts no writes, and the cluster tolerates one fewer failure.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVDiskHangs.md
       - alert: PaxosKVSlowRounds
         expr: paxoskv:round_seconds:p99_5m > 0.25
@@ -235,7 +235,7 @@ groups:
           severity: warning
         annotations:
           summary: Commits of {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} are slow
-          description: 1% of the rounds that this leader runs take {{ $value | humanizeDuration }} or longer, from the proposal to a quorum. Each write waits for a round.
+          description: 1% of the rounds that this leader runs take {{ $value | humanizeDuration }} or longer, from proposal to acceptance by a quorum. Each write waits for a round.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVSlowRounds.md
       - alert: PaxosKVEventLoopBlocked
         expr: (nodejs_eventloop_lag_p99_seconds > 0.1 or max_over_time(nodejs_eventloop_lag_max_seconds[2m]) > 0.5) and on (namespace, job, paxoskv_dev_cluster, instance) paxoskv_build_info
@@ -244,7 +244,7 @@ groups:
           severity: warning
         annotations:
           summary: The event loop of {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} is blocked
-          description: 'The event loop runs {{ $value | humanizeDuration }} late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. Its clients wait that long, and if it leads, all clients do.'
+          description: 'The event loop runs {{ $value | humanizeDuration }} late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. This delays the clients of this replica, or all clients if it is the leader.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVEventLoopBlocked.md
       - alert: PaxosKVDigestsDiffer
         expr: max by (namespace, job, paxoskv_dev_cluster) (max_over_time(paxoskv:digests_differ:slot[10m]))
@@ -289,7 +289,7 @@ groups:
           severity: critical
         annotations:
           summary: The certificate of {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} expires within a day or has expired
-          description: 'Time left: {{ $value | humanizeDuration }}. When the certificate has expired, replicas and clients can''t open new connections, so the next restart takes the cluster down.'
+          description: 'Time left: {{ $value | humanizeDuration }}. When the certificate has expired, replicas and clients cannot open new connections, so the next restart takes the cluster down.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVCertificateExpires.md
       - alert: PaxosKVUnknownOutcomes
         expr: sum by (namespace, job, paxoskv_dev_cluster) (increase(paxoskv_unknown_outcomes_total[15m])) > 0
@@ -297,8 +297,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Clients of {{ $labels.namespace }}/{{ $labels.job }} don't know the outcome of their writes
-          description: '{{ $value | printf "%.0f" }} commands in 15 minutes ended with an unknown outcome: the cluster may have executed them or not. This happens when a leader fails during a command. It should not continue.'
+          summary: Clients of {{ $labels.namespace }}/{{ $labels.job }} do not know the outcome of their writes
+          description: '{{ $value | printf "%.0f" }} commands in 15 minutes ended with an unknown outcome: they may or may not have taken effect. This happens when a leader fails during a command. Investigate if it continues.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVUnknownOutcomes.md
       - alert: PaxosKVClientsCut
         expr: (sum by (namespace, job, paxoskv_dev_cluster, pod, instance, reason) (increase(paxoskv_clients_closed_total{reason=~"too-many|memory|large-request|unread-answers|slow-subscriber|missed-messages"}[15m])) or sum by (namespace, job, paxoskv_dev_cluster, pod, instance, reason) (label_replace(increase(paxoskv_http_busy_total[15m]), "reason", "http-$1", "limit", "(.*)"))) > 10
@@ -316,7 +316,7 @@ groups:
           severity: warning
         annotations:
           summary: Watch clients of {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} read too slowly
-          description: The replica has ended {{ $value | printf "%.0f" }} watches in 15 minutes, because their clients read changes more slowly than the data changes.
+          description: The replica has terminated {{ $value | printf "%.0f" }} watches in 15 minutes, because their clients read changes more slowly than the data changes.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVSlowWatchers.md
   - name: paxoskv-clusters
     rules:
@@ -354,7 +354,7 @@ groups:
           severity: warning
         annotations:
           summary: PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} has an invalid spec
-          description: 'The condition SpecValid is False. The operator changes and heals nothing in this cluster until you correct the spec. Run: kubectl --namespace {{ $labels.namespace }} describe paxoscluster {{ $labels.name }}'
+          description: 'The condition SpecValid is False. The operator does not update or repair this cluster until you correct the spec. Run: kubectl --namespace {{ $labels.namespace }} describe paxoscluster {{ $labels.name }}'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVSpecInvalid.md
       - alert: PaxosKVReplicasMissing
         expr: max by (namespace, name) (paxoskv_operator_cluster_replicas_wanted) - max by (namespace, name) (paxoskv_operator_cluster_replicas_ready) > 0 unless on (namespace, name) max by (namespace, name) (paxoskv_operator_cluster_condition{type="Hibernated"}) == 1
@@ -362,7 +362,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} has fewer ready replicas than its spec asks for
+          summary: PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} has fewer ready replicas than its spec requests
           description: 'Replicas that have not been ready for 15 minutes: {{ $value }}. Run: kubectl --namespace {{ $labels.namespace }} describe paxoscluster {{ $labels.name }}'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVReplicasMissing.md
       - alert: PaxosKVClusterNotScraped
@@ -372,7 +372,7 @@ groups:
           severity: warning
         annotations:
           summary: Prometheus does not scrape the replicas of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }}
-          description: The operator reports {{ $value }} ready replicas, and the spec asks for a monitor, but Prometheus has had no metrics of these replicas for 10 minutes. Alerts about them are silent, or report them as lost.
+          description: The operator reports {{ $value }} ready replicas, and the spec requests a monitor, but Prometheus has received no metrics from these replicas for 10 minutes. Alerts about them either cannot fire or wrongly report them as lost.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVClusterNotScraped.md
   - name: paxoskv-backups
     rules:
@@ -383,7 +383,7 @@ groups:
           severity: warning
         annotations:
           summary: The last backup by {{ $labels.namespace }}/{{ $labels.job }} is older than its schedule allows
-          description: A backup has been due for {{ $value | humanizeDuration }}. Until it succeeds, restores take longer and the archive grows.
+          description: A backup has been overdue for {{ $value | humanizeDuration }}. Until it succeeds, restores take longer and the archive grows.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVBackupTooOld.md
       - alert: PaxosKVBackupNeverMade
         expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_last_backup_timestamp_seconds) == 0
@@ -401,7 +401,7 @@ groups:
           severity: warning
         annotations:
           summary: The task {{ $labels.task }} of {{ $labels.namespace }}/{{ $labels.job }} keeps failing
-          description: The archiver cannot make a backup or delete old ones, and retries. Its log has the error.
+          description: The archiver cannot take a backup or delete old ones, and keeps retrying. Its log contains the error.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVBackupFailing.md
       - alert: PaxosKVLogArchiveBehind
         expr: time() - (max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_restorable_to_timestamp_seconds) > 0) > 300
@@ -409,7 +409,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.namespace }}/{{ $labels.job }} is behind with the log'
+          summary: '{{ $labels.namespace }}/{{ $labels.job }} is behind in archiving the log'
           description: A restore would lack the writes of the last {{ $value | humanizeDuration }}.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVLogArchiveBehind.md
       - alert: PaxosKVArchiverDown
@@ -419,7 +419,7 @@ groups:
           severity: warning
         annotations:
           summary: The archiver of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} is down
-          description: The spec asks for backups, but the archiver has not answered the operator for 10 minutes. The condition BackupsReady says why.
+          description: Backups are configured, but the archiver has not responded to the operator for 10 minutes. The BackupsReady condition gives the cause.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVArchiverDown.md
       - alert: PaxosKVBackupsNotReady
         expr: max by (namespace, name) (paxoskv_operator_cluster_condition{type="BackupsReady"}) == 0 and on (namespace, name) paxoskv_operator_cluster_archiver_up == 1 unless on (namespace, name) label_replace(paxoskv_archive_backups, "name", "$1", "paxoskv_dev_cluster", "(.+)")
@@ -427,8 +427,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Backups of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} do not work
-          description: The condition BackupsReady is False, and says why. Prometheus does not scrape the archiver, so the other alerts about backups are silent.
+          summary: Backups of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} are failing
+          description: The BackupsReady condition is False and gives the cause. Prometheus does not scrape the archiver, so the other backup alerts cannot fire.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVBackupsNotReady.md
   - name: paxoskv-operator
     rules:
@@ -439,7 +439,7 @@ groups:
           severity: warning
         annotations:
           summary: No PaxosKV operator responds{{ with $labels.namespace }} in {{ . }}{{ end }}
-          description: Prometheus has had no metrics of the operator for 10 minutes. The clusters serve clients, but no operator heals, scales or updates them.
+          description: Prometheus has received no metrics from the operator for 10 minutes. The clusters keep serving, but they are not repaired, scaled or updated.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVOperatorDown.md
       - alert: PaxosKVOperatorNoLeader
         expr: count by (namespace, job) (count by (namespace, job, instance) (paxoskv_operator_informer_age_seconds)) unless on (namespace, job) (sum by (namespace, job) (leader_election_master_status and on (namespace, job, instance) paxoskv_operator_informer_age_seconds) > 0)
@@ -457,7 +457,7 @@ groups:
           severity: warning
         annotations:
           summary: The operator {{ $labels.namespace }}/{{ $labels.job }} gets no updates from the API server
-          description: '{{ $labels.pod }} has received no data about {{ $labels.resource }} for {{ $value | humanizeDuration }}. It acts on an old state, or not at all.'
+          description: '{{ $labels.pod }} has received no data about {{ $labels.resource }} for {{ $value | humanizeDuration }}. It acts on stale information, or does not act at all.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVOperatorDeaf.md
       - alert: PaxosKVReconcileFailing
         expr: sum by (namespace, job, controller) (increase(controller_runtime_reconcile_errors_total{controller="paxoscluster"}[5m])) > 3
@@ -483,6 +483,6 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The operator {{ $labels.namespace }}/{{ $labels.job }} can't keep up
-          description: '{{ $value }} clusters wait for a worker, and the queue has been this long for 15 minutes.'
+          summary: The operator {{ $labels.namespace }}/{{ $labels.job }} cannot keep up
+          description: '{{ $value }} clusters are waiting for a worker, and the backlog has lasted for 15 minutes.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVOperatorQueueGrows.md

@@ -4,7 +4,7 @@
  * use `paxoskv_dev_cluster`.
  */
 
-/** `critical`: clients fail now, or data is in doubt. `warning`: can wait for office hours. */
+/** `critical` means that clients are failing or data may be wrong. `warning` can wait until working hours. */
 export type Severity = 'critical' | 'warning';
 
 export interface Alert {
@@ -28,11 +28,11 @@ export interface RecordingRule {
 /** Default location of the runbooks; the chart can change it. */
 export const RUNBOOK_URL = 'https://paxoskv.dev/runbooks';
 
-/** The cluster, in texts. */
+/** Names the cluster in summaries and descriptions. */
 export const CLUSTER = '{{ $labels.namespace }}/{{ $labels.job }}';
-/** The replica, in texts. */
+/** Names the replica in summaries and descriptions. */
 export const REPLICA = '{{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }}';
-/** A member that another replica reports, in texts. */
+/** Names a member that another replica reports on. */
 export const MEMBER = '{{ $labels.peer }} at {{ $labels.address }}';
 
 /** Selects the leader's series: only the leader knows the state of its peers. */

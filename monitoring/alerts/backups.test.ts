@@ -21,7 +21,7 @@ testAlerts('backups', [
     labels,
     summary: 'The last backup by shop/demo-archiver is older than its schedule allows',
     description:
-      'A backup has been due for 1h 1m 0s. Until it succeeds, restores take longer and the archive grows.',
+      'A backup has been overdue for 1h 1m 0s. Until it succeeds, restores take longer and the archive grows.',
   },
   {
     name: 'PaxosKVBackupNeverMade',
@@ -43,7 +43,8 @@ testAlerts('backups', [
     ],
     labels: { ...labels, task: 'backup' },
     summary: 'The task backup of shop/demo-archiver keeps failing',
-    description: 'The archiver cannot make a backup or delete old ones, and retries. Its log has the error.',
+    description:
+      'The archiver cannot take a backup or delete old ones, and keeps retrying. Its log contains the error.',
   },
   {
     name: 'PaxosKVBackupFailing',
@@ -53,7 +54,8 @@ testAlerts('backups', [
     ],
     labels: { ...labels, task: 'log' },
     summary: 'The task log of shop/demo-archiver keeps failing',
-    description: 'The archiver cannot make a backup or delete old ones, and retries. Its log has the error.',
+    description:
+      'The archiver cannot take a backup or delete old ones, and keeps retrying. Its log contains the error.',
   },
   {
     name: 'PaxosKVLogArchiveBehind',
@@ -67,7 +69,7 @@ testAlerts('backups', [
       },
     ],
     labels,
-    summary: 'shop/demo-archiver is behind with the log',
+    summary: 'shop/demo-archiver is behind in archiving the log',
     description: 'A restore would lack the writes of the last 5m 1s.',
   },
   {
@@ -76,7 +78,7 @@ testAlerts('backups', [
     labels: { namespace: 'shop', name: 'demo' },
     summary: 'The archiver of PaxosCluster shop/demo is down',
     description:
-      'The spec asks for backups, but the archiver has not answered the operator for 10 minutes. The condition BackupsReady says why.',
+      'Backups are configured, but the archiver has not responded to the operator for 10 minutes. The BackupsReady condition gives the cause.',
   },
   {
     name: 'PaxosKVBackupsNotReady',
@@ -92,8 +94,8 @@ testAlerts('backups', [
       { series: ofArchiver('backups'), well: undefined, below: { is: 1 } },
     ],
     labels: { namespace: 'shop', name: 'demo' },
-    summary: 'Backups of PaxosCluster shop/demo do not work',
+    summary: 'Backups of PaxosCluster shop/demo are failing',
     description:
-      'The condition BackupsReady is False, and says why. Prometheus does not scrape the archiver, so the other alerts about backups are silent.',
+      'The BackupsReady condition is False and gives the cause. Prometheus does not scrape the archiver, so the other backup alerts cannot fire.',
   },
 ]);

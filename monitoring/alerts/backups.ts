@@ -1,7 +1,7 @@
 /** Backups and the archive of the log. A hibernated cluster has no archiver, and none of these series. */
 import { type Alert, CLUSTER } from './alert.ts';
 
-/** One value for each cluster, also while one archiver replaces another. */
+/** One value for each cluster, even while one archiver replaces another. */
 const ofArchive = (metric: string): string =>
   `max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_${metric})`;
 
@@ -10,7 +10,7 @@ const failures = (matcher: string): string =>
 
 const LAST_BACKUP = ofArchive('last_backup_timestamp_seconds');
 /**
- * For a large backup to be written and read back. Counted from the schedule, so that the alert fits every
+ * Allows a large backup to be written and read back. Measured from the due time, so that it suits any
  * schedule.
  */
 const OVERDUE_SECONDS_MAX = 3_600;
@@ -25,7 +25,7 @@ export const BACKUP_ALERTS: readonly Alert[] = [
     expr: `time() - (${ofArchive('next_backup_timestamp_seconds')} > 0) > ${OVERDUE_SECONDS_MAX} and ${LAST_BACKUP} > 0`,
     summary: `The last backup by ${CLUSTER} is older than its schedule allows`,
     description:
-      'A backup has been due for {{ $value | humanizeDuration }}. Until it succeeds, restores take longer and the archive grows.',
+      'A backup has been overdue for {{ $value | humanizeDuration }}. Until it succeeds, restores take longer and the archive grows.',
   },
   {
     name: 'PaxosKVBackupNeverMade',
@@ -41,17 +41,18 @@ export const BACKUP_ALERTS: readonly Alert[] = [
     severity: 'warning',
     // Longer than the range, so that failures during one election do not count.
     for: '20m',
-    // An archiver that cannot read its destination knows no backup, and fails only at the log.
+    // An archiver that cannot read its destination finds no backup, and only its `log` task fails.
     expr: `${failures('task!="log"')} or ${failures('task="log"')} and ignoring (task) ${LAST_BACKUP} == 0`,
     summary: `The task {{ $labels.task }} of ${CLUSTER} keeps failing`,
-    description: 'The archiver cannot make a backup or delete old ones, and retries. Its log has the error.',
+    description:
+      'The archiver cannot take a backup or delete old ones, and keeps retrying. Its log contains the error.',
   },
   {
     name: 'PaxosKVLogArchiveBehind',
     severity: 'warning',
     for: '5m',
     expr: `time() - (${ofArchive('restorable_to_timestamp_seconds')} > 0) > ${LOG_AGE_SECONDS_MAX}`,
-    summary: `${CLUSTER} is behind with the log`,
+    summary: `${CLUSTER} is behind in archiving the log`,
     description: 'A restore would lack the writes of the last {{ $value | humanizeDuration }}.',
   },
   {
@@ -61,15 +62,15 @@ export const BACKUP_ALERTS: readonly Alert[] = [
     expr: 'max by (namespace, name) (paxoskv_operator_cluster_archiver_up) == 0',
     summary: 'The archiver of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} is down',
     description:
-      'The spec asks for backups, but the archiver has not answered the operator for 10 minutes. The condition BackupsReady says why.',
+      'Backups are configured, but the archiver has not responded to the operator for 10 minutes. The BackupsReady condition gives the cause.',
   },
   {
     name: 'PaxosKVBackupsNotReady',
     severity: 'warning',
     for: '15m',
     expr: 'max by (namespace, name) (paxoskv_operator_cluster_condition{type="BackupsReady"}) == 0 and on (namespace, name) paxoskv_operator_cluster_archiver_up == 1 unless on (namespace, name) label_replace(paxoskv_archive_backups, "name", "$1", "paxoskv_dev_cluster", "(.+)")',
-    summary: 'Backups of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} do not work',
+    summary: 'Backups of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} are failing',
     description:
-      'The condition BackupsReady is False, and says why. Prometheus does not scrape the archiver, so the other alerts about backups are silent.',
+      'The BackupsReady condition is False and gives the cause. Prometheus does not scrape the archiver, so the other backup alerts cannot fire.',
   },
 ];

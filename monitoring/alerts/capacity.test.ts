@@ -66,7 +66,7 @@ testAlerts('capacity', [
     labels: CLUSTER_LABELS,
     summary: 'shop/demo-peers refuses writes: a disk is full',
     description:
-      'The leader, or too many followers, have no disk space for the log. Reads and deletes still work. Writes resume as soon as there is space.',
+      'Either the leader or too many followers have no disk space for the log. Reads and deletes still work. Writes resume as soon as there is space.',
   },
   {
     name: 'PaxosKVQuotaNearlyReached',
@@ -121,7 +121,7 @@ testAlerts('capacity', [
     labels: REPLICA_LABELS,
     summary: 'The memory of demo-0 of shop/demo-peers is nearly full',
     description:
-      '91% of the memory limit is used by data, or of the JavaScript heap by clients and watches. When it is full, the process exits. All replicas hold the same data, so the others are close to their limit as well.',
+      '91% is in use: either data is filling the memory limit, or clients and watches are filling the JavaScript heap. At 100%, the process exits. All replicas hold the same data, so the others are close to their limit as well.',
   },
   {
     name: 'PaxosKVMemoryNearlyFull',
@@ -132,7 +132,7 @@ testAlerts('capacity', [
     labels: REPLICA_LABELS,
     summary: 'The memory of demo-0 of shop/demo-peers is nearly full',
     description:
-      '86% of the memory limit is used by data, or of the JavaScript heap by clients and watches. When it is full, the process exits. All replicas hold the same data, so the others are close to their limit as well.',
+      '86% is in use: either data is filling the memory limit, or clients and watches are filling the JavaScript heap. At 100%, the process exits. All replicas hold the same data, so the others are close to their limit as well.',
   },
   {
     name: 'PaxosKVMemoryFills',
@@ -175,6 +175,6 @@ testAlerts('capacity', [
     labels: REPLICA_LABELS,
     summary: 'The log of demo-0 of shop/demo-peers is not trimmed',
     description:
-      'The log has 512MiB, more than snapshots should leave: snapshots fail, or a peer still reads an old one. A long log slows down restarts and fills the disk.',
+      'The log has grown to 512MiB. Either snapshots are failing, or a peer is still reading an old snapshot. A long log slows down restarts and fills the disk.',
   },
 ]);

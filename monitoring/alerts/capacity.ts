@@ -2,8 +2,8 @@
 import { type Alert, AT_LEADER, CLUSTER, REPLICA } from './alert.ts';
 
 /**
- * Between two snapshots the log grows by the size of the data, but at least by this; a snapshot leaves as
- * much behind.
+ * Between two snapshots the log grows by the size of the data or by this amount, whichever is larger. A
+ * snapshot can leave the same amount untrimmed.
  */
 const SNAPSHOT_BYTES_MIN = 64 * 1024 * 1024;
 /** Upper bound of a trimmed log: twice the above, spare segments, and the writes during a snapshot. */
@@ -29,7 +29,7 @@ export const CAPACITY_ALERTS: readonly Alert[] = [
     expr: `max by (namespace, job, paxoskv_dev_cluster) (paxoskv_growth_stopped_by_disk == 1 ${AT_LEADER})`,
     summary: `${CLUSTER} refuses writes: a disk is full`,
     description:
-      'The leader, or too many followers, have no disk space for the log. Reads and deletes still work. Writes resume as soon as there is space.',
+      'Either the leader or too many followers have no disk space for the log. Reads and deletes still work. Writes resume as soon as there is space.',
   },
   {
     name: 'PaxosKVQuotaNearlyReached',
@@ -67,7 +67,7 @@ export const CAPACITY_ALERTS: readonly Alert[] = [
     expr: 'paxoskv:data_of_memory:ratio > 0.85 or min_over_time(paxoskv:heap_used:ratio[15m]) > 0.9',
     summary: `The memory of ${REPLICA} is nearly full`,
     description:
-      '{{ $value | humanizePercentage }} of the memory limit is used by data, or of the JavaScript heap by clients and watches. When it is full, the process exits. All replicas hold the same data, so the others are close to their limit as well.',
+      '{{ $value | humanizePercentage }} is in use: either data is filling the memory limit, or clients and watches are filling the JavaScript heap. At 100%, the process exits. All replicas hold the same data, so the others are close to their limit as well.',
   },
   {
     name: 'PaxosKVMemoryFills',
@@ -94,6 +94,6 @@ export const CAPACITY_ALERTS: readonly Alert[] = [
     expr: `(paxoskv_log_size_bytes > ${LOG_BYTES})`,
     summary: `The log of ${REPLICA} is not trimmed`,
     description:
-      'The log has {{ $value | humanize1024 }}B, more than snapshots should leave: snapshots fail, or a peer still reads an old one. A long log slows down restarts and fills the disk.',
+      'The log has grown to {{ $value | humanize1024 }}B. Either snapshots are failing, or a peer is still reading an old snapshot. A long log slows down restarts and fills the disk.',
   },
 ];

@@ -16,9 +16,9 @@ testAlerts('clients', [
       { series: ofReplica(1, 'paxoskv_unknown_outcomes_total'), well: still, fault: rate(1) },
     ],
     labels: CLUSTER_LABELS,
-    summary: "Clients of shop/demo-peers don't know the outcome of their writes",
+    summary: 'Clients of shop/demo-peers do not know the outcome of their writes',
     description:
-      '30 commands in 15 minutes ended with an unknown outcome: the cluster may have executed them or not. This happens when a leader fails during a command. It should not continue.',
+      '30 commands in 15 minutes ended with an unknown outcome: they may or may not have taken effect. This happens when a leader fails during a command. Investigate if it continues.',
   },
   ...['unread-answers', 'slow-subscriber', 'missed-messages'].map((reason) => ({
     name: cut.name,
@@ -68,6 +68,6 @@ testAlerts('clients', [
     labels: REPLICA_LABELS,
     summary: 'Watch clients of demo-0 of shop/demo-peers read too slowly',
     description:
-      'The replica has ended 6 watches in 15 minutes, because their clients read changes more slowly than the data changes.',
+      'The replica has terminated 6 watches in 15 minutes, because their clients read changes more slowly than the data changes.',
   },
 ]);

@@ -13,9 +13,9 @@ export const CLIENT_ALERTS: readonly Alert[] = [
     severity: 'warning',
     for: '0m',
     expr: 'sum by (namespace, job, paxoskv_dev_cluster) (increase(paxoskv_unknown_outcomes_total[15m])) > 0',
-    summary: `Clients of ${CLUSTER} don't know the outcome of their writes`,
+    summary: `Clients of ${CLUSTER} do not know the outcome of their writes`,
     description:
-      '{{ $value | printf "%.0f" }} commands in 15 minutes ended with an unknown outcome: the cluster may have executed them or not. This happens when a leader fails during a command. It should not continue.',
+      '{{ $value | printf "%.0f" }} commands in 15 minutes ended with an unknown outcome: they may or may not have taken effect. This happens when a leader fails during a command. Investigate if it continues.',
   },
   {
     name: 'PaxosKVClientsCut',
@@ -33,6 +33,6 @@ export const CLIENT_ALERTS: readonly Alert[] = [
     expr: 'sum by (namespace, job, paxoskv_dev_cluster, pod, instance) (increase(paxoskv_watches_ended_total{reason="slow"}[15m])) > 3',
     summary: `Watch clients of ${REPLICA} read too slowly`,
     description:
-      'The replica has ended {{ $value | printf "%.0f" }} watches in 15 minutes, because their clients read changes more slowly than the data changes.',
+      'The replica has terminated {{ $value | printf "%.0f" }} watches in 15 minutes, because their clients read changes more slowly than the data changes.',
   },
 ];

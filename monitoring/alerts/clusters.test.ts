@@ -63,7 +63,7 @@ testAlerts('status of clusters', [
     series: [condition('SpecValid', 1, 0)],
     labels,
     summary: 'PaxosCluster shop/demo has an invalid spec',
-    description: `The condition SpecValid is False. The operator changes and heals nothing in this cluster until you correct the spec. Run: ${DESCRIBE}`,
+    description: `The condition SpecValid is False. The operator does not update or repair this cluster until you correct the spec. Run: ${DESCRIBE}`,
   },
   {
     name: 'PaxosKVReplicasMissing',
@@ -77,7 +77,7 @@ testAlerts('status of clusters', [
       ...HIBERNATED,
     ],
     labels,
-    summary: 'PaxosCluster shop/demo has fewer ready replicas than its spec asks for',
+    summary: 'PaxosCluster shop/demo has fewer ready replicas than its spec requests',
     description: `Replicas that have not been ready for 15 minutes: 1. Run: ${DESCRIBE}`,
   },
   {
@@ -107,6 +107,6 @@ testAlerts('status of clusters', [
     labels,
     summary: 'Prometheus does not scrape the replicas of PaxosCluster shop/demo',
     description:
-      'The operator reports 3 ready replicas, and the spec asks for a monitor, but Prometheus has had no metrics of these replicas for 10 minutes. Alerts about them are silent, or report them as lost.',
+      'The operator reports 3 ready replicas, and the spec requests a monitor, but Prometheus has received no metrics from these replicas for 10 minutes. Alerts about them either cannot fire or wrongly report them as lost.',
   },
 ]);

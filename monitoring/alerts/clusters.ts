@@ -4,17 +4,17 @@ import type { Alert } from './alert.ts';
 const NAMED = 'PaxosCluster {{ $labels.namespace }}/{{ $labels.name }}';
 const DESCRIBE = 'kubectl --namespace {{ $labels.namespace }} describe paxoscluster {{ $labels.name }}';
 
-/** One value for each cluster, also while one operator pod takes over from another. */
+/** One value for each cluster, even while one operator pod takes over from another. */
 function condition(type: string): string {
   return `max by (namespace, name) (paxoskv_operator_cluster_condition{type="${type}"})`;
 }
 
-/** The end of an expression that holds whenever a cluster has no pods. */
+/** Append this to expressions that would otherwise match a hibernated cluster, which has no pods. */
 export const UNLESS_HIBERNATED = `unless on (namespace, name) ${condition('Hibernated')} == 1`;
 
 const ASKS_FOR_MONITOR = 'max by (namespace, name) (paxoskv_operator_cluster_asks_for_monitor)';
 
-/** Puts the cluster's name in the series of replicas under the label that the operator uses. */
+/** Copies the cluster name of a replica's series to the label `name`, which the operator's series use. */
 function named(series: string): string {
   return `label_replace(${series}, "name", "$1", "paxoskv_dev_cluster", "(.+)")`;
 }
@@ -54,14 +54,14 @@ export const CLUSTER_ALERTS: readonly Alert[] = [
     for: '5m',
     expr: `${condition('SpecValid')} == 0`,
     summary: `${NAMED} has an invalid spec`,
-    description: `The condition SpecValid is False. The operator changes and heals nothing in this cluster until you correct the spec. Run: ${DESCRIBE}`,
+    description: `The condition SpecValid is False. The operator does not update or repair this cluster until you correct the spec. Run: ${DESCRIBE}`,
   },
   {
     name: 'PaxosKVReplicasMissing',
     severity: 'warning',
     for: '15m',
     expr: `max by (namespace, name) (paxoskv_operator_cluster_replicas_wanted) - max by (namespace, name) (paxoskv_operator_cluster_replicas_ready) > 0 ${UNLESS_HIBERNATED}`,
-    summary: `${NAMED} has fewer ready replicas than its spec asks for`,
+    summary: `${NAMED} has fewer ready replicas than its spec requests`,
     description: `Replicas that have not been ready for 15 minutes: {{ $value }}. Run: ${DESCRIBE}`,
   },
   {
@@ -71,6 +71,6 @@ export const CLUSTER_ALERTS: readonly Alert[] = [
     expr: `(max by (namespace, name) (paxoskv_operator_cluster_replicas_ready) > 0 and ${ASKS_FOR_MONITOR} == 1) unless on (namespace, name) ${SCRAPED}`,
     summary: `Prometheus does not scrape the replicas of ${NAMED}`,
     description:
-      'The operator reports {{ $value }} ready replicas, and the spec asks for a monitor, but Prometheus has had no metrics of these replicas for 10 minutes. Alerts about them are silent, or report them as lost.',
+      'The operator reports {{ $value }} ready replicas, and the spec requests a monitor, but Prometheus has received no metrics from these replicas for 10 minutes. Alerts about them either cannot fire or wrongly report them as lost.',
   },
 ];

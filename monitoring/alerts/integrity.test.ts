@@ -80,6 +80,6 @@ testAlerts('integrity', [
     labels: REPLICA_LABELS,
     summary: 'The certificate of demo-0 of shop/demo-peers expires within a day or has expired',
     description:
-      "Time left: 10h 46m 0s. When the certificate has expired, replicas and clients can't open new connections, so the next restart takes the cluster down.",
+      'Time left: 10h 46m 0s. When the certificate has expired, replicas and clients cannot open new connections, so the next restart takes the cluster down.',
   },
 ]);

@@ -1,4 +1,4 @@
-/** Equal states, clocks and certificates. */
+/** State consistency, clocks and certificates. */
 import { type Alert, CLUSTER, REPLICA } from './alert.ts';
 
 const DAY_SECONDS = 86_400;
@@ -48,6 +48,6 @@ export const INTEGRITY_ALERTS: readonly Alert[] = [
     expr: `${REMAINING} < ${DAY_SECONDS}`,
     summary: `The certificate of ${REPLICA} expires within a day or has expired`,
     description:
-      "Time left: {{ $value | humanizeDuration }}. When the certificate has expired, replicas and clients can't open new connections, so the next restart takes the cluster down.",
+      'Time left: {{ $value | humanizeDuration }}. When the certificate has expired, replicas and clients cannot open new connections, so the next restart takes the cluster down.',
   },
 ];

@@ -35,7 +35,7 @@ testAlerts('latency', [
     labels: REPLICA_LABELS,
     summary: 'The disk of demo-0 of shop/demo-peers hangs',
     description:
-      'The current write to the log has taken 42s so far. Until it ends, the replica accepts no writes, and the cluster tolerates one failure less.',
+      'The current write to the log has taken 42s so far. Until it completes, the replica accepts no writes, and the cluster tolerates one fewer failure.',
   },
   {
     name: 'PaxosKVSlowRounds',
@@ -43,7 +43,7 @@ testAlerts('latency', [
     labels: REPLICA_LABELS,
     summary: 'Commits of demo-0 of shop/demo-peers are slow',
     description:
-      '1% of the rounds that this leader runs take 497ms or longer, from the proposal to a quorum. Each write waits for a round.',
+      '1% of the rounds that this leader runs take 497ms or longer, from proposal to acceptance by a quorum. Each write waits for a round.',
   },
   {
     name: 'PaxosKVEventLoopBlocked',
@@ -60,7 +60,7 @@ testAlerts('latency', [
     labels: REPLICA_LABELS,
     summary: 'The event loop of demo-0 of shop/demo-peers is blocked',
     description:
-      'The event loop runs 700ms late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. Its clients wait that long, and if it leads, all clients do.',
+      'The event loop runs 700ms late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. This delays the clients of this replica, or all clients if it is the leader.',
   },
   {
     name: 'PaxosKVEventLoopBlocked',
@@ -78,6 +78,6 @@ testAlerts('latency', [
     labels: REPLICA_LABELS,
     summary: 'The event loop of demo-0 of shop/demo-peers is blocked',
     description:
-      'The event loop runs 300ms late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. Its clients wait that long, and if it leads, all clients do.',
+      'The event loop runs 300ms late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. This delays the clients of this replica, or all clients if it is the leader.',
   },
 ]);

@@ -18,7 +18,7 @@ export const LATENCY_ALERTS: readonly Alert[] = [
     expr: 'paxoskv_log_write_under_way_seconds > 10',
     summary: `The disk of ${REPLICA} hangs`,
     description:
-      'The current write to the log has taken {{ $value | humanizeDuration }} so far. Until it ends, the replica accepts no writes, and the cluster tolerates one failure less.',
+      'The current write to the log has taken {{ $value | humanizeDuration }} so far. Until it completes, the replica accepts no writes, and the cluster tolerates one fewer failure.',
   },
   {
     name: 'PaxosKVSlowRounds',
@@ -27,7 +27,7 @@ export const LATENCY_ALERTS: readonly Alert[] = [
     expr: 'paxoskv:round_seconds:p99_5m > 0.25',
     summary: `Commits of ${REPLICA} are slow`,
     description:
-      '1% of the rounds that this leader runs take {{ $value | humanizeDuration }} or longer, from the proposal to a quorum. Each write waits for a round.',
+      '1% of the rounds that this leader runs take {{ $value | humanizeDuration }} or longer, from proposal to acceptance by a quorum. Each write waits for a round.',
   },
   {
     name: 'PaxosKVEventLoopBlocked',
@@ -37,6 +37,6 @@ export const LATENCY_ALERTS: readonly Alert[] = [
     expr: '(nodejs_eventloop_lag_p99_seconds > 0.1 or max_over_time(nodejs_eventloop_lag_max_seconds[2m]) > 0.5) and on (namespace, job, paxoskv_dev_cluster, instance) paxoskv_build_info',
     summary: `The event loop of ${REPLICA} is blocked`,
     description:
-      'The event loop runs {{ $value | humanizeDuration }} late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. Its clients wait that long, and if it leads, all clients do.',
+      'The event loop runs {{ $value | humanizeDuration }} late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. This delays the clients of this replica, or all clients if it is the leader.',
   },
 ];

@@ -24,27 +24,27 @@ testAlerts('quorum and leader', [
     series: threeBut([
       { series: ofReplica(1, 'paxoskv_is_voter'), well: 1, fault: gone, below: gone },
       { series: ofReplica(2, 'paxoskv_is_voter'), well: 1, fault: gone, below: gone },
-      // Below: Prometheus can't reach them, but the replica that it reaches follows a leader.
+      // Below: Prometheus cannot reach them, but the replica that it reaches follows a leader.
       { series: ofReplica(0, 'paxoskv_has_leader'), well: 1, fault: { is: 0 } },
     ]),
-    description: `Voters that respond: 1, ${advice}`,
+    description: `Responding voters: 1, ${advice}`,
   },
   {
     ...lost,
     series: [...dead(0), ...dead(1), ...dead(2)],
-    description: `Voters that respond: 0, ${advice}`,
+    description: `Responding voters: 0, ${advice}`,
   },
   {
     name: 'PaxosKVNoLeader',
     series: threeBut([
       { series: ofReplica(0, 'paxoskv_is_leader'), well: 1, fault: gone, below: gone },
-      // Below: Prometheus can't reach the leader, but others follow it.
+      // Below: Prometheus cannot reach the leader, but others follow it.
       { series: ofReplica(1, 'paxoskv_has_leader'), well: 1, fault: { is: 0 } },
     ]),
     labels: CLUSTER_LABELS,
     summary: 'shop/demo-peers has no leader: reads and writes fail',
     description:
-      "A majority of the voters responds, but none of them leads. Usually they can't reach each other, or their disks or CPUs stall.",
+      'A majority of the voters responds, but none of them is the leader. Usually they cannot reach each other, or their disks or CPUs stall.',
   },
   {
     name: 'PaxosKVWritesStandStill',
@@ -71,7 +71,7 @@ testAlerts('quorum and leader', [
     labels: CLUSTER_LABELS,
     summary: 'Writes to shop/demo-peers make no progress',
     description:
-      'No quorum accepts the writes of the leader (waiting slots: 1). The followers respond, so their disks hang, or the network drops large packets. Reads still work.',
+      'No quorum accepts the writes of the leader (pending slots: 1). The followers are responding, so either their disks are hanging or the network is dropping large packets. Reads still work.',
   },
   {
     name: 'PaxosKVLeaderChangesOften',

@@ -1,7 +1,7 @@
 /** Quorum and leader. */
 import { type Alert, CLUSTER } from './alert.ts';
 
-/** Excludes clusters of which a scraped replica follows a leader: Prometheus just can't reach the others. */
+/** Excludes clusters in which any scraped replica has a leader, since only the scrapes are failing. */
 const UNLESS_LED =
   'unless on (namespace, job, paxoskv_dev_cluster) (max by (namespace, job, paxoskv_dev_cluster) (paxoskv_has_leader) == 1)';
 const QUORUM_LOST = `paxoskv:voters_answering:count < floor(paxoskv:voters:count / 2) + 1 ${UNLESS_LED}`;
@@ -14,7 +14,7 @@ export const LEADERSHIP_ALERTS: readonly Alert[] = [
     expr: QUORUM_LOST,
     summary: `${CLUSTER} has lost its quorum: reads and writes fail`,
     description:
-      'Voters that respond: {{ $value }}, which is not a majority. Bring the others back on their own disks. No data is lost as long as these disks exist.',
+      'Responding voters: {{ $value }}, which is not a majority. Bring the others back on their own disks. No data is lost as long as these disks exist.',
   },
   {
     name: 'PaxosKVNoLeader',
@@ -23,7 +23,7 @@ export const LEADERSHIP_ALERTS: readonly Alert[] = [
     expr: `max by (namespace, job, paxoskv_dev_cluster) (paxoskv_is_leader) == 0 and paxoskv:voters:count > 0 unless (${QUORUM_LOST}) ${UNLESS_LED}`,
     summary: `${CLUSTER} has no leader: reads and writes fail`,
     description:
-      "A majority of the voters responds, but none of them leads. Usually they can't reach each other, or their disks or CPUs stall.",
+      'A majority of the voters responds, but none of them is the leader. Usually they cannot reach each other, or their disks or CPUs stall.',
   },
   {
     name: 'PaxosKVWritesStandStill',
@@ -34,7 +34,7 @@ export const LEADERSHIP_ALERTS: readonly Alert[] = [
     expr: 'max by (namespace, job, paxoskv_dev_cluster) (paxoskv_durable_slot - paxoskv_chosen_slot and paxoskv_is_leader == 1 and changes(paxoskv_chosen_slot[2m]) == 0) > 0',
     summary: `Writes to ${CLUSTER} make no progress`,
     description:
-      'No quorum accepts the writes of the leader (waiting slots: {{ $value }}). The followers respond, so their disks hang, or the network drops large packets. Reads still work.',
+      'No quorum accepts the writes of the leader (pending slots: {{ $value }}). The followers are responding, so either their disks are hanging or the network is dropping large packets. Reads still work.',
   },
   {
     name: 'PaxosKVLeaderChangesOften',

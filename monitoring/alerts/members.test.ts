@@ -23,7 +23,7 @@ testAlerts('members', [
     ]),
     labels: PEER_LABELS,
     summary: 'A member of shop/demo-peers is down',
-    description: `The leader has had no connection to ${MEMBER} for 5 minutes. The others serve clients, but the cluster tolerates one failure less.`,
+    description: `The leader has had no connection to ${MEMBER} for 5 minutes. The others serve clients, but the cluster tolerates one fewer failure.`,
   },
   {
     name: 'PaxosKVReplicaSilent',
@@ -48,7 +48,7 @@ testAlerts('members', [
     labels: REPLICA_LABELS,
     summary: 'demo-0 of shop/demo-peers is not ready',
     description:
-      'The replica has not been ready for 10 minutes, so it gets no clients. Its /readyz returns the reason.',
+      'The replica has not been ready for 10 minutes, so it receives no client traffic. Its /readyz returns the reason.',
   },
   {
     name: 'PaxosKVReplicaLagging',
@@ -76,7 +76,7 @@ testAlerts('members', [
     labels: { ...CLUSTER_LABELS, pod: 'demo-2', instance: '10.0.0.2:9379' },
     summary: 'demo-2 of shop/demo-peers has lost its volume',
     description:
-      "The replica has started on an empty disk with a new id, and the member with its old id is missing. It can't vote until the new id replaces the old one. The operator does this automatically.",
+      'The replica has started on an empty disk with a new id, and the member with its old id is missing. It cannot vote until the new id replaces the old one. The operator does this automatically.',
   },
   {
     name: 'PaxosKVCatchUpTooLong',
@@ -84,7 +84,7 @@ testAlerts('members', [
     labels: REPLICA_LABELS,
     summary: 'demo-0 of shop/demo-peers has been a learner for too long',
     description:
-      'The replica has been a member without a vote for 30 minutes: it does not catch up, or it was not promoted. Until it votes, the cluster does not tolerate more failures than before.',
+      'The replica has been a member without a vote for 30 minutes: either it is not catching up, or it has not been promoted. It does not improve fault tolerance until it becomes a voter.',
   },
   {
     name: 'PaxosKVVersionsDiffer',
@@ -96,6 +96,6 @@ testAlerts('members', [
     labels: CLUSTER_LABELS,
     summary: 'shop/demo-peers runs different releases',
     description:
-      'The replicas have run 2 releases for 30 minutes: an upgrade is incomplete. Features of the newer release stay off until all replicas run it.',
+      'The replicas have been running 2 different releases for 30 minutes, so an upgrade is incomplete. Features of the newer release stay off until all replicas run it.',
   },
 ]);

@@ -13,7 +13,7 @@ export const MEMBER_ALERTS: readonly Alert[] = [
     for: '5m',
     expr: `(${UNREACHED}) ${WITH_ADDRESS}`,
     summary: `A member of ${CLUSTER} is down`,
-    description: `The leader has had no connection to ${MEMBER} for 5 minutes. The others serve clients, but the cluster tolerates one failure less.`,
+    description: `The leader has had no connection to ${MEMBER} for 5 minutes. The others serve clients, but the cluster tolerates one fewer failure.`,
   },
   {
     name: 'PaxosKVReplicaSilent',
@@ -31,7 +31,7 @@ export const MEMBER_ALERTS: readonly Alert[] = [
     expr: 'paxoskv_is_ready == 0',
     summary: `${REPLICA} is not ready`,
     description:
-      'The replica has not been ready for 10 minutes, so it gets no clients. Its /readyz returns the reason.',
+      'The replica has not been ready for 10 minutes, so it receives no client traffic. Its /readyz returns the reason.',
   },
   {
     name: 'PaxosKVReplicaLagging',
@@ -48,7 +48,7 @@ export const MEMBER_ALERTS: readonly Alert[] = [
     expr: `(paxoskv_is_voter == 0 and paxoskv_is_learner == 0) and on (namespace, job, paxoskv_dev_cluster) (${UNREACHED})`,
     summary: `${REPLICA} has lost its volume`,
     description:
-      "The replica has started on an empty disk with a new id, and the member with its old id is missing. It can't vote until the new id replaces the old one. The operator does this automatically.",
+      'The replica has started on an empty disk with a new id, and the member with its old id is missing. It cannot vote until the new id replaces the old one. The operator does this automatically.',
   },
   {
     name: 'PaxosKVCatchUpTooLong',
@@ -57,7 +57,7 @@ export const MEMBER_ALERTS: readonly Alert[] = [
     expr: 'paxoskv_is_learner == 1',
     summary: `${REPLICA} has been a learner for too long`,
     description:
-      'The replica has been a member without a vote for 30 minutes: it does not catch up, or it was not promoted. Until it votes, the cluster does not tolerate more failures than before.',
+      'The replica has been a member without a vote for 30 minutes: either it is not catching up, or it has not been promoted. It does not improve fault tolerance until it becomes a voter.',
   },
   {
     name: 'PaxosKVVersionsDiffer',
@@ -66,6 +66,6 @@ export const MEMBER_ALERTS: readonly Alert[] = [
     expr: 'count by (namespace, job, paxoskv_dev_cluster) (count by (namespace, job, paxoskv_dev_cluster, version) (paxoskv_build_info)) > 1',
     summary: `${CLUSTER} runs different releases`,
     description:
-      'The replicas have run {{ $value }} releases for 30 minutes: an upgrade is incomplete. Features of the newer release stay off until all replicas run it.',
+      'The replicas have been running {{ $value }} different releases for 30 minutes, so an upgrade is incomplete. Features of the newer release stay off until all replicas run it.',
   },
 ];

@@ -21,7 +21,7 @@ testAlerts('the operator', [
     labels: JOB,
     summary: 'No PaxosKV operator responds in paxoskv-system',
     description:
-      'Prometheus has had no metrics of the operator for 10 minutes. The clusters serve clients, but no operator heals, scales or updates them.',
+      'Prometheus has received no metrics from the operator for 10 minutes. The clusters keep serving, but they are not repaired, scaled or updated.',
   },
   {
     name: 'PaxosKVOperatorNoLeader',
@@ -59,7 +59,8 @@ testAlerts('the operator', [
     ],
     labels: { namespace: 'paxoskv-system', job: 'paxoskv-operator', pod: 'o-1', resource: 'pods' },
     summary: `${OPERATOR} gets no updates from the API server`,
-    description: 'o-1 has received no data about pods for 11m 40s. It acts on an old state, or not at all.',
+    description:
+      'o-1 has received no data about pods for 11m 40s. It acts on stale information, or does not act at all.',
   },
   {
     name: 'PaxosKVReconcileFailing',
@@ -89,7 +90,7 @@ testAlerts('the operator', [
     name: 'PaxosKVOperatorQueueGrows',
     series: one(ofOperator('workqueue_depth', 'name="paxoscluster"'), 0, 11, 10),
     labels: { ...JOB, name: 'paxoscluster' },
-    summary: `${OPERATOR} can't keep up`,
-    description: '11 clusters wait for a worker, and the queue has been this long for 15 minutes.',
+    summary: `${OPERATOR} cannot keep up`,
+    description: '11 clusters are waiting for a worker, and the backlog has lasted for 15 minutes.',
   },
 ]);

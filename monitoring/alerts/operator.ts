@@ -19,7 +19,7 @@ export const OPERATOR_ALERTS: readonly Alert[] = [
     expr: `(${GONE}) or (absent(${OURS}) unless on () (${GONE}))`,
     summary: 'No PaxosKV operator responds{{ with $labels.namespace }} in {{ . }}{{ end }}',
     description:
-      'Prometheus has had no metrics of the operator for 10 minutes. The clusters serve clients, but no operator heals, scales or updates them.',
+      'Prometheus has received no metrics from the operator for 10 minutes. The clusters keep serving, but they are not repaired, scaled or updated.',
   },
   {
     name: 'PaxosKVOperatorNoLeader',
@@ -38,7 +38,7 @@ export const OPERATOR_ALERTS: readonly Alert[] = [
     expr: `max by (namespace, job, pod, resource) (${OURS} > 600 and on (namespace, job, instance) (leader_election_master_status == 1))`,
     summary: `${OPERATOR} gets no updates from the API server`,
     description:
-      '{{ $labels.pod }} has received no data about {{ $labels.resource }} for {{ $value | humanizeDuration }}. It acts on an old state, or not at all.',
+      '{{ $labels.pod }} has received no data about {{ $labels.resource }} for {{ $value | humanizeDuration }}. It acts on stale information, or does not act at all.',
   },
   {
     name: 'PaxosKVReconcileFailing',
@@ -62,7 +62,7 @@ export const OPERATOR_ALERTS: readonly Alert[] = [
     severity: 'warning',
     for: '15m',
     expr: 'max by (namespace, job, name) (workqueue_depth{name="paxoscluster"}) > 10',
-    summary: `${OPERATOR} can't keep up`,
-    description: '{{ $value }} clusters wait for a worker, and the queue has been this long for 15 minutes.',
+    summary: `${OPERATOR} cannot keep up`,
+    description: '{{ $value }} clusters are waiting for a worker, and the backlog has lasted for 15 minutes.',
   },
 ];

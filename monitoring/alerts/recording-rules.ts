@@ -15,7 +15,7 @@ function p99(record: string, metric: string, by: string): RecordingRule {
 
 export const RECORDING_RULES: readonly RecordingRule[] = [
   {
-    // While no replica responds, the last known number; without targets, the cluster no longer exists.
+    // Keeps the last known number while no replica responds, as long as the cluster has scrape targets.
     record: 'paxoskv:voters:count',
     expr: `max by (namespace, job, paxoskv_dev_cluster) (${VOTERS}) or max by (namespace, job, paxoskv_dev_cluster) (last_over_time(paxoskv:voters:count[10m]) and on (namespace, job, paxoskv_dev_cluster) up)`,
   },
@@ -39,11 +39,11 @@ export const RECORDING_RULES: readonly RecordingRule[] = [
   },
   {
     record: 'paxoskv:data_quota:ratio',
-    // A cache is meant to be full. Older releases have no metric for what can be evicted.
+    // A cache is meant to be full. Older releases do not report the evictable bytes.
     expr: `max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes - paxoskv_data_evictable_bytes or paxoskv_data_bytes) / (paxoskv_data_quota_bytes > 0) ${AT_LEADER})`,
   },
   { record: 'paxoskv:data_of_memory:ratio', expr: 'paxoskv_data_bytes / paxoskv_memory_limit_bytes' },
-  // Of releases that kept the data in the heap; somebody's own rules may use it.
+  // Meaningful only for releases that kept the data in the heap. Retained because users' rules may use it.
   { record: 'paxoskv:data_of_heap:ratio', expr: 'paxoskv_data_bytes / paxoskv_heap_limit_bytes' },
   { record: 'paxoskv:heap_used:ratio', expr: 'nodejs_heap_size_used_bytes / paxoskv_heap_limit_bytes' },
   {
@@ -52,7 +52,7 @@ export const RECORDING_RULES: readonly RecordingRule[] = [
     expr: 'max by (namespace, job, paxoskv_dev_cluster) (paxoskv_clock_seconds - timestamp(paxoskv_clock_seconds)) - min by (namespace, job, paxoskv_dev_cluster) (paxoskv_clock_seconds - timestamp(paxoskv_clock_seconds))',
   },
   {
-    // The slot at which the digests differ. Digests of different slots can't be compared.
+    // The slot at which the digests differ. Digests of different slots cannot be compared.
     record: 'paxoskv:digests_differ:slot',
     expr:
       'max by (namespace, job, paxoskv_dev_cluster, interval) (paxoskv_digest_checkpoint_slot) == min by (namespace, job, paxoskv_dev_cluster, interval) (paxoskv_digest_checkpoint_slot)' +

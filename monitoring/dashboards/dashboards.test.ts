@@ -51,7 +51,7 @@ for (const { name, dashboard } of dashboardFiles()) {
   test(`${name}: every panel, row or chapter that a description refers to exists`, () => {
     const titles = (dashboard.panels ?? []).map(({ title = '' }) => title);
     for (const { title: from = '', description = '' } of panels)
-      for (const [, page, title = ''] of description.matchAll(/(?:(docs\/[\w-]+\.md), )?"([A-Z][^"]*)"/g)) {
+      for (const [, page, title = ''] of description.matchAll(/(?:(docs\/[\w/-]+\.md), )?"([A-Z][^"]*)"/g)) {
         const known = page === undefined ? titles : headingsOf(page);
         assert.ok(known.includes(title), `${from} refers to "${title}"`);
       }

@@ -17,9 +17,9 @@ function cpuPanels(select: Select): Builder<Panel>[] {
     graph({
       title: 'CPU',
       shows: 'CPU cores that each selected pod uses.',
-      normal: 'Below 0.8: one thread does the work, with a little more for disk and network.',
+      normal: 'Below 0.8. One thread does most of the work, and disk and network I/O add a little.',
       ifNot:
-        "Close to 1: the thread is saturated, and requests wait. Send fewer or cheaper commands, use a faster CPU, or spread the data over two clusters. The container's CPU limit must not be below 1.",
+        "Near 1, the main thread is saturated and requests wait. Send fewer or cheaper commands, use a faster CPU, or split the data across two clusters. The container's CPU limit must not be below 1.",
       queries: [{ expression: rate(select('process_cpu_seconds_total')), legend: '{{pod}}' }],
       unit: units.count,
       thresholds: warnAbove(0.8, 1),
@@ -31,7 +31,7 @@ function cpuPanels(select: Select): Builder<Panel>[] {
         "Delay of timers in each selected pod's event loop since the last scrape: the maximum and the 99th percentile.",
       normal: 'About 20 ms, which is the sampling interval. The maximum is below 100 ms.',
       ifNot:
-        'The pod serves no requests during the delay. Causes: a large command (`KEYS`, a long transaction), a long garbage collection, or a node without free CPU time; compare "CPU" and "Garbage collection". After half a second or more, the other replicas elect another leader.',
+        'The pod serves no requests during the delay. Typical causes are an expensive command (`KEYS`, a long transaction), a long garbage collection, or a node without free CPU time. Compare "CPU" and "Garbage collection". A leader is replaced if it makes no progress for 10 s, or gets no CPU time at all for 0.6 s.',
       queries: [
         { expression: select('nodejs_eventloop_lag_max_seconds'), legend: '{{pod}} max' },
         { expression: select('nodejs_eventloop_lag_p99_seconds'), legend: '{{pod}} p99' },
@@ -42,9 +42,9 @@ function cpuPanels(select: Select): Builder<Panel>[] {
     }),
     graph({
       title: 'Garbage collection',
-      shows: 'Share of time that each selected pod spends on garbage collection.',
+      shows: 'Percentage of time that each selected pod spends on garbage collection.',
       normal: 'Below 5%.',
-      ifNot: 'It rises when the heap is nearly full: compare "Memory", and give the pod more memory.',
+      ifNot: 'This rises when the heap is nearly full. Check "Memory", and give the pod more memory.',
       queries: [
         { expression: sum(rate(select('nodejs_gc_duration_seconds_sum')), PER_POD), legend: '{{pod}}' },
       ],
@@ -60,9 +60,9 @@ function memoryPanels(select: Select, limit: string | undefined): Builder<Panel>
     graph({
       title: 'Memory',
       shows: 'Memory of each selected pod: resident set, used heap, and buffers outside the heap.',
-      normal: 'The heap is a sawtooth. The data of a replica lies outside of it, among the buffers.',
+      normal: "The heap forms a sawtooth. A replica's data is stored outside the heap and counts as buffers.",
       ifNot:
-        "The low points rise without more data, or the resident set is close to the container's limit: the kernel will kill the pod (OOMKilled). Raise the limit, or set a data quota.",
+        "If the low points rise without additional data, or the resident set approaches the container's limit, the kernel may kill the pod (OOMKilled). Raise the limit, or set a data quota.",
       queries: [
         { expression: select('process_resident_memory_bytes'), legend: '{{pod}} resident' },
         { expression: select('nodejs_heap_size_used_bytes'), legend: '{{pod}} heap' },
@@ -74,10 +74,10 @@ function memoryPanels(select: Select, limit: string | undefined): Builder<Panel>
     }),
     graph({
       title: 'Open file descriptors',
-      shows: "Used share of each selected pod's limit of file descriptors.",
+      shows: 'File descriptors that each selected pod uses, as a percentage of its limit.',
       normal: 'A few, plus one for each connection.',
       ifNot:
-        'A steady rise: connections are never closed. At the limit, the pod accepts no more connections.',
+        'A steady rise means that connections are not being closed. At the limit, the pod accepts no more connections.',
       queries: [
         { expression: `${select('process_open_fds')} / ${select('process_max_fds')}`, legend: '{{pod}}' },
       ],
@@ -90,7 +90,7 @@ function memoryPanels(select: Select, limit: string | undefined): Builder<Panel>
       shows: 'Time since the process of each selected pod started.',
       normal: 'It rises.',
       ifNot:
-        'A drop is a restart. `kubectl logs --previous` shows how the last process ended, `kubectl describe pod` whether the kernel or the kubelet killed it.',
+        'A drop is a restart. `kubectl logs --previous` shows how the previous process exited, and `kubectl describe pod` shows whether the kernel or the kubelet killed it.',
       queries: [{ expression: `time() - ${select('process_start_time_seconds')}`, legend: '{{pod}}' }],
       unit: units.seconds,
       width: 8,

@@ -1,4 +1,4 @@
-/** The state of the replicas, and what became of commands. */
+/** The state of the replicas, and the outcomes of commands. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
 import { graph } from '../panels/graph.ts';
 import { CLUSTER_LABEL, ofClusters, ofPods, PER_POD, NO_ARCHIVER } from '../panels/label-selectors.ts';
@@ -23,9 +23,9 @@ export const availability: PanelRow = {
       title: 'Replicas',
       shows: 'The state of each selected pod.',
       normal:
-        'One leader and otherwise followers. A rolling restart shows one short gap for each pod, the leader last.',
+        'One pod is the leader, and the others are followers. A rolling restart shows one short gap for each pod, with the leader last.',
       ifNot:
-        "No response: the process is down, or Prometheus can't reach its port 9379. Run `kubectl get pods` and `kubectl logs --previous`. Not ready: `kubectl exec POD -- paxosctl status` shows the reason. A replica that catches up becomes ready without help.",
+        'If a pod does not respond, the process is down or Prometheus cannot reach port 9379. Run `kubectl get pods` and `kubectl logs --previous`. If a pod is not ready, `kubectl exec POD -- paxosctl status` shows the reason. A replica that is catching up becomes ready automatically.',
       query: {
         expression: `1 + ${ofPods('paxoskv_is_ready')} + ${ofPods('paxoskv_is_leader')} or on(namespace, pod) 0 * ${ofPods('up', NO_ARCHIVER)}`,
         legend: '{{pod}}',
@@ -43,7 +43,7 @@ export const availability: PanelRow = {
       shows: 'How many more voters each cluster can lose before it loses its quorum.',
       normal: 'Constant: 1 with three replicas, 2 with five.',
       ifNot:
-        'A dip to 0: one replica was away; "Replicas" shows which. Below 0, or no value: the cluster had lost its quorum.',
+        'A dip to 0 means that a replica was unavailable, and "Replicas" shows which. A negative or missing value means that the cluster had lost its quorum.',
       queries: [{ expression: spareVoters(), legend: `{{${CLUSTER_LABEL}}}` }],
       unit: units.count,
       thresholds: warnBelow(0, 1),
@@ -54,7 +54,7 @@ export const availability: PanelRow = {
       shows: 'Number of peers that a pod is not connected to in both directions.',
       normal: '0.',
       ifNot:
-        'The peer is down, or the network between the pods is: compare "Replicas". If all replicas are up, check network policies for port 7379, certificates and "Refused links".',
+        'Either the peer or the network between the pods is down. Check "Replicas". If all replicas are up, check the network policies for port 7379, the certificates and "Refused links".',
       queries: [
         {
           expression: `${sum(`1 - ${ofPods('paxoskv_peer_connected')}`, PER_POD)} or ${sum(`0 * ${ofPods('paxoskv_is_ready')}`, PER_POD)}`,
@@ -68,11 +68,11 @@ export const availability: PanelRow = {
     graph({
       title: 'Commands by outcome',
       shows:
-        'Commands per second at the selected pods. client error: for example a wrong type. not done: refused, safe to retry. unknown: the cluster may have executed the command.',
+        'Commands per second on the selected pods, by outcome. A `client error` is a mistake such as a wrong type. A command that is `not done` was rejected and is safe to retry. An `unknown` command may or may not have been executed.',
       normal:
-        'ok, and client error if clients send such commands. The others are 0, except for the second of an election.',
+        'Only `ok`, and `client error` if clients send invalid commands. The other outcomes are 0, except briefly during an election.',
       ifNot:
-        'not done: there is no leader, no quorum or no space (disk, quota), or too many requests are queued. unknown: the leader failed during a command. Clients that must know the outcome use sessions (docs/concepts/exactly-once.md).',
+        'Commands are `not done` if there is no leader, quorum, disk space or quota left, or if too many requests are queued. The outcome is `unknown` if the leader fails during a command. Clients that must know the outcome should use sessions (docs/concepts/exactly-once.md).',
       queries: OUTCOMES.map(([outcome, legend]): Query => {
         const counted = sum(rate(ofPods('paxoskv_commands_total', `outcome="${outcome}"`)));
         return { expression: `${counted} or on() vector(0)`, legend };
@@ -86,7 +86,7 @@ export const availability: PanelRow = {
       shows: 'Commands per second that were refused (not-done) or whose outcome is unknown.',
       normal: 'None.',
       ifNot:
-        'One command: it exceeds a limit (docs/reference/limits.md). All commands: check the leader, the quorum and the disk.',
+        'If only one command fails, it probably exceeds a limit (docs/reference/limits.md). If all commands fail, check the leader, the quorum and the disk.',
       queries: [
         {
           expression: orNone(
@@ -105,7 +105,7 @@ export const availability: PanelRow = {
       shows: 'Number of replicas in each cluster that know the current leader.',
       normal: 'All replicas.',
       ifNot:
-        "Fewer for a second: an election. Fewer for longer: those replicas can't reach the leader. 0: there is no leader, and reads and writes fail.",
+        'A brief dip is an election. If it lasts longer, some replicas cannot reach the leader. At 0, there is no leader, and reads and writes fail.',
       queries: [
         {
           expression: sum(ofClusters('paxoskv_has_leader'), `namespace, ${CLUSTER_LABEL}`),

@@ -8,7 +8,7 @@ import { warnAbove, warnIfAny } from '../panels/thresholds.ts';
 
 const legend = `{{${CLUSTER_LABEL}}}`;
 const ofArchive = (metric: string): string => max(ofClusters(`paxoskv_archive_${metric}`), PER_CLUSTER);
-/** A timestamp of 0 means none. */
+/** A timestamp of 0 means that the event has not happened. */
 const ageOf = (moment: string): Query => ({
   expression: `time() - (${ofArchive(`${moment}_timestamp_seconds`)} > 0)`,
   legend,
@@ -19,17 +19,18 @@ export const backups: PanelRow = {
   panels: [
     graph({
       title: 'Age of the last backup',
-      shows: 'Time since the newest backup that was written and checked.',
+      shows: 'Time since the last backup that was written and verified.',
       normal: 'A sawtooth that follows the schedule.',
-      ifNot: 'It keeps rising: see "Archive failures". No data: set `spec.backup`, or check the archiver.',
+      ifNot:
+        'If the age keeps rising, see "Archive failures". If there is no data, set `spec.backup` or check the archiver.',
       queries: [ageOf('last_backup')],
       unit: units.seconds,
       width: 8,
     }),
     graph({
       title: 'Log archive lag',
-      shows: 'Time since the last restorable moment: a restore would lack these writes.',
-      normal: 'Some seconds, plus the scrape interval.',
+      shows: 'Age of the latest point in time that can be restored. A restore would lack any newer writes.',
+      normal: 'A few seconds, plus the scrape interval.',
       ifNot: 'The archiver cannot reach the cluster or the destination, or is too slow. Read its log.',
       queries: [ageOf('restorable_to')],
       unit: units.seconds,
@@ -38,18 +39,18 @@ export const backups: PanelRow = {
     }),
     graph({
       title: 'Restorable history',
-      shows: 'How far back every moment can be restored.',
+      shows: 'Length of the period for which point-in-time recovery is possible.',
       normal: 'The age of the oldest backup.',
-      ifNot: 'A drop to 0: the archiver missed a part of the log, and began again with a new backup.',
+      ifNot: 'A drop to 0 means that the archiver missed part of the log and started over with a new backup.',
       queries: [ageOf('restorable_from')],
       unit: units.seconds,
       width: 8,
     }),
     graph({
       title: 'Backup progress',
-      shows: 'How far the running backup is.',
-      normal: 'It rises steadily. Small backups end between two scrapes.',
-      ifNot: 'It stands still or starts again: check the destination, and the resources of the archiver.',
+      shows: 'Progress of the current backup.',
+      normal: 'Progress rises steadily. Small backups may finish between two scrapes.',
+      ifNot: "If progress stalls or restarts, check the destination and the archiver's resources.",
       queries: [{ expression: ofArchive('backup_progress_ratio'), legend }],
       unit: units.share,
       width: 8,
@@ -58,16 +59,17 @@ export const backups: PanelRow = {
       title: 'Backup size',
       shows: 'Size of the newest backup.',
       normal: 'It follows the size of the data.',
-      ifNot: 'A sudden drop: keys were deleted. Restore them before the older backups expire.',
+      ifNot:
+        'A sudden drop means that keys were deleted. If that was unintended, restore them before the older backups expire.',
       queries: [{ expression: ofArchive('last_backup_bytes'), legend }],
       unit: units.bytes,
       width: 8,
     }),
     graph({
       title: 'Archive failures',
-      shows: 'Failed attempts to make a backup, archive the log or delete old files, in each step.',
+      shows: 'Failed attempts to take a backup, archive the log or delete old files, per interval.',
       normal: 'None, except when replicas restart.',
-      ifNot: 'The condition `BackupsReady` and the log of the archiver have the error.',
+      ifNot: "The `BackupsReady` condition and the archiver's log contain the error.",
       queries: [
         {
           expression: sum(increase(ofClusters('paxoskv_archive_failures_total')), `${PER_CLUSTER}, task`),

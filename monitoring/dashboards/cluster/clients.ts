@@ -12,9 +12,9 @@ export const clients: PanelRow = {
     graph({
       title: 'Connections',
       shows: 'Open connections of each selected pod, by port.',
-      normal: 'Constant: clients keep their connections.',
+      normal: 'Constant, because clients keep their connections open.',
       ifNot:
-        'A sawtooth: a client opens a connection for each request. A steady rise: a client does not close its connections. Each port accepts 10,000.',
+        'A sawtooth means that a client opens a connection for each request. A steady rise means that a client leaks connections. Each port accepts 10,000 connections.',
       queries: [
         { expression: sum(ofPods('paxoskv_clients'), `${PER_POD}, door`), legend: '{{pod}} {{door}}' },
       ],
@@ -24,10 +24,10 @@ export const clients: PanelRow = {
     }),
     graph({
       title: 'Closed or refused connections',
-      shows: 'Connections that the selected pods closed or refused in each step, by reason.',
+      shows: 'Connections that the selected pods closed or refused per interval, by reason.',
       normal: 'None.',
       ifNot:
-        'too-many, memory, large-request, unread-answers, slow-subscriber: a client exceeds a limit (docs/reference/limits.md). missed-messages: the pod was behind or cut off. unauthenticated, password-revoked: a client uses a wrong or an old password.',
+        'The reasons `too-many`, `memory`, `large-request`, `unread-answers` and `slow-subscriber` mean that a client exceeded a limit (docs/reference/limits.md). `missed-messages` means that the pod was lagging or disconnected. `unauthenticated` and `password-revoked` mean that a client used a wrong or outdated password.',
       queries: [
         { expression: sum(increase(ofPods('paxoskv_clients_closed_total')), 'reason'), legend: '{{reason}}' },
       ],
@@ -39,10 +39,10 @@ export const clients: PanelRow = {
     graph({
       title: 'Refused requests',
       shows:
-        'HTTP requests that got status 503 because of a limit, and requests with a wrong or missing password or token, in each step.',
+        'HTTP requests that got status 503 because of a limit, and requests with a wrong or missing password or token per interval.',
       normal: 'None.',
       ifNot:
-        "Limits: too many clients use this replica at once. Wrong passwords: the log has the client's address. The client has an old Secret, or it is an attack.",
+        "If requests hit a limit, too many clients are using this replica at once. For wrong passwords, find the client's address in the log. Either the client has an outdated Secret, or someone is guessing passwords.",
       queries: [
         {
           expression: sum(increase(ofPods('paxoskv_http_busy_total')), 'limit'),
@@ -57,9 +57,9 @@ export const clients: PanelRow = {
     }),
     graph({
       title: 'Watches',
-      shows: 'Open watches at each selected pod.',
+      shows: 'Open watches on each selected pod.',
       normal: 'Constant.',
-      ifNot: 'When a pod stops, its watches end, and clients open them again at the other pods.',
+      ifNot: 'When a pod stops, its watches are closed, and clients reopen them on the other pods.',
       queries: [{ expression: ofPods('paxoskv_watches'), legend: '{{pod}}' }],
       unit: units.count,
       width: 6,
@@ -67,9 +67,9 @@ export const clients: PanelRow = {
     graph({
       title: 'Watch events',
       shows: 'Changes per second that each selected pod sends to watches, counted for each watch.',
-      normal: 'The number of matching writes, times the number of watches for them.',
+      normal: 'The number of writes, multiplied by the number of watches that match them.',
       ifNot:
-        '0 despite watches and writes: the watches are for other keys, or the pod is behind; see "Lag by replica".',
+        'If this is 0 despite watches and writes, the watches cover other keys, or the pod is lagging. See "Lag by replica".',
       queries: [{ expression: rate(ofPods('paxoskv_watch_events_sent_total')), legend: '{{pod}}' }],
       unit: units.perSecond,
       width: 6,
@@ -79,7 +79,7 @@ export const clients: PanelRow = {
       shows: 'Bytes of changes that each selected pod buffers because clients have not read them yet.',
       normal: '0 or little.',
       ifNot:
-        'A client reads too slowly. The pod will end its watch, and the client must resume from its last revision.',
+        'A client is reading too slowly. The pod will terminate its watch, and the client must resume from its last revision.',
       queries: [{ expression: ofPods('paxoskv_watch_queued_bytes'), legend: '{{pod}}' }],
       unit: units.bytes,
       thresholds: warnAbove(16 * 1024 * 1024),
@@ -87,10 +87,10 @@ export const clients: PanelRow = {
     }),
     graph({
       title: 'Ended watches',
-      shows: 'Watches that the selected pods ended or refused in each step, by reason.',
-      normal: 'closing, when a pod restarts.',
+      shows: 'Watches that the selected pods terminated or rejected per interval, by reason.',
+      normal: 'Only `closing`, when a pod restarts.',
       ifNot:
-        'slow: the client reads too slowly. compacted: the watch began at a revision that the history no longer has. too-many: a limit (docs/reference/limits.md).',
+        '`slow` means that the client reads too slowly. `compacted` means that the watch started at a revision that is no longer in the history. `too-many` means that a limit was reached (docs/reference/limits.md).',
       queries: [
         {
           expression: orNone(sum(increase(ofPods('paxoskv_watches_ended_total')), 'reason'), 'reason'),

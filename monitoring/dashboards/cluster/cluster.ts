@@ -32,13 +32,13 @@ const leaderChanges = new AnnotationQueryBuilder()
   .titleFormat('Leader changed')
   .step('15s');
 
-/** Of replicas: requests, watches and the newest changes; keys and values lie outside of it. */
+/** A replica's heap holds requests, watches and recent changes. Keys and values are stored outside it. */
 const heap = graph({
   title: 'Heap usage',
-  shows: "Used share of each selected pod's heap limit.",
+  shows: 'Heap usage of each selected pod, as a percentage of its heap limit.',
   normal: 'A sawtooth with low points below 70%.',
   ifNot:
-    'Close to 100%: the process exits with "heap out of memory". Look for clients that do not read their replies, and raise `spec.resources`.',
+    'Near 100%, the process exits with "heap out of memory". Look for clients that do not read their replies, and raise `spec.resources`.',
   queries: [
     {
       expression: `${ofPods('nodejs_heap_size_used_bytes')} / ${ofPods('paxoskv_heap_limit_bytes')}`,

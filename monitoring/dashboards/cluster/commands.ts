@@ -11,10 +11,10 @@ export const commands: PanelRow = {
   panels: [
     graph({
       title: 'Commands by name',
-      shows: 'Commands per second at the selected pods. Names that begin with kv. are HTTP requests.',
+      shows: 'Commands per second on the selected pods. Names that begin with kv. are HTTP requests.',
       normal: 'The usual load of your clients at this time of day.',
       ifNot:
-        'A new command: find the client that was deployed. `KEYS`, and `SCAN` with a pattern, read all keys. A drop to 0 although clients are connected: see "Availability".',
+        'If a new command appears, find the client that was recently deployed. Note that `KEYS`, and `SCAN` with a pattern, read all keys. If the rate drops to 0 while clients are connected, see "Availability".',
       queries: [
         {
           expression: orNone(sum(rate(ofPods('paxoskv_commands_total')), 'command'), 'command'),
@@ -27,9 +27,11 @@ export const commands: PanelRow = {
     }),
     graph({
       title: 'Command latency by name, p99',
-      shows: '99% of the commands of each name take at most this long.',
-      normal: 'Reads take about a round trip, writes about a round. Commands on many keys take longer.',
-      ifNot: 'One command: its requests are too large. All commands: see "Latency by phase".',
+      shows: 'The 99th percentile of the latency of each command.',
+      normal:
+        'Reads take about one network round trip, and writes about one consensus round. Commands on many keys take longer.',
+      ifNot:
+        'If one command is slow, its requests are too large. If all commands are slow, see "Latency by phase".',
       queries: [
         {
           expression: orNone(
@@ -45,10 +47,10 @@ export const commands: PanelRow = {
     }),
     graph({
       title: 'Commands by pod',
-      shows: 'Commands per second at each selected pod.',
+      shows: 'Commands per second on each selected pod.',
       normal: 'Evenly spread behind a Service. Clients of the cluster port use only the leader.',
       ifNot:
-        'All commands at one follower: it forwards them all. Connect the clients to the leader, or spread them.',
+        'If one follower receives all commands, it has to forward them all. Connect the clients to the leader, or spread them across the pods.',
       queries: [
         {
           expression: orNone(sum(rate(ofPods('paxoskv_commands_total')), PER_POD), 'pod'),
@@ -63,7 +65,7 @@ export const commands: PanelRow = {
       shows:
         'Commands from the log that each selected pod applies, and linearizable reads that the leader confirms.',
       normal: 'Every pod applies the same commands at the same rate.',
-      ifNot: 'One pod applies less than the others: it is behind, see "Replication".',
+      ifNot: 'A pod that applies fewer commands than the others is falling behind. See "Replication".',
       queries: [
         {
           expression: sum(rate(ofPods('paxoskv_applied_commands_total')), PER_POD),
@@ -76,10 +78,10 @@ export const commands: PanelRow = {
     }),
     graph({
       title: 'Queues',
-      shows: 'Writes and reads that wait at each selected pod.',
-      normal: 'About as many as the clients have in flight; 0 when idle.',
+      shows: 'Writes and reads that are queued on each selected pod.',
+      normal: 'About as many as the clients have in flight, and 0 when idle.',
       ifNot:
-        'It stays high: there is no leader, no quorum, or more load than the cluster can process. At 200,000 (docs/reference/limits.md) the pod stops reading requests. Clients wait, and no request is lost.',
+        'If the queues stay long, there is no leader, no quorum, or more load than the cluster can process. At 200,000 requests (docs/reference/limits.md), the pod stops reading new requests. Clients then wait, and no request is lost.',
       queries: [
         { expression: sum(ofPods('paxoskv_queue_depth'), `${PER_POD}, queue`), legend: '{{pod}} {{queue}}' },
       ],

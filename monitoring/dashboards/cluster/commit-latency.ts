@@ -7,7 +7,9 @@ import { units } from '../panels/panel.ts';
 import { buckets, mean, quantile, rate, sum } from '../panels/promql.ts';
 import { warnAbove } from '../panels/thresholds.ts';
 
-/** In the order of a write. Only the leader measures rounds, so these queries ignore the selected pods. */
+/**
+ * The phases of a write, in order. Only the leader measures rounds, so these queries ignore the pod filter.
+ */
 const PHASES: readonly { readonly legend: string; readonly histogram: string; readonly select: Select }[] = [
   {
     legend: 'durable: log synced',
@@ -40,7 +42,7 @@ export const commitLatency: PanelRow = {
         'Distribution of the time from the proposal of a slot until a quorum has accepted it, measured by the leader.',
       normal: 'One narrow band at about one disk sync plus one round trip.',
       ifNot:
-        'A second, higher band: some syncs are slow, at the leader or at the faster half of the followers; see "Log syncs". A band that rises with the load: the CPU. A gap: there were no writes, or no leader.',
+        'A second, higher band means that some disk syncs are slow on the leader or on the followers that complete the quorum. See "Log syncs". A band that rises with the load points to the CPU. A gap means that there were no writes or no leader.',
       expression: buckets(ofClusters, 'paxoskv_round_duration_seconds'),
       unit: units.seconds,
       width: 12,
@@ -48,9 +50,10 @@ export const commitLatency: PanelRow = {
     heatMap({
       title: 'Command latency',
       shows: "Distribution of the time from a command's arrival at a selected pod to its reply.",
-      normal: 'For writes, a band slightly above "Round latency". For reads, one at about a round trip.',
+      normal:
+        'Writes form a band slightly above "Round latency", and reads form a band at about one network round trip.',
       ifNot:
-        'Far above "Round latency": commands wait in "Queues", or for the event loop ("Event loop delay").',
+        'If this is far above "Round latency", commands are waiting in "Queues" or for the event loop ("Event loop delay").',
       expression: buckets(ofPods, 'paxoskv_command_duration_seconds'),
       unit: units.seconds,
       width: 12,
@@ -58,11 +61,11 @@ export const commitLatency: PanelRow = {
     graph({
       title: 'Phases, median',
       shows:
-        "durable: a batch is synced to this pod's log. chosen: a quorum has accepted the slot. applied: the slot is in the store. read round: a quorum has confirmed the leader. answered: the whole time from arrival to reply.",
+        "Latency of each phase. `durable` is the time to sync a batch to this pod's log, `chosen` the time until a quorum has accepted a slot, and `applied` the time to apply it. `read round` is the time for a quorum to confirm the leader. `answered` is the total time from request to reply.",
       normal:
-        'chosen is slightly above durable, answered is slightly above chosen, and applied is far below 1 ms.',
+        '`chosen` is slightly above `durable`, `answered` is slightly above `chosen`, and `applied` is far below 1 ms.',
       ifNot:
-        'durable is high: the disk. Only chosen: the network, or the disks of the other replicas. applied: large transactions or values. Only answered: too many clients for one CPU core.',
+        "If `durable` is high, the disk is slow. If only `chosen` is high, check the network and the other replicas' disks. If `applied` is high, look for large transactions or values. If only `answered` is high, there are too many clients for one CPU core.",
       queries: phases(0.5),
       unit: units.seconds,
       width: 12,
@@ -82,7 +85,7 @@ export const commitLatency: PanelRow = {
       shows: 'Mean number of commands that the leader puts into one slot.',
       normal: '1 with one client, tens or hundreds with many clients. Larger batches raise the throughput.',
       ifNot:
-        '1 with many clients: each command waits for its own round. Clients should use pipelining or a connection pool.',
+        'A value of 1 despite many clients means that each command waits for its own round. Clients should use pipelining or a connection pool.',
       queries: [{ expression: mean(ofClusters, 'paxoskv_round_commands'), legend: 'commands' }],
       unit: units.count,
       width: 12,

@@ -11,9 +11,10 @@ export const data: PanelRow = {
   panels: [
     graph({
       title: 'Keys',
-      shows: 'Number of keys at each selected pod.',
+      shows: 'Number of keys on each selected pod.',
       normal: 'The same on all pods.',
-      ifNot: 'Different for long: check "Lag by replica". Different at the same slot: run `paxosctl verify`.',
+      ifNot:
+        'If the numbers differ for a long time, check "Lag by replica". If they differ at the same slot, run `paxosctl verify`.',
       queries: [{ expression: ofPods('paxoskv_keys'), legend: '{{pod}}' }],
       unit: units.count,
       width: 6,
@@ -37,7 +38,7 @@ export const data: PanelRow = {
     }),
     graph({
       title: 'Used quota',
-      shows: "Used share of each cluster's data quota; 0 without a quota.",
+      shows: "Percentage of each cluster's data quota that is used, or 0 if there is no quota.",
       normal: 'Below 80%.',
       ifNot: 'See "Data size".',
       queries: [
@@ -60,7 +61,7 @@ export const data: PanelRow = {
       shows: 'Revisions per second, open sessions and evicted sessions.',
       normal: 'One revision for each write that changes data.',
       ifNot:
-        'Evicted sessions: clients use more sessions than the limit. If such a client retries a write, it gets an error instead of the original reply.',
+        'Sessions are evicted when clients use more of them than the limit allows. If such a client retries a write, it receives an error instead of the original reply.',
       queries: [
         {
           expression: max(derivative(ofClusters('paxoskv_revision')), PER_CLUSTER),
@@ -76,7 +77,7 @@ export const data: PanelRow = {
       title: 'Keys by database',
       shows: 'Number of keys in each numbered database of each cluster.',
       normal: 'Each application has keys only in the databases that it is configured for.',
-      ifNot: 'Keys in an unexpected database: `paxosctl list --db N` shows their names.',
+      ifNot: 'If there are keys in an unexpected database, `paxosctl list --db N` shows their names.',
       queries: [
         {
           expression: max(ofClusters('paxoskv_database_keys'), `${PER_CLUSTER}, db`),
@@ -89,8 +90,8 @@ export const data: PanelRow = {
     graph({
       title: 'Data size by database',
       shows: 'Size of the keys and values in each numbered database of each cluster, as the quota counts it.',
-      normal: 'Follows what the applications store.',
-      ifNot: 'One database grows without end: `redis-cli -n N --bigkeys` finds its largest keys.',
+      normal: 'Depends on what the applications store.',
+      ifNot: 'If one database keeps growing, `redis-cli -n N --bigkeys` finds its largest keys.',
       queries: [
         {
           expression: max(ofClusters('paxoskv_database_bytes'), `${PER_CLUSTER}, db`),
@@ -103,10 +104,10 @@ export const data: PanelRow = {
     graph({
       title: 'Keys by type',
       shows:
-        'Number of keys of each type in each cluster. Bitmaps and HyperLogLogs are strings, geo indexes are sorted sets (zset).',
-      normal: 'Follows what the applications store.',
+        'Number of keys of each type in each cluster. Bitmaps and HyperLogLogs count as strings, and geospatial indexes as sorted sets (zset).',
+      normal: 'Depends on what the applications store.',
       ifNot:
-        'One type grows without end: its keys may lack a deadline. `redis-cli --bigkeys` finds the largest of each type.',
+        'If one type keeps growing, its keys may lack a TTL. `redis-cli --bigkeys` finds the largest key of each type.',
       queries: [
         {
           expression: max(ofClusters('paxoskv_keys_by_type'), `${PER_CLUSTER}, type`),
@@ -120,7 +121,8 @@ export const data: PanelRow = {
       title: 'Watch history',
       shows: 'Size of the changes that each selected pod keeps, so that watches can resume.',
       normal: 'It grows to its limit and stays there.',
-      ifNot: 'Watches often end as compacted: changes are large, so the history holds fewer of them.',
+      ifNot:
+        'If watches often fail with `compacted`, the changes are so large that the history holds too few of them.',
       queries: [{ expression: ofPods('paxoskv_watch_history_bytes'), legend: '{{pod}}' }],
       unit: units.bytes,
       width: 8,
@@ -130,7 +132,7 @@ export const data: PanelRow = {
       shows: 'Members of each cluster, by role.',
       normal: 'As many voters as `spec.replicas`, and no learners.',
       ifNot:
-        'A learner is a new replica that copies the data before it may vote. If it remains a learner, check its lag; `kubectl describe pxc` shows what the operator waits for.',
+        'A learner is a new replica that must copy the data before it can vote. If it remains a learner, check its lag. `kubectl describe pxc` shows what the operator is waiting for.',
       queries: [
         {
           expression: max(ofClusters('paxoskv_members'), `${PER_CLUSTER}, role`),

@@ -13,10 +13,10 @@ export const disk: PanelRow = {
   panels: [
     heatMap({
       title: 'Log syncs',
-      shows: 'Distribution of the time to write a batch to the log and sync it, at the selected pods.',
+      shows: 'Distribution of the time to write a batch to the log and sync it, on the selected pods.',
       normal: 'One narrow band: below 1 ms on a good local disk, 1 to 5 ms on most network volumes.',
       ifNot:
-        'A second band at tens or hundreds of milliseconds: the volume has reached its I/O limit, or another process on the node uses the disk. Select single pods to find the disk.',
+        'A second band at tens or hundreds of milliseconds means that a volume has reached its I/O limit, or that another process on the node is using the disk. Select one pod at a time to find the disk.',
       expression: buckets(ofPods, 'paxoskv_log_fsync_duration_seconds'),
       unit: units.seconds,
       width: 12,
@@ -24,10 +24,10 @@ export const disk: PanelRow = {
     graph({
       title: 'Log sync latency, p99',
       shows:
-        '99% of the log syncs of each selected pod take at most this long. "in progress" is the time that the current write has taken so far.',
+        'The 99th percentile of the log sync latency of each selected pod. "in progress" is the time that the current write has taken so far.',
       normal: 'Below 25 ms, and similar on all pods.',
       ifNot:
-        'One pod: move it to another node, or give it another volume; the other replicas serve the clients meanwhile. All pods: use a faster storage class. A leader whose disk stalls steps down. A write in progress that never ends: the disk hangs.',
+        'If one pod is slow, move it to another node or give it another volume while the other replicas keep serving. If all pods are slow, use a faster storage class. If a write never completes, the disk is hanging. A leader whose disk stalls steps down.',
       queries: [
         {
           expression: quantile(0.99, ofPods, 'paxoskv_log_fsync_duration_seconds', PER_POD),
@@ -42,9 +42,9 @@ export const disk: PanelRow = {
     graph({
       title: 'Log writes',
       shows: 'Bytes per second that each selected pod writes to its log.',
-      normal: "The same on all pods: the clients' writes, plus some tens of bytes for each slot.",
+      normal: "The same on all pods: the size of the clients' writes, plus a few dozen bytes per slot.",
       ifNot:
-        'Close to the throughput limit of the volume: use a faster one. From time to time, snapshots need throughput as well.',
+        "If this is close to the volume's throughput limit, use a faster volume. Snapshots periodically need additional throughput.",
       queries: [
         { expression: sum(rate(ofPods('paxoskv_log_written_bytes_total')), PER_POD), legend: '{{pod}}' },
       ],
@@ -53,10 +53,10 @@ export const disk: PanelRow = {
     }),
     graph({
       title: 'Free disk space by pod',
-      shows: "Free share of the file system that holds each selected pod's data directory.",
+      shows: "Percentage of free space on the file system that holds each selected pod's data directory.",
       normal: 'A sawtooth: it falls while the log grows and rises after each snapshot. Never below 25%.',
       ifNot:
-        'The low points keep falling: the data grows. Enlarge the volume (`spec.storage.size`) or set a data quota (`spec.engine.dataQuota`).',
+        'If the low points keep falling, the data is growing. Enlarge the volume (`spec.storage.size`) or set a data quota (`spec.engine.dataQuota`).',
       queries: [
         {
           expression: `${ofPods('paxoskv_disk_free_bytes')} / ${ofPods('paxoskv_disk_size_bytes')}`,
@@ -84,14 +84,14 @@ export const disk: PanelRow = {
       shows: "Size of each selected pod's log files, including preallocated space.",
       normal: 'It grows in files of 32 MiB and falls after each snapshot.',
       ifNot:
-        'It only grows: the pod takes no snapshots, or a replica that catches up still reads an old one.',
+        'If the log never shrinks, the pod is not taking snapshots, or a replica that is catching up is still reading an old snapshot.',
       queries: [{ expression: ofPods('paxoskv_log_size_bytes'), legend: '{{pod}}' }],
       unit: units.bytes,
       width: 12,
     }),
     graph({
       title: 'Snapshot size',
-      shows: 'Bytes of the snapshots that each selected pod took of its own state, in each step.',
+      shows: 'Bytes of the snapshots that each selected pod took of its own state per interval.',
       normal: 'About the size of the data for each snapshot.',
       ifNot: 'It grows with the data. The volume needs space for two snapshots and the log.',
       queries: [

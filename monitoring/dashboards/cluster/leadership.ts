@@ -12,10 +12,10 @@ export const leadership: PanelRow = {
   panels: [
     graph({
       title: 'Leader changes over time',
-      shows: 'Leader changes of each cluster in each step.',
+      shows: 'Leader changes of each cluster per interval.',
       normal: 'None, except for rolling restarts, node drains and crashes.',
       ifNot:
-        'Compare "Log sync latency, p99", "Event loop delay" and "Replicas" at the same time. Repeated changes although all replicas are up: the network loses packets, or a disk stalls for half a second or longer.',
+        'Check "Log sync latency, p99", "Event loop delay" and "Replicas" for the same period. If the leader changes repeatedly while all replicas are up, the network is losing packets, or a disk is stalling for half a second or longer.',
       queries: [
         {
           expression: max(increase(ofClusters('paxoskv_leader_changes_total')), PER_CLUSTER),
@@ -32,7 +32,7 @@ export const leadership: PanelRow = {
       shows: 'The ballot round that each selected pod follows, and the highest round that it has promised.',
       normal: 'Constant, and the same on all pods. Each election raises it.',
       ifNot:
-        'It keeps rising: elections fail repeatedly. Promised is far above followed: a replica asks for votes but gets no quorum, because its log is behind or its links are down.',
+        'If the round keeps rising, elections are failing repeatedly. If the promised round is far above the followed round, a replica is requesting votes without reaching a quorum, because its log is behind or its links are down.',
       queries: [
         { expression: ofPods('paxoskv_ballot_round'), legend: '{{pod}} followed' },
         { expression: ofPods('paxoskv_promised_ballot_round'), legend: '{{pod}} promised' },
@@ -42,10 +42,10 @@ export const leadership: PanelRow = {
     }),
     graph({
       title: 'Peer round trip, p99',
-      shows: 'Time from each selected pod to each peer and back, event loops included.',
+      shows: 'Round-trip time from each selected pod to each peer, including event loop delays.',
       normal: '1 to 2 ms within a zone, a few milliseconds more between zones.',
       ifNot:
-        "Slow from all pods to one peer: that peer's CPU or event loop. Slow from one pod to all peers: that pod. Slow between two pods only: the network. Followers start an election after 0.6 s without a message from the leader.",
+        "If one peer is slow from all pods, check that peer's CPU and event loop. If all peers are slow from one pod, check that pod. If only one pair is slow, check the network. Followers start an election after 0.6 s without a message from the leader.",
       queries: [
         {
           expression: orNone(
@@ -64,7 +64,7 @@ export const leadership: PanelRow = {
       shows: 'Bytes per second that each selected pod sends to its peers.',
       normal: 'The leader sends each write once to every follower. Followers send little.',
       ifNot:
-        'A follower sends much: it sends a snapshot or a part of its log to a replica that catches up. Close to the capacity of the network: there are too many writes, or the values are too large.',
+        "A follower that sends a lot of data is transferring a snapshot or part of its log to a replica that is catching up. If traffic approaches the network's capacity, there are too many writes, or the values are too large.",
       queries: [
         {
           expression: orZero(sum(rate(ofPods('paxoskv_peer_sent_bytes_total')), PER_POD)),
@@ -76,10 +76,10 @@ export const leadership: PanelRow = {
     }),
     graph({
       title: 'Link failures',
-      shows: 'Links that the selected pods lost in each step, by the id of the peer.',
+      shows: 'Links that the selected pods lost per interval, by the id of the peer.',
       normal: 'None, except when the peer restarts.',
       ifNot:
-        'Repeated failures without restarts: the network, or a device between the pods that closes idle or long connections.',
+        'Repeated failures without restarts point to the network, or to a device between the pods that closes idle or long-lived connections.',
       queries: [
         {
           expression: orNone(
@@ -97,10 +97,10 @@ export const leadership: PanelRow = {
     graph({
       title: 'Refused links',
       shows:
-        "Links that the selected pods refused: from another cluster, without the cluster's secret, or from a removed replica.",
+        "Links that the selected pods refused because the peer belongs to another cluster, lacks the cluster's secret, or has been removed.",
       normal: 'None.',
       ifNot:
-        "The pod's log names the peer and the reason. After a change of the cluster's secret: a pod that does not have the new one yet.",
+        "The pod's log names the peer and the reason. After the cluster's secret is rotated, a pod may not have loaded the new secret yet.",
       queries: [
         { expression: sum(increase(ofPods('paxoskv_links_refused_total')), PER_POD), legend: '{{pod}}' },
       ],

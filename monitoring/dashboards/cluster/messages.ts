@@ -1,4 +1,4 @@
-/** Messages between clients, and client-side caching. */
+/** Pub/sub and client-side caching. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
 import { graph } from '../panels/graph.ts';
 import { ofPods } from '../panels/label-selectors.ts';
@@ -11,10 +11,10 @@ export const messages: PanelRow = {
   panels: [
     graph({
       title: 'Subscriptions and tracked keys',
-      shows: 'Subscriptions at each selected pod, and keys that its clients may have in their caches.',
+      shows: 'Subscriptions on each selected pod, and keys that its clients may have in their caches.',
       normal: 'Constant.',
       ifNot:
-        'Subscriptions keep rising: a client does not unsubscribe. Tracked keys drop to 0: the pod was behind, and has emptied the caches.',
+        "If subscriptions keep rising, a client is not unsubscribing. If tracked keys drop to 0, the pod fell behind and invalidated its clients' caches.",
       queries: [
         { expression: ofPods('paxoskv_pubsub_subscriptions'), legend: '{{pod}} subscriptions' },
         { expression: ofPods('paxoskv_tracking_keys'), legend: '{{pod}} tracked keys' },
@@ -24,9 +24,11 @@ export const messages: PanelRow = {
     }),
     graph({
       title: 'Messages and invalidations',
-      shows: 'Messages and invalidations per second that each selected pod sends, counted for each client.',
-      normal: 'The number of published messages, times the number of subscribers for them.',
-      ifNot: 'A drop while clients publish: see "Closed or refused connections" and "Lag by replica".',
+      shows:
+        'Pub/sub messages and invalidations per second that each selected pod sends, counted once per client.',
+      normal: 'The number of published messages, multiplied by the number of their subscribers.',
+      ifNot:
+        'If the rate drops while clients are publishing, see "Closed or refused connections" and "Lag by replica".',
       queries: [
         { expression: rate(ofPods('paxoskv_pubsub_deliveries_total')), legend: '{{pod}} messages' },
         { expression: rate(ofPods('paxoskv_tracking_invalidations_total')), legend: '{{pod}} invalidations' },
@@ -36,7 +38,7 @@ export const messages: PanelRow = {
     }),
     graph({
       title: 'Unconfirmed messages',
-      shows: 'Messages published at each selected pod that the leader never confirmed, in each step.',
+      shows: 'Messages published on each selected pod that the leader never confirmed per interval.',
       normal: 'None, except when a leader fails.',
       ifNot: 'These messages may be lost. Check "Leader", and the network between the pods.',
       queries: [{ expression: increase(ofPods('paxoskv_pubsub_unconfirmed_total')), legend: '{{pod}}' }],

@@ -16,10 +16,11 @@ export const overview: PanelRow = {
     stat({
       title: 'Spare voters',
       shows:
-        'How many more voters the cluster can lose before it loses its quorum. With several clusters selected, the lowest value. -1 also if no replica responds.',
-      normal: '1 with three replicas, 2 with five, 0 with one. 0 for a moment while a pod restarts.',
+        'How many more voters the cluster can lose before it loses its quorum. If several clusters are selected, this is the lowest value. It is -1 if no replica responds.',
+      normal:
+        '1 with three replicas, 2 with five, and 0 with one. The value drops briefly while a pod restarts.',
       ifNot:
-        '0: find the replica that is down or not ready under "Availability", then run `kubectl describe pod` and `kubectl logs --previous`. Below 0: reads and writes fail. Bring the pods back with their volumes. Recovery without them can lose writes and is the last resort: docs/kubernetes/operator.md, "When the quorum is lost".',
+        'At 0, use "Availability" to find the replica that is down or not ready, then run `kubectl describe pod` and `kubectl logs --previous`. Below 0, reads and writes fail. Bring the pods back with their volumes. Recovering without the volumes can lose writes and is a last resort. See docs/kubernetes/operator.md, "When the quorum is lost".',
       query: { expression: `${min(spareVoters())} or on() vector(-1)`, legend: 'spare voters' },
       unit: units.count,
       thresholds: warnBelow(0, 1),
@@ -32,10 +33,10 @@ export const overview: PanelRow = {
     stat({
       title: 'Leader',
       shows:
-        'The pod that leads. For a moment after a leader change there can be two, until the old leader notices.',
+        'The pod that is the leader. After a leader change, two pods may appear briefly until the old leader notices.',
       normal: 'One pod for each cluster.',
       ifNot:
-        'None, with spare voters: an election is in progress, which takes about a second. If it lasts, the replicas can\'t reach each other\'s peer port 7379: check network policies, "Links down" and "Refused links".',
+        'If there is no leader despite spare voters, an election is in progress, which takes about a second. If it takes longer, the replicas cannot reach each other\'s peer port 7379. Check the network policies, "Links down" and "Refused links".',
       query: { expression: `${ofClusters('paxoskv_is_leader')} == 1`, legend: '{{pod}}' },
       unit: units.count,
       thresholds: [{ value: null, color: OK }],
@@ -46,8 +47,8 @@ export const overview: PanelRow = {
     stat({
       title: 'Failed commands',
       shows:
-        'Share of the commands at the selected pods that were refused (not-done) or whose outcome is unknown. Errors of the client, such as a wrong type, do not count.',
-      normal: '0, except for the second of an election.',
+        'Percentage of the commands on the selected pods that were rejected (`not-done`) or whose outcome is unknown. Client errors, such as a wrong type, do not count.',
+      normal: '0, except briefly during an election.',
       ifNot:
         'Check "Leader" and "Spare voters". If both are healthy, check "Free disk space", "Queues" and the limits in docs/reference/limits.md.',
       query: {
@@ -60,10 +61,10 @@ export const overview: PanelRow = {
     }),
     stat({
       title: 'Commands',
-      shows: 'Commands per second at the selected pods.',
+      shows: 'Commands per second on the selected pods.',
       normal: 'The usual load of your clients at this time of day.',
       ifNot:
-        '0 although clients are connected: check "Leader". Much more than usual: see "Commands by name" and "Connections".',
+        'If the rate is 0 while clients are connected, check "Leader". If it is much higher than usual, see "Commands by name" and "Connections".',
       query: {
         expression: orZero(sum(rate(ofPods('paxoskv_commands_total')))),
         legend: 'commands',
@@ -74,11 +75,11 @@ export const overview: PanelRow = {
     stat({
       title: 'Command latency, p99',
       shows:
-        '99% of the commands at the selected pods take at most this long, from arrival to reply. 0 without commands.',
+        'The 99th percentile of command latency on the selected pods, from request to reply. It is 0 if there are no commands.',
       normal:
-        'A few milliseconds: a round trip to another replica and a disk sync on both. Tens of milliseconds with thousands of clients.',
+        'A few milliseconds, for a round trip to another replica and a disk sync on both. With thousands of clients, tens of milliseconds are normal.',
       ifNot:
-        '"Latency by phase" shows the slow phase. durable: this pod\'s disk. chosen: the network, or another replica\'s disk. Only answered: the event loop.',
+        '"Latency by phase" shows which phase is slow. `durable` points to this pod\'s disk, and `chosen` to the network or another replica\'s disk. If only `answered` is slow, the event loop is busy.',
       query: {
         expression: `${quantile(0.99, ofPods, 'paxoskv_command_duration_seconds')} >= 0 or on() vector(0)`,
         legend: 'p99',
@@ -90,9 +91,10 @@ export const overview: PanelRow = {
     stat({
       title: 'Replica lag',
       shows: 'How many slots the slowest replica is behind the leader, as the leader measures it.',
-      normal: '0 when idle, some hundreds under load. More while a replica catches up after a restart.',
+      normal:
+        '0 when idle, and a few hundred under load. The lag is higher while a replica catches up after a restart.',
       ifNot:
-        'If it keeps growing, that replica\'s disk, CPU or network is too slow: see "Replication". Above 1,000 slots the replica is not ready and gets no clients. If another replica fails, the cluster waits for this one.',
+        'If the lag keeps growing, that replica\'s disk, CPU or network is too slow. See "Replication". Above 1,000 slots, the replica is not ready and receives no client traffic. If another replica fails, the cluster has to wait for this one.',
       query: { expression: orZero(max(LAG_BY_LEADER)), legend: 'slots' },
       unit: units.count,
       thresholds: warnAbove(1_000, 10_000),
@@ -101,7 +103,7 @@ export const overview: PanelRow = {
     stat({
       title: 'Free disk space',
       shows:
-        'Free share of the file system that holds the data directory. With several pods selected, the lowest value.',
+        'Percentage of free space on the file system that holds the data directory. If several pods are selected, this is the lowest value.',
       normal: 'More than 25%.',
       ifNot:
         'Enlarge the volume: set a larger `spec.storage.size` in the PaxosCluster. When a disk is full, the cluster refuses writes that add data. Reads and deletes still work, no data is lost, and writes resume when there is space (docs/reference/limits.md).',
@@ -118,7 +120,7 @@ export const overview: PanelRow = {
       shows: 'Leader changes in the selected time range.',
       normal: '0, plus one for each rolling restart, node drain and crash of the leader.',
       ifNot:
-        'A leader steps down when it can\'t reach a quorum, or when its disk or event loop stalls. Compare "Log sync latency, p99", "Event loop delay" and "Peer round trip, p99" at these times.',
+        'A leader steps down when it cannot reach a quorum, or when its disk or event loop stalls. Compare "Log sync latency, p99", "Event loop delay" and "Peer round trip, p99" at these times.',
       query: {
         expression: orZero(max(increase(ofClusters('paxoskv_leader_changes_total'), SHOWN_RANGE))),
         legend: 'changes',

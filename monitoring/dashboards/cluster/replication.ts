@@ -14,10 +14,9 @@ export const replication: PanelRow = {
       title: 'Lag by replica',
       shows:
         'How many slots each selected pod is behind the most advanced replica of its cluster. Prometheus scrapes the pods one after the other, so writes between two scrapes appear as lag.',
-      normal:
-        '0 when idle. Under load at most the slots of one scrape interval, sometimes at one pod, sometimes at another.',
+      normal: '0 when idle. Under load, any pod may appear to lag by up to one scrape interval of writes.',
       ifNot:
-        "Growing for minutes: the pod's disk, CPU or network is too slow. Falling: the pod catches up and needs no help. Constant above 0: its link to the leader is down.",
+        "If the lag grows for minutes, the pod's disk, CPU or network is too slow. If it is falling, the pod is catching up and no action is needed. If it stays constant above 0, the pod's link to the leader is down.",
       queries: [{ expression: LAG_BY_POSITION, legend: '{{pod}}' }],
       unit: units.count,
       thresholds: warnAbove(10_000, 100_000),
@@ -26,9 +25,9 @@ export const replication: PanelRow = {
     graph({
       title: 'Lag measured by the leader',
       shows: "Slots between the leader's last proposal and the last slot on the disk of each peer.",
-      normal: '0 when idle, some hundreds under load.',
+      normal: '0 when idle, and a few hundred under load.',
       ifNot:
-        'As in "Lag by replica", but exact. For a replica that is down, it shows how much the replica has missed.',
+        'Interpret this like "Lag by replica", except that this value is exact. For a replica that is down, it shows how much the replica has missed.',
       queries: [{ expression: orNone(`${LAG_BY_LEADER} ${WITH_ADDRESS}`, 'address'), legend: '{{address}}' }],
       unit: units.count,
       thresholds: warnAbove(1_000, 10_000),
@@ -39,7 +38,7 @@ export const replication: PanelRow = {
       shows: 'Chosen slots that each selected pod has not applied to its store yet.',
       normal: '0 or a few.',
       ifNot:
-        "It stays high: the pod's event loop is busy. After a start it falls while the pod replays its log.",
+        "If the value stays high, the pod's event loop is busy. After a restart, it falls as the pod replays its log.",
       queries: [
         {
           expression: `${ofPods('paxoskv_chosen_slot')} - ${ofPods('paxoskv_applied_slot')}`,
@@ -53,8 +52,9 @@ export const replication: PanelRow = {
     graph({
       title: 'Applied slots',
       shows: 'Slots per second that each selected pod applies.',
-      normal: 'The same on all pods; almost 0 when idle.',
-      ifNot: 'Faster than the others: the pod catches up. Slower under load: the pod falls behind.',
+      normal: 'The same on all pods, and almost 0 when idle.',
+      ifNot:
+        'A pod that is faster than the others is catching up. A pod that is slower under load is falling behind.',
       queries: [{ expression: derivative(ofPods('paxoskv_applied_slot')), legend: '{{pod}}' }],
       unit: units.perSecond,
       width: 8,
@@ -64,7 +64,7 @@ export const replication: PanelRow = {
       shows: 'Slots per second that the selected pods fetch from peers because they missed them.',
       normal: '0, with a peak after each restart.',
       ifNot:
-        "It lasts for hours: the pod can't keep up with the writes. Give it a faster disk or CPU, or reduce the load.",
+        'If this continues for hours, the pod cannot keep up with the writes. Give it a faster disk or CPU, or reduce the load.',
       queries: [
         { expression: sum(rate(ofPods('paxoskv_caught_up_slots_total')), PER_POD), legend: '{{pod}}' },
       ],
@@ -74,11 +74,11 @@ export const replication: PanelRow = {
     graph({
       title: 'Snapshots',
       shows:
-        "Snapshots in each step. taken: the pod saved its own state, so that it can trim its log. installed: the pod got the state of a peer, because no peer's log reached back far enough.",
+        "Snapshots per interval. `taken` means that the pod saved its own state so that it can trim its log. `installed` means that the pod received a peer's state, because no peer's log reached back far enough.",
       normal:
-        'Taken from time to time while there are writes. Installed only by new replicas and after long outages.',
+        'Snapshots are taken periodically while there are writes. They are installed only on new replicas and after long outages.',
       ifNot:
-        'One pod installs snapshots again and again: it falls behind faster than it catches up. None taken for hours despite writes: the log grows ("Log size"), and the pod\'s log messages say why.',
+        'A pod that installs snapshots repeatedly is falling behind faster than it can catch up. If no snapshot is taken for hours despite writes, the log keeps growing ("Log size"), and the pod\'s log messages explain why.',
       queries: [
         {
           expression: sum(increase(ofPods('paxoskv_snapshots_taken_total')), PER_POD),

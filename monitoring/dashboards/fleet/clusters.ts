@@ -19,11 +19,11 @@ export const clusters: PanelRow = {
     table({
       title: 'All clusters',
       shows:
-        "One row for each cluster: on the left the status that the operator reports, on the right the metrics of the replicas. The name links to the cluster's dashboard.",
+        "One row per cluster, with the operator's status on the left and the replicas' metrics on the right. The name links to the cluster's dashboard.",
       normal:
-        'Green, with as many ready replicas as wanted. Clusters of three or more replicas have at least one spare voter.',
+        'All cells are green, and all desired replicas are ready. Clusters of three or more replicas have at least one spare voter.',
       ifNot:
-        'Look at red cells first: not available, no quorum. The right half is empty: Prometheus does not scrape the replicas (`spec.monitoring.monitor`, network policies), or none responds. The left half is empty: Prometheus does not scrape the operator, or no operator leads.',
+        'Look at red cells first, which mean that a cluster is unavailable or has no quorum. If the right half is empty, no replica responds, or Prometheus is not scraping them (check `spec.monitoring.monitor` and the network policies). If the left half is empty, Prometheus is not scraping the operator, or the operator has no leader.',
       keys: [
         { label: 'namespace', title: 'Namespace' },
         { label: CLUSTER_LABEL, title: 'Cluster' },

@@ -16,7 +16,8 @@ export const comparison: PanelRow = {
     timeline({
       title: 'Available',
       shows: 'Whether each cluster served clients, as the operator reports it.',
-      normal: 'yes, without gaps. During a gap there was no operator; the cluster may have worked.',
+      normal:
+        'Always yes, without gaps. A gap means that the operator was down, so the cluster may still have been serving.',
       ifNot: 'Open the cluster in the dashboard PaxosKV / Cluster, and select the time of the outage.',
       query: { expression: condition('Available'), legend: LEGEND },
       valueTexts: shouldBeTrue(CRITICAL),
@@ -27,7 +28,7 @@ export const comparison: PanelRow = {
       shows: 'Commands per second of each cluster.',
       normal: 'The usual load of its clients at this time of day.',
       ifNot:
-        'All clusters drop together: the network or the nodes that they share. One cluster: open its dashboard.',
+        'If all clusters drop together, check the network and the nodes that they share. If one cluster drops, open its dashboard.',
       queries: [
         {
           expression: orNone(sum(rate(ofClusters('paxoskv_commands_total')), PER_CLUSTER), CLUSTER_LABEL),
@@ -39,9 +40,10 @@ export const comparison: PanelRow = {
     }),
     graph({
       title: 'Command latency, p99',
-      shows: '99% of the commands of each cluster take at most this long.',
+      shows: 'The 99th percentile of command latency in each cluster.',
       normal: 'A few milliseconds, and constant for each cluster.',
-      ifNot: 'All clusters rise together: storage or nodes that they share. One cluster: open its dashboard.',
+      ifNot:
+        'If all clusters slow down together, check the storage and the nodes that they share. If one cluster slows down, open its dashboard.',
       queries: [
         {
           expression: quantile(0.99, ofClusters, 'paxoskv_command_duration_seconds', PER_CLUSTER),
@@ -54,9 +56,10 @@ export const comparison: PanelRow = {
     }),
     graph({
       title: 'Leader changes',
-      shows: 'Leader changes of each cluster in each step.',
+      shows: 'Leader changes of each cluster per interval.',
       normal: 'None, except for rolling restarts, node drains and crashes.',
-      ifNot: 'Many clusters at once: a node, or the network between zones.',
+      ifNot:
+        'If many clusters change leaders at once, check for a failed node or a network problem between zones.',
       queries: [
         {
           expression: max(increase(ofClusters('paxoskv_leader_changes_total')), PER_CLUSTER),
@@ -70,8 +73,7 @@ export const comparison: PanelRow = {
     }),
     graph({
       title: 'Free disk space',
-      shows:
-        'Free share of the file systems that hold the data directories. For each cluster, the replica with the least space.',
+      shows: 'Percentage of free disk space on the fullest replica of each cluster.',
       normal: 'More than 25%.',
       ifNot: "Enlarge the cluster's volumes: `spec.storage.size`.",
       queries: [

@@ -5,7 +5,7 @@ import { clusters } from './clusters.ts';
 import { comparison } from './comparison.ts';
 import { overview } from './overview.ts';
 
-/** A metric of the operator: it lists clusters that Prometheus does not scrape, too. */
+/** Uses an operator metric, so that it also lists clusters that Prometheus does not scrape. */
 const ANY_STATUS = 'paxoskv_operator_cluster_replicas_ready';
 
 export const fleet: DashboardLayout = {

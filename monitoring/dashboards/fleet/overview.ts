@@ -25,30 +25,29 @@ export const overview: PanelRow = {
       shows: 'Clusters that the operator manages.',
       normal: 'All clusters that you have created.',
       ifNot:
-        '0: no operator leads, or Prometheus does not scrape it; see the dashboard PaxosKV / Operator. Clusters work without the operator.',
+        'A value of 0 means that the operator has no leader, or that Prometheus is not scraping it. See the dashboard PaxosKV / Operator. Clusters keep serving without the operator.',
     }),
     clusterCount(`${condition('Available')} == 0 unless ${condition('Hibernated')} == 1`, {
       title: 'Not available',
-      shows: 'Clusters that do not serve clients, as the operator has confirmed.',
+      shows: 'Clusters that the operator has confirmed are not serving clients.',
       normal: '0, except while clusters bootstrap.',
       ifNot:
-        "The table below shows which; the name links to the cluster's dashboard. `kubectl describe pxc` shows the reason.",
+        'Find the cluster in the table below, and follow the link to its dashboard. `kubectl describe pxc` shows the reason.',
       thresholds: warnIfAny(CRITICAL),
     }),
     clusterCount(`${condition('QuorumAvailable')} < 1 unless ${condition('Hibernated')} == 1`, {
       title: 'Quorum lost or unknown',
-      shows:
-        "Clusters in which no quorum of the voters follows a leader, or in which the operator can't tell.",
-      normal: '0, except for the second of an election.',
+      shows: 'Clusters in which no quorum follows a leader, or whose state the operator cannot determine.',
+      normal: '0, except briefly during an election.',
       ifNot:
-        'Unknown for longer: the operator can\'t reach the pods, which may still serve clients. Lost: bring the pods back; see docs/kubernetes/operator.md, "When the quorum is lost".',
+        'If the state stays unknown, the operator cannot reach the pods, although they may still be serving. If the quorum is lost, bring the pods back. See docs/kubernetes/operator.md, "When the quorum is lost".',
       thresholds: warnIfAny(CRITICAL),
     }),
     clusterCount(`${condition('Degraded')} == 1`, {
       title: 'Degraded',
       shows: 'Clusters with a missing voter, or with a problem that you must solve.',
       normal: '0.',
-      ifNot: '`kubectl describe pxc`: the condition Degraded names the pod or the problem.',
+      ifNot: 'Run `kubectl describe pxc`. The Degraded condition names the pod or the problem.',
       thresholds: warnIfAny(WARNING),
     }),
     clusterCount(`${condition('Progressing')} == 1`, {
@@ -56,11 +55,11 @@ export const overview: PanelRow = {
       shows: 'Clusters that do not match their spec yet. The operator is changing them.',
       normal: '0, or more while pods restart or clusters grow.',
       ifNot:
-        'The same cluster for an hour: it is stuck. The condition Progressing says what the operator waits for.',
+        'A cluster that stays in this state for an hour is stuck. The Progressing condition shows what the operator is waiting for.',
     }),
     stat({
       title: 'Unreachable replicas',
-      shows: "Replicas that Prometheus can't scrape.",
+      shows: 'Replicas that Prometheus cannot scrape.',
       normal: '0, or one at a time during a rolling restart.',
       ifNot: 'The table below shows the cluster. It serves clients as long as it has a quorum.',
       query: { expression: orZero(`count(${ofClusters('up', NO_ARCHIVER)} == 0)`), legend: 'replicas' },

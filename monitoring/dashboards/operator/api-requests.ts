@@ -14,9 +14,9 @@ export const apiRequests: PanelRow = {
       title: 'Requests',
       shows: 'Requests per second to the API server, by method and status code.',
       normal:
-        'When idle, almost only the renewal of the lease every two seconds. PATCH only when something changes.',
+        'An idle operator sends little more than a lease renewal every two seconds. PATCH requests occur only when something changes.',
       ifNot:
-        "Constant PATCH requests when idle: another program reverts the operator's changes. `kubectl get --show-managed-fields` shows which.",
+        'Constant PATCH requests from an idle operator mean that another program is reverting its changes. `kubectl get --show-managed-fields` shows which program.',
       queries: [
         {
           expression: orNone(sum(rate(ofOperator('rest_client_requests_total')), 'method, code'), 'method'),
@@ -29,10 +29,10 @@ export const apiRequests: PanelRow = {
     }),
     graph({
       title: 'Failed requests over time',
-      shows: 'Failed requests per second, without conflicts and missing objects.',
+      shows: 'Failed requests per second, excluding conflicts and missing objects.',
       normal: 'None.',
       ifNot:
-        '401, 403: the operator lacks permissions. 422: the definition of PaxosCluster is older than the operator. 429, 5xx, <error>: the API server.',
+        'Status 401 or 403 means that the operator lacks permissions. Status 422 means that the PaxosCluster CRD is older than the operator. For 429, 5xx or <error>, check the API server.',
       queries: [
         {
           expression: orNone(
@@ -49,9 +49,9 @@ export const apiRequests: PanelRow = {
     graph({
       title: 'Last update from the API server',
       shows: 'Time since each informer last received data from the API server.',
-      normal: 'Less than a few minutes: informers reopen silent watches.',
+      normal: 'Less than a few minutes, because informers reopen idle watches.',
       ifNot:
-        'More than ten minutes: the operator may know only an old state, and it is not ready. Its log says why the watches fail.',
+        'After ten minutes, the operator reports that it is not ready, because its information may be stale. Its log explains why the watches fail.',
       queries: [
         {
           expression: max(ofOperator('paxoskv_operator_informer_age_seconds'), 'pod, resource'),
@@ -64,10 +64,10 @@ export const apiRequests: PanelRow = {
     }),
     graph({
       title: 'Failed lists and watches',
-      shows: 'Lists and watches that failed in each step, by kind. The operator retries them.',
+      shows: 'Lists and watches that failed per interval, by kind. The operator retries them.',
       normal: 'None, or one for each kind when the API server restarts.',
       ifNot:
-        'One kind: its definition, or the permission to watch it, is missing. All kinds: the API server, or the network.',
+        'If one kind fails, its CRD or the permission to watch it is missing. If all kinds fail, check the API server and the network.',
       queries: [
         {
           expression: orNone(
@@ -84,9 +84,9 @@ export const apiRequests: PanelRow = {
     }),
     graph({
       title: 'Full lists',
-      shows: 'How often informers list all objects of a kind, by reason, in each step.',
-      normal: 'One for each kind at the start, then one from time to time (periodic).',
-      ifNot: 'recovery again and again: watches break; see "Failed lists and watches".',
+      shows: 'How often informers list all objects of a kind, by reason per interval.',
+      normal: 'One list per kind at startup, and then occasional `periodic` lists.',
+      ifNot: 'Repeated `recovery` lists mean that watches are breaking. See "Failed lists and watches".',
       queries: [
         {
           expression: orNone(sum(increase(ofOperator('paxoskv_operator_lists_total')), 'why'), 'why'),
@@ -99,10 +99,10 @@ export const apiRequests: PanelRow = {
     }),
     graph({
       title: 'Dropped events',
-      shows: 'Kubernetes events that the operator could not record, in each step.',
+      shows: 'Kubernetes events that the operator could not record per interval.',
       normal: 'None.',
       ifNot:
-        'Only the history of events is incomplete; the conditions are correct. There were too many events about one object, or the API server refused them. The log says which.',
+        'Only the event history is incomplete, and the conditions are still correct. Either there were too many events for one object, or the API server rejected them. The log shows the cause.',
       queries: [
         {
           expression: sum(increase(ofOperator('paxoskv_operator_events_dropped_total'))),

@@ -15,10 +15,10 @@ export const overview: PanelRow = {
     stat({
       title: 'Leader',
       shows:
-        'How many of the selected pods hold the lease. Only the leader manages clusters; the others wait to take over.',
+        'How many of the selected pods hold the lease. Only the leader manages clusters, and the other pods are on standby.',
       normal: '1.',
       ifNot:
-        "0 for more than half a minute: the clusters work, but no operator manages them. Run `kubectl get lease`, read the operator's log, and check that it can reach the API server. 2: two releases manage the same namespaces; give them the same `leaderElection.leaseName`.",
+        "If this is 0 for more than half a minute, the clusters keep serving but are not managed. Run `kubectl get lease`, read the operator's log, and check that it can reach the API server. If it is 2, two Helm releases may be managing the same namespaces. Give them the same `leaderElection.leaseName`.",
       query: { expression: orZero(sum(ofOperator('leader_election_master_status'))), legend: 'leaders' },
       unit: units.count,
       thresholds: [
@@ -33,14 +33,14 @@ export const overview: PanelRow = {
       shows: 'Reconciles per second.',
       normal: 'A few for each cluster every ten seconds, more during changes.',
       ifNot:
-        '0 although there are clusters: the operator does not lead, or it gets no updates. See "Last update from the API server".',
+        'If this is 0 although clusters exist, the operator is not the leader or is not receiving updates. See "Last update from the API server".',
       query: { expression: orZero(sum(rate(ofController('reconcile_total')))), legend: 'reconciles' },
       unit: units.perSecond,
       width: WIDTH,
     }),
     stat({
       title: 'Failed reconciles',
-      shows: 'Reconciles per second that failed. The operator retries them, more and more slowly.',
+      shows: 'Failed reconciles per second. The operator retries them with increasing delays.',
       normal: '0, or one from time to time while the API server restarts.',
       ifNot:
         "The operator's log has the cause of each failure. If it concerns one cluster, `kubectl describe pxc` has it as well.",
@@ -51,10 +51,10 @@ export const overview: PanelRow = {
     }),
     stat({
       title: 'Queue length',
-      shows: 'Clusters that wait for a worker.',
+      shows: 'Clusters that are waiting for a worker.',
       normal: '0.',
       ifNot:
-        'More for minutes: all workers wait for replicas or for the API server. See "Reconcile duration" and "Requests".',
+        'If the queue stays long for minutes, all workers are waiting for replicas or for the API server. See "Reconcile duration" and "Requests".',
       query: { expression: orZero(sum(ofQueue('depth'))), legend: 'clusters' },
       unit: units.count,
       thresholds: warnAbove(10, 50),
@@ -62,7 +62,7 @@ export const overview: PanelRow = {
     }),
     stat({
       title: 'Reconcile duration, p99',
-      shows: '99% of the reconciles take at most this long. 0 without reconciles.',
+      shows: 'The 99th percentile of reconcile duration. It is 0 if there are no reconciles.',
       normal: 'Below 1 s.',
       ifNot: 'The operator waits for replicas that do not respond, or for the API server.',
       query: {
@@ -79,7 +79,7 @@ export const overview: PanelRow = {
         'Failed requests per second to the API server. Conflicts and missing objects do not count, since they are part of normal work.',
       normal: '0.',
       ifNot:
-        '401, 403: the operator lacks permissions; upgrade the chart together with the operator. 422: the definition of PaxosCluster is older than the operator. 429, 5xx, <error>: the API server.',
+        'Status 401 or 403 means that the operator lacks permissions, so upgrade the chart together with the operator. Status 422 means that the PaxosCluster CRD is older than the operator. For 429, 5xx or <error>, check the API server.',
       query: {
         expression: orZero(sum(rate(ofOperator('rest_client_requests_total', FAILED)))),
         legend: 'requests',

@@ -17,7 +17,7 @@ export const reconciles: PanelRow = {
       shows: 'Which of the selected pods holds the lease.',
       normal: 'One pod, until it stops and another one takes over.',
       ifNot:
-        'It changes often: a pod that loses its lease exits and restarts. Check its CPU and the responses of the API server.',
+        "If the leader changes often, pods are losing the lease and restarting. Check their CPU and the API server's response times.",
       query: { expression: max(ofOperator('leader_election_master_status'), 'pod'), legend: '{{pod}}' },
       valueTexts: [
         { value: 0, text: 'standby', color: NEUTRAL },
@@ -28,7 +28,8 @@ export const reconciles: PanelRow = {
     graph({
       title: 'Reconciles by result',
       shows: 'Reconciles per second.',
-      normal: 'Almost all are requeue_after: the operator checks the cluster again after some seconds.',
+      normal:
+        'Almost all results are `requeue_after`, which means that the operator checks the cluster again after a few seconds.',
       ifNot: "error: see the operator's log.",
       queries: [
         {
@@ -61,16 +62,17 @@ export const reconciles: PanelRow = {
       title: 'Reconcile duration',
       shows: 'Distribution of the duration of reconciles.',
       normal: 'Tens of milliseconds.',
-      ifNot: 'Seconds: replicas do not respond. Half a minute: the API server does not respond.',
+      ifNot:
+        'Durations of several seconds mean that replicas are not responding. Durations of half a minute mean that the API server is not responding.',
       expression: buckets(ofController, 'reconcile_time_seconds'),
       unit: units.seconds,
       width: 8,
     }),
     graph({
       title: 'Queue',
-      shows: 'Clusters that wait for a worker, busy workers, and all workers.',
+      shows: 'Clusters that are waiting for a worker, busy workers, and the total number of workers.',
       normal: 'No cluster waits, and few workers are busy.',
-      ifNot: 'All workers are busy and clusters wait: see "Reconcile duration" and "Requests".',
+      ifNot: 'If all workers are busy and clusters are waiting, see "Reconcile duration" and "Requests".',
       queries: [
         { expression: sum(ofQueue('depth')), legend: 'waiting' },
         { expression: sum(ofController('active_workers')), legend: 'busy workers' },
@@ -82,9 +84,10 @@ export const reconciles: PanelRow = {
     graph({
       title: 'Time in queue and at work',
       shows:
-        'waiting and working: 99% of the clusters take at most this long. in progress: the age of the longest current reconcile.',
+        '`waiting` and `working` are the 99th percentiles of the time in the queue and in a reconcile. `in progress` is the age of the longest-running reconcile.',
       normal: 'Milliseconds in the queue, less than a second of work.',
-      ifNot: 'A reconcile has been in progress for a minute: it waits for a replica or for the API server.',
+      ifNot:
+        'A reconcile that has been in progress for a minute is waiting for a replica or for the API server.',
       queries: [
         { expression: quantile(0.99, ofQueue, 'queue_duration_seconds'), legend: 'waiting' },
         { expression: quantile(0.99, ofQueue, 'work_duration_seconds'), legend: 'working' },

@@ -44,7 +44,7 @@ export function graph({
     .tooltip(
       new common.VizTooltipOptionsBuilder()
         .mode(common.TooltipDisplayMode.Multi)
-        // oxlint-disable-next-line unicorn/no-array-sort -- a builder's method, of no array
+        // oxlint-disable-next-line unicorn/no-array-sort -- this is a builder method, not Array.sort
         .sort(common.SortOrder.Descending),
     )
     .legend(

@@ -9,7 +9,7 @@ export const CLUSTER_LABEL = 'paxoskv_dev_cluster';
 export const PER_CLUSTER = `namespace, ${CLUSTER_LABEL}`;
 export const PER_POD = 'namespace, pod';
 
-/** For `up`, which Prometheus also has for the archiver of a cluster. */
+/** Needed for `up`, which Prometheus also records for a cluster's archiver. */
 export const NO_ARCHIVER = 'container!="archiver"';
 
 const CLUSTER = `namespace=~"$namespace", ${CLUSTER_LABEL}=~"$cluster"`;

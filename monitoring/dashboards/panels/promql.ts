@@ -59,7 +59,7 @@ export function mean(select: Select, histogram: string, labels = ''): string {
   return `${part('sum')} / ${part('count')}`;
 }
 
-/** 0 where there is no series: an empty panel looks like missing monitoring. */
+/** Returns 0 if there is no series, because an empty panel looks like broken monitoring. */
 export function orZero(expression: string): string {
   return `${expression} or on() vector(0)`;
 }

@@ -33,7 +33,7 @@ export function queryVariable({ name, label, values, all }: VariableOptions): Va
     .definition(values)
     // Lists everything that existed in the selected time range, lost pods included.
     .refresh(VariableRefresh.OnTimeRangeChanged)
-    // oxlint-disable-next-line unicorn/no-array-sort -- a builder's method, of no array
+    // oxlint-disable-next-line unicorn/no-array-sort -- this is a builder method, not Array.sort
     .sort(VariableSort.AlphabeticalAsc)
     .multi(true)
     .includeAll(true)
