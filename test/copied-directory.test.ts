@@ -79,7 +79,7 @@ test('an old copy forms no quorum with a replica that missed a write, and the wr
   for (const index of [B, C]) cluster.restart(index);
   await assertWaitsFor(cluster, B, idOfA);
   assert.match((await ask(cluster, C, 'GET', 'key')) ?? '', /^-CLUSTERDOWN/);
-  assert.match(cluster.lines(B).join('\n'), /is a copy \(the file mark-\d+-\d+ has another/);
+  assert.match(cluster.lines(B).join('\n'), /is a copy \(the file mark-\d+-\d+ has a different/);
 
   await cluster.kill(B);
   cluster.restart(B);

@@ -1,6 +1,6 @@
 /**
- * Tells whether a backup broke off because of its destination. While a write is under way nothing is read
- * from the replica, which then closes the connection without a way to say why.
+ * Detects whether a backup was aborted because of its destination. While a write is in progress nothing is
+ * read from the replica, which then closes the connection without a way to say why.
  */
 import { BACKUP_BYTES_PER_SECOND_MIN, BACKUP_WINDOW_MS } from '../../src/admin-api/backup-pace.ts';
 import { bytesText } from '../../src/cli/output.ts';
@@ -17,7 +17,7 @@ export class WritePace {
   #slow: { readonly text: string; readonly atByte: number } | undefined;
   #bytes = 0;
 
-  /** The destination took this long to accept so many bytes. */
+  /** The destination took this long to accept this many bytes. */
   wrote(bytes: number, ms: number): void {
     this.#bytes += bytes;
     this.#stretch = { bytes: this.#stretch.bytes + bytes, ms: this.#stretch.ms + ms };

@@ -21,7 +21,7 @@ test('compareDigests() compares at the highest slot that both have told', () => 
   assert.deepEqual(statesOf({ a: { 1: 'x', 2: 'y' }, b: { 1: 'x', 2: 'y', 3: 'z' } }), ['same 2', 'same 2']);
 });
 
-test('compareDigests() tells a difference, whatever else is the same', () => {
+test('compareDigests() reports a difference, whatever else is the same', () => {
   assert.deepEqual(statesOf({ a: { 5: 'x' }, b: { 5: 'x' }, c: { 5: 'other' } }), [
     'different 5',
     'different 5',

@@ -38,7 +38,7 @@ interface Draft {
   writtenAtMs?: number;
   /** Whether the temporary key existed after the last write. */
   exists?: boolean;
-  /** The earliest deadline of a field. From then on, the temporary key may disappear by itself. */
+  /** The earliest expiry time of a field. From then on, the temporary key may disappear by itself. */
   fieldDeadlineMs?: number;
 }
 

@@ -120,7 +120,7 @@ export function claimStep(
   return ['XCLAIM', pending.group, pending.consumer, '0', id, ...delivery, 'FORCE', 'JUSTID'];
 }
 
-/** A deadline below 1 means that the field does not expire. */
+/** An expiry time below 1 means that the field does not expire. */
 export function fieldSteps(field: string, value: string, deadlineMs: number): Step[] {
   const set: Step = ['HSET', field, value];
   return deadlineMs >= 1 ? [set, ['HPEXPIREAT', digitsOf(deadlineMs), 'FIELDS', '1', field]] : [set];

@@ -1,6 +1,6 @@
 /**
  * While a Redis is followed, only that Redis may expire keys: a write that extends a key's life can reach us
- * after its old deadline. So deadlines are stored centuries late, and set back at the switch. See
+ * after its old expiry time. So expiry times are stored centuries late, and set back at the switch. See
  * docs/internals/decisions/0045.
  */
 import type { Reply } from '../../src/redis/reply.ts';

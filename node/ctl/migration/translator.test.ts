@@ -30,7 +30,7 @@ async function copied(...lines: readonly string[]): Promise<(line: string) => Re
   return (line) => execute(line.split(' '));
 }
 
-test('fields outlive their deadlines until the switch, which restores them on all pages', async () => {
+test('fields outlive their expiry times until the switch, which restores them on all pages', async () => {
   const ask = await copied(
     'HSETEX h fnx PXAT 5 fields 4 extended 1 kept 2 ended 3 taken 4',
     `HPEXPIREAT h ${LATER_MS} fields 1 extended GT`,
@@ -62,7 +62,7 @@ test('the hash commands of Redis 8 become commands that a cluster of version 3 h
   assert.deepEqual(ask('HPEXPIRETIME h FIELDS 4 extended kept ended taken'), [LATER_MS, -1, -2, -2]);
 });
 
-test('the switch restores the deadlines of more long values than one script may change', async () => {
+test('the switch restores the expiry times of more long values than one script may change', async () => {
   const ask = await copied(
     ...Array.from({ length: 1_000 }, (_, key) => [
       `SETRANGE ${key} 100000 x`,
@@ -72,7 +72,7 @@ test('the switch restores the deadlines of more long values than one script may 
   for (let key = 0; key < 1_000; key += 1) assert.equal(ask(`PEXPIRETIME ${key}`), LATER_MS);
 });
 
-test('lifetimes of Redis 6 and options of Redis 8 have the same effect', async () => {
+test('relative TTLs of Redis 6 and options of Redis 8 have the same effect', async () => {
   const ask = await copied(
     'SETEX a 90000 1',
     'SET b 2 ifeq ex',

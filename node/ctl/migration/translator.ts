@@ -1,7 +1,7 @@
 /**
  * Turns what a Redis sends to its replicas into commands for PaxosKV: in the chosen databases, with held
- * deadlines, and without the syntax of later releases. Redis sends only writes that had an effect, so their
- * conditions held and can be dropped.
+ * expiry times, and without the syntax of later releases. Redis sends only writes that had an effect, so
+ * their conditions held and can be dropped.
  */
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { isDeletionPolicy } from '../../src/kv/commands/stream/references.ts';

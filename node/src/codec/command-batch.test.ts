@@ -171,7 +171,7 @@ test('a bundle tells whose it is, and one of another length is refused', () => {
   }
 });
 
-test('what has been sealed stays as it is while the writer goes on, also beyond its first buffer', () => {
+test('what has been sealed stays as it is while the writer continues, also beyond its first buffer', () => {
   const writer = new BundleWriter(1);
   const large = 'x'.repeat(100_000);
   writer.add(1, [large]);

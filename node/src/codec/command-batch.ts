@@ -9,7 +9,7 @@
  *              a code from 221 to 255 is written as `kv.nop`, with the code in decimal before its arguments
  *
  * *Number* is 1 for the first batch of a leadership, 2 for the next. *Expire* 1 first deletes keys whose
- * deadline the stamp has reached.
+ * expiry time the stamp has reached.
  *
  * A bundle holds the writes that one replica gathered in one turn. That replica encodes it, and the same
  * bytes are forwarded, proposed and logged. The replica recognises its own requests by `process` and the

@@ -1,5 +1,5 @@
 /**
- * The message with which a replica tells its peers of the keys that it has read. Each hint is
+ * The message with which a replica informs its peers about the keys that it has read. Each hint is
  *
  *     database 2 · creation sequence number 6 · kind 1 (0 LRU, 1 LFU) · mark 4
  */

@@ -70,7 +70,7 @@ test('Store gives a transaction as a whole one revision', () => {
   );
 });
 
-test('Store expireDue() deletes by deadline, then key, each with its own revision', () => {
+test('Store expireDue() deletes by expiry time, then key, each with its own revision', () => {
   const store = new Store();
   run(store, 'SET', 'late', '1', 'PX', '20');
   run(store, 'SET', 'b', '1', 'PX', '10');
@@ -87,7 +87,7 @@ test('Store expireDue() deletes by deadline, then key, each with its own revisio
   assert.equal(store.expiry.earliestDeadlineMs(), undefined);
 });
 
-test('a read finds a key until the log reaches its deadline, with a TTL of 0 if the clock is ahead', () => {
+test('a read finds a key until the log reaches its expiry time, with a TTL of 0 if the clock is ahead', () => {
   const store = new Store();
   run(store, 'SET', 'a', '1', 'PX', '10');
   store.state.timeMs = START_MS + 9;
@@ -110,7 +110,7 @@ function tellsPlaces(step: LogStep): boolean {
   );
 }
 
-test('a key whose deadline the log has come to is absent for every command, as if it were deleted', () => {
+test('a key whose expiry time the log has come to is absent for every command, as if it were deleted', () => {
   fc.assert(
     fc.property(logArbitrary, (log) => {
       const store = new Store();
@@ -204,7 +204,7 @@ test('Store counts bytes back to zero when everything is gone', () => {
   assert.equal(store.quota.usedBytes, 0);
 });
 
-test('Store behaves like a naive model: replies, revisions, deadlines, contents', () => {
+test('Store behaves like a naive model: replies, revisions, expiry times, contents', () => {
   fc.assert(
     fc.property(logArbitrary, (log) => {
       const store = new Store();
@@ -249,7 +249,7 @@ test('two Stores that apply the same log have the same digest, and one reply les
   );
 });
 
-test('a Store restored from a view goes on exactly as the original', () => {
+test('a Store restored from a view continues exactly as the original', () => {
   fc.assert(
     fc.property(logArbitrary, logArbitrary, (before, after) => {
       const original = new Store();

@@ -69,7 +69,7 @@ export class Coroutine extends LuaOpaque {
     thread.globals = this.#globals;
     callStack.bytesMax -= top?.stackBytes ?? 0;
     callStack.top = this.#top;
-    // Each side of a switch keeps its variables while the loops of the other side go on.
+    // Each side of a switch keeps its variables while the loops of the other side continue.
     keepAllocated();
     const outcome = this.#proceed(args);
     this.status = outcome instanceof LuaError || this.#stack.length === 0 ? 'dead' : 'suspended';

@@ -75,7 +75,7 @@ test('a candidate that is refused waits for a whole timeout before it asks again
   assert.deepEqual(ofKind(replica.tick(100).messages, 'preVote')[0]?.message.ballot, ballot(10, A));
 });
 
-test('in a new cluster a candidate goes on preparing while its disk is slow', () => {
+test('in a new cluster a candidate keeps preparing while its disk is slow', () => {
   const replica = new CoreUnderTest(A, restored());
   const preVote = ofKind(replica.tick(50).messages, 'preVote')[0]?.message;
   assert.ok(preVote);

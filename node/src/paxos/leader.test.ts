@@ -175,7 +175,7 @@ test('a tail without an answer is sent again', () => {
   assert.deepEqual(slotsTo(replica.tick(100), B), [3]);
 });
 
-test('a new link begins with a question, and the stream goes on behind the answer', () => {
+test('a new link begins with a question, and the stream continues after the reply', () => {
   const { replica, own } = leaderOfThree();
   replica.propose('x');
   replica.propose('y');

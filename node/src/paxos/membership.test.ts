@@ -209,7 +209,7 @@ test('a learner of the configuration that it knows promises all the same: it may
   assert.equal(ofKind(toOthers(replica, replica.hear(B, prepareOf).messagesAfterSync), 'promise').length, 1);
 });
 
-test('a new leader goes on with the no-ops of a change that is not complete', () => {
+test('a new leader continues with the no-ops of a change that is not complete', () => {
   const memory = restored({
     promised: ballot(1, B),
     chosen: 5,

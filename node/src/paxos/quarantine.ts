@@ -37,7 +37,7 @@ export function isUnanimous({ ballot, handedOver }: Pick<Prepare, 'ballot' | 'ha
 }
 
 /**
- * No replica grants this pre-vote, but each answers with its promised ballot. A candidate learns from it that
+ * No replica grants this pre-vote, but each replies with its promised ballot. A candidate learns from it that
  * a peer is quarantined.
  */
 export const QUARANTINE_PROBE = { kind: 'preVote', ballot: BALLOT_NONE } as const;

@@ -33,7 +33,7 @@ test('during a transfer a leader proposes nothing, and tells the target to campa
   assert.deepEqual(ofKind(replica.tick(200).messages, 'campaignNow'), []);
 });
 
-test('after a second the leader goes on, whether the target was told or not', () => {
+test('after a second the leader continues, whether the target was told or not', () => {
   const { replica, own } = leader();
   replica.step({ kind: 'transfer', to: B });
   for (let waitedMs = 0; waitedMs < TRANSFER_MS_MAX; waitedMs += 50) {

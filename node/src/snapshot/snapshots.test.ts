@@ -83,7 +83,7 @@ test('of two that are ready at the same time the one that goes furthest stays', 
   }
 });
 
-test('at a start what was being written goes, and what was coming in can go on', async () => {
+test('at a start what was being written goes, and what was coming in can continue', async () => {
   const text = Buffer.from('some bytes');
   const images = new Map(
     ['10', '20', '15.received', '25.part', '30.received', '31.received'].map((end) => {

@@ -42,7 +42,8 @@ export class Snapshots {
   /** Finds the newest complete snapshot, and removes obsolete files. */
   static open(files: Files, done: Done<Snapshots>): void {
     const snapshots = new Snapshots(files);
-    // The last process may have ended between a rename and its sync. Make durable what is about to be listed.
+    // The last process may have exited between a rename and its sync. Make durable what is about to be
+    // listed.
     files.syncDirectory((syncError) => {
       if (syncError !== undefined) return done(syncError, snapshots);
       files.list((listError, names) => {

@@ -131,7 +131,7 @@ test('replicas take their snapshots one after the other, each as often as the lo
   assert.ok(cluster.nearest(0) >= EVERY_BYTES / 4);
 });
 
-test('the pieces of an upload make a snapshot due only when the upload has ended', async () => {
+test('the pieces of an upload make a snapshot due only when the upload has finished', async () => {
   const cluster = await Cluster.start();
   const uploads = cluster.members.map(({ emptyStore }) => emptyStore.state.uploads);
   const bytes = 2 * EVERY_BYTES;

@@ -185,7 +185,7 @@ export class SnapshotTaker {
     // A replica of an older release could not catch up from a truncated log.
     const isSupported = this.#parts.core.configurations.version >= SINCE.snapshots;
     const dueBytes = this.#dueBytes();
-    // Pieces count once their upload has ended. A snapshot would only copy them, and keep them in memory.
+    // Pieces count once their upload has finished. A snapshot would only copy them, and keep them in memory.
     const uploadedBytes = this.#parts.applier.store.state.uploads.receivedBytes();
     const isDue = isSupported && this.#grownBytes - uploadedBytes > dueBytes;
     this.#reserveSpace();

@@ -272,7 +272,7 @@ test('few pieces are asked for at once', async () => {
   assert.equal(world.count('snapshotFetch'), SNAPSHOT_PIECES_IN_FLIGHT_MAX);
 });
 
-test('another member goes on where the first was lost, in a new process too', async () => {
+test('another member continues where the first was lost, in a new process too', async () => {
   const world = new World();
   await world.addServer(1, 50);
   await world.addServer(2, 50);

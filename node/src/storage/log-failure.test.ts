@@ -13,7 +13,7 @@ import {
 } from './log-under-test.ts';
 import { MemoryFiles } from './files/memory-files.ts';
 
-test('WriteAheadLog is full without space for a spare, keeps what waits, and goes on when there is space', async () => {
+test('WriteAheadLog is full without space for a spare, keeps what waits, and continues when there is space', async () => {
   const files = new FaultyFiles(new MemoryFiles());
   const { log } = await opened(files);
   await appended(log, [entry(1, 'one')]);

@@ -164,7 +164,7 @@ test('a snapshot further than the log stands for what the log does not hold', as
   );
 });
 
-test('WriteAheadLog skipThrough() hides what was accepted where a snapshot was taken over, for good', async () => {
+test('WriteAheadLog skipThrough() hides what was accepted where a snapshot was taken over, permanently', async () => {
   const files = new MemoryFiles();
   const { log } = await opened(files);
   await appended(log, [entry(1, 'a'), entry(2, 'b'), entry(3, 'lost'), entry(4, 'lost')]);

@@ -144,7 +144,7 @@ test('WriteAheadLog close() writes the last chosen mark', async () => {
   assert.equal(recovered.chosen, 1);
 });
 
-test('WriteAheadLog goes on over many segments, keeps a spare, and each begins with what went before', async () => {
+test('WriteAheadLog continues over many segments, keeps a spare, and each begins with what went before', async () => {
   const files = new MemoryFiles();
   const first = await opened(files);
   await appended(first.log, [

@@ -1,5 +1,5 @@
 /**
- * What the SDK does not tell about the files of profiles: whether the user has set one up, and the keys in
+ * Reads from the profile files what the SDK does not expose: whether the user has set one up, and the keys in
  * spellings that the AWS CLI and earlier releases accept, such as names in upper case.
  */
 import { existsSync, readFileSync } from 'node:fs';

@@ -42,7 +42,7 @@ export async function providedKeys(
   hadOwnKeys: boolean,
 ): Promise<ProvidedKeys> {
   const hasWebIdentity = environment['AWS_WEB_IDENTITY_TOKEN_FILE'] !== undefined;
-  // The SDK would go on to the instance profile, which is another identity.
+  // The SDK would fall back to the instance profile, which is another identity.
   if (hasWebIdentity && environment['AWS_ROLE_ARN'] === undefined) {
     throw new CommandFailure(
       EXIT.usage,
@@ -90,7 +90,9 @@ export async function providedKeys(
   }
 }
 
-/** The SDK goes on to the identity of the machine when the source that the user has set up gives no keys. */
+/**
+ * The SDK falls back to the identity of the machine when the source that the user has set up gives no keys.
+ */
 function objectionToMachine(environment: Environment, hadOwnKeys: boolean): string | undefined {
   if (environment['AWS_WEB_IDENTITY_TOKEN_FILE'] !== undefined) return 'the web identity provides none';
   if (environment['AWS_ROLE_ARN'] !== undefined)

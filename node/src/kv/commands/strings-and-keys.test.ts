@@ -75,7 +75,7 @@ for (const [line, message] of ERRORS) {
   });
 }
 
-test('SET keeps a deadline with KEEPTTL and drops it without', () => {
+test('SET keeps an expiry time with KEEPTTL and drops it without', () => {
   const client = new Client();
   client.call('SET a 1 EX 100');
   client.call('SET a 2 KEEPTTL');
@@ -92,7 +92,7 @@ test('SET with GET answers the value before, done or not', () => {
   assert.equal(client.call('GET a'), '3');
 });
 
-test('a deadline that has passed deletes the key at once', () => {
+test('an expiry time that has passed deletes the key at once', () => {
   const client = new Client();
   for (const line of ['EXPIRE a -1', 'PEXPIREAT a 1', 'SET a 2 PXAT 1', 'GETEX a EXAT 1']) {
     client.call('SET a 1');
@@ -153,7 +153,7 @@ test('SETBIT sets one bit, returns the bit before, and lets the value grow', () 
   assert.equal(client.call('TTL a'), 100);
 });
 
-test('RENAME carries value and deadline, and overwrites', () => {
+test('RENAME carries value and expiry time, and overwrites', () => {
   const client = new Client();
   client.call('SET a 1 EX 100');
   client.call('SET b 2');

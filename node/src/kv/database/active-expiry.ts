@@ -8,7 +8,7 @@ import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { Databases, NumberedDatabase } from './databases.ts';
 import type { SharedParts } from './shared-parts.ts';
 
-/** Deleting a field of a large hash, with its deadline, takes as long as deleting this many keys. */
+/** Deleting a field of a large hash, with its expiry time, takes as long as deleting this many keys. */
 const KEYS_PER_FIELD = 3;
 
 export class ActiveExpiry {
@@ -20,12 +20,12 @@ export class ActiveExpiry {
     this.#databases = databases;
   }
 
-  /** Returns undefined if no key or field has a deadline. */
+  /** Returns undefined if no key or field has an expiry time. */
   earliestDeadlineMs(): number | undefined {
     return this.#firstDue()?.storage.records.firstDueMs;
   }
 
-  /** Returns the database with the earliest deadline, and among equals the one with the lowest number. */
+  /** Returns the database with the earliest expiry time, and among equals the one with the lowest number. */
   #firstDue(): NumberedDatabase | undefined {
     let first: NumberedDatabase | undefined;
     let firstMs = Number.POSITIVE_INFINITY;
@@ -39,9 +39,9 @@ export class ActiveExpiry {
   }
 
   /**
-   * Deletes the keys and hash fields whose deadline is at or before the stamp, ordered by deadline, database
-   * and key, up to the equivalent of `keysMax` keys. Each key takes a revision, and so do the fields of one
-   * hash together. Returns the number of keys and fields that were deleted.
+   * Deletes the keys and hash fields whose expiry time is at or before the stamp, ordered by expiry time,
+   * database and key, up to the equivalent of `keysMax` keys. Each key takes a revision, and so do the fields
+   * of one hash together. Returns the number of keys and fields that were deleted.
    */
   expireDue(stampMs: number, keysMax: number): number {
     const steps = this.expireInSteps(stampMs, keysMax);

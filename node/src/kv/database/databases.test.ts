@@ -223,7 +223,7 @@ test('SELECT lasts until the end of its script', () => {
   assert.equal(caller.call('GET k'), null);
 });
 
-test('keys expire in the order of their deadlines, whatever their database is', () => {
+test('keys expire in the order of their expiry times, whatever their database is', () => {
   const caller = new Caller();
   for (const [database, ms] of [
     [0, 30],

@@ -5,7 +5,7 @@ import type { ReadonlyDefinitions } from '../state/definitions.ts';
 import { type EvictionPolicy, evictionPolicyOf } from '../state/eviction-settings.ts';
 import type { DatabaseStorage } from './storage.ts';
 
-/** Whether the policy evicts only keys that have a deadline. */
+/** Whether the policy evicts only keys that have an expiry time. */
 export function isVolatile(policy: EvictionPolicy): boolean {
   return policy.startsWith('volatile-');
 }
@@ -25,7 +25,7 @@ export function estimateEvictableBytes(definitions: ReadonlyDefinitions, storage
   return keys === records.size ? usedBytes : Math.floor((usedBytes * keys) / records.size);
 }
 
-/** Adds up what the keys that have a deadline count towards the quota. It reads each of them. */
+/** Adds up what the keys that have an expiry time count towards the quota. It reads each of them. */
 export function expiringBytes({ records }: DatabaseStorage): number {
   const { heap, byDeadline, expiring } = records;
   let bytes = 0;

@@ -17,7 +17,7 @@ interface QuotaOwner {
   };
 }
 
-/** The sizes of up to this many keys with a deadline are read one by one. More are estimated. */
+/** The sizes of up to this many keys with an expiry time are read one by one. More are estimated. */
 const MEASURED_KEYS_MAX = 1_024;
 
 /** Moves may take the data above the safe quota by this share of it. */
@@ -53,7 +53,7 @@ export class Quota {
     return this.#evictingDatabases.some(({ storage }) => this.#canEvictFrom(storage));
   }
 
-  /** Estimates the data that eviction could free, as if keys with a deadline had the average size. */
+  /** Estimates the data that eviction could free, as if keys with an expiry time had the average size. */
   get evictableBytes(): number {
     let bytes = 0;
     for (const { storage } of this.#evictingDatabases)
@@ -119,7 +119,7 @@ export class Quota {
     return [...databasePolicies.keys()].flatMap((index) => databases.find(index) ?? []);
   }
 
-  /** A few keys with a deadline may be far from the average size, so they are measured. */
+  /** A few keys with an expiry time may be far from the average size, so they are measured. */
   #measureEvictable(databases: readonly { readonly storage: DatabaseStorage }[]): number {
     const { definitions } = this.#state;
     let bytes = 0;

@@ -3,7 +3,7 @@ import { hashDeadlines, VALUE_HEAD_BYTES } from '../collections/named/hash-deadl
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
 import type { Records } from './records.ts';
 
-/** Whether the deadline of the key has passed, or those of all fields of a hash. */
+/** Whether the expiry time of the key has passed, or those of all fields of a hash. */
 export function isExpiredAt(record: KeyRecord, cutoffMs: number): boolean {
   return isPast(record.expiresAtMs, cutoffMs) || isPast(lastFieldDeadlineMs(record), cutoffMs);
 }
@@ -16,7 +16,7 @@ export function isAbsent(records: Records, record: KeyRecord, cutoffMs: number):
   return record.type === 'hash' && isPast(records.firstDueMs ?? 0, cutoffMs) && isExpiredAt(record, cutoffMs);
 }
 
-/** Returns 0 unless the record is a hash in which every field has a deadline. */
+/** Returns 0 unless the record is a hash in which every field has an expiry time. */
 function lastFieldDeadlineMs(record: KeyRecord): number {
   if (record.type !== 'hash') return 0;
   return hashDeadlines('hash', record.part(0, Math.min(VALUE_HEAD_BYTES, record.valueBytes)))?.lastMs ?? 0;

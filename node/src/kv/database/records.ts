@@ -57,9 +57,11 @@ export class Records {
   usage: UsageMarks | undefined;
   readonly #index: KeyIndex;
   readonly #readPages = new Pages(this.heap, refuseChange, refuseChange, this.pageHistory);
-  /** The keys that have a deadline. */
+  /** The keys that have an expiry time. */
   readonly #expiry = new ExpiryHeap(this.heap);
-  /** The hashes in which only fields have a deadline. The volatile eviction policies must not find them. */
+  /**
+   * The hashes in which only fields have an expiry time. The volatile eviction policies must not find them.
+   */
   readonly #fieldExpiry = new ExpiryHeap(this.heap);
   #contentBytes = 0;
   #totals = new RecordTotals();
@@ -94,17 +96,17 @@ export class Records {
     return { string: this.size - collections, ...this.#collections };
   }
 
-  /** The number of keys that have a deadline. */
+  /** The number of keys that have an expiry time. */
   get expiring(): number {
     return this.#expiry.size;
   }
 
-  /** The keys that have a deadline, in the order in which they or their first fields are due. */
+  /** The keys that have an expiry time, in the order in which they or their first fields are due. */
   get byDeadline(): Pick<ExpiryHeap, 'first' | 'firstDueMs' | 'at'> {
     return this.#expiry;
   }
 
-  /** An estimate of the mean deadline, or 0 if there is none. */
+  /** An estimate of the mean expiry time, or 0 if there is none. */
   get meanDeadlineMs(): number {
     return this.#expiry.meanDeadlineMs;
   }
@@ -341,7 +343,9 @@ export class Records {
     this.heap.append(id, tail);
   }
 
-  /** A deadline of 0 means none. `fieldsFromMs` is the earliest deadline among the fields of a hash. */
+  /**
+   * An expiry time of 0 means none. `fieldsFromMs` is the earliest expiry time among the fields of a hash.
+   */
   setDeadline(id: number, expiresAtMs: number, fieldsFromMs: number): void {
     const before = this.#expiryOf(this.heap.expiresAtMsOf(id));
     if (before !== this.#expiryOf(expiresAtMs)) before.remove(id);

@@ -1,7 +1,7 @@
 /**
  * The rows of each type.
  *
- * ↵    string       value, in the only row
+ *     string       value, in the only row
  *     list, set    element
  *     zset         member · score
  *     hash         field · value · expiry time in milliseconds, if it has one

@@ -33,7 +33,7 @@ const SAFE_QUOTA_SHARE = 0.95;
 const NO_LIMITS: readonly EvictionLimit[] = [];
 
 /**
- * Returns the limits that `growthBytes` more may exceed, as far as eviction can help. `excessBytes` tells how
+ * Returns the limits that `growthBytes` more may exceed, as far as eviction can help. `excessBytes` is how
  * much each requires. The quotas of databases come first, because what they free also counts for the whole
  * store.
  */

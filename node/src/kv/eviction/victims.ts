@@ -75,7 +75,7 @@ export function byModification(
   return sourceOf(group, ranked.slice(0, Math.max(1, Math.floor(ranked.length / samples))));
 }
 
-/** Only the sample of a volatile policy can be empty, if few keys have a deadline. */
+/** Only the sample of a volatile policy can be empty, if few keys have an expiry time. */
 function sourceOf(group: EvictionGroup, victims: readonly Victim[]): VictimSource {
   if (victims.length === 0) return byDeadline(group);
   let next = 0;
@@ -88,7 +88,8 @@ function sampleOf({ policy, databases }: EvictionGroup, count: number, random: R
   const keys = databases.reduce((sum, { storage }) => sum + storage.records.size, 0);
   const expiring = databases.reduce((sum, { storage }) => sum + storage.records.expiring, 0);
   const draws = needsDeadline ? Math.ceil((count * keys) / expiring) : count;
-  // If few keys have a deadline, it takes less time to visit them all than to find enough among the others.
+  // If few keys have an expiry time, it takes less time to visit them all than to find enough among the
+  // others.
   if (needsDeadline && expiring < draws) return shareOfExpiring(databases, count / expiring, random);
   const positions = random.positions(keys, draws);
   const sample: Victim[] = [];
@@ -107,8 +108,8 @@ function sampleOf({ policy, databases }: EvictionGroup, count: number, random: R
 }
 
 /**
- * Returns about that share of the keys that have a deadline. Replicas visit them in different orders, so each
- * key's lot depends only on its creation sequence number.
+ * Returns about that share of the keys that have an expiry time. Replicas visit them in different orders, so
+ * each key's lot depends only on its creation sequence number.
  */
 function shareOfExpiring(
   databases: readonly NumberedDatabase[],

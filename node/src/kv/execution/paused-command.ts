@@ -73,7 +73,7 @@ export class PausedRead implements MomentReader {
     this.onLost?.(TOO_MANY_CHANGES);
   }
 
-  /** Must be called when the read has ended or is abandoned. */
+  /** Must be called when the read has finished or is abandoned. */
   close(): void {
     if (this.#onClose === undefined) return;
     this.#history.removeReader(this);

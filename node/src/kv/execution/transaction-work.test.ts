@@ -183,7 +183,7 @@ test('a transaction that counts with extreme numbers is cut short', () => {
   );
 });
 
-test('a transaction passes the quota by one command at most, and what makes the data smaller goes on', () => {
+test('a transaction passes the quota by one command at most, and what makes the data smaller continues', () => {
   const store = storeOfVersion3();
   run(store, 'SET', 'long', 'x'.repeat(100_000));
   store.state.growth = { quotaBytes: 1_000_000, diskFull: false };

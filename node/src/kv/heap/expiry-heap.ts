@@ -1,18 +1,20 @@
 /**
- * A binary min-heap of the records that have a deadline or fields with one, ordered by (deadline, key). The
- * key breaks ties, so that all replicas expire keys in the same order. Each record stores its position, so it
- * is moved or removed as soon as its deadline changes, and no stale entries accumulate.
+ * A binary min-heap of the records that have an expiry time or fields with one, ordered by (expiry time,
+ * key). The key breaks ties, so that all replicas expire keys in the same order. Each record stores its
+ * position, so it is moved or removed as soon as its expiry time changes, and no stale entries accumulate.
  */
 import { NumberList } from './number-list.ts';
 import type { RecordHeap } from './record-heap.ts';
 
-/** Limits the sampling of deadlines to a few microseconds, however many keys have one. */
+/** Limits the sampling of expiry times to a few microseconds, however many keys have one. */
 const SAMPLES_MAX = 100;
 
 export class ExpiryHeap {
   readonly #heap: RecordHeap;
   readonly #ids = new NumberList();
-  /** Parallel to the ids, because reading a deadline from its record would miss the CPU cache each time. */
+  /**
+   * Parallel to the ids, because reading an expiry time from its record would miss the CPU cache each time.
+   */
   readonly #deadlines = new NumberList();
 
   constructor(heap: RecordHeap) {
@@ -24,7 +26,7 @@ export class ExpiryHeap {
     return this.#ids.length === 0 ? undefined : this.#ids.get(0);
   }
 
-  /** The deadline of the record that is due first. */
+  /** The expiry time of the record that is due first. */
   get firstDueMs(): number | undefined {
     return this.#ids.length === 0 ? undefined : this.#deadlines.get(0);
   }
@@ -44,7 +46,7 @@ export class ExpiryHeap {
     return this.#ids.get(position);
   }
 
-  /** The mean of the records' own deadlines, from at most 100 samples, or 0 if there are none. */
+  /** The mean of the records' own expiry times, from at most 100 samples, or 0 if there are none. */
   get meanDeadlineMs(): number {
     const step = Math.ceil(this.#ids.length / SAMPLES_MAX);
     let sum = 0;
@@ -58,7 +60,7 @@ export class ExpiryHeap {
     return count === 0 ? 0 : sum / count;
   }
 
-  /** Inserts or repositions a record. A hash may be due before its own deadline because of its fields. */
+  /** Inserts or repositions a record. A hash may be due before its own expiry time because of its fields. */
   place(id: number, deadline = this.#heap.expiresAtMsOf(id)): void {
     let position = this.#heap.duePositionOf(id);
     if (position < 0) {

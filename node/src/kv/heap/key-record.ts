@@ -96,7 +96,7 @@ export class KeyRecord<Type extends StoredType = ValueType> implements RecordIma
   }
 }
 
-/** Whether a deadline is at or before `atMs`. A deadline of 0 means none. */
+/** Whether an expiry time is at or before `atMs`. An expiry time of 0 means none. */
 export function isPast(expiresAtMs: number, atMs: number): boolean {
   return expiresAtMs !== 0 && expiresAtMs <= atMs;
 }

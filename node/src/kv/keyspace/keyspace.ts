@@ -2,7 +2,7 @@
  * Everything that a data command can see: the keys of one database, and a way to account for its work.
  * Sessions, users, scripts and the execution of other commands are deliberately out of reach.
  *
- * No lookup consults a clock. A key is absent once the log's time has reached its deadline, even if its
+ * No lookup consults a clock. A key is absent once the log's time has reached its expiry time, even if its
  * record has not been deleted yet.
  */
 import type { Sequence, SequenceRoot } from '../collections/pages/sequence.ts';
@@ -53,9 +53,11 @@ export interface Keyspace {
   // Iteration. These members include expired keys that have not been deleted yet: callers skip them.
 
   readonly size: number;
-  /** A deadline at or before this time has passed. It is 0 in versions where a key exists until deleted. */
+  /**
+   * An expiry time at or before this time has passed. It is 0 in versions where a key exists until deleted.
+   */
   readonly expiryCutoffMs: number;
-  /** Whether the deadline of the key has passed, or those of all fields of a hash. */
+  /** Whether the expiry time of the key has passed, or those of all fields of a hash. */
   isExpired(record: KeyRecord, cutoffMs?: number): boolean;
   /** Iterates in key order, starting at `key`. The keyspace must not change during the iteration. */
   recordsFrom(key: string): Iterable<KeyRecord>;
@@ -66,20 +68,20 @@ export interface Keyspace {
   /** Returns the record at a position in creation order. */
   createdAt(position: number): KeyRecord | undefined;
 
-  // Changes. The first change gives the current command its revision. A deadline of 0 means none.
+  // Changes. The first change gives the current command its revision. An expiry time of 0 means none.
 
   /** Creates a string, or overwrites a key of any type. */
   put(key: string, value: string, expiresAtMs: number): void;
-  /** Overwrites a string and keeps its deadline. */
+  /** Overwrites a string and keeps its expiry time. */
   setValue(record: KeyRecord, value: string): void;
   append(record: KeyRecord, tail: string): void;
   setDeadline(record: KeyRecord, expiresAtMs: number): void;
   /**
-   * Overwrites `target` with the value and the deadline of a record, which may be in another database. The
+   * Overwrites `target` with the value and the expiry time of a record, which may be in another database. The
    * value must not have sequences.
    */
   copy(record: KeyRecord, target: string): void;
-  /** Moves a value and its deadline to `target`, which is overwritten. */
+  /** Moves a value and its expiry time to `target`, which is overwritten. */
   rename(record: KeyRecord, target: string): void;
   remove(record: KeyRecord): void;
   /** Deletes every key. This is not a change if there is none. */
@@ -130,8 +132,8 @@ export interface StringStorage {
    */
   open(record: KeyRecord): ((start: number, end: number) => string) | undefined;
   /**
-   * Pads the string with zeros to `length` and applies the patches, as one change that keeps the deadline. It
-   * creates the key if `record` is undefined. The patches are in ascending order and do not overlap, and
+   * Pads the string with zeros to `length` and applies the patches, as one change that keeps the expiry time.
+   * It creates the key if `record` is undefined. The patches are in ascending order and do not overlap, and
    * `length` covers both them and the present string.
    */
   patch(key: string, record: KeyRecord | undefined, patches: readonly StringPatch[], length: number): void;
@@ -157,9 +159,9 @@ export interface CollectionStorage {
   sequence(root?: SequenceRoot): Sequence;
   /** Copies a sequence of any database into this one. See `Sequence.copy`. */
   copyOf(sequence: Sequence): Generator<number, SequenceRoot>;
-  /** Changes the value of a collection and keeps its deadline. */
+  /** Changes the value of a collection and keeps its expiry time. */
   update(record: KeyRecord, value: string, grownBytes: number): void;
-  /** Creates a collection, or overwrites a key of any type and its deadline. */
+  /** Creates a collection, or overwrites a key of any type and its expiry time. */
   replace(key: string, type: ValueType, value: string, expiresAtMs?: number): void;
   /** Deletes a collection whose last element is gone, and whose sequences are already released. */
   removeEmptied(record: KeyRecord, freedBytes: number): void;

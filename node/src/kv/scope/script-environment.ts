@@ -14,7 +14,7 @@ export interface ScriptHost {
   readonly onFootprint?: FootprintListener;
   /** A script or a transaction of the log has done this much work, which a replay would repeat. */
   readonly onWork?: (units: number) => void;
-  /** A script has ended or has been compiled, and no longer needs this much memory. */
+  /** A script has finished or has been compiled, and no longer needs this much memory. */
   readonly onGarbage?: ((bytes: number) => void) | undefined;
 }
 

@@ -15,7 +15,7 @@ const LOG_WARNING = 3;
 /** A log message is a single human-readable line, so it is truncated to this length. */
 const LOG_BYTES_MAX = 1024;
 const LOG_STEPS = 2000;
-/** A line may wait in memory until the script has ended. */
+/** A line may wait in memory until the script has finished. */
 const LOG_LINE_BYTES = 256;
 const SHA1_STEPS = 400;
 const SHA1_BYTES = 64;

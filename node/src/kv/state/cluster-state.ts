@@ -54,7 +54,9 @@ export class ClusterState {
     return this.#createSequence;
   }
 
-  /** A deadline at or before this time has passed. It is 0 in versions where a key exists until deleted. */
+  /**
+   * An expiry time at or before this time has passed. It is 0 in versions where a key exists until deleted.
+   */
   get expiryCutoffMs(): number {
     return this.agreedVersion < SINCE.absentWhenExpired ? 0 : this.timeMs;
   }

@@ -123,7 +123,7 @@ test('two stores that evict differently have different digests at once', () => {
   assert.notEqual(small.store.state.digest.text, large.store.state.digest.text);
 });
 
-test('a store that takes over an image goes on like the one that gave it, evictions and all', () => {
+test('a store that takes over an image continues like the one that gave it, evictions and all', () => {
   const id = fc.constantFrom('a', 'b', 'c', 'd', 'e');
   const step = fc.oneof(
     fc.record({ kind: fc.constant('open' as const), id }),

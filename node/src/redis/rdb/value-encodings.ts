@@ -10,7 +10,7 @@ import { intsetItems, listpackItems, ziplistItems, zipmapItems } from './packed-
  *
  *     list, set    element
  *     zset         member · score
- *     hash         field · value · deadline in milliseconds, if it has one
+ *     hash         field · value · expiry time in milliseconds, if it has one
  */
 export type Element = readonly string[];
 

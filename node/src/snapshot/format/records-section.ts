@@ -3,7 +3,7 @@
  *
  *     key length 3 · type 1 · value length 4 · create revision 6 · modify revision 6 · version 6 ·
  *     create sequence 6 ·
- *     deadline ms 8, all bits of the double, 0 for none · key · value
+ *     expiry time ms 8, all bits of the double, 0 for none · key · value
  *
  * The types are those of `kv/heap/value-type.ts`, a string is 0. The value of a large collection only says
  * how many elements follow in the section behind (`elements-section.ts`). Since version 4, the same holds

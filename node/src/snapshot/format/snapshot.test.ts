@@ -159,7 +159,7 @@ test('a snapshot restores the store of its moment, despite later writes and howe
   );
 });
 
-test('two snapshots may be under way at once, and all keys may go meanwhile', () => {
+test('two snapshots may be in progress at once, and all keys may go meanwhile', () => {
   const store = new Store();
   for (let index = 0; index < 3_000; index += 1) run(store, 'SET', `key:${index}`, 'x'.repeat(100));
   const earlier = restored(bytesOf(store));
@@ -322,7 +322,7 @@ test('the error says at which byte the damaged chunk begins', () => {
   );
 });
 
-test('SnapshotVerifier tells the header as soon as it has come, and counts at the end', () => {
+test('SnapshotVerifier reports the header as soon as it has arrived, and counts at the end', () => {
   const verifier = new SnapshotVerifier();
   verifier.push(EARLIER[0]?.subarray(0, 50) ?? Buffer.alloc(0));
   assert.equal(verifier.step(), false);

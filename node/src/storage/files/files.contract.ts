@@ -97,7 +97,7 @@ function testContents(makeFiles: (context: TestContext) => Files): void {
     assert.equal(await read(20, 5), '');
   });
 
-  test('readInto() fills the memory it is given, and tells how far', async (context) => {
+  test('readInto() fills the memory it is given, and returns the number of bytes', async (context) => {
     const file = await created(makeFiles(context), 'a');
     await written(file, 0, ['0123456789']);
     const target = Buffer.from('....');

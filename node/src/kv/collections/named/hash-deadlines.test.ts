@@ -125,7 +125,7 @@ function check(client: Caller, naive: NaiveHash): void {
   );
 }
 
-it('a hash with deadlines answers like a map that forgets fields at once, deleted or not', () => {
+it('a hash with expiry times answers like a map that forgets fields at once, deleted or not', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const client = new Caller();

@@ -1,8 +1,8 @@
 /**
- * A summary of the field deadlines of a hash, stored in the value of its record. The store reads it when the
- * record is due. A hash without field deadlines has no summary.
+ * A summary of the field expiry times of a hash, stored in the value of its record. The store reads it when
+ * the record is due. A hash without field expiry times has no summary.
  *
- *     first 6 · last 6 · what the deadlines take in sequences 6
+ *     first 6 · last 6 · what the expiry times take in sequences 6
  *
  * In a small hash, the summary precedes the elements, and the value has the tag of a sorted one. In a large
  * hash, it follows the sequences.
@@ -12,7 +12,7 @@ import { integerAt, integerText, isSortedValue, ownPartAt, sequenceCount } from 
 
 export interface HashDeadlines {
   readonly firstMs: number;
-  /** 0 if some field has no deadline, in which case the hash outlives its expiring fields. */
+  /** 0 if some field has no expiry time, in which case the hash outlives its expiring fields. */
   readonly lastMs: number;
   readonly bytes: number;
 }
@@ -22,9 +22,9 @@ export const FIELD_DEADLINE_MS_MAX = 2 ** 46 - 1;
 
 /** The total size of the fields above. */
 export const DEADLINES_BYTES = 18;
-/** A large hash has one sequence for its elements, and two for the deadlines of its fields. */
+/** A large hash has one sequence for its elements, and two for the expiry times of its fields. */
 const SEQUENCES_WITH_DEADLINES = 3;
-/** A prefix of the value of this length includes the deadlines. */
+/** A prefix of the value of this length includes the expiry times. */
 export const VALUE_HEAD_BYTES = ownPartAt(SEQUENCES_WITH_DEADLINES) + DEADLINES_BYTES;
 
 export function deadlinesText({ firstMs, lastMs, bytes }: HashDeadlines): string {

@@ -1,6 +1,6 @@
 /**
- * The elements of a large hash or set, in a sequence. Field deadlines are stored like the scores of a sorted
- * set, in two more sequences. A field that has expired is hidden until the log deletes it.
+ * The elements of a large hash or set, in a sequence. Field expiry times are stored like the scores of a
+ * sorted set, in two more sequences. A field that has expired is hidden until the log deletes it.
  */
 import { isPast } from '../../heap/key-record.ts';
 import type { CollectionRecord } from '../collection-record.ts';
@@ -20,7 +20,7 @@ export class LargeElements {
   readonly #entries: NamedEntries;
   /** The size of the entries, as counted in the data size. */
   #entryBytes = 0;
-  /** Undefined while no element has a deadline. */
+  /** Undefined while no element has an expiry time. */
   #deadlines: ManyMembers | undefined;
   #expiredCount = 0;
   /** The positions of the expired fields among all entries. */
@@ -119,12 +119,12 @@ export class LargeElements {
     return { ...found, entries: found.entries.filter(({ name }) => !this.#isExpired(name)) };
   }
 
-  /** Returns the deadline of an existing element, or 0 if it has none. */
+  /** Returns the expiry time of an existing element, or 0 if it has none. */
   deadlineOf(name: string): number {
     return this.#deadlines?.scoreOf(name) ?? 0;
   }
 
-  /** Sets the deadline of an existing element. 0 removes the deadline. */
+  /** Sets the expiry time of an existing element. 0 removes the expiry time. */
   setDeadline(name: string, deadlineMs: number): void {
     const before = this.#deadlines?.scoreOf(name);
     if ((before ?? 0) === deadlineMs) return;

@@ -119,12 +119,12 @@ export class NamedElements {
     return this.#elements.scan(cursor, count);
   }
 
-  /** Returns the deadline of an existing element, or 0 if it has none. */
+  /** Returns the expiry time of an existing element, or 0 if it has none. */
   deadlineOf(name: string): number {
     return this.#elements.deadlineOf(name);
   }
 
-  /** Sets the deadline of an existing element. 0 removes the deadline. */
+  /** Sets the expiry time of an existing element. 0 removes the expiry time. */
   setDeadline(name: string, deadlineMs: number): void {
     this.#elements.setDeadline(name, deadlineMs);
   }

@@ -1,9 +1,9 @@
 /**
  * The elements of a small hash or set, in insertion order as in Redis. A set of only integers is sorted, and
- * fields with a deadline come first, ordered by deadline. The elements are kept as one string, because most
- * commands look up or add a single element:
+ * fields with an expiry time come first, ordered by expiry time. The elements are kept as one string, because
+ * most commands look up or add a single element:
  *
- *     name · payload, where the type has one · deadline 6 or nothing, where some field has one
+ *     name · payload, where the type has one · expiry time 6 or nothing, where some field has one
  *
  * Each part has a one-byte length prefix. A longer part makes the collection large.
  */
@@ -34,7 +34,7 @@ export class PackedElements {
   #length: number | undefined;
   /** Whether this is a set that has only ever held integers. */
   #isOfIntegers: boolean;
-  /** Whether each element includes a deadline part. */
+  /** Whether each element includes an expiry time part. */
   #hasDeadlines = false;
 
   /** Starts empty if `value` is undefined. */
@@ -135,12 +135,12 @@ export class PackedElements {
     return entries;
   }
 
-  /** Returns the deadline of an existing element, or 0 if it has none. */
+  /** Returns the expiry time of an existing element, or 0 if it has none. */
   deadlineOf(name: string): number {
     return this.#hasDeadlines ? this.#read(this.#find(name)).deadlineMs : 0;
   }
 
-  /** Sets the deadline of an existing element. 0 removes the deadline. */
+  /** Sets the expiry time of an existing element. 0 removes the expiry time. */
   setDeadline(name: string, deadlineMs: number): void {
     this.isChanged = true;
     const entry = this.#removeAt(this.#find(name));
@@ -208,7 +208,7 @@ export class PackedElements {
     const entry = this.#read(at);
     this.#splice(at, this.#endOf(at), '');
     if (this.#length !== undefined) this.#length -= 1;
-    // If the last deadline was removed, the hash returns to the format without deadlines.
+    // If the last expiry time was removed, the hash returns to the format without expiry times.
     if (this.#hasDeadlines && at === 0 && (this.#text === '' || this.#read(0).deadlineMs === 0)) {
       this.#rewrite(false);
     }

@@ -62,7 +62,7 @@ describe('RESTORE', () => {
     }
   });
 
-  it('sets the deadline that it is given, and leaves out what has ended', () => {
+  it('sets the expiry time that it is given, and leaves out what has expired', () => {
     const client = filled(3);
     const payload = client.call('DUMP hash') as string;
     client.nowMs += 5_000;

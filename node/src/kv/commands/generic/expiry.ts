@@ -154,14 +154,14 @@ function readConditions(reader: ArgumentReader): ExpireCondition[] {
   return conditions;
 }
 
-/** `convert` computes the reply for a key that has a deadline. */
+/** `convert` computes the reply for a key that has an expiry time. */
 function reportDeadline(convert: (deadline: number, nowMs: number) => number): Run<Arguments<1>> {
   return (keyspace, [key], { nowMs }) => {
     const record = keyspace.find(key);
     if (record === undefined) return NO_SUCH_KEY;
     if (record.expiresAtMs === 0) return NO_DEADLINE;
     const amount = convert(record.expiresAtMs, nowMs);
-    // Deadlines are doubles, so the highest ones are rounded up to 2^63.
+    // Expiry times are doubles, so the highest ones are rounded up to 2^63.
     return keyspace.agreedVersion >= SINCE.clampedIntegers ? clampedInteger(amount) : integerOf(amount);
   };
 }

@@ -24,7 +24,7 @@ for (const others of [0, 1_000]) {
   };
 
   describe(`among ${others} other fields`, () => {
-    it('HSETEX replaces, keeps or removes deadlines', () => {
+    it('HSETEX replaces, keeps or removes expiry times', () => {
       const client = prepared();
       assert.equal(client.call('HSETEX h KEEPTTL FIELDS 2 b 3 c 4'), 1);
       assert.deepEqual(client.call('HPTTL h FIELDS 2 b c'), [100, -1]);

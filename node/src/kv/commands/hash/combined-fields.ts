@@ -53,7 +53,7 @@ export const COMBINED_FIELD_COMMANDS: readonly Command[] = [
     group: 'hash',
     code: 282,
     since: 4,
-    // The deadlines of a large hash store each name twice more, so they could exhaust the memory.
+    // The expiry times of a large hash store each name twice more, so they could exhaust the memory.
     flags: ['write', 'denyoom', 'fast'],
     growsWith: setsDeadline,
     keys: [keyAt(1, 'RW access update')],
@@ -83,7 +83,7 @@ export const COMBINED_FIELD_COMMANDS: readonly Command[] = [
   }),
 ];
 
-/** A field and its deadline are stored like the member of a sorted set and its score. */
+/** A field and its expiry time are stored like the member of a sorted set and its score. */
 const FIELD_COST = COST.sortedChange;
 const FIELDS_PER_STEP = STEP_COST / FIELD_COST;
 
@@ -110,7 +110,7 @@ function* setFields(
   if (!(yield* meetsConditions(hash, request))) return 0;
   const { options, deadlineMs, items } = request;
   const isPast = deadlineMs !== undefined && deadlineMs <= nowMs;
-  // It would be wasted work to remove a deadline that is about to be replaced.
+  // It would be wasted work to remove an expiry time that is about to be replaced.
   const keeps = deadlineMs !== undefined || options.includes('KEEPTTL') ? 'keeps deadline' : undefined;
   yield* visitEach(items.length / 2, (index) => {
     const field = argumentAt(items, 2 * index);
@@ -196,7 +196,7 @@ function* getFields(
   return values;
 }
 
-/** Returns whether the field had another deadline. 0 stands for none. */
+/** Returns whether the field had another expiry time. 0 stands for none. */
 function changeDeadline(hash: NamedElements, field: string, deadlineMs: number): boolean {
   if (hash.deadlineOf(field) === deadlineMs) return false;
   hash.setDeadline(field, deadlineMs);

@@ -21,7 +21,7 @@ function namesIn(reply: Reply): string[] {
   return (reply as MapReply).entries.map(([name]) => name as string).filter((name) => !name.startsWith('o'));
 }
 
-describe('deadlines of fields', () => {
+describe('expiry times of fields', () => {
   withSizes('are set, read and taken away for each field', (client) => {
     assert.deepEqual(client.call('HTTL h FIELDS 2 a nothing'), [-1, -2]);
     assert.deepEqual(client.call('HEXPIRE h 10 FIELDS 2 a nothing'), [1, -2]);
@@ -182,7 +182,7 @@ describe('deadlines of fields', () => {
   });
 });
 
-it('commands on deadlines do not copy the values of the fields', (t) => {
+it('commands on expiry times do not copy the values of the fields', (t) => {
   const client = new Caller();
   const value = 'v'.repeat(100_000);
   client.words('HSET', 'h', 'f', value);

@@ -173,7 +173,7 @@ function expire(name: string, kind: DeadlineKind): Run {
   };
 }
 
-/** `convert` computes the result for a field that has a deadline. */
+/** `convert` computes the result for a field that has an expiry time. */
 function reportDeadlines(convert: (deadline: number, nowMs: number) => number): Run {
   return (keyspace, args, { nowMs }) => {
     const reader = new ArgumentReader(args);

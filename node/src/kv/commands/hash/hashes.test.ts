@@ -81,7 +81,7 @@ describe('hashes', () => {
     assert.deepEqual(client.call('HINCRBYFLOAT h t 1'), new ErrorReply('ERR hash value is not a float'));
   });
 
-  it('choose fields by chance, the same ones wherever the log is applied', () => {
+  it('choose fields at random, the same ones wherever the log is applied', () => {
     const client = new Caller();
     client.call('HSET h a 1 b 2 c 3');
     assert.deepEqual(client.call('HRANDFIELD h 9'), ['a', 'b', 'c']);

@@ -71,7 +71,7 @@ describe('HyperLogLogs', () => {
     assert.deepEqual(client.call('PFCOUNT dense'), NOT_A_HYPERLOGLOG);
   });
 
-  it('keep the deadline of their key', () => {
+  it('keep the expiry time of their key', () => {
     const client = new Caller();
     client.call('PFADD h a');
     client.call('EXPIRE h 100');

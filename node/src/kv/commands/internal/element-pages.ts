@@ -46,8 +46,8 @@ const REFUSED_BYTES_MAX = 320 * PAGE_BYTES_MAX;
 const GROUP_LOOKUPS_MAX = 10_000;
 
 /**
- * A row is [value] for a list, [member] for a set, [member, score] for a sorted set, [field, value, deadline
- * or 0] for a hash, and [id, field, value, ...] for a stream.
+ * A row is [value] for a list, [member] for a set, [member, score] for a sorted set, [field, value, expiry
+ * time or 0] for a hash, and [id, field, value, ...] for a stream.
  */
 export type ElementRow = readonly string[];
 

@@ -82,7 +82,7 @@ function versionOfCondition(kind: string | undefined): number {
 
 /**
  * Returns [done, revision, created], where `done` and `created` are 1 or 0. The revision is that of the key's
- * last change, or 0 if the key is absent. An empty TTL means no deadline.
+ * last change, or 0 if the key is absent. An empty TTL means no expiry time.
  */
 function put(store: StoreScope, args: Arguments<5>, context: Context): Reply {
   const [key, value, condition, expected, lifetime] = args;
@@ -119,7 +119,7 @@ function remove(store: StoreScope, [key, condition, expected]: Arguments<3>): Re
 }
 
 /**
- * Returns [value, creation revision, modification revision, version, deadline or 0], or nil if the key is
+ * Returns [value, creation revision, modification revision, version, expiry time or 0], or nil if the key is
  * absent. For a collection, the value is nil and the type follows as the sixth element.
  */
 function get(keyspace: Keyspace, [key]: Arguments<1>): Reply | LongWork {
@@ -133,8 +133,9 @@ function get(keyspace: Keyspace, [key]: Arguments<1>): Reply | LongWork {
 /**
  * Returns [entries, the store's revision, more]. If `more` is 1, the next page starts after the last key.
  *
- * An entry is [key, value or nil, revision]. The mode `keys` omits values, and `records` adds the deadline or
- * 0. For a collection, the value is nil, and the deadline and the type always follow.
+ * An entry is [key, value or nil, revision]. The mode `keys` omits values, and `records` adds the expiry time
+ * or
+ * 0. For a collection, the value is nil, and the expiry time and the type always follow.
  */
 function list(store: StoreScope, [prefix, after, limitText, content]: Arguments<4>): Reply {
   const limit = parseInteger(limitText);

@@ -97,7 +97,7 @@ describe('clients that wait', () => {
     assert.equal(store.take('b1'), 0);
   });
 
-  it('go on waiting when another client was faster, in their old place', () => {
+  it('keep waiting when another client was faster, in their old place', () => {
     const store = new Waiters();
     store.begin('a1', 'BLPOP l 0');
     store.begin('b1', 'BLPOP l 0');

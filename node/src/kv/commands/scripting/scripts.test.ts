@@ -158,7 +158,7 @@ describe('a script', () => {
     assertError(caller.run("redis.call('RPUSH', 'l', string.rep('v', 2 ^ 23 + 1))"), /maximum allowed size/);
   });
 
-  it('answers with types of RESP3 that a session can keep', () => {
+  it('replies with types of RESP3 that a session can keep', () => {
     const reply = new ScriptCaller().run("redis.setresp(3) return {true, {big_number = '1'}}");
     assert.deepEqual(replyOfText(replyText(reply, 100) as string), reply);
   });

@@ -40,7 +40,7 @@ describe('sets', () => {
     }
   });
 
-  it('give members away by chance, until none is left', () => {
+  it('pop members at random, until none is left', () => {
     const client = new Caller();
     const members = Array.from({ length: 700 }, (_, index) => `m${index}`);
     client.words('SADD', 's', ...members);
@@ -72,7 +72,7 @@ describe('sets', () => {
     assert.deepEqual(membersOf(client, 't'), ['1', '3', '9', 'c', 'a']);
   });
 
-  it('take the place of a value of any type, and of its deadline, as results', () => {
+  it('take the place of a value of any type, and of its expiry time, as results', () => {
     const client = new Caller();
     client.call('SADD a 1 2 3');
     client.call('MSET text x');

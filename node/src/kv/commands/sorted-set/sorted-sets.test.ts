@@ -148,7 +148,7 @@ describe('sorted sets', () => {
     assert.deepEqual(pairs(client.call('ZPOPMIN none 2')), []);
   });
 
-  it('are stored in the place of what is there, with its deadline', () => {
+  it('are stored in the place of what is there, with its expiry time', () => {
     const client = new Caller();
     for (const length of [3, 500]) {
       fill(client, 'z', length);

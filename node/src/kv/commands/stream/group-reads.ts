@@ -98,7 +98,7 @@ function planWait(args: readonly string[]): GroupWaitPlan | undefined {
 }
 
 /**
- * Returns undefined if there is nothing to deliver. `offered` tells how many entries of a stream are reserved
+ * Returns undefined if there is nothing to deliver. `offered` is how many entries of a stream are reserved
  * for consumers that have been blocked for longer.
  */
 function deliver(

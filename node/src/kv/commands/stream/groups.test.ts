@@ -87,7 +87,7 @@ describe('consumer groups', () => {
     assert.equal(client.store.quota.usedBytes, bytes);
   });
 
-  it('go on working over the quota, but no new ones are created', () => {
+  it('keep working over the quota, but no new ones are created', () => {
     const client = withGroup(1);
     client.store.state.growth = { ...client.store.state.growth, quotaBytes: 1 };
     assert.equal(client.call('XGROUP create s h 0'), OUT_OF_MEMORY);

@@ -266,7 +266,7 @@ function accessOfSet(args: readonly string[]): KeyAccess {
   return hasKeyword(args, 2, VALUE_CONDITIONS) ? 'RW update' : 'OW update';
 }
 
-/** Returns the deadline that the options ask for, or 0 if they have none. `name` is in lower case. */
+/** Returns the expiry time that the options ask for, or 0 if they have none. `name` is in lower case. */
 function deadlineOf(
   { EX, PX, EXAT, PXAT }: Options<typeof EXPIRY_OPTIONS>,
   nowMs: number,
@@ -332,7 +332,10 @@ function setWithTtl(name: string, kind: DeadlineKind): Run<Arguments<3>> {
   };
 }
 
-/** Deletes the key instead of setting it if the deadline has already passed. A deadline of 0 means none. */
+/**
+ * Deletes the key instead of setting it if the expiry time has already passed. An expiry time of 0 means
+ * none.
+ */
 function putOrRemove(keyspace: Keyspace, key: string, value: string, deadline: number, nowMs: number): void {
   if (deadline === 0 || deadline > nowMs) {
     keyspace.put(key, value, deadline);

@@ -28,7 +28,7 @@ export function blockingPop<Args extends readonly string[]>(
 }
 
 /**
- * Pops from the first key that has elements to spare, or returns undefined. `reserved` tells how many
+ * Pops from the first key that has elements to spare, or returns undefined. `reserved` is how many
  * elements of a key, or of one of its ends, have been offered to clients that have waited longer.
  */
 export function popFirstAvailable(

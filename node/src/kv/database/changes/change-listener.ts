@@ -31,8 +31,8 @@ export function reportedBytes(value: ReportedValue, previous: ReportedValue | un
 /** It is called in the middle of a command, so it must copy what it needs and must not touch the store. */
 export interface ChangeSink {
   /**
-   * A key was created, or its value or deadline has changed. `previous` is undefined if the key was absent or
-   * held a collection. The value of a collection is empty.
+   * A key was created, or its value or expiry time has changed. `previous` is undefined if the key was absent
+   * or held a collection. The value of a collection is empty.
    */
   put(
     key: string,

@@ -52,7 +52,7 @@ export class Effects {
    */
   recordsKeys = false;
   #gathered: Effect[] = [];
-  /** The number of effects that belong to a write that has ended and is being answered. */
+  /** The number of effects that belong to a write that has finished and is being replied to. */
   #kept = 0;
   /** The memory of the current command's effects. Messages count against its memory budget instead. */
   #bytes = 0;

@@ -34,7 +34,7 @@ export class DatabaseUndo {
   readonly #copies: ValueCopies;
   /** The keys that were created and the previous states of records, in the order of the changes. */
   readonly #keys: (string | KeptRecord)[] = [];
-  /** The records whose deadline alone has changed so far, so that their values have not been copied. */
+  /** The records whose expiry time alone has changed so far, so that their values have not been copied. */
   #withoutValue: Set<number> | undefined;
   /** The previous content of each changed page, or undefined if the page is new. */
   #pages: Map<number, KeptPage | undefined> | undefined;

@@ -71,7 +71,7 @@ test('commands that touch a few bytes of a long string take little work, and lea
   assert(workOf(caller, 'DEL copy') < 6);
 });
 
-test('a string of medium length is copied only by the first change of its deadline or name', () => {
+test('a string of medium length is copied only by the first change of its expiry time or name', () => {
   for (const first of ['EXPIRE k 100', 'RENAME k other']) {
     const caller = new Caller();
     caller.words('SET', 'k', 'v'.repeat(200_000));
@@ -256,7 +256,7 @@ test('neither the history of watches nor a long read keeps the data of a release
   const reply = new ReplyStream(read(), 2);
   const heap = new WeakRef(store.storage.records.heap);
   store.release();
-  // A weak reference keeps its target until the current task has ended.
+  // A weak reference keeps its target until the current task has finished.
   await setImmediate();
   collectGarbage();
   assert.equal(heap.deref(), undefined);

@@ -1,6 +1,6 @@
 /**
  * The strings of some keys as they are now, for a read in steps. Nothing is copied unless one of the keys
- * changes before the read has ended.
+ * changes before the read has finished.
  */
 import type { PinnedStrings, StringSource } from '../../keyspace/keyspace.ts';
 import type { Records } from '../records.ts';

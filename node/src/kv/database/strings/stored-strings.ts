@@ -25,7 +25,9 @@ import { PIECE_BYTES, storedValueOf, StringPieces } from './string-pieces.ts';
 /** A string that is written as a whole stays in its record up to this length, where it is read fastest. */
 const WHOLE_BYTES_MAX = 256 * 1024;
 
-/** A longer string goes into pieces when its deadline or its name changes, so that it is copied only once. */
+/**
+ * A longer string goes into pieces when its expiry time or its name changes, so that it is copied only once.
+ */
 const RELABELED_BYTES_MAX = 32 * 1024;
 
 /** A string that is changed in part stays in its record up to this length, because each change copies it. */
@@ -96,7 +98,7 @@ export class StoredStrings implements StringStorage {
     this.#writer.put(key, 'string', value, expiresAtMs);
   }
 
-  /** Whether a new deadline or name is a reason to store the record's string with `putInPieces`. */
+  /** Whether a new expiry time or name is a reason to store the record's string with `putInPieces`. */
   isDueForPieces(record: KeyRecord): boolean {
     const isWhole = record.type === 'string' && !(record instanceof LongStringRecord);
     return isWhole && record.valueBytes > RELABELED_BYTES_MAX && this.#usesPieces;
@@ -124,7 +126,7 @@ export class StoredStrings implements StringStorage {
     this.#writer.put(key, 'pieces', storedValueOf(pieces.place), expiresAtMs);
   }
 
-  /** Overwrites `target` with the value and the deadline of a string in pieces. */
+  /** Overwrites `target` with the value and the expiry time of a string in pieces. */
   copy(record: LongStringRecord, target: string): void {
     this.putParts(target, record.valueBytes, this.#partsOf(record), record.expiresAtMs);
   }
@@ -134,7 +136,7 @@ export class StoredStrings implements StringStorage {
       yield this.read(record, at, Math.min(record.valueBytes, at + PIECE_BYTES));
   }
 
-  /** Overwrites a string and keeps its deadline. */
+  /** Overwrites a string and keeps its expiry time. */
   setValue(record: KeyRecord, value: string): void {
     if (record instanceof LongStringRecord || (value.length > WHOLE_BYTES_MAX && this.#usesPieces))
       return this.put(record.key, value, record.expiresAtMs);
