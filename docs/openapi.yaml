@@ -4,8 +4,9 @@ info:
   title: PaxosKV
   version: 0.3.0
   description: >-
-    The routes below /v1 of the HTTP port of any replica; docs/develop/http.md and docs/develop/watch.md
-    explain them. /v1/kv?key={key} is the same as /v1/kv/{key}, for keys such as .. that a path cannot hold.
+    The /v1 API, which every replica serves on its HTTP port. See docs/develop/http.md and
+    docs/develop/watch.md. /v1/kv?key={key} is the same as /v1/kv/{key}, for keys such as .. that cannot
+    appear in a path.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -23,17 +24,17 @@ paths:
       parameters:
         - name: prefix
           in: query
-          description: Only keys that begin with it
+          description: Return only keys with this prefix
           schema:
             type: string
         - name: after
           in: query
-          description: Only keys after this one
+          description: Return only keys that sort after this key
           schema:
             type: string
         - name: limit
           in: query
-          description: Keys or elements on a page
+          description: The maximum number of keys or elements per page
           schema:
             type: integer
             minimum: 1
@@ -45,12 +46,12 @@ paths:
             type: boolean
         - name: deadlines
           in: query
-          description: With deadlines; needs values
+          description: Include expiry times; requires values=true
           schema:
             type: boolean
         - name: consistency
           in: query
-          description: A stale read needs no quorum
+          description: The read consistency; a stale read does not need a quorum
           schema:
             type: string
             enum:
@@ -71,7 +72,9 @@ paths:
               schema:
                 $ref: '#/components/schemas/KeyPage'
         default:
-          description: 'An error. 503: the request was not executed. 504: it may have been'
+          description: >-
+            An error. Status 503 means that the request was not executed, and 504 that the write may or may
+            not take effect
           content:
             application/problem+json:
               schema:
@@ -89,17 +92,17 @@ paths:
             type: string
         - name: If-Match
           in: header
-          description: Only if the key has this ETag; * for any
+          description: Execute only if the key has this ETag; * matches any existing key
           schema:
             type: string
         - name: If-None-Match
           in: header
-          description: Only if the key does not have this ETag; * for a key that does not exist
+          description: Execute only if the key does not have this ETag; * requires that the key does not exist
           schema:
             type: string
         - name: consistency
           in: query
-          description: A stale read needs no quorum
+          description: The read consistency; a stale read does not need a quorum
           schema:
             type: string
             enum:
@@ -107,19 +110,19 @@ paths:
               - stale
         - name: elements
           in: query
-          description: Reads a page of a collection
+          description: Return a page of the elements of a collection
           schema:
             type: boolean
         - name: limit
           in: query
-          description: Keys or elements on a page
+          description: The maximum number of keys or elements per page
           schema:
             type: integer
             minimum: 1
             maximum: 1000
         - name: cursor
           in: query
-          description: Where the page of elements begins
+          description: The position or cursor at which the page of elements starts
           schema:
             type: string
         - name: db
@@ -131,7 +134,7 @@ paths:
             maximum: 1023
       responses:
         '200':
-          description: The value; with elements=true a page of elements
+          description: The value, or a page of elements with elements=true
           headers:
             ETag:
               schema:
@@ -154,7 +157,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/CollectionPage'
         '304':
-          description: The string has the ETag in If-None-Match
+          description: 'Not modified: the ETag matches If-None-Match'
           headers:
             ETag:
               schema:
@@ -176,13 +179,15 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
         '412':
-          description: A condition does not hold
+          description: A precondition failed
           content:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
         default:
-          description: 'An error. 503: the request was not executed. 504: it may have been'
+          description: >-
+            An error. Status 503 means that the request was not executed, and 504 that the write may or may
+            not take effect
           content:
             application/problem+json:
               schema:
@@ -199,29 +204,29 @@ paths:
             type: string
         - name: If-Match
           in: header
-          description: Only if the key has this ETag; * for any
+          description: Execute only if the key has this ETag; * matches any existing key
           schema:
             type: string
         - name: If-None-Match
           in: header
-          description: Only if the key does not have this ETag; * for a key that does not exist
+          description: Execute only if the key does not have this ETag; * requires that the key does not exist
           schema:
             type: string
         - name: Idempotency-Key
           in: header
-          description: 'SESSION/SEQUENCE: a repeated request is executed once'
+          description: SESSION/SEQUENCE; a request that is retried with the same value is executed only once
           schema:
             type: string
         - name: ttl
           in: query
-          description: When the key expires
+          description: The TTL of the key
           schema:
             type: string
             pattern: ^[0-9]+(s|ms)?$
-            description: A lifetime, such as 30s or 1500ms
+            description: A TTL, such as 30s or 1500ms
         - name: expiresAtMs
           in: query
-          description: In place of ttl
+          description: The expiry time of the key; an alternative to ttl
           schema:
             type: integer
             format: int64
@@ -262,13 +267,15 @@ paths:
                 type: integer
                 format: int64
         '412':
-          description: A condition does not hold
+          description: A precondition failed
           content:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
         default:
-          description: 'An error. 503: the request was not executed. 504: it may have been'
+          description: >-
+            An error. Status 503 means that the request was not executed, and 504 that the write may or may
+            not take effect
           content:
             application/problem+json:
               schema:
@@ -285,17 +292,17 @@ paths:
             type: string
         - name: If-Match
           in: header
-          description: Only if the key has this ETag; * for any
+          description: Execute only if the key has this ETag; * matches any existing key
           schema:
             type: string
         - name: If-None-Match
           in: header
-          description: Only if the key does not have this ETag; * for a key that does not exist
+          description: Execute only if the key does not have this ETag; * requires that the key does not exist
           schema:
             type: string
         - name: Idempotency-Key
           in: header
-          description: 'SESSION/SEQUENCE: a repeated request is executed once'
+          description: SESSION/SEQUENCE; a request that is retried with the same value is executed only once
           schema:
             type: string
         - name: db
@@ -323,13 +330,15 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
         '412':
-          description: A condition does not hold
+          description: A precondition failed
           content:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
         default:
-          description: 'An error. 503: the request was not executed. 504: it may have been'
+          description: >-
+            An error. Status 503 means that the request was not executed, and 504 that the write may or may
+            not take effect
           content:
             application/problem+json:
               schema:
@@ -337,11 +346,11 @@ paths:
   /v1/txn:
     post:
       operationId: transact
-      summary: Execute success if all conditions hold, else failure
+      summary: Execute the success operations if all conditions hold, and otherwise the failure operations
       parameters:
         - name: Idempotency-Key
           in: header
-          description: 'SESSION/SEQUENCE: a repeated request is executed once'
+          description: SESSION/SEQUENCE; a request that is retried with the same value is executed only once
           schema:
             type: string
         - name: db
@@ -359,13 +368,15 @@ paths:
               $ref: '#/components/schemas/Transaction'
       responses:
         '200':
-          description: The results of either branch
+          description: The results of the branch that was executed
           content:
             application/json:
               schema:
                 $ref: '#/components/schemas/TransactionResult'
         default:
-          description: 'An error. 503: the request was not executed. 504: it may have been'
+          description: >-
+            An error. Status 503 means that the request was not executed, and 504 that the write may or may
+            not take effect
           content:
             application/problem+json:
               schema:
@@ -382,7 +393,7 @@ paths:
             type: string
         - name: prefix
           in: query
-          description: Only keys that begin with it
+          description: Return only keys with this prefix
           schema:
             type: string
         - name: from
@@ -393,7 +404,7 @@ paths:
             format: int64
         - name: prev
           in: query
-          description: With previous values
+          description: Include the previous value in each change
           schema:
             type: boolean
         - name: db
@@ -405,7 +416,7 @@ paths:
             maximum: 1023
         - name: Last-Event-ID
           in: header
-          description: Resumes after this revision
+          description: Resume after this revision
           schema:
             type: integer
             format: int64
@@ -417,13 +428,15 @@ paths:
               schema:
                 type: string
         '410':
-          description: The replica does not have the changes from this revision on
+          description: The history of this replica does not contain the requested revision
           content:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
         default:
-          description: 'An error. 503: the request was not executed. 504: it may have been'
+          description: >-
+            An error. Status 503 means that the request was not executed, and 504 that the write may or may
+            not take effect
           content:
             application/problem+json:
               schema:
@@ -446,7 +459,9 @@ paths:
                   id:
                     type: string
         default:
-          description: 'An error. 503: the request was not executed. 504: it may have been'
+          description: >-
+            An error. Status 503 means that the request was not executed, and 504 that the write may or may
+            not take effect
           content:
             application/problem+json:
               schema:
@@ -454,7 +469,7 @@ paths:
   /v1/sessions/{session}:
     delete:
       operationId: endSession
-      summary: End a session
+      summary: Close a session
       parameters:
         - name: session
           in: path
@@ -472,7 +487,9 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
         default:
-          description: 'An error. 503: the request was not executed. 504: it may have been'
+          description: >-
+            An error. Status 503 means that the request was not executed, and 504 that the write may or may
+            not take effect
           content:
             application/problem+json:
               schema:
@@ -480,7 +497,7 @@ paths:
   /v1/replica:
     get:
       operationId: getReplica
-      summary: Ask this replica about itself
+      summary: Get the status of this replica
       parameters: []
       responses:
         '200':
@@ -490,7 +507,9 @@ paths:
               schema:
                 $ref: '#/components/schemas/ReplicaStatus'
         default:
-          description: 'An error. 503: the request was not executed. 504: it may have been'
+          description: >-
+            An error. Status 503 means that the request was not executed, and 504 that the write may or may
+            not take effect
           content:
             application/problem+json:
               schema:
@@ -508,7 +527,7 @@ components:
       type: string
       enum:
         - base64
-      description: Of the field of this name; absent for UTF-8
+      description: The encoding of the corresponding field; absent for UTF-8
     KeyPage:
       type: object
       required:
@@ -713,7 +732,7 @@ components:
           maxItems: 1024
     Condition:
       type: object
-      description: With either revision or exists
+      description: Requires either revision or exists
       required:
         - key
       properties:
@@ -747,7 +766,7 @@ components:
             ttl:
               type: string
               pattern: ^[0-9]+(s|ms)?$
-              description: A lifetime, such as 30s or 1500ms
+              description: A TTL, such as 30s or 1500ms
             expiresAtMs:
               type: integer
               format: int64

@@ -86,7 +86,7 @@ test('a leader warns of a member that is neither where it was nor where it says 
     assert.deepEqual(rest, []);
     assert.match(
       warning,
-      /^replica 000000000002 announces .* since 1970-.*: (b|127\.0\.0\.1):7379 .* a:7379 .*--host/,
+      /^replica 000000000002 has been unreachable since 1970-.* announces, (b|127\.0\.0\.1):7379 .* a:7379 .*--host/,
     );
   }
 });

@@ -90,7 +90,7 @@ const SENTINEL_ADDRESS_SPECS: readonly OptionSpec[] = [
   {
     name: 'sentinel-master-address',
     value: 'ADDRESS',
-    help: 'HOST[:REDISPORT] to announce to Sentinel clients instead of a replica's address',
+    help: "HOST[:REDISPORT] to announce to Sentinel clients instead of a replica's address",
   },
   {
     name: 'sentinel-addresses',
@@ -127,7 +127,7 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'load-balancer',
     value: 'ADDRESS',
-    help: 'HOST[:CLUSTERPORT] to announce to Redis clients instead of the replicas' addresses',
+    help: "HOST[:CLUSTERPORT] to announce to Redis clients instead of the replicas' addresses",
   },
   {
     name: 'peers',
@@ -161,7 +161,7 @@ const SPECS: readonly OptionSpec[] = [
   },
   {
     name: 'lease',
-    help: 'serve reads without a quorum round; they can be stale if a clock's rate is off by 20%',
+    help: "serve reads without a quorum round; they can be stale if a clock's rate is off by 20%",
   },
   {
     name: 'no-copy-check',

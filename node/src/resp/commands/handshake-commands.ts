@@ -51,7 +51,7 @@ export const HANDSHAKE_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
     syntax: 'TIME',
     summary: 'Return the time',
-    difference: 'Returns the cluster's time, which determines when keys expire',
+    difference: "Returns the cluster's time, which determines when keys expire",
     group: 'server',
     since: 2,
     flags: ['loading', 'stale', 'fast'],
