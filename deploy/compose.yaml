@@ -1,9 +1,9 @@
-# Three replicas on one machine, at the ports of `npm start`: see docs/start/containers.md.
+# Three replicas on one machine, on the same ports as `npm start`: see docs/start/containers.md.
 name: paxoskv
 
 x-container: &container
   image: ${PAXOSKV_IMAGE:-paxoskv/node:0.3.0}
-  # An image of this name in a public registry is not ours.
+  # Do not pull: an image with this name in a public registry does not come from this project.
   pull_policy: never
   restart: unless-stopped
   read_only: true
@@ -13,20 +13,20 @@ x-container: &container
   environment:
     PAXOSCTL_ENDPOINTS: replica-0,replica-1,replica-2
 
-# An empty replica bootstraps a cluster only if all of these answer, and are empty, too.
+# An empty replica bootstraps a cluster only if all of these replicas respond and are also empty.
 x-peers: &peers '--peers=replica-0,replica-1,replica-2'
 
 x-replica: &replica
   <<: *container
   healthcheck:
-    # Bash, since starting Node.js for each check would cost more than an idle replica does.
+    # Uses bash, because starting Node.js for each check would use more CPU than an idle replica.
     test: >-
       bash -c "exec 3<>/dev/tcp/127.0.0.1/9379
       && printf 'GET /readyz HTTP/1.0\r\n\r\n' >&3 && grep '^HTTP/1.1 200' <&3"
     interval: 2s
     timeout: 5s
     retries: 5
-    # For loading a large snapshot.
+    # Allows enough time to load a large snapshot.
     start_period: 5m
 
 services:
@@ -49,7 +49,7 @@ services:
   heal:
     <<: *container
     entrypoint: [paxosctl, heal, --watch]
-    # Instead of an anonymous volume.
+    # Prevents Docker from creating an anonymous volume.
     tmpfs: [/data]
 
 volumes:

@@ -37,14 +37,14 @@ spec:
         - name: Reason
           type: string
           jsonPath: .status.reason
-          description: Serving, or what affects clients and what causes it
+          description: Serving, or the impact on clients and its cause
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
         - name: Quorum
           type: string
           jsonPath: .status.conditions[?(@.type=="QuorumAvailable")].status
-          description: Whether a quorum answers
+          description: Whether a quorum responds
           priority: 1
         - name: Progressing
           type: string
@@ -119,17 +119,17 @@ spec:
               type: object
               properties:
                 replicas:
-                  description: 'The number of replicas: 1, 3, 5 or 7. A cluster of 3 survives the loss of one, 5 of two, 7 of three. A change adds or removes one at a time.'
+                  description: 'The number of replicas: 1, 3, 5 or 7. These tolerate 0, 1, 2 and 3 failures, respectively. The operator adds or removes one replica at a time.'
                   type: integer
                   format: int32
                   minimum: 1
                   maximum: 7
                   x-kubernetes-validations:
                     - rule: self % 2 == 1
-                      message: 'must be 1, 3, 5 or 7: an even number survives no more losses than the odd number below it'
+                      message: 'must be 1, 3, 5 or 7: an even number tolerates no more failures than the odd number below it'
                   default: 3
                 image:
-                  description: The image of the replicas, with its version. A change restarts the pods one at a time, the leader last.
+                  description: The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.
                   type: string
                   maxLength: 512
                   x-kubernetes-validations:
@@ -165,7 +165,7 @@ spec:
                         maxLength: 253
                         x-kubernetes-validations:
                           - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                            message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                            message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                 storage:
                   description: The volume of each replica.
                   type: object
@@ -181,25 +181,25 @@ spec:
                           message: must be at least 256Mi, to hold the log and two snapshots
                       default: 10Gi
                     storageClassName:
-                      description: The StorageClass of the volumes, by default the default class of Kubernetes. It can be corrected until the cluster is bootstrapped.
+                      description: The StorageClass of the volumes. If it is not set, the default StorageClass is used. It can be changed until the cluster is bootstrapped.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                          message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                     retentionPolicy:
                       description: What happens to volumes that are no longer in use.
                       type: object
                       properties:
                         whenDeleted:
-                          description: 'When the PaxosCluster is deleted. Retain keeps the volumes and the generated Secrets: a new PaxosCluster of the same name continues with the same data, id and password.'
+                          description: What happens when the PaxosCluster is deleted. Retain keeps the volumes and the generated Secrets, so a new PaxosCluster with the same name resumes with the same data, id and password.
                           type: string
                           enum:
                             - Retain
                             - Delete
                           default: Retain
                         whenScaled:
-                          description: When `replicas` shrinks and a replica has left the cluster.
+                          description: What happens to the volume of a replica that is removed by scaling down.
                           type: string
                           enum:
                             - Retain
@@ -218,7 +218,7 @@ spec:
                       whenDeleted: Retain
                       whenScaled: Delete
                 resources:
-                  description: 'Requests and limits of each replica, as in a container. Set a memory limit of at least 256Mi: from 1Gi on, 60 % of it is for data. Without one, a replica plans with all memory of its node.'
+                  description: Resource requests and limits of each replica. Set a memory limit of at least 256Mi. With 1Gi or more, 60% of it is available for data. Without a limit, a replica assumes that it can use all the memory of its node.
                   type: object
                   properties:
                     requests:
@@ -242,7 +242,7 @@ spec:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
                             - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
@@ -255,7 +255,7 @@ spec:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
                             - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                     limits:
                       description: Upper limits.
@@ -278,7 +278,7 @@ spec:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
                             - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                         ephemeral-storage:
                           description: Disk space on the node, such as 1Gi.
@@ -291,7 +291,7 @@ spec:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                               message: must be a quantity, such as 2, 500m or 1Gi
                             - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                              message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                              message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                               optionalOldSelf: true
                   x-kubernetes-validations:
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
@@ -299,14 +299,14 @@ spec:
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
                       message: 'must not request more ephemeral-storage than its limit: lower the request or raise the limit'
                     - rule: '!has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.limits.memory)) || quantity(string(self.limits.memory)).compareTo(quantity(''128Mi'')) >= 0'
-                      message: 'must be at least 128Mi: with less, a replica cannot start'
+                      message: 'must be at least 128Mi: a replica cannot start with less'
                       fieldPath: .limits.memory
                   default:
                     requests:
                       cpu: 100m
                       memory: 256Mi
                 scheduling:
-                  description: On which nodes the pods run.
+                  description: Controls which nodes the pods run on.
                   type: object
                   properties:
                     nodeSelector:
@@ -314,31 +314,31 @@ spec:
                       type: object
                       maxProperties: 32
                       additionalProperties:
-                        description: The value to look for.
+                        description: The value to match.
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                     affinity:
                       description: Affinity of the pods, as in a pod.
                       type: object
                       properties:
                         nodeAffinity:
-                          description: Affinity to nodes.
+                          description: Node affinity.
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Terms that must hold.
+                              description: Required terms.
                               type: object
                               required:
                                 - nodeSelectorTerms
                               properties:
                                 nodeSelectorTerms:
-                                  description: One of these must hold.
+                                  description: One of these must match.
                                   type: array
                                   minItems: 1
                                   maxItems: 16
@@ -348,7 +348,7 @@ spec:
                                     type: object
                                     properties:
                                       matchExpressions:
-                                        description: Conditions on labels of the node.
+                                        description: Conditions on node labels.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
@@ -360,14 +360,14 @@ spec:
                                             - operator
                                           properties:
                                             key:
-                                              description: The key of the label.
+                                              description: The label key.
                                               type: string
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                             operator:
-                                              description: How it is compared.
+                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -377,7 +377,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: What it is compared with.
+                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
@@ -393,7 +393,7 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                                       matchFields:
-                                        description: Conditions on fields of the node, such as metadata.name.
+                                        description: Conditions on node fields, such as metadata.name.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
@@ -405,14 +405,14 @@ spec:
                                             - operator
                                           properties:
                                             key:
-                                              description: The key of the label.
+                                              description: The label key.
                                               type: string
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                             operator:
-                                              description: How it is compared.
+                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -422,7 +422,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: What it is compared with.
+                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
@@ -438,7 +438,7 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Terms that the scheduler prefers.
+                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
@@ -450,7 +450,7 @@ spec:
                                   - preference
                                 properties:
                                   weight:
-                                    description: How much it counts.
+                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
@@ -460,7 +460,7 @@ spec:
                                     type: object
                                     properties:
                                       matchExpressions:
-                                        description: Conditions on labels of the node.
+                                        description: Conditions on node labels.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
@@ -472,14 +472,14 @@ spec:
                                             - operator
                                           properties:
                                             key:
-                                              description: The key of the label.
+                                              description: The label key.
                                               type: string
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                             operator:
-                                              description: How it is compared.
+                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -489,7 +489,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: What it is compared with.
+                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
@@ -505,7 +505,7 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                                       matchFields:
-                                        description: Conditions on fields of the node, such as metadata.name.
+                                        description: Conditions on node fields, such as metadata.name.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
@@ -517,14 +517,14 @@ spec:
                                             - operator
                                           properties:
                                             key:
-                                              description: The key of the label.
+                                              description: The label key.
                                               type: string
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                             operator:
-                                              description: How it is compared.
+                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -534,7 +534,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                             values:
-                                              description: What it is compared with.
+                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
@@ -550,16 +550,16 @@ spec:
                                               message: must have exactly one value with Gt and Lt
                                               fieldPath: .values
                         podAffinity:
-                          description: Affinity to pods.
+                          description: Pod affinity.
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Terms that must hold.
+                              description: Required terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: Pods, and the topology in which they count as near.
+                                description: A set of pods and a topology key.
                                 type: object
                                 required:
                                   - topologyKey
@@ -569,19 +569,19 @@ spec:
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Labels that must be there.
+                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to look for.
+                                          description: The value to match.
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                            message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                            message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
                                         description: Conditions that must all hold.
                                         type: array
@@ -595,14 +595,14 @@ spec:
                                             - operator
                                           properties:
                                             key:
-                                              description: The key of the label.
+                                              description: The label key.
                                               type: string
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                             operator:
-                                              description: How it is compared.
+                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -610,7 +610,7 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: What it is compared with.
+                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
@@ -620,7 +620,7 @@ spec:
                                                 maxLength: 63
                                                 x-kubernetes-validations:
                                                   - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -630,19 +630,19 @@ spec:
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Labels that must be there.
+                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to look for.
+                                          description: The value to match.
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                            message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                            message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
                                         description: Conditions that must all hold.
                                         type: array
@@ -656,14 +656,14 @@ spec:
                                             - operator
                                           properties:
                                             key:
-                                              description: The key of the label.
+                                              description: The label key.
                                               type: string
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                             operator:
-                                              description: How it is compared.
+                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -671,7 +671,7 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: What it is compared with.
+                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
@@ -681,13 +681,13 @@ spec:
                                                 maxLength: 63
                                                 x-kubernetes-validations:
                                                   - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaces:
-                                    description: 'Their namespaces; none: the same one.'
+                                    description: Their namespaces, by default this pod's.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
@@ -697,16 +697,16 @@ spec:
                                       maxLength: 253
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                          message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                   topologyKey:
-                                    description: Nodes with the same value of this label form one domain, such as kubernetes.io/hostname.
+                                    description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                     type: string
                                     maxLength: 317
                                     x-kubernetes-validations:
                                       - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                        message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                        message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                   matchLabelKeys:
-                                    description: Labels of the pod itself that those pods must share.
+                                    description: Keys of labels whose values must match this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
@@ -716,9 +716,9 @@ spec:
                                       maxLength: 317
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                   mismatchLabelKeys:
-                                    description: Labels of the pod itself that those pods must not share.
+                                    description: Keys of labels whose values must differ from this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
@@ -728,9 +728,9 @@ spec:
                                       maxLength: 317
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Terms that the scheduler prefers.
+                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
@@ -742,13 +742,13 @@ spec:
                                   - podAffinityTerm
                                 properties:
                                   weight:
-                                    description: How much it counts.
+                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
                                     maximum: 100
                                   podAffinityTerm:
-                                    description: Pods, and the topology in which they count as near.
+                                    description: A set of pods and a topology key.
                                     type: object
                                     required:
                                       - topologyKey
@@ -758,19 +758,19 @@ spec:
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels that must be there.
+                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to look for.
+                                              description: The value to match.
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                                message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
                                             description: Conditions that must all hold.
                                             type: array
@@ -784,14 +784,14 @@ spec:
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The key of the label.
+                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
                                                   x-kubernetes-validations:
                                                     - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                                 operator:
-                                                  description: How it is compared.
+                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -799,7 +799,7 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: What it is compared with.
+                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
@@ -809,7 +809,7 @@ spec:
                                                     maxLength: 63
                                                     x-kubernetes-validations:
                                                       - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -819,19 +819,19 @@ spec:
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels that must be there.
+                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to look for.
+                                              description: The value to match.
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                                message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
                                             description: Conditions that must all hold.
                                             type: array
@@ -845,14 +845,14 @@ spec:
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The key of the label.
+                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
                                                   x-kubernetes-validations:
                                                     - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                                 operator:
-                                                  description: How it is compared.
+                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -860,7 +860,7 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: What it is compared with.
+                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
@@ -870,13 +870,13 @@ spec:
                                                     maxLength: 63
                                                     x-kubernetes-validations:
                                                       - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaces:
-                                        description: 'Their namespaces; none: the same one.'
+                                        description: Their namespaces, by default this pod's.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
@@ -886,16 +886,16 @@ spec:
                                           maxLength: 253
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                              message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                              message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                       topologyKey:
-                                        description: Nodes with the same value of this label form one domain, such as kubernetes.io/hostname.
+                                        description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                         type: string
                                         maxLength: 317
                                         x-kubernetes-validations:
                                           - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                            message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                            message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchLabelKeys:
-                                        description: Labels of the pod itself that those pods must share.
+                                        description: Keys of labels whose values must match this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
@@ -905,9 +905,9 @@ spec:
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       mismatchLabelKeys:
-                                        description: Labels of the pod itself that those pods must not share.
+                                        description: Keys of labels whose values must differ from this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
@@ -917,18 +917,18 @@ spec:
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         podAntiAffinity:
-                          description: Anti-affinity to pods.
+                          description: Pod anti-affinity.
                           type: object
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
-                              description: Terms that must hold.
+                              description: Required terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               items:
-                                description: Pods, and the topology in which they count as near.
+                                description: A set of pods and a topology key.
                                 type: object
                                 required:
                                   - topologyKey
@@ -938,19 +938,19 @@ spec:
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Labels that must be there.
+                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to look for.
+                                          description: The value to match.
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                            message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                            message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
                                         description: Conditions that must all hold.
                                         type: array
@@ -964,14 +964,14 @@ spec:
                                             - operator
                                           properties:
                                             key:
-                                              description: The key of the label.
+                                              description: The label key.
                                               type: string
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                             operator:
-                                              description: How it is compared.
+                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -979,7 +979,7 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: What it is compared with.
+                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
@@ -989,7 +989,7 @@ spec:
                                                 maxLength: 63
                                                 x-kubernetes-validations:
                                                   - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -999,19 +999,19 @@ spec:
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Labels that must be there.
+                                        description: Required labels.
                                         type: object
                                         maxProperties: 32
                                         additionalProperties:
-                                          description: The value to look for.
+                                          description: The value to match.
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                              message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                              message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                         x-kubernetes-validations:
                                           - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                            message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                            message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchExpressions:
                                         description: Conditions that must all hold.
                                         type: array
@@ -1025,14 +1025,14 @@ spec:
                                             - operator
                                           properties:
                                             key:
-                                              description: The key of the label.
+                                              description: The label key.
                                               type: string
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                  message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                             operator:
-                                              description: How it is compared.
+                                              description: The comparison.
                                               type: string
                                               enum:
                                                 - In
@@ -1040,7 +1040,7 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                             values:
-                                              description: What it is compared with.
+                                              description: The values to match.
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
@@ -1050,13 +1050,13 @@ spec:
                                                 maxLength: 63
                                                 x-kubernetes-validations:
                                                   - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                    message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                           x-kubernetes-validations:
                                             - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                               message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                               fieldPath: .values
                                   namespaces:
-                                    description: 'Their namespaces; none: the same one.'
+                                    description: Their namespaces, by default this pod's.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
@@ -1066,16 +1066,16 @@ spec:
                                       maxLength: 253
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                          message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                   topologyKey:
-                                    description: Nodes with the same value of this label form one domain, such as kubernetes.io/hostname.
+                                    description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                     type: string
                                     maxLength: 317
                                     x-kubernetes-validations:
                                       - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                        message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                        message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                   matchLabelKeys:
-                                    description: Labels of the pod itself that those pods must share.
+                                    description: Keys of labels whose values must match this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
@@ -1085,9 +1085,9 @@ spec:
                                       maxLength: 317
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                   mismatchLabelKeys:
-                                    description: Labels of the pod itself that those pods must not share.
+                                    description: Keys of labels whose values must differ from this pod's.
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
@@ -1097,9 +1097,9 @@ spec:
                                       maxLength: 317
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                             preferredDuringSchedulingIgnoredDuringExecution:
-                              description: Terms that the scheduler prefers.
+                              description: Preferred terms.
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
@@ -1111,13 +1111,13 @@ spec:
                                   - podAffinityTerm
                                 properties:
                                   weight:
-                                    description: How much it counts.
+                                    description: The weight.
                                     type: integer
                                     format: int32
                                     minimum: 1
                                     maximum: 100
                                   podAffinityTerm:
-                                    description: Pods, and the topology in which they count as near.
+                                    description: A set of pods and a topology key.
                                     type: object
                                     required:
                                       - topologyKey
@@ -1127,19 +1127,19 @@ spec:
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels that must be there.
+                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to look for.
+                                              description: The value to match.
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                                message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
                                             description: Conditions that must all hold.
                                             type: array
@@ -1153,14 +1153,14 @@ spec:
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The key of the label.
+                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
                                                   x-kubernetes-validations:
                                                     - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                                 operator:
-                                                  description: How it is compared.
+                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -1168,7 +1168,7 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: What it is compared with.
+                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
@@ -1178,7 +1178,7 @@ spec:
                                                     maxLength: 63
                                                     x-kubernetes-validations:
                                                       - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -1188,19 +1188,19 @@ spec:
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels that must be there.
+                                            description: Required labels.
                                             type: object
                                             maxProperties: 32
                                             additionalProperties:
-                                              description: The value to look for.
+                                              description: The value to match.
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                  message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                  message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                             x-kubernetes-validations:
                                               - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                                message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                           matchExpressions:
                                             description: Conditions that must all hold.
                                             type: array
@@ -1214,14 +1214,14 @@ spec:
                                                 - operator
                                               properties:
                                                 key:
-                                                  description: The key of the label.
+                                                  description: The label key.
                                                   type: string
                                                   maxLength: 317
                                                   x-kubernetes-validations:
                                                     - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                                      message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                                      message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                                 operator:
-                                                  description: How it is compared.
+                                                  description: The comparison.
                                                   type: string
                                                   enum:
                                                     - In
@@ -1229,7 +1229,7 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                 values:
-                                                  description: What it is compared with.
+                                                  description: The values to match.
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
@@ -1239,13 +1239,13 @@ spec:
                                                     maxLength: 63
                                                     x-kubernetes-validations:
                                                       - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                                        message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                                        message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                               x-kubernetes-validations:
                                                 - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                                   message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                                   fieldPath: .values
                                       namespaces:
-                                        description: 'Their namespaces; none: the same one.'
+                                        description: Their namespaces, by default this pod's.
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
@@ -1255,16 +1255,16 @@ spec:
                                           maxLength: 253
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                              message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                              message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                       topologyKey:
-                                        description: Nodes with the same value of this label form one domain, such as kubernetes.io/hostname.
+                                        description: The node label that defines a topology domain, such as kubernetes.io/hostname.
                                         type: string
                                         maxLength: 317
                                         x-kubernetes-validations:
                                           - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                            message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                            message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       matchLabelKeys:
-                                        description: Labels of the pod itself that those pods must share.
+                                        description: Keys of labels whose values must match this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
@@ -1274,9 +1274,9 @@ spec:
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                       mismatchLabelKeys:
-                                        description: Labels of the pod itself that those pods must not share.
+                                        description: Keys of labels whose values must differ from this pod's.
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
@@ -1286,7 +1286,7 @@ spec:
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                              message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                     tolerations:
                       description: Taints that the pods tolerate.
                       type: array
@@ -1301,7 +1301,7 @@ spec:
                             type: string
                             maxLength: 317
                           operator:
-                            description: How its value is compared.
+                            description: How the value is compared.
                             type: string
                             enum:
                               - Equal
@@ -1348,18 +1348,18 @@ spec:
                           - whenUnsatisfiable
                         properties:
                           maxSkew:
-                            description: By how many pods two domains may differ.
+                            description: The maximum difference in pod count between two domains.
                             type: integer
                             format: int32
                             minimum: 1
                             maximum: 7
                           topologyKey:
-                            description: Nodes with the same value of this label form one domain, such as topology.kubernetes.io/zone.
+                            description: The node label that defines a topology domain, such as topology.kubernetes.io/zone.
                             type: string
                             maxLength: 317
                             x-kubernetes-validations:
                               - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                           whenUnsatisfiable:
                             description: What the scheduler does if no node satisfies the constraint.
                             type: string
@@ -1371,19 +1371,19 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Labels that must be there.
+                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to look for.
+                                  description: The value to match.
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                    message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                    message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
                                 description: Conditions that must all hold.
                                 type: array
@@ -1397,14 +1397,14 @@ spec:
                                     - operator
                                   properties:
                                     key:
-                                      description: The key of the label.
+                                      description: The label key.
                                       type: string
                                       maxLength: 317
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                     operator:
-                                      description: How it is compared.
+                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -1412,7 +1412,7 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: What it is compared with.
+                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
@@ -1422,7 +1422,7 @@ spec:
                                         maxLength: 63
                                         x-kubernetes-validations:
                                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -1434,13 +1434,13 @@ spec:
                             minimum: 1
                             maximum: 64
                           nodeAffinityPolicy:
-                            description: Whether nodes that the affinity excludes count.
+                            description: Whether the skew calculation honors node affinity.
                             type: string
                             enum:
                               - Honor
                               - Ignore
                           nodeTaintsPolicy:
-                            description: Whether tainted nodes count.
+                            description: Whether the skew calculation honors node taints.
                             type: string
                             enum:
                               - Honor
@@ -1455,14 +1455,14 @@ spec:
                       maxLength: 253
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                          message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                   default: {}
                 updateStrategy:
-                  description: How pods get a new image or other settings.
+                  description: How a new image or other changes are rolled out to the pods.
                   type: object
                   properties:
                     type:
-                      description: LeaderLast restarts one pod at a time, the leader last, and keeps a quorum. OnDelete updates a pod when you delete it.
+                      description: LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete updates a pod only when you delete it.
                       type: string
                       enum:
                         - LeaderLast
@@ -1475,10 +1475,10 @@ spec:
                   type: boolean
                   default: false
                 hibernated:
-                  description: Whether all pods are stopped. Volumes, Secrets and Services stay, and the cluster wakes with all its data.
+                  description: Whether all pods are stopped. Volumes, Secrets and Services are kept, so the cluster resumes with all its data.
                   type: boolean
                 podDisruptionBudget:
-                  description: The PodDisruptionBudget, which keeps a quorum while nodes are drained.
+                  description: The PodDisruptionBudget, which preserves a quorum while nodes are drained.
                   type: object
                   properties:
                     enabled:
@@ -1488,7 +1488,7 @@ spec:
                   default:
                     enabled: true
                 service:
-                  description: The Service for clients. It leads to all ready replicas; each of them accepts every request.
+                  description: The Service for clients. It routes to all ready replicas, each of which accepts any request.
                   type: object
                   properties:
                     type:
@@ -1504,17 +1504,17 @@ spec:
                       type: object
                       maxProperties: 32
                       additionalProperties:
-                        description: The value of this label.
+                        description: A label value.
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                          message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     annotations:
                       description: Annotations of the Service, for example for load balancers and DNS.
                       type: object
@@ -1525,11 +1525,11 @@ spec:
                         maxLength: 4096
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                          message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     nodePorts:
-                      description: Ports on the nodes. By default, Kubernetes chooses them.
+                      description: The node ports. By default, Kubernetes assigns them.
                       type: object
                       properties:
                         redis:
@@ -1551,7 +1551,7 @@ spec:
                           minimum: 1
                           maximum: 65535
                     externalTrafficPolicy:
-                      description: Local keeps the addresses of clients.
+                      description: Local preserves client IP addresses.
                       type: string
                       enum:
                         - Cluster
@@ -1562,40 +1562,40 @@ spec:
                       maxLength: 317
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                     loadBalancerSourceRanges:
-                      description: The clients that the load balancer admits.
+                      description: The client IP ranges that the load balancer allows.
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       items:
-                        description: A range of addresses.
+                        description: A CIDR range.
                         type: string
                         maxLength: 43
                         x-kubernetes-validations:
                           - rule: isCIDR(self)
-                            message: must be a range of addresses, such as 10.0.0.0/8 or fd00::/8
+                            message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                     external:
-                      description: Where clients outside of Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can restart the pods one at a time.
+                      description: The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.
                       type: object
                       required:
                         - host
                       properties:
                         host:
-                          description: A DNS name or an IP address. It enters the certificate that the operator or cert-manager issues.
+                          description: A DNS name or an IP address. It is added to the certificate that the operator or cert-manager issues.
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
                               message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
                         redisPort:
-                          description: The port that leads to 6379. By default 6379, or nodePorts.redis with the type NodePort.
+                          description: The external port for 6379. Defaults to 6379, or to nodePorts.redis for the type NodePort.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         clusterPort:
-                          description: The port that leads to 5379. By default 5379, or nodePorts.cluster with the type NodePort.
+                          description: The external port for 5379. Defaults to 5379, or to nodePorts.cluster for the type NodePort.
                           type: integer
                           format: int32
                           minimum: 1
@@ -1619,7 +1619,7 @@ spec:
                   default:
                     type: ClusterIP
                 writeService:
-                  description: Settings of the Service <name>-leader, which always exists. It leads to the leader, where writes are fastest.
+                  description: Settings of the Service <name>-leader, which always exists. It routes to the leader, where writes are fastest.
                   type: object
                   properties:
                     type:
@@ -1635,17 +1635,17 @@ spec:
                       type: object
                       maxProperties: 32
                       additionalProperties:
-                        description: The value of this label.
+                        description: A label value.
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                          message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     annotations:
                       description: Annotations of the Service, for example for load balancers and DNS.
                       type: object
@@ -1656,11 +1656,11 @@ spec:
                         maxLength: 4096
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                          message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     nodePorts:
-                      description: Ports on the nodes. By default, Kubernetes chooses them.
+                      description: The node ports. By default, Kubernetes assigns them.
                       type: object
                       properties:
                         redis:
@@ -1682,7 +1682,7 @@ spec:
                           minimum: 1
                           maximum: 65535
                     externalTrafficPolicy:
-                      description: Local keeps the addresses of clients.
+                      description: Local preserves client IP addresses.
                       type: string
                       enum:
                         - Cluster
@@ -1693,40 +1693,40 @@ spec:
                       maxLength: 317
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                     loadBalancerSourceRanges:
-                      description: The clients that the load balancer admits.
+                      description: The client IP ranges that the load balancer allows.
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       items:
-                        description: A range of addresses.
+                        description: A CIDR range.
                         type: string
                         maxLength: 43
                         x-kubernetes-validations:
                           - rule: isCIDR(self)
-                            message: must be a range of addresses, such as 10.0.0.0/8 or fd00::/8
+                            message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                     external:
-                      description: Where clients outside of Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can restart the pods one at a time.
+                      description: The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.
                       type: object
                       required:
                         - host
                       properties:
                         host:
-                          description: A DNS name or an IP address. It enters the certificate that the operator or cert-manager issues.
+                          description: A DNS name or an IP address. It is added to the certificate that the operator or cert-manager issues.
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
                               message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
                         redisPort:
-                          description: The port that leads to 6379. By default 6379, or nodePorts.redis with the type NodePort.
+                          description: The external port for 6379. Defaults to 6379, or to nodePorts.redis for the type NodePort.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         clusterPort:
-                          description: The port that leads to 5379. By default 5379, or nodePorts.cluster with the type NodePort.
+                          description: The external port for 5379. Defaults to 5379, or to nodePorts.cluster for the type NodePort.
                           type: integer
                           format: int32
                           minimum: 1
@@ -1748,7 +1748,7 @@ spec:
                       message: must have redis and cluster if a Service of the type NodePort has an external address
                       fieldPath: .nodePorts
                 readService:
-                  description: Creates the Service <name>-read. It leads to the ready followers, whose reads are linearizable too, or to the leader if there is none.
+                  description: Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable.
                   type: object
                   properties:
                     type:
@@ -1764,17 +1764,17 @@ spec:
                       type: object
                       maxProperties: 32
                       additionalProperties:
-                        description: The value of this label.
+                        description: A label value.
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                          message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     annotations:
                       description: Annotations of the Service, for example for load balancers and DNS.
                       type: object
@@ -1785,11 +1785,11 @@ spec:
                         maxLength: 4096
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                          message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     nodePorts:
-                      description: Ports on the nodes. By default, Kubernetes chooses them.
+                      description: The node ports. By default, Kubernetes assigns them.
                       type: object
                       properties:
                         redis:
@@ -1811,7 +1811,7 @@ spec:
                           minimum: 1
                           maximum: 65535
                     externalTrafficPolicy:
-                      description: Local keeps the addresses of clients.
+                      description: Local preserves client IP addresses.
                       type: string
                       enum:
                         - Cluster
@@ -1822,40 +1822,40 @@ spec:
                       maxLength: 317
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                     loadBalancerSourceRanges:
-                      description: The clients that the load balancer admits.
+                      description: The client IP ranges that the load balancer allows.
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       items:
-                        description: A range of addresses.
+                        description: A CIDR range.
                         type: string
                         maxLength: 43
                         x-kubernetes-validations:
                           - rule: isCIDR(self)
-                            message: must be a range of addresses, such as 10.0.0.0/8 or fd00::/8
+                            message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                     external:
-                      description: Where clients outside of Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can restart the pods one at a time.
+                      description: The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.
                       type: object
                       required:
                         - host
                       properties:
                         host:
-                          description: A DNS name or an IP address. It enters the certificate that the operator or cert-manager issues.
+                          description: A DNS name or an IP address. It is added to the certificate that the operator or cert-manager issues.
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
                               message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
                         redisPort:
-                          description: The port that leads to 6379. By default 6379, or nodePorts.redis with the type NodePort.
+                          description: The external port for 6379. Defaults to 6379, or to nodePorts.redis for the type NodePort.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         clusterPort:
-                          description: The port that leads to 5379. By default 5379, or nodePorts.cluster with the type NodePort.
+                          description: The external port for 5379. Defaults to 5379, or to nodePorts.cluster for the type NodePort.
                           type: integer
                           format: int32
                           minimum: 1
@@ -1877,11 +1877,11 @@ spec:
                       message: must have redis and cluster if a Service of the type NodePort has an external address
                       fieldPath: .nodePorts
                 sentinel:
-                  description: Opens port 26379 on the Service for clients, for programs that are configured for Redis Sentinel. A change restarts the pods one at a time. It needs an image of release 0.3.0 or later.
+                  description: Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Requires release 0.3.0 or later.
                   type: object
                   properties:
                     masterName:
-                      description: The name that clients ask for.
+                      description: The master name that clients ask for.
                       type: string
                       maxLength: 128
                       x-kubernetes-validations:
@@ -1889,12 +1889,12 @@ spec:
                           message: must consist of letters, digits, dots, colons, hyphens and underscores
                       default: mymaster
                     secretName:
-                      description: A Secret in the same namespace with the key "password", which Sentinel clients must send. By default, the port needs no password. It shows no data.
+                      description: A Secret in the same namespace whose key "password" contains the password for Sentinel clients. By default, the port needs no password. It exposes no data.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                          message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                 monitoring:
                   description: How the Prometheus operator finds the replicas' metrics.
                   type: object
@@ -1908,34 +1908,34 @@ spec:
                         - PodMonitor
                       default: None
                     labels:
-                      description: Labels of that object, by which Prometheus selects it.
+                      description: Labels of that object, which Prometheus uses to select it.
                       type: object
                       maxProperties: 32
                       additionalProperties:
-                        description: The value of this label.
+                        description: A label value.
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                          message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     interval:
-                      description: How often Prometheus reads the metrics.
+                      description: How often Prometheus scrapes the metrics.
                       type: string
                       maxLength: 8
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[1-9][0-9]{0,4}(s|m)$')
-                          message: must be a time in seconds or minutes, such as 30s or 1m
+                          message: must be a duration in seconds or minutes, such as 30s or 1m
                       default: 30s
                   default:
                     monitor: None
                     interval: 30s
                 networkPolicy:
-                  description: Which connections the replicas accept. The network must enforce NetworkPolicy.
+                  description: Restricts connections to the replicas. The network plugin must enforce NetworkPolicies.
                   type: object
                   properties:
                     enabled:
@@ -1943,12 +1943,12 @@ spec:
                       type: boolean
                       default: true
                     clients:
-                      description: Which peers may reach the client ports, as in a NetworkPolicy. By default, all may. An empty list admits none.
+                      description: Which peers may reach the client ports, as in a NetworkPolicy. By default, all may. An empty list denies all.
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: atomic
                       items:
-                        description: Pods by their labels, or addresses.
+                        description: Pods selected by label, or an IP range.
                         type: object
                         properties:
                           podSelector:
@@ -1956,19 +1956,19 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Labels that must be there.
+                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to look for.
+                                  description: The value to match.
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                    message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                    message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
                                 description: Conditions that must all hold.
                                 type: array
@@ -1982,14 +1982,14 @@ spec:
                                     - operator
                                   properties:
                                     key:
-                                      description: The key of the label.
+                                      description: The label key.
                                       type: string
                                       maxLength: 317
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                     operator:
-                                      description: How it is compared.
+                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -1997,7 +1997,7 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: What it is compared with.
+                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
@@ -2007,7 +2007,7 @@ spec:
                                         maxLength: 63
                                         x-kubernetes-validations:
                                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2017,19 +2017,19 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Labels that must be there.
+                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to look for.
+                                  description: The value to match.
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                    message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                    message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
                                 description: Conditions that must all hold.
                                 type: array
@@ -2043,14 +2043,14 @@ spec:
                                     - operator
                                   properties:
                                     key:
-                                      description: The key of the label.
+                                      description: The label key.
                                       type: string
                                       maxLength: 317
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                     operator:
-                                      description: How it is compared.
+                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2058,7 +2058,7 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: What it is compared with.
+                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
@@ -2068,13 +2068,13 @@ spec:
                                         maxLength: 63
                                         x-kubernetes-validations:
                                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                       fieldPath: .values
                           ipBlock:
-                            description: A range of addresses.
+                            description: An IP range.
                             type: object
                             required:
                               - cidr
@@ -2085,7 +2085,7 @@ spec:
                                 maxLength: 43
                                 x-kubernetes-validations:
                                   - rule: isCIDR(self)
-                                    message: must be a range of addresses, such as 10.0.0.0/8 or fd00::/8
+                                    message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                               except:
                                 description: Excluded ranges.
                                 type: array
@@ -2097,7 +2097,7 @@ spec:
                                   maxLength: 43
                                   x-kubernetes-validations:
                                     - rule: isCIDR(self)
-                                      message: must be a range of addresses, such as 10.0.0.0/8 or fd00::/8
+                                      message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                         x-kubernetes-validations:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
@@ -2107,7 +2107,7 @@ spec:
                       maxItems: 16
                       x-kubernetes-list-type: atomic
                       items:
-                        description: Pods by their labels, or addresses.
+                        description: Pods selected by label, or an IP range.
                         type: object
                         properties:
                           podSelector:
@@ -2115,19 +2115,19 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Labels that must be there.
+                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to look for.
+                                  description: The value to match.
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                    message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                    message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
                                 description: Conditions that must all hold.
                                 type: array
@@ -2141,14 +2141,14 @@ spec:
                                     - operator
                                   properties:
                                     key:
-                                      description: The key of the label.
+                                      description: The label key.
                                       type: string
                                       maxLength: 317
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                     operator:
-                                      description: How it is compared.
+                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2156,7 +2156,7 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: What it is compared with.
+                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
@@ -2166,7 +2166,7 @@ spec:
                                         maxLength: 63
                                         x-kubernetes-validations:
                                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
@@ -2176,19 +2176,19 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Labels that must be there.
+                                description: Required labels.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
-                                  description: The value to look for.
+                                  description: The value to match.
                                   type: string
                                   maxLength: 63
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                      message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                      message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                 x-kubernetes-validations:
                                   - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                                    message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                    message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                               matchExpressions:
                                 description: Conditions that must all hold.
                                 type: array
@@ -2202,14 +2202,14 @@ spec:
                                     - operator
                                   properties:
                                     key:
-                                      description: The key of the label.
+                                      description: The label key.
                                       type: string
                                       maxLength: 317
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                          message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                                     operator:
-                                      description: How it is compared.
+                                      description: The comparison.
                                       type: string
                                       enum:
                                         - In
@@ -2217,7 +2217,7 @@ spec:
                                         - Exists
                                         - DoesNotExist
                                     values:
-                                      description: What it is compared with.
+                                      description: The values to match.
                                       type: array
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
@@ -2227,13 +2227,13 @@ spec:
                                         maxLength: 63
                                         x-kubernetes-validations:
                                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                                   x-kubernetes-validations:
                                     - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                       fieldPath: .values
                           ipBlock:
-                            description: A range of addresses.
+                            description: An IP range.
                             type: object
                             required:
                               - cidr
@@ -2244,7 +2244,7 @@ spec:
                                 maxLength: 43
                                 x-kubernetes-validations:
                                   - rule: isCIDR(self)
-                                    message: must be a range of addresses, such as 10.0.0.0/8 or fd00::/8
+                                    message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                               except:
                                 description: Excluded ranges.
                                 type: array
@@ -2256,14 +2256,14 @@ spec:
                                   maxLength: 43
                                   x-kubernetes-validations:
                                     - rule: isCIDR(self)
-                                      message: must be a range of addresses, such as 10.0.0.0/8 or fd00::/8
+                                      message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                         x-kubernetes-validations:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                   default:
                     enabled: true
                 auth:
-                  description: The password of clients.
+                  description: Password authentication for clients.
                   type: object
                   properties:
                     enabled:
@@ -2271,12 +2271,12 @@ spec:
                       type: boolean
                       default: true
                     secretName:
-                      description: 'A Secret in the same namespace with the key "password": one password per line, at most two. By default, the operator creates <name>-auth with a random password.'
+                      description: A Secret in the same namespace whose key "password" contains one or two passwords, one per line. By default, the operator creates <name>-auth with a random password.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                          message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                   x-kubernetes-validations:
                     - rule: self.enabled || !has(self.secretName)
                       message: 'must be absent while auth is not enabled: remove it, or set auth.enabled to true'
@@ -2284,7 +2284,7 @@ spec:
                   default:
                     enabled: true
                 users:
-                  description: Users with their own passwords and permissions. A user that leaves this list is deleted, with its generated Secret.
+                  description: ACL users with their own passwords and permissions. Removing a user from this list deletes the user and its generated Secret.
                   type: array
                   maxItems: 64
                   x-kubernetes-list-type: map
@@ -2298,7 +2298,7 @@ spec:
                       - rules
                     properties:
                       name:
-                        description: The name that clients give with AUTH.
+                        description: The user name that clients send with AUTH.
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
@@ -2307,41 +2307,41 @@ spec:
                           - rule: self != 'default'
                             message: must not be default, which is the user of spec.auth
                       rules:
-                        description: 'What the user may do, as in ACL SETUSER: for example "~orders:* +@all -@dangerous".'
+                        description: The user's ACL rules, as in ACL SETUSER, such as "~orders:* +@all -@dangerous".
                         type: string
                         maxLength: 4096
                         x-kubernetes-validations:
                           - rule: '!self.matches(r''(^|\s)([<>#!]|nopass)'')'
-                            message: 'must say nothing about passwords: they are in the Secret of the user'
+                            message: 'must not contain password rules: passwords belong in the user''s Secret'
                       secretName:
-                        description: 'A Secret in the same namespace with the key "password": one password per line. By default, the operator creates <name>-user-<user> with a random password.'
+                        description: A Secret in the same namespace whose key "password" contains one password per line. By default, the operator creates <name>-user-<user> with a random password.
                         type: string
                         maxLength: 253
                         x-kubernetes-validations:
                           - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                            message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                            message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                 tls:
-                  description: Makes all ports use TLS. To add it to an existing cluster or remove it, set allowPlaintext first.
+                  description: Enables TLS on all ports. To enable or disable TLS on an existing cluster, set allowPlaintext first.
                   type: object
                   properties:
                     managed:
-                      description: Whether the operator issues and renews the certificate, with an authority of its own. Clients find ca.crt in the binding Secret.
+                      description: Whether the operator issues and renews the certificate, using its own CA. Clients find ca.crt in the binding Secret.
                       type: boolean
                     secretName:
-                      description: A Secret in the same namespace with tls.crt, tls.key and ca.crt. The certificate must name *.<name>-peers.<namespace>.svc and the Services, for servers and clients.
+                      description: A Secret in the same namespace with tls.crt, tls.key and ca.crt. The certificate must be valid for *.<name>-peers.<namespace>.svc and the Services, and allow both server and client authentication.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                          message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                     certManager:
-                      description: cert-manager issues the certificate in the Secret <name>-tls.
+                      description: Has cert-manager issue the certificate into the Secret <name>-tls.
                       type: object
                       required:
                         - issuerRef
                       properties:
                         issuerRef:
-                          description: The issuer of the certificate. It must write ca.crt.
+                          description: The issuer of the certificate. It must provide ca.crt.
                           type: object
                           required:
                             - name
@@ -2352,7 +2352,7 @@ spec:
                               maxLength: 253
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                  message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                  message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             kind:
                               description: Its kind.
                               type: string
@@ -2361,7 +2361,7 @@ spec:
                                 - ClusterIssuer
                               default: Issuer
                             group:
-                              description: The group of its kind.
+                              description: The API group of the issuer.
                               type: string
                               maxLength: 253
                               x-kubernetes-validations:
@@ -2369,15 +2369,15 @@ spec:
                                   message: must be an API group such as cert-manager.io
                               default: cert-manager.io
                     allowPlaintext:
-                      description: Whether all ports also accept connections without TLS, so that clients can move to it one by one. It needs release 0.3.0.
+                      description: Whether all ports also accept plaintext connections, so that clients can switch to TLS gradually. Requires release 0.3.0 or later.
                       type: boolean
                     clientAuthoritySecretName:
-                      description: A Secret with ca.crt. Clients must present a certificate from this authority. By default, they present none.
+                      description: A Secret with ca.crt. If it is set, clients must present a certificate signed by this CA.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                          message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                   x-kubernetes-validations:
                     - rule: '[has(self.secretName), has(self.certManager), (has(self.managed) && self.managed)].exists_one(given, given)'
                       message: 'must have either secretName or certManager or managed: true'
@@ -2390,17 +2390,17 @@ spec:
                       type: object
                       maxProperties: 32
                       additionalProperties:
-                        description: The value of this label.
+                        description: A label value.
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                          message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     annotations:
                       description: Annotations of all objects.
                       type: object
@@ -2411,9 +2411,9 @@ spec:
                         maxLength: 4096
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                          message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                 pod:
                   description: Additions to the pods. A change restarts them one at a time.
                   type: object
@@ -2423,17 +2423,17 @@ spec:
                       type: object
                       maxProperties: 32
                       additionalProperties:
-                        description: The value of this label.
+                        description: A label value.
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                          message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     annotations:
                       description: Additional annotations.
                       type: object
@@ -2444,9 +2444,9 @@ spec:
                         maxLength: 4096
                       x-kubernetes-validations:
                         - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                          message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     env:
                       description: Additional environment variables.
                       type: array
@@ -2476,7 +2476,7 @@ spec:
                             maxLength: 4096
                   default: {}
                 podTemplate:
-                  description: Sidecars, volumes and any other part of the replicas' pods. A change restarts them one at a time.
+                  description: Sidecars, volumes and other settings of the replicas' pods. A change restarts the pods one at a time.
                   type: object
                   properties:
                     metadata:
@@ -2488,17 +2488,17 @@ spec:
                           type: object
                           maxProperties: 32
                           additionalProperties:
-                            description: The value of this label.
+                            description: A label value.
                             type: string
                             maxLength: 63
                             x-kubernetes-validations:
                               - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
-                                message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                                message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                              message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                              message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                             - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                              message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                              message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                         annotations:
                           description: Additional annotations.
                           type: object
@@ -2509,11 +2509,11 @@ spec:
                             maxLength: 4096
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
-                              message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                              message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                             - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
-                              message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                              message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     spec:
-                      description: As in a pod. Containers, init containers and volumes are added, securityContext is merged, and other fields replace the operator's. What would break a replica is refused.
+                      description: A partial pod spec. Containers, init containers and volumes are added, securityContext is merged, and other fields override the operator's. Settings that would break a replica are rejected.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                       properties:
@@ -2525,7 +2525,7 @@ spec:
                           x-kubernetes-list-map-keys:
                             - name
                           items:
-                            description: A sidecar, or additions to the container node, which runs the replica.
+                            description: A sidecar, or additions to the container "node", which runs the replica.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                             required:
@@ -2538,7 +2538,7 @@ spec:
                                 maxLength: 63
                                 x-kubernetes-validations:
                                   - rule: '!(self in ["prepare"])'
-                                    message: 'must not be prepare: the operator has a container of this name'
+                                    message: 'must not be prepare: the operator uses this container name'
                               env:
                                 description: As in a pod.
                                 type: array
@@ -2641,7 +2641,7 @@ spec:
                                       maxLength: 63
                                       x-kubernetes-validations:
                                         - rule: '!(self in ["redis","peer","http","admin","cluster"])'
-                                          message: 'must not be redis or peer or http or admin or cluster: the Services find the replica by these names'
+                                          message: 'must not be redis or peer or http or admin or cluster: the Services use these port names'
                                     containerPort:
                                       description: As in a pod.
                                       type: integer
@@ -2650,7 +2650,7 @@ spec:
                                       maximum: 65535
                                       x-kubernetes-validations:
                                         - rule: '!(self in [6379,7379,8379,9379,5379])'
-                                          message: 'must not be 6379 or 7379 or 8379 or 9379 or 5379: the replica listens there'
+                                          message: 'must not be 6379 or 7379 or 8379 or 9379 or 5379: the replica uses these ports'
                               resources:
                                 description: As in a pod.
                                 type: object
@@ -2686,37 +2686,37 @@ spec:
                                 message: 'must be absent in the container node: set spec.imagePullPolicy'
                                 fieldPath: .imagePullPolicy
                               - rule: self.name != 'node' || !has(self.command)
-                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                message: 'must be absent in the container node: the operator manages this field'
                                 fieldPath: .command
                               - rule: self.name != 'node' || !has(self.args)
-                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                message: 'must be absent in the container node: the operator manages this field'
                                 fieldPath: .args
                               - rule: self.name != 'node' || !has(self.workingDir)
-                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                message: 'must be absent in the container node: the operator manages this field'
                                 fieldPath: .workingDir
                               - rule: self.name != 'node' || !has(self.restartPolicy)
-                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                message: 'must be absent in the container node: the operator manages this field'
                                 fieldPath: .restartPolicy
                               - rule: self.name != 'node' || !has(self.ports)
-                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                message: 'must be absent in the container node: the operator manages this field'
                                 fieldPath: .ports
                               - rule: self.name != 'node' || !has(self.resources)
                                 message: 'must be absent in the container node: set spec.resources'
                                 fieldPath: .resources
                               - rule: self.name != 'node' || !has(self.securityContext)
-                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                message: 'must be absent in the container node: the operator manages this field'
                                 fieldPath: .securityContext
                               - rule: self.name != 'node' || !has(self.lifecycle)
-                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                message: 'must be absent in the container node: the operator manages this field'
                                 fieldPath: .lifecycle
                               - rule: self.name != 'node' || !has(self.startupProbe)
-                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                message: 'must be absent in the container node: the operator manages this field'
                                 fieldPath: .startupProbe
                               - rule: self.name != 'node' || !has(self.livenessProbe)
-                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                message: 'must be absent in the container node: the operator manages this field'
                                 fieldPath: .livenessProbe
                               - rule: self.name != 'node' || !has(self.readinessProbe)
-                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                message: 'must be absent in the container node: the operator manages this field'
                                 fieldPath: .readinessProbe
                               - rule: self.name != 'node' || !has(self.env) || self.env.all(each, each.name != 'POD_NAME' && !each.name.startsWith('PAXOSCTL_'))
                                 message: 'must not have POD_NAME or names that begin with PAXOSCTL_ in the container node: the operator sets them'
@@ -2725,7 +2725,7 @@ spec:
                                 message: 'must not hide /data, /opt/paxoskv, /run/paxoskv or /usr/local/bin in the container node: choose a path such as /mnt/extra'
                                 fieldPath: .volumeMounts
                         initContainers:
-                          description: They start before the operator's.
+                          description: These run before the operator's init container.
                           type: array
                           maxItems: 8
                           x-kubernetes-list-type: map
@@ -2746,7 +2746,7 @@ spec:
                                 maxLength: 63
                                 x-kubernetes-validations:
                                   - rule: '!(self in ["node","prepare"])'
-                                    message: 'must not be node or prepare: the operator has containers of these names'
+                                    message: 'must not be node or prepare: the operator uses these container names'
                               image:
                                 description: As in a pod.
                                 type: string
@@ -2770,7 +2770,7 @@ spec:
                                       maxLength: 63
                                       x-kubernetes-validations:
                                         - rule: '!(self in ["redis","peer","http","admin","cluster"])'
-                                          message: 'must not be redis or peer or http or admin or cluster: the Services find the replica by these names'
+                                          message: 'must not be redis or peer or http or admin or cluster: the Services use these port names'
                                     containerPort:
                                       description: As in a pod.
                                       type: integer
@@ -2779,7 +2779,7 @@ spec:
                                       maximum: 65535
                                       x-kubernetes-validations:
                                         - rule: '!(self in [6379,7379,8379,9379,5379])'
-                                          message: 'must not be 6379 or 7379 or 8379 or 9379 or 5379: the replica listens there'
+                                          message: 'must not be 6379 or 7379 or 8379 or 9379 or 5379: the replica uses these ports'
                               volumeMounts:
                                 description: As in a pod.
                                 type: array
@@ -2832,7 +2832,7 @@ spec:
                                 maxLength: 63
                                 x-kubernetes-validations:
                                   - rule: '!(self in ["data","orders","cluster-secret","auth","tls","client-authority"])'
-                                    message: 'must not be data or orders or cluster-secret or auth or tls or client-authority: the operator has volumes of these names'
+                                    message: 'must not be data or orders or cluster-secret or auth or tls or client-authority: the operator uses these volume names'
                         securityContext:
                           description: As in a pod.
                           type: object
@@ -2867,7 +2867,7 @@ spec:
                               message: 'must be absent: the replica''s files belong to its user; a sidecar can have its own securityContext'
                               fieldPath: .fsGroup
                         terminationGracePeriodSeconds:
-                          description: A replica needs this time to hand over its work.
+                          description: The time that a replica has to shut down gracefully.
                           type: integer
                           format: int32
                           minimum: 15
@@ -2884,7 +2884,7 @@ spec:
                           maxLength: 63
                           x-kubernetes-validations:
                             - rule: '!(self in ["Default"])'
-                              message: 'must not be Default: replicas find each other by the cluster''s DNS'
+                              message: 'must not be Default: replicas find each other through the cluster DNS'
                         hostNetwork:
                           description: As in a pod.
                           type: boolean
@@ -2908,7 +2908,7 @@ spec:
                           maximum: 2147483647
                       x-kubernetes-validations:
                         - rule: '!has(self.hostNetwork)'
-                          message: 'must be absent: all replicas use the same ports; spec.service admits clients from outside'
+                          message: 'must be absent: all replicas use the same ports; use spec.service for external clients'
                           fieldPath: .hostNetwork
                         - rule: '!has(self.hostname)'
                           message: 'must be absent: replicas find each other by the names of their pods'
@@ -2917,7 +2917,7 @@ spec:
                           message: 'must be absent: replicas find each other by the names of their pods'
                           fieldPath: .subdomain
                         - rule: '!has(self.nodeName)'
-                          message: 'must be absent: all replicas would fail with one node; set nodeSelector or affinity'
+                          message: 'must be absent: all replicas would run on one node; set nodeSelector or affinity'
                           fieldPath: .nodeName
                         - rule: '!has(self.activeDeadlineSeconds)'
                           message: 'must be absent: replicas would stop without regard to the quorum'
@@ -2933,32 +2933,32 @@ spec:
                   type: object
                   properties:
                     dataQuota:
-                      description: The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster evicts keys where a policy allows that, and otherwise refuses writes and still accepts deletes. At most a third of storage.size. The memory limit sets a quota, too, and the lower one applies. While the field is set, CONFIG SET cannot change maxmemory.
+                      description: The size limit for all keys and values, counting 112 bytes of overhead per key. Above it, the cluster evicts keys if an eviction policy allows that. Otherwise it rejects writes but still accepts deletes. The memory limit also implies a quota, and the lower of the two applies. While this field is set, CONFIG SET cannot change maxmemory. It can be at most a third of storage.size.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: isQuantity(self) && quantity(self).compareTo(quantity('0')) >= 0
                           message: must be a quantity, such as 10Gi
                         - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''1Mi'')) >= 0'
-                          message: 'must be at least 1Mi: to leave the quota to the memory limit, omit the field'
+                          message: 'must be at least 1Mi: to derive the quota from the memory limit, omit the field'
                     leaseReads:
-                      description: Whether the leader answers reads by a lease. This is faster, but reads can be stale if a clock runs wrong by a fifth or a machine freezes.
+                      description: Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or a machine freezes.
                       type: boolean
                       default: false
                   default:
                     leaseReads: false
                 databases:
-                  description: The numbered databases, their quotas and their eviction policies. A change restarts no pod. CONFIG SET cannot change what is set here. It needs an image of release 0.3.0 or later.
+                  description: The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings. Requires release 0.3.0 or later.
                   type: object
                   properties:
                     count:
-                      description: The number of databases. A new cluster has 16. Removing the field keeps the present number.
+                      description: The number of databases. A new cluster has 16. Removing the field keeps the current number.
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 1024
                     evictionPolicy:
-                      description: Which keys are deleted when a quota is reached, in the databases without a policy of their own. With noeviction, the default, writes are refused instead.
+                      description: Which keys are evicted when a quota is reached, in databases that have no policy of their own. With the default, noeviction, writes are rejected instead.
                       type: string
                       enum:
                         - noeviction
@@ -2972,13 +2972,13 @@ spec:
                         - volatile-random
                         - volatile-ttl
                     evictionSamples:
-                      description: How many keys are compared to choose one for eviction. The default is 5.
+                      description: The number of keys sampled to choose one for eviction. The default is 5.
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 64
                     overrides:
-                      description: The databases that have a quota or a policy of their own.
+                      description: Quotas and eviction policies of individual databases.
                       type: array
                       maxItems: 1024
                       x-kubernetes-list-type: map
@@ -2991,13 +2991,13 @@ spec:
                           - index
                         properties:
                           index:
-                            description: Its number, as in SELECT.
+                            description: The database number, as in SELECT.
                             type: integer
                             format: int32
                             minimum: 0
                             maximum: 1023
                           quota:
-                            description: The limit for its keys and values. The data quota of the cluster applies as well.
+                            description: The size limit for the keys and values of this database. The cluster's data quota also applies.
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
@@ -3006,7 +3006,7 @@ spec:
                               - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                                 message: 'must be at least 1Ki: for no quota, omit the field'
                           evictionPolicy:
-                            description: Which of its keys are deleted when a quota is reached.
+                            description: Which keys of this database are evicted when a quota is reached.
                             type: string
                             enum:
                               - noeviction
@@ -3024,7 +3024,7 @@ spec:
                       message: must name only databases below count, since they are numbered from 0
                       fieldPath: .overrides
                 backup:
-                  description: Scheduled backups and an archive of the log, to restore any moment since the oldest backup. A change restarts no replica. The files outlive this field and the cluster.
+                  description: Scheduled backups and a log archive, for point-in-time recovery to any time since the oldest backup. A change does not restart the replicas. The files are kept if you remove this field or delete the cluster.
                   type: object
                   required:
                     - destination
@@ -3034,7 +3034,7 @@ spec:
                       type: object
                       properties:
                         s3:
-                          description: A bucket of Amazon S3, or of a server with its API.
+                          description: A bucket in Amazon S3 or on an S3-compatible server.
                           type: object
                           required:
                             - bucket
@@ -3047,14 +3047,14 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9][-a-z0-9._]+[a-z0-9]$')
                                   message: must be the name of a bucket, without s3:// and without a path, such as my-backups
                             prefix:
-                              description: The folder in the bucket.
+                              description: The key prefix in the bucket.
                               type: string
                               maxLength: 512
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^\w[-\w.]*([/]\w[-\w.]*)*$')
-                                  message: must be names of letters, digits, "_", "-" and "." with "/" only between them, none beginning with "." or "-", such as shop/demo
+                                  message: must be a relative path such as shop/demo, whose segments consist of letters, digits, "_", "-" and "." and do not start with "." or "-"
                             endpoint:
-                              description: The URL of the server, by default that of Amazon S3 in the region.
+                              description: The URL of the server. Defaults to Amazon S3 in the given region.
                               type: string
                               maxLength: 270
                               x-kubernetes-validations:
@@ -3068,7 +3068,7 @@ spec:
                                 - rule: self.matches(r'^[-\w]+$')
                                   message: must be the name of a region, such as eu-west-1
                             addressing:
-                              description: Whether the bucket is in the path or in the host name of requests. By default, Path with an endpoint, else Virtual.
+                              description: Whether requests name the bucket in the path or in the host name. Defaults to Path if endpoint is set, and to Virtual otherwise.
                               type: string
                               enum:
                                 - Path
@@ -3079,29 +3079,29 @@ spec:
                               maxLength: 253
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                  message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                  message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             serviceAccountName:
-                              description: 'In place of keys: a ServiceAccount of yours with a role by EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses the instance profile of its node.'
+                              description: 'An alternative to access keys: a ServiceAccount that has a role through EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses its node''s instance profile.'
                               type: string
                               maxLength: 253
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                  message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                  message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             authoritySecretName:
-                              description: A Secret with ca.crt, if the certificate of the server is from a private authority.
+                              description: A Secret with ca.crt, if the server's certificate is signed by a private CA.
                               type: string
                               maxLength: 253
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                  message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                  message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             encryption:
-                              description: 'Server-side encryption of new files, by default that of the bucket. A restore ignores it: S3 decrypts by itself.'
+                              description: Server-side encryption of new files. Defaults to the bucket's setting. A restore ignores it, because S3 decrypts automatically.
                               type: object
                               required:
                                 - type
                               properties:
                                 type:
-                                  description: AES256 uses keys that S3 manages, aws:kms a key in KMS.
+                                  description: AES256 uses S3-managed keys, and aws:kms uses a KMS key.
                                   type: string
                                   enum:
                                     - AES256
@@ -3120,7 +3120,7 @@ spec:
                                 - rule: self.type == 'aws:kms' || (!has(self.kmsKeyId) && !has(self.bucketKey))
                                   message: must have the type aws:kms if it has kmsKeyId or bucketKey
                             proxy:
-                              description: An HTTP proxy for the requests to S3 and to the token service of AWS.
+                              description: An HTTP proxy for requests to S3 and AWS STS.
                               type: object
                               properties:
                                 url:
@@ -3131,14 +3131,14 @@ spec:
                                     - rule: self.matches(r'^https?:[/][/][-\w.:\x5b\x5d]+[/]?$')
                                       message: 'must be a URL without a path and a password, such as http://proxy.example.com:3128: use secretName for a password'
                                 secretName:
-                                  description: 'In place of url: a Secret whose key url has the URL with a user and a password.'
+                                  description: 'An alternative to url: a Secret whose key "url" contains the URL with a user name and password.'
                                   type: string
                                   maxLength: 253
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                      message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                      message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                 noProxy:
-                                  description: Domains and addresses that are reached directly, separated by commas, as in NO_PROXY.
+                                  description: Comma-separated domains and addresses that bypass the proxy, as in NO_PROXY.
                                   type: string
                                   maxLength: 4096
                               x-kubernetes-validations:
@@ -3148,7 +3148,7 @@ spec:
                             - rule: has(self.secretName) != has(self.serviceAccountName)
                               message: must have either secretName or serviceAccountName
                         volume:
-                          description: A volume of yours. The operator never changes or deletes its claim.
+                          description: An existing volume. The operator never changes or deletes its claim.
                           type: object
                           required:
                             - claimName
@@ -3159,34 +3159,34 @@ spec:
                               maxLength: 253
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                  message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                  message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             path:
                               description: The directory on the volume.
                               type: string
                               maxLength: 512
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^\w[-\w.]*([/]\w[-\w.]*)*$')
-                                  message: must be names of letters, digits, "_", "-" and "." with "/" only between them, none beginning with "." or "-", such as shop/demo
+                                  message: must be a relative path such as shop/demo, whose segments consist of letters, digits, "_", "-" and "." and do not start with "." or "-"
                       x-kubernetes-validations:
                         - rule: has(self.s3) != has(self.volume)
                           message: must have either s3 or volume
                     schedule:
-                      description: When backups start, as in cron, in UTC. The first backup starts at once. The condition BackupsReady reports a mistake in a field, and the previous schedule then stays.
+                      description: The backup schedule in cron format, in UTC. The first backup starts immediately. If the schedule is invalid, the BackupsReady condition reports it and the previous schedule stays in effect.
                       type: string
                       maxLength: 128
                       x-kubernetes-validations:
                         - rule: self.matches(r'^\s*(@\w+|\S+(\s+\S+){4,6})\s*$')
-                          message: 'must be @hourly, @daily, @weekly, @monthly or five fields of cron: minute, hour, day, month and day of the week, such as "30 2 * * *"'
+                          message: 'must be @hourly, @daily, @weekly, @monthly or five cron fields: minute, hour, day, month and day of the week, such as "30 2 * * *"'
                       default: '@daily'
                     keep:
-                      description: How many backups are kept. Older ones are deleted with their log.
+                      description: The number of backups to keep. Older backups are deleted with their part of the log.
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 1000
                       default: 7
                     keepDays:
-                      description: Also keeps what is needed to restore any moment of so many days.
+                      description: Also keeps the files needed to restore any point in time within this many days.
                       type: integer
                       format: int32
                       minimum: 1
@@ -3216,7 +3216,7 @@ spec:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
                                 - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -3229,7 +3229,7 @@ spec:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
                                 - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
                           description: Upper limits.
@@ -3252,7 +3252,7 @@ spec:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
                                 - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
                               description: Disk space on the node, such as 1Gi.
@@ -3265,7 +3265,7 @@ spec:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, such as 2, 500m or 1Gi
                                 - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
-                                  message: 'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi'
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
@@ -3273,14 +3273,14 @@ spec:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
                           message: 'must not request more ephemeral-storage than its limit: lower the request or raise the limit'
                         - rule: '!has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.limits.memory)) || quantity(string(self.limits.memory)).compareTo(quantity(''128Mi'')) >= 0'
-                          message: 'must be at least 128Mi: with less, a replica cannot start'
+                          message: 'must be at least 128Mi: a replica cannot start with less'
                           fieldPath: .limits.memory
                       default:
                         requests:
                           cpu: 50m
                           memory: 256Mi
                 bootstrap:
-                  description: The data that a new cluster starts with, by default none. It has no effect once the cluster has data.
+                  description: The initial data of a new cluster, which is empty by default. It has no effect once the cluster has data.
                   type: object
                   required:
                     - recovery
@@ -3296,7 +3296,7 @@ spec:
                           type: object
                           properties:
                             s3:
-                              description: A bucket of Amazon S3, or of a server with its API.
+                              description: A bucket in Amazon S3 or on an S3-compatible server.
                               type: object
                               required:
                                 - bucket
@@ -3309,14 +3309,14 @@ spec:
                                     - rule: self.matches(r'^[a-z0-9][-a-z0-9._]+[a-z0-9]$')
                                       message: must be the name of a bucket, without s3:// and without a path, such as my-backups
                                 prefix:
-                                  description: The folder in the bucket.
+                                  description: The key prefix in the bucket.
                                   type: string
                                   maxLength: 512
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^\w[-\w.]*([/]\w[-\w.]*)*$')
-                                      message: must be names of letters, digits, "_", "-" and "." with "/" only between them, none beginning with "." or "-", such as shop/demo
+                                      message: must be a relative path such as shop/demo, whose segments consist of letters, digits, "_", "-" and "." and do not start with "." or "-"
                                 endpoint:
-                                  description: The URL of the server, by default that of Amazon S3 in the region.
+                                  description: The URL of the server. Defaults to Amazon S3 in the given region.
                                   type: string
                                   maxLength: 270
                                   x-kubernetes-validations:
@@ -3330,7 +3330,7 @@ spec:
                                     - rule: self.matches(r'^[-\w]+$')
                                       message: must be the name of a region, such as eu-west-1
                                 addressing:
-                                  description: Whether the bucket is in the path or in the host name of requests. By default, Path with an endpoint, else Virtual.
+                                  description: Whether requests name the bucket in the path or in the host name. Defaults to Path if endpoint is set, and to Virtual otherwise.
                                   type: string
                                   enum:
                                     - Path
@@ -3341,29 +3341,29 @@ spec:
                                   maxLength: 253
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                      message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                      message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                 serviceAccountName:
-                                  description: 'In place of keys: a ServiceAccount of yours with a role by EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses the instance profile of its node.'
+                                  description: 'An alternative to access keys: a ServiceAccount that has a role through EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses its node''s instance profile.'
                                   type: string
                                   maxLength: 253
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                      message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                      message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                 authoritySecretName:
-                                  description: A Secret with ca.crt, if the certificate of the server is from a private authority.
+                                  description: A Secret with ca.crt, if the server's certificate is signed by a private CA.
                                   type: string
                                   maxLength: 253
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                      message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                      message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                 encryption:
-                                  description: 'Server-side encryption of new files, by default that of the bucket. A restore ignores it: S3 decrypts by itself.'
+                                  description: Server-side encryption of new files. Defaults to the bucket's setting. A restore ignores it, because S3 decrypts automatically.
                                   type: object
                                   required:
                                     - type
                                   properties:
                                     type:
-                                      description: AES256 uses keys that S3 manages, aws:kms a key in KMS.
+                                      description: AES256 uses S3-managed keys, and aws:kms uses a KMS key.
                                       type: string
                                       enum:
                                         - AES256
@@ -3382,7 +3382,7 @@ spec:
                                     - rule: self.type == 'aws:kms' || (!has(self.kmsKeyId) && !has(self.bucketKey))
                                       message: must have the type aws:kms if it has kmsKeyId or bucketKey
                                 proxy:
-                                  description: An HTTP proxy for the requests to S3 and to the token service of AWS.
+                                  description: An HTTP proxy for requests to S3 and AWS STS.
                                   type: object
                                   properties:
                                     url:
@@ -3393,14 +3393,14 @@ spec:
                                         - rule: self.matches(r'^https?:[/][/][-\w.:\x5b\x5d]+[/]?$')
                                           message: 'must be a URL without a path and a password, such as http://proxy.example.com:3128: use secretName for a password'
                                     secretName:
-                                      description: 'In place of url: a Secret whose key url has the URL with a user and a password.'
+                                      description: 'An alternative to url: a Secret whose key "url" contains the URL with a user name and password.'
                                       type: string
                                       maxLength: 253
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                          message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                     noProxy:
-                                      description: Domains and addresses that are reached directly, separated by commas, as in NO_PROXY.
+                                      description: Comma-separated domains and addresses that bypass the proxy, as in NO_PROXY.
                                       type: string
                                       maxLength: 4096
                                   x-kubernetes-validations:
@@ -3410,7 +3410,7 @@ spec:
                                 - rule: has(self.secretName) != has(self.serviceAccountName)
                                   message: must have either secretName or serviceAccountName
                             volume:
-                              description: A volume of yours. The operator never changes or deletes its claim.
+                              description: An existing volume. The operator never changes or deletes its claim.
                               type: object
                               required:
                                 - claimName
@@ -3421,31 +3421,31 @@ spec:
                                   maxLength: 253
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
-                                      message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                      message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                 path:
                                   description: The directory on the volume.
                                   type: string
                                   maxLength: 512
                                   x-kubernetes-validations:
                                     - rule: self.matches(r'^\w[-\w.]*([/]\w[-\w.]*)*$')
-                                      message: must be names of letters, digits, "_", "-" and "." with "/" only between them, none beginning with "." or "-", such as shop/demo
+                                      message: must be a relative path such as shop/demo, whose segments consist of letters, digits, "_", "-" and "." and do not start with "." or "-"
                           x-kubernetes-validations:
                             - rule: has(self.s3) != has(self.volume)
                               message: must have either s3 or volume
                         time:
-                          description: The moment to restore, such as 2026-11-21T16:53:00Z. By default, the end of the archive.
+                          description: The point in time to restore, such as 2026-11-21T16:53:00Z. Defaults to the end of the archive.
                           type: string
                           format: date-time
                           maxLength: 40
                         backup:
-                          description: 'In place of a time: the name of the backup to restore.'
+                          description: The name of the backup to restore, as an alternative to time.
                           type: string
                           maxLength: 128
                           x-kubernetes-validations:
                             - rule: self.matches(r'^\w[-\w.:]*$')
                               message: must be the name of a backup, as in status.backup.lastBackup.name
                         clusterId:
-                          description: The status.clusterId of that cluster, if the source holds the archives of several.
+                          description: The status.clusterId of that cluster, if the source contains archives of several clusters.
                           type: string
                           maxLength: 32
                           x-kubernetes-validations:
@@ -3459,7 +3459,7 @@ spec:
                   message: 'must be at most a third of storage.size, since a volume holds the log and up to two snapshots: lower the quota or enlarge the volume'
                   fieldPath: .engine.dataQuota
                 - rule: self.auth.enabled || !has(self.users) || size(self.users) == 0
-                  message: 'must be empty while auth is not enabled, since everybody may do everything then: set auth.enabled to true'
+                  message: 'must be empty while auth is not enabled, since every client then has full access: set auth.enabled to true'
                   fieldPath: .users
                 - rule: '!has(self.tls) || !(has(self.tls.allowPlaintext) && self.tls.allowPlaintext) || !self.image.matches(''node:0[.][12][.]0(@|$)'')'
                   message: 'must not be true with an image of release 0.1.0 or 0.2.0, whose replicas cannot accept both TLS and plaintext: upgrade spec.image first'
@@ -3515,11 +3515,11 @@ spec:
                   minimum: 0
                   maximum: 9007199254740991
                 reason:
-                  description: 'The column REASON: Serving, or what affects clients and what causes it, separated by commas.'
+                  description: 'The REASON column: Serving, or a comma-separated list of the impact on clients and its causes.'
                   type: string
                   maxLength: 1024
                 message:
-                  description: The explanation of `reason`, for people.
+                  description: A human-readable explanation of `reason`.
                   type: string
                   maxLength: 32768
                 conditions:
@@ -3551,12 +3551,12 @@ spec:
                           - 'False'
                           - Unknown
                       reason:
-                        description: The reason, for programs.
+                        description: A machine-readable reason.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: The explanation, for people.
+                        description: A human-readable message.
                         type: string
                         maxLength: 32768
                       lastTransitionTime:
@@ -3593,7 +3593,7 @@ spec:
                     - rule: self == oldSelf
                       message: 'must not change: a cluster bootstraps only once'
                 recovery:
-                  description: The recovery from a lost quorum, after you have ordered it.
+                  description: The recovery from a lost quorum, if you requested one.
                   type: object
                   required:
                     - request
@@ -3621,7 +3621,7 @@ spec:
                       type: string
                       maxLength: 253
                     survivors:
-                      description: The pods whose volumes were named.
+                      description: The surviving pods that the request lists.
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic
@@ -3630,7 +3630,7 @@ spec:
                         type: string
                         maxLength: 253
                     done:
-                      description: Whether the new cluster has answered.
+                      description: Whether the new cluster has responded.
                       type: boolean
                     startedAt:
                       description: When the recovery started.
@@ -3638,18 +3638,18 @@ spec:
                       format: date-time
                       maxLength: 40
                 refusedRecovery:
-                  description: The last recovery order that the operator refused. The order has no effect while its annotation stays the same.
+                  description: The last recovery request that the operator rejected. It has no effect until the annotation changes.
                   type: object
                   required:
                     - request
                     - message
                   properties:
                     request:
-                      description: The annotation, or its beginning.
+                      description: The annotation's value, possibly truncated.
                       type: string
                       maxLength: 1025
                     message:
-                      description: The explanation, for people.
+                      description: A human-readable message.
                       type: string
                       maxLength: 32768
                 replicas:
@@ -3679,11 +3679,11 @@ spec:
                   type: string
                   maxLength: 1024
                 leader:
-                  description: The pod that leads.
+                  description: The leader's pod.
                   type: string
                   maxLength: 253
                 members:
-                  description: The members, voters and learners.
+                  description: All members, both voters and learners.
                   type: array
                   maxItems: 64
                   x-kubernetes-list-type: map
@@ -3706,7 +3706,7 @@ spec:
                         type: string
                         maxLength: 253
                       role:
-                        description: Leader and Voter have a vote. A Learner receives all data and has no vote yet.
+                        description: The Leader and Voters vote. A Learner receives all data but does not vote yet.
                         type: string
                         enum:
                           - Leader
@@ -3730,7 +3730,7 @@ spec:
                   type: string
                   maxLength: 32
                 usage:
-                  description: How full the cluster is. The operator updates the figures when one has changed by a tenth, at most twice a minute. Replicas report them since release 0.3.0.
+                  description: The cluster's resource usage. The operator updates the figures when one changes by 10%, at most twice a minute. Requires release 0.3.0 or later.
                   type: object
                   required:
                     - dataBytes
@@ -3747,7 +3747,7 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                     memoryBytes:
-                      description: The memory that the replica with the least free memory uses.
+                      description: The memory usage of the replica with the least free memory.
                       type: integer
                       format: int64
                       minimum: 0
@@ -3771,15 +3771,15 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                     data:
-                      description: The size of the data for people, such as 120Mi.
+                      description: The human-readable data size, such as 120Mi.
                       type: string
                       maxLength: 32
                     memory:
-                      description: Used and allowed memory for people, such as 310Mi/1Gi.
+                      description: Human-readable memory usage and limit, such as 310Mi/1Gi.
                       type: string
                       maxLength: 32
                     disk:
-                      description: Used and total disk space for people, such as 1.2Gi/10Gi.
+                      description: Human-readable disk usage and capacity, such as 1.2Gi/10Gi.
                       type: string
                       maxLength: 32
                     time:
@@ -3795,7 +3795,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - pod
                   items:
-                    description: The last container of a pod that has failed.
+                    description: The most recent container failure in a pod.
                     type: object
                     required:
                       - pod
@@ -3823,7 +3823,7 @@ spec:
                         minimum: -2147483648
                         maximum: 2147483647
                       time:
-                        description: When the container ended.
+                        description: When the container terminated.
                         type: string
                         format: date-time
                         maxLength: 40
@@ -3837,7 +3837,7 @@ spec:
                       description: Whether the cluster has all these settings.
                       type: boolean
                     message:
-                      description: Why it does not have them.
+                      description: Why the settings are not in effect.
                       type: string
                       maxLength: 1024
                 users:
@@ -3864,7 +3864,7 @@ spec:
                         type: string
                         maxLength: 253
                       ready:
-                        description: Whether the cluster has its rules and its password.
+                        description: Whether the user's rules and password are in effect.
                         type: boolean
                       message:
                         description: Why it is not ready.
@@ -3894,11 +3894,11 @@ spec:
                       format: date-time
                       maxLength: 40
                     authority:
-                      description: The id of the authority, with tls.managed.
+                      description: The id of the CA, if tls.managed is set.
                       type: string
                       maxLength: 64
                     authorityExpiresAt:
-                      description: When the certificate of this authority expires.
+                      description: When the CA certificate expires.
                       type: string
                       format: date-time
                       maxLength: 40
@@ -3907,7 +3907,7 @@ spec:
                   type: object
                   properties:
                     destination:
-                      description: Its URL, or its directory in the pod of the archiver.
+                      description: The URL of the archive, or its directory in the archiver's pod.
                       type: string
                       maxLength: 1024
                     backups:
@@ -3917,7 +3917,7 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                     lastBackup:
-                      description: The newest backup that was written and checked.
+                      description: The newest backup that was written and verified.
                       type: object
                       required:
                         - name
@@ -3929,7 +3929,7 @@ spec:
                           type: string
                           maxLength: 1024
                         time:
-                          description: The moment that it holds.
+                          description: The point in time that it captures.
                           type: string
                           format: date-time
                           maxLength: 40
@@ -3971,18 +3971,18 @@ spec:
                           minimum: 0
                           maximum: 100
                         bytes:
-                          description: The bytes of this phase at the last step.
+                          description: The bytes processed in this phase, as of the last step.
                           type: integer
                           format: int64
                           minimum: 0
                           maximum: 9007199254740991
                     restorableFrom:
-                      description: Every moment from this one to restorableUntil can be restored.
+                      description: Any point in time from this one to restorableUntil can be restored.
                       type: string
                       format: date-time
                       maxLength: 40
                     restorableUntil:
-                      description: The last moment that is known to be restorable. The archive may be five minutes further.
+                      description: The latest point in time known to be restorable. The archive may be up to five minutes ahead.
                       type: string
                       format: date-time
                       maxLength: 40
@@ -3993,18 +3993,18 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                     request:
-                      description: The last backup that the annotation paxoskv.dev/backup asked for.
+                      description: The last backup requested with the annotation paxoskv.dev/backup.
                       type: object
                       required:
                         - id
                         - phase
                       properties:
                         id:
-                          description: The annotation, or its beginning.
+                          description: The annotation's value, possibly truncated.
                           type: string
                           maxLength: 64
                         phase:
-                          description: How far it is. A backup that has Failed is retried.
+                          description: The state of the request. A failed backup is retried.
                           type: string
                           enum:
                             - Pending
@@ -4016,18 +4016,18 @@ spec:
                           type: string
                           maxLength: 1024
                         message:
-                          description: The explanation, for people.
+                          description: A human-readable message.
                           type: string
                           maxLength: 1024
                 restore:
-                  description: The restore that spec.bootstrap.recovery asks for.
+                  description: The restore requested in spec.bootstrap.recovery.
                   type: object
                   required:
                     - phase
                     - message
                   properties:
                     phase:
-                      description: 'A restore that has Failed is retried. Skipped: the volumes held a cluster already.'
+                      description: A failed restore is retried. Skipped means that the volumes already held a cluster.
                       type: string
                       enum:
                         - Running
@@ -4035,7 +4035,7 @@ spec:
                         - Completed
                         - Skipped
                     message:
-                      description: The explanation, for people.
+                      description: A human-readable message.
                       type: string
                       maxLength: 1024
                 binding:
@@ -4056,7 +4056,7 @@ spec:
                 observedGeneration: 0
           x-kubernetes-validations:
             - rule: size(self.metadata.name) <= 40
-              message: must have at most 40 characters in metadata.name, since names of pods and Services begin with it
+              message: must have at most 40 characters in metadata.name, which is the prefix of pod and Service names
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: must have only lower-case letters, digits and "-" in metadata.name, and begin with a letter, such as my-cluster
             - rule: '!has(oldSelf.status) || !(has(oldSelf.status.bootstrap) || has(oldSelf.status.clusterId)) || (has(self.spec.storage.storageClassName) ? self.spec.storage.storageClassName : '''') == (has(oldSelf.spec.storage.storageClassName) ? oldSelf.spec.storage.storageClassName : '''')'

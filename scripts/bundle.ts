@@ -6,7 +6,9 @@ import { bundleFiles } from './operator-bundle.ts';
 const [directory, repository = '', ...more] = process.argv.slice(2);
 if (directory === undefined || more.length > 0 || !/^[a-z0-9][-a-z0-9._:/]*[a-z0-9]$/.test(repository)) {
   console.error('Usage: npm run bundle -- DIRECTORY REPOSITORY');
-  console.error('REPOSITORY has the images operator and node, such as registry.example.com/paxoskv.');
+  console.error(
+    'REPOSITORY is the prefix of the operator and node images, such as registry.example.com/paxoskv.',
+  );
   process.exit(2);
 }
 

@@ -1,4 +1,6 @@
-/** Makes `dist`, which an installed package runs, since Node.js strips no types below `node_modules`. */
+/**
+ * Builds `dist`, which an installed package runs, because Node.js does not strip types under `node_modules`.
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

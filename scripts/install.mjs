@@ -1,11 +1,10 @@
 /**
- * Makes sure that `node_modules` is what `package-lock.json` says, so that `npm start` and `npm test`
- * work in a fresh checkout. Plain JavaScript without dependencies: it runs before anything is
- * installed, on whatever Node.js the machine has.
+ * Ensures that `node_modules` matches `package-lock.json`, so that `npm start` and `npm test` work in a fresh
+ * checkout. This is plain JavaScript without dependencies, because it runs before anything is installed, on
+ * any version of Node.js.
  *
- * npm writes the tree that it has installed to `node_modules/.package-lock.json`, last of all. That
- * file is the stamp: comparing it with the lockfile takes a few milliseconds and also sees what a
- * developer's own `npm install` did.
+ * As its last step, npm writes the installed tree to `node_modules/.package-lock.json`. Comparing that file
+ * with the lockfile takes a few milliseconds, and also detects the effects of a manual `npm install`.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,8 +15,7 @@ import { fileURLToPath } from 'node:url';
 const root = path.join(path.dirname(fileURLToPath(import.meta.url)), '..');
 const pinnedNode = path.join(root, 'node_modules/.bin/node');
 /**
- * An installation takes less than a minute, but npm waits for ever for a download that stalls in an install
- * script.
+ * An installation takes less than a minute, but npm waits forever if a download stalls in an install script.
  */
 const INSTALL_SECONDS = '300';
 
@@ -25,7 +23,7 @@ if (!isInstalled()) {
   console.error('Installing dependencies (npm ci), once ...');
   await install();
   if (!existsSync(pinnedNode)) {
-    fail('npm ci left no node_modules/.bin/node: were install scripts switched off (ignore-scripts)?');
+    fail('npm ci did not create node_modules/.bin/node: are install scripts disabled (ignore-scripts)?');
   }
 }
 
@@ -34,14 +32,14 @@ linkPrograms('node');
 async function install() {
   const seconds = process.env.PAXOSKV_INSTALL_SECONDS || INSTALL_SECONDS;
   if (!/^[1-9]\d{0,4}$/.test(seconds))
-    fail(`PAXOSKV_INSTALL_SECONDS must be a whole number from 1 to 99999: it is ${seconds}`);
-  // In a process group of its own, so that its install scripts can be ended with it.
+    fail(`PAXOSKV_INSTALL_SECONDS must be a whole number from 1 to 99999, but is ${seconds}`);
+  // npm gets its own process group, so that its install scripts can be terminated with it.
   const npm = spawn('npm', ['ci', '--include=dev', '--no-audit', '--no-fund'], {
     cwd: root,
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
   });
-  npm.on('error', (error) => fail(`npm can't be started: ${error.message}`));
+  npm.on('error', (error) => fail(`cannot start npm: ${error.message}`));
   let output = '';
   for (const stream of [npm.stdout, npm.stderr])
     stream.setEncoding('utf8').on('data', (text) => (output += text));
@@ -53,8 +51,8 @@ async function install() {
   const timer = setTimeout(
     giveUp,
     Number(seconds) * 1000,
-    `did not finish within ${seconds} s, and was ended. Check the connection with "npm ping", and try again. ` +
-      'On a slow network, set PAXOSKV_INSTALL_SECONDS to a longer time.',
+    `did not finish within ${seconds} s, and was terminated. Check the connection with "npm ping", and try again. ` +
+      'On a slow network, set PAXOSKV_INSTALL_SECONDS to a higher value.',
   );
   const [code] = await once(npm, 'close');
   clearTimeout(timer);
@@ -62,9 +60,8 @@ async function install() {
 }
 
 /**
- * `npx paxosctl` must find our own program, never a package of that name from a registry. npm links it, but
- * only when it installs; a checkout that was installed before the program came to be, or moved, gets the link
- * here.
+ * `npx paxosctl` must find this project's program, never a registry package with that name. npm creates the
+ * link only during an installation, so this function adds it to checkouts that are older or were moved.
  * @param {string} workspace
  */
 function linkPrograms(workspace) {
@@ -83,7 +80,7 @@ function isInstalled() {
   if (installed === undefined || wanted === undefined || !existsSync(pinnedNode)) return false;
   return Object.entries(wanted).every(([place, entry]) => {
     if (isWorkspace(place)) return declaresTheSame(readJson(path.join(place, 'package.json')), entry);
-    // An optional package is one for another platform, as a rule.
+    // An optional package is typically meant for another platform.
     return entry.optional === true || installed[place]?.version === entry.version;
   });
 }
@@ -93,7 +90,7 @@ function isWorkspace(place) {
   return !place.startsWith('node_modules');
 }
 
-/** False when somebody edited a package.json without `npm install`: `npm ci` then explains it. */
+/** Returns false if a package.json was edited without `npm install`. `npm ci` then reports the mismatch. */
 function declaresTheSame(manifest, locked) {
   return ['dependencies', 'devDependencies', 'optionalDependencies'].every((group) => {
     const [ours, theirs] = [manifest?.[group] ?? {}, locked[group] ?? {}];
@@ -102,7 +99,7 @@ function declaresTheSame(manifest, locked) {
   });
 }
 
-/** Undefined when there is no such file; a half-written one counts as none. */
+/** Returns undefined if the file is missing or only partly written. */
 function readJson(file) {
   try {
     return JSON.parse(readFileSync(path.join(root, file), 'utf8'));

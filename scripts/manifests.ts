@@ -20,7 +20,8 @@ for (const file of filesToRenumber(releaseNumber())) write(file.path, file.text)
 const { manifestFiles } = await import('./manifest-files.ts');
 const { INSTALL_MANIFEST, installManifest } = await import('./install-manifest.ts');
 for (const file of manifestFiles()) write(file.path, file.text);
-// Of the chart, whose parts are written by now.
+// This renders the chart, so it must come after the chart's generated files are written.
 const install = installManifest();
-if (install === undefined) console.error(`${INSTALL_MANIFEST} stays as it is: there is no helm to make it`);
+if (install === undefined)
+  console.error(`${INSTALL_MANIFEST} was not regenerated, because helm is not installed`);
 else write(INSTALL_MANIFEST, install);

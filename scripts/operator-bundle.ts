@@ -27,9 +27,9 @@ const DESCRIPTION = `PaxosKV is a replicated key-value store for Redis clients. 
 
 For each PaxosCluster, the operator creates pods, volumes, Services and a password. It scales and updates the cluster one replica at a time, keeps a quorum, and replaces lost volumes.
 
-A cluster needs a StorageClass for block storage. Applications find address and password in the Secret that status.binding names.
+A cluster needs a StorageClass for block storage. Applications find the address and the password in the Secret named in status.binding.
 `;
-/** How consoles show these fields. */
+/** The widgets that OLM consoles use for these fields. */
 const WIDGETS: Readonly<Record<string, string>> = {
   resources: 'urn:alm:descriptor:com.tectonic.ui:resourceRequirements',
   conditions: 'urn:alm:descriptor:io.kubernetes.conditions',

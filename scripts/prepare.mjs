@@ -17,7 +17,7 @@ if (!process.features.typescript || !existsSync('node_modules/.bin/tsc')) {
   );
   process.exit(1);
 }
-// That stripping types is experimental.
+// Suppress the warning that type stripping is experimental.
 process.removeAllListeners('warning');
 const { writeDist } = await import('./dist.ts');
 writeDist();

@@ -1,14 +1,14 @@
 /**
- * Makes JavaScript of the sources, for the package and the images. Types become blanks and `.ts` becomes
- * `.js`, so every line and column of a stack trace is that of the source.
+ * Converts the sources to JavaScript, for the package and the images. Types are replaced with spaces and
+ * `.ts` becomes `.js`, so the lines and columns in a stack trace match the sources.
  *
- *     node scripts/strip-types.ts FROM TO      copies a folder that way
+ * ↵    node scripts/strip-types.ts FROM TO      copies and converts a directory
  */
 import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import path from 'node:path';
 
-/** The extension of a relative path in a string: of an import, or of a program that is started. */
+/** Matches the extension of a relative path in a string, such as an import or a program to spawn. */
 const EXTENSION = /\.ts(?<='\.{1,2}\/[^'\n]*)(?=')/g;
 
 export function javaScriptOf(source: string): string {
@@ -17,7 +17,7 @@ export function javaScriptOf(source: string): string {
 
 if (import.meta.main) {
   const [from, to] = process.argv.slice(2);
-  if (from === undefined || to === undefined) throw new Error('name two folders: FROM and TO');
+  if (from === undefined || to === undefined) throw new Error('expected two directories: FROM and TO');
   cpSync(from, to, { recursive: true });
   for (const file of globSync(path.join(to, '**/*.ts'))) {
     writeFileSync(file.replace(/\.ts$/, '.js'), javaScriptOf(readFileSync(file, 'utf8')));

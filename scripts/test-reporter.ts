@@ -89,7 +89,7 @@ class Report {
     const end: unknown = Reflect.get(error, 'signal') ?? `exit code ${String(error.exitCode)}`;
     const output = this.#outputs.get(fileOf(data)) ?? '';
     this.#outputs.delete(fileOf(data));
-    return `The process ended with ${String(end)}.\n${output}`.trimEnd();
+    return `The process exited with ${String(end)}.\n${output}`.trimEnd();
   }
 
   #slowestFiles(): string[] {

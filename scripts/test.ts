@@ -24,7 +24,7 @@ const CONCURRENCY = { clusters: 3, quick: availableParallelism() + 2 } as const;
 /** A hung test must fail by name rather than hang the machine that runs it. */
 const TEST_TIMEOUT_MS = 600_000;
 
-/** Tests with a script of their own, such as `npm run test:crd`. */
+/** Tests that have their own npm script, such as `npm run test:crd`. */
 const APART = /^test.(?:containers|crd|ecosystem|lua-suite|e2e|memory|package|alerts|programs|simulation)\b/;
 
 const REPORTERS = { summary: summaryReporter, spec: new spec(), tap, dot, junit };
@@ -33,7 +33,8 @@ const RUNNER_OPTION = /^--test-(?:reporter|concurrency)=/;
 
 const root = path.join(import.meta.dirname, '..');
 /**
- * Each test file is a process that loads much of the same source: compiled once, it takes half a second less.
+ * Each test file runs in its own process and loads mostly the same sources. The cache saves half a second per
+ * file.
  */
 const COMPILE_CACHE = path.join(root, 'node_modules/.cache/compiled');
 const wantsClusters = process.argv[2] === '--clusters';
@@ -50,8 +51,8 @@ const files = globSync('{node,operator,test,bench,monitoring}/**/*.test.ts', { c
   );
 
 /**
- * What stands beside the sources is quick, but for alerts, which Prometheus judges; so is what only reads the
- * repository.
+ * Tests next to the sources are quick, except the alert tests, which run Prometheus. Tests that only read the
+ * repository are also quick.
  */
 function startsClusters(file: string): boolean {
   if (file.startsWith('monitoring/alerts/')) return true;
@@ -59,7 +60,7 @@ function startsClusters(file: string): boolean {
 }
 
 if (files.length === 0) {
-  console.error(`No test file's path holds ${filters.map((filter) => `"${filter}"`).join(' or ')}.`);
+  console.error(`No test file's path contains ${filters.map((filter) => `"${filter}"`).join(' or ')}.`);
   process.exit(1);
 }
 
@@ -70,7 +71,9 @@ function optionValue(name: string): string | undefined {
 const reporterName = optionValue('--test-reporter') ?? 'summary';
 const reporter = Object.entries(REPORTERS).find(([name]) => name === reporterName)?.[1];
 if (reporter === undefined) {
-  console.error(`--test-reporter must be one of ${Object.keys(REPORTERS).join(', ')}: it is ${reporterName}`);
+  console.error(
+    `--test-reporter must be one of ${Object.keys(REPORTERS).join(', ')}, but is ${reporterName}`,
+  );
   process.exit(1);
 }
 

@@ -1,30 +1,30 @@
 /**
- * The values of a chart as a table for its README, made of the comments in `values.yaml`: a comment that
- * begins with `# --` stands above the value that it explains, and goes on over the lines until there.
+ * Generates the table of values for a chart's README from the comments in `values.yaml`. A comment that
+ * starts with `# --` describes the next value, and may span several lines.
  */
 import { load } from 'js-yaml';
 
 export interface ValueRow {
-  /** `image.tag`. */
+  /** For example, `image.tag`. */
   readonly path: string;
   readonly fallback: unknown;
   readonly meaning: string;
 }
 
-/** Where the table stands in a README. */
+/** The markers around the table in a README. */
 const BEGIN = '<!-- values: made by `npm run manifests` -->';
 const END = '<!-- end of values -->';
 
 const COMMENT = /^\s*# -- (.*)$/;
 const COMMENT_CONTINUED = /^\s*# (.*)$/;
-/** A key in block style, perhaps commented out: then it has no value unless it is given one. */
+/** A key in block style. */
 const KEY = /^(\s*)([A-Za-z][\w.-]*):(?:\s|$)/;
 
-/** @throws {Error} on a comment that explains nothing */
+/** @throws {Error} if a comment is not followed by a value */
 export function valueRows(text: string): ValueRow[] {
   const values: unknown = load(text);
   const rows: ValueRow[] = [];
-  /** The keys around the current line, with their indentation. */
+  /** The keys that enclose the current line, with their indentation. */
   const path: { name: string; indentation: number }[] = [];
   let meaning: string | undefined;
   for (const line of text.split('\n')) {
@@ -53,7 +53,7 @@ function valueAt(values: unknown, names: readonly string[]): unknown {
   );
 }
 
-/** Every value that can be set has an explanation, its own or that of what it is in; those that have none. */
+/** Returns the values that have no description, either of their own or on an enclosing key. */
 export function unexplained(text: string): string[] {
   const explained = valueRows(text).map(({ path }) => path);
   return leavesOf(load(text)).filter(
@@ -61,7 +61,7 @@ export function unexplained(text: string): string[] {
   );
 }
 
-/** Paths of all values that are no maps, or empty ones. */
+/** Returns the paths of all values except non-empty maps. */
 export function leavesOf(value: unknown, path: readonly string[] = []): string[] {
   const isMap = typeof value === 'object' && value !== null && !Array.isArray(value);
   const entries = isMap ? Object.entries(value) : [];
@@ -69,7 +69,7 @@ export function leavesOf(value: unknown, path: readonly string[] = []): string[]
   return entries.flatMap(([name, each]) => leavesOf(each, [...path, name]));
 }
 
-/** The README with the table of today's values in it. */
+/** Returns the README with an up-to-date table of values. */
 export function readmeWith(readme: string, rows: readonly ValueRow[]): string {
   const [before, rest] = readme.split(BEGIN);
   const after = rest?.split(END)[1];

@@ -1,10 +1,10 @@
 apiVersion: v2
 name: paxoskv-cluster
-description: A PaxosKV cluster, a linearizable key-value store for Redis clients. Needs the operator
+description: A PaxosKV cluster, a linearizable key-value store for Redis clients. Requires the operator
 type: application
 version: 0.3.0
 appVersion: 0.3.0
-# As the operator.
+# The same requirement as in the operator's chart.
 kubeVersion: '>=1.31.0-0'
 keywords:
   - database

@@ -4,7 +4,7 @@ description: Runs PaxosKV clusters, linearizable key-value stores for Redis clie
 type: application
 version: 0.3.0
 appVersion: 0.3.0
-# The definition of PaxosCluster uses isCIDR(), which is available since 1.31.
+# The PaxosCluster CRD uses isCIDR(), which requires Kubernetes 1.31.
 kubeVersion: '>=1.31.0-0'
 keywords:
   - database

@@ -1,7 +1,7 @@
 # `npm run manifests` copies the comments with two dashes to README.md.
 
 image:
-  # -- Registry host. By default, that of the container runtime.
+  # -- Registry host. If it is empty, the container runtime's default registry is used.
   registry: ''
   # -- Repository of the image.
   repository: paxoskv/operator
@@ -23,26 +23,26 @@ commonLabels: {}
 # -- Annotations of all objects.
 commonAnnotations: {}
 
-# -- Number of pods. One is active. A second one takes over at once if its node fails. Clusters serve even
-# without an operator.
+# -- Number of operator pods. Only one is active, and a standby takes over if the active pod's node fails.
+# Clusters keep serving while no operator is running.
 replicas: 1
 # -- Namespaces to manage, which must exist. The operator gets a Role in each. By default, it gets a
 # ClusterRole and manages all namespaces.
 watchNamespaces: []
 
 # -- Base URL of the pages in `docs/`, such as `https://example.com/paxoskv/docs`, for links in conditions and
-# events. By default, these contain file names.
+# events. By default, they refer to the pages by file name.
 documentation: ''
 
 leaderElection:
   # -- Name of the Lease that the active pod holds. By default, the Deployment's name. If two releases manage
-  # the same namespaces, install them in one namespace and with one Lease: otherwise both are active.
+  # the same namespaces, install them in one namespace and with one Lease. Otherwise, both are active.
   leaseName: ''
 
 crds:
-  # -- Whether the chart installs and upgrades the definition of PaxosCluster.
+  # -- Whether the chart installs and upgrades the PaxosCluster CRD.
   create: true
-  # -- Whether the definition stays after `helm uninstall`. Deleting it deletes all clusters.
+  # -- Whether the CRD is kept after `helm uninstall`. Deleting it deletes all clusters.
   keep: true
 
 rbac:
@@ -85,8 +85,8 @@ updateStrategy:
   type: RollingUpdate
 # -- How long Kubernetes waits for a pod to stop, in seconds.
 terminationGracePeriodSeconds: 30
-# -- Security context of the pods, for the Pod Security Standard `restricted`. The user is 65532, from the
-# image, or one that OpenShift assigns.
+# -- Security context of the pods, for the Pod Security Standard `restricted`. The pods run as the image's
+# user, 65532, or as the user that OpenShift assigns.
 podSecurityContext:
   runAsNonRoot: true
   seccompProfile:
@@ -112,11 +112,11 @@ metrics:
   # -- Port of `/metrics`, `/healthz` and `/readyz`, in the pods and the Service.
   port: 8081
   serviceMonitor:
-    # -- Whether the chart creates a ServiceMonitor. Needs the Prometheus operator.
+    # -- Whether the chart creates a ServiceMonitor. Requires the Prometheus operator.
     enabled: false
-    # -- Labels of the ServiceMonitor, by which Prometheus selects it.
+    # -- Labels of the ServiceMonitor, which Prometheus uses to select it.
     labels: {}
-    # -- How often Prometheus reads the metrics.
+    # -- How often Prometheus scrapes the metrics.
     interval: 30s
     # -- Relabeling rules for the metrics.
     relabelings: []
@@ -125,9 +125,9 @@ dashboards:
   # -- Whether the chart creates Grafana dashboards, one ConfigMap each, for the sidecar of Grafana's Helm
   # chart.
   enabled: false
-  # -- Namespace of the ConfigMaps. By default, the release's.
+  # -- Namespace of the ConfigMaps. Defaults to the release's namespace.
   namespace: ''
-  # -- Label by which the sidecar finds the ConfigMaps.
+  # -- Label that the sidecar uses to find the ConfigMaps.
   label: grafana_dashboard
   # -- Value of that label.
   labelValue: '1'
@@ -136,11 +136,11 @@ dashboards:
 
 prometheusRule:
   # -- Whether the chart creates a PrometheusRule with alerts and recording rules for the operator and all
-  # clusters. Needs the Prometheus operator.
+  # clusters. Requires the Prometheus operator.
   enabled: false
-  # -- Namespace of the PrometheusRule. By default, the release's.
+  # -- Namespace of the PrometheusRule. Defaults to the release's namespace.
   namespace: ''
-  # -- Labels of the PrometheusRule, by which Prometheus selects it.
+  # -- Labels of the PrometheusRule, which Prometheus uses to select it.
   labels: {}
   # -- Annotations of the PrometheusRule.
   annotations: {}
@@ -152,7 +152,7 @@ prometheusRule:
 
 console:
   # -- Port of a console for all clusters, on the loopback interface of the pods. Reach it with `kubectl
-  # port-forward`. 0 turns it off. It has no login: everybody who may forward ports can see all clusters.
+  # port-forward`. 0 disables it. It has no authentication: anyone who may forward ports can see all clusters.
   port: 0
 
 networkPolicy:

@@ -1,4 +1,4 @@
-# A backup to S3 each night and the log between them: any moment of the last seven days can be restored.
+# Nightly backups to S3 and a continuous log archive, to restore any point in time in the last seven days.
 #
 #   kubectl create secret generic s3-keys --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
 apiVersion: paxoskv.dev/v1alpha1

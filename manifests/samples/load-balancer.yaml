@@ -1,5 +1,5 @@
-# Clients outside of the cluster connect through a load balancer of the cloud's internal network. They send the
-# password; add tls to encrypt it.
+# Clients outside Kubernetes connect through an internal load balancer of the cloud provider. They send the
+# password in plaintext unless you add spec.tls.
 apiVersion: paxoskv.dev/v1alpha1
 kind: PaxosCluster
 metadata:

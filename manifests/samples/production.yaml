@@ -22,10 +22,10 @@ spec:
       memory: 4Gi
     limits:
       # The replicas divide the memory limit among data, clients and scripts, and stay within it.
-      # No CPU limit: a throttled replica loses elections.
+      # Do not set a CPU limit, because a throttled replica loses elections.
       memory: 4Gi
   engine:
-    # Optional: 4Gi of memory allow 2464Mi. The volume should be five times as large.
+    # Optional: a memory limit of 4Gi allows 2464Mi of data. The volume should be five times the quota.
     dataQuota: 2Gi
   scheduling:
     # The cluster survives the loss of one zone.

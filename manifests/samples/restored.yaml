@@ -1,5 +1,5 @@
-# A new cluster with the data that the cluster of backups.yaml had at one moment. Its own backups go to a volume,
-# whose claim you create.
+# A new cluster restored to a point in time from the archive of the cluster in backups.yaml. It writes its own
+# backups to a volume, whose claim you must create.
 apiVersion: paxoskv.dev/v1alpha1
 kind: PaxosCluster
 metadata:

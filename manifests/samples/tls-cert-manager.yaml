@@ -1,4 +1,4 @@
-# All ports use TLS, with certificates that cert-manager issues and renews. The issuer must write ca.crt.
+# All ports use TLS, with certificates that cert-manager issues and renews. The issuer must provide ca.crt.
 apiVersion: paxoskv.dev/v1alpha1
 kind: PaxosCluster
 metadata:

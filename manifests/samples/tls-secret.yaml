@@ -1,5 +1,5 @@
-# All ports use TLS, with your own certificate. It must name *.sealed-peers.<namespace>.svc and the Services, for
-# servers and for clients. Clients must show a certificate of the same authority.
+# All ports use TLS, with your own certificate. It must be valid for *.sealed-peers.<namespace>.svc and the
+# Services, and allow both server and client authentication. Clients must present a certificate from the same CA.
 #
 #   kubectl create secret generic sealed-certificate --from-file=tls.crt --from-file=tls.key --from-file=ca.crt
 apiVersion: paxoskv.dev/v1alpha1

@@ -1,25 +1,22 @@
 /**
- * All clusters, as the operator last heard of them: asked again each second, and changed only where something
- * differs. When the operator is silent, or what it knows is old, the page says so, and never that all is
- * well.
+ * Shows all clusters as the operator last saw them. The page polls every second and updates only the parts
+ * that changed. If the operator does not respond, or its data is stale, the page says so instead of reporting
+ * that the clusters are healthy.
  */
 
 /** @import {ClusterSummary, Fleet} from '../src/fleet/fleet-view.ts' */
 
 const REFRESH_MS = 1_000;
-/**
- * The operator answers from memory: a connection that is silent for so long is dead, whatever the system
- * says.
- */
+/** The operator responds from memory, so a connection that is silent for this long is considered dead. */
 const ANSWER_MS_MAX = 3_000;
-/** One answer that takes all its time, and the pause before it. */
+/** The longest time for one request, plus the pause before it. */
 const AGE_MS_MAX = ANSWER_MS_MAX + REFRESH_MS;
-/** The operator hears of the API server about once a minute, however little happens. */
+/** The operator hears from the API server about once a minute, even if nothing changes. */
 const HEARD_MS_AGO_MAX = 120_000;
 const WORDS = {
   serves: '✓ serves',
   impaired: '! serves, impaired',
-  down: '✕ does not serve',
+  down: '✕ unavailable',
   unknown: '? not known',
   hibernated: '– hibernated',
 };
@@ -29,10 +26,10 @@ const sentence = /** @type {HTMLElement} */ (document.getElementById('sentence')
 const age = /** @type {HTMLElement} */ (document.getElementById('age'));
 const otherRelease = /** @type {HTMLElement} */ (document.getElementById('other-release'));
 const page = document.getElementById('page')?.getAttribute('content');
-/** @type {Fleet | undefined} the last answer */
+/** @type {Fleet | undefined} the last response */
 let latest;
 let latestAtMs = performance.now();
-/** Why there is no newer one; undefined while there is. @type {string | undefined} */
+/** Why the last request failed, or undefined if it succeeded. @type {string | undefined} */
 let failure;
 let isAsking = false;
 let shown = '';
@@ -62,7 +59,7 @@ function card({ namespace, name, standing, ready, leader, image, reason: cause, 
   const reasons = conditions.map(({ type, status, reason, message }) =>
     make('p', '', `${type}=${status}, ${reason} `, make('small', '', message)),
   );
-  const facts = [`${ready || '?'} ready`, leader === '' ? 'no known leader' : `${leader} leads`, image];
+  const facts = [`${ready || '?'} ready`, leader === '' ? 'no known leader' : `leader: ${leader}`, image];
   const element = make(
     'li',
     'cluster',
@@ -86,7 +83,8 @@ function card({ namespace, name, standing, ready, leader, image, reason: cause, 
 /** @param {readonly ClusterSummary[]} clusters */
 function overall(clusters) {
   const wrong = clusters.filter(({ standing }) => !isFine(standing)).length;
-  if (clusters.length === 0) return 'There is no PaxosCluster in the namespaces of this operator.';
+  if (clusters.length === 0)
+    return 'There are no PaxosClusters in the namespaces that this operator manages.';
   if (wrong === 0)
     return `${clusters.length === 1 ? 'The cluster is' : `All ${clusters.length} clusters are`} healthy.`;
   return `${wrong} of ${clusters.length} clusters ${wrong === 1 ? 'needs' : 'need'} attention, shown first.`;
@@ -102,17 +100,17 @@ function lapse(ms) {
       : `${Math.floor(minutes / 60)} h`;
 }
 
-/** The age changes each second, so it stands apart from what is read out. */
+/** The age changes every second, so it is kept out of the text that screen readers announce. */
 function tell() {
   const ageMs = performance.now() - latestAtMs;
   const isStale = failure !== undefined || ageMs > AGE_MS_MAX;
-  say(age, isStale && latest !== undefined ? `As it was ${lapse(ageMs)} ago.` : '');
-  if (isStale) say(sentence, `The operator does not answer: what is below is stale. ${failure ?? ''}`);
+  say(age, isStale && latest !== undefined ? `Last updated ${lapse(ageMs)} ago.` : '');
+  if (isStale) say(sentence, `The operator is not responding, so the data below is stale. ${failure ?? ''}`);
   else if (latest !== undefined && latest.heardMsAgo > HEARD_MS_AGO_MAX) {
     const since = lapse(latest.heardMsAgo);
     say(
       sentence,
-      `The operator has had no answer from the API server for ${since}: what is below may be stale.`,
+      `The operator has had no response from the API server for ${since}, so the data below may be stale.`,
     );
   } else if (latest !== undefined) say(sentence, overall(latest.clusters));
 }
@@ -133,7 +131,7 @@ async function ask() {
   const response = await fetch('clusters', { cache: 'no-store', signal });
   const answer = await response.json();
   if (!response.ok) throw new Error(answer.detail);
-  // A page stays open while the operator is upgraded.
+  // The page may stay open while the operator is upgraded.
   const named = response.headers.get('PaxosKV-Page');
   otherRelease.hidden = named === null || named === page;
   latest = /** @type {Fleet} */ (answer);
@@ -142,7 +140,8 @@ async function ask() {
 }
 
 /**
- * One question at a time: a browser has six connections, and those of a silent operator are never free again.
+ * Sends one request at a time. A browser opens only six connections per host, and requests to an unresponsive
+ * operator would occupy all of them.
  */
 async function refresh() {
   if (isAsking) return;

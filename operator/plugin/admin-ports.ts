@@ -92,5 +92,5 @@ function connectionLost(pod: string, error: unknown, body: object | undefined): 
   const failure = noAnswer(pod, error);
   return body === undefined
     ? failure
-    : new CommandFailure(EXIT.unknown, `${failure.message}. The request may have been done`);
+    : new CommandFailure(EXIT.unknown, `${failure.message}. The request may or may not have taken effect`);
 }

@@ -1,4 +1,4 @@
-/** Checks every byte of a backup on this machine, after it has left Kubernetes or before it enters. */
+/** Verifies a whole backup locally, after it is downloaded from Kubernetes or before it is uploaded. */
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { CommandFailure } from '../../node/src/cli/failure.ts';
 import type { OutputFile } from '../../node/src/cli/output-file.ts';
@@ -7,14 +7,14 @@ import { Progress } from '../../node/src/cli/progress.ts';
 import { Corruption } from '../../node/src/errors.ts';
 import type { SnapshotSummary } from '../../node/src/snapshot/format/snapshot.ts';
 
-/** Copies it to `target` on the way. Throws `CommandFailure` for damage. */
+/** Also copies the backup to `target`. Throws `CommandFailure` if it is damaged. */
 export async function checkBackup(
   what: string,
   chunks: AsyncIterable<Buffer>,
   output: Output,
   target?: OutputFile,
 ): Promise<SnapshotSummary> {
-  // Other commands start sooner without the store's formats.
+  // Imported lazily, so that other commands start faster.
   const { SnapshotVerifier } = await import('../../node/src/snapshot/format/snapshot.ts');
   const verifier = new SnapshotVerifier();
   const progress = new Progress(output.streams, `reading ${what}`);
@@ -29,7 +29,7 @@ export async function checkBackup(
     return verifier.finish();
   } catch (cause) {
     if (!(cause instanceof Corruption)) throw cause;
-    throw new CommandFailure(EXIT.no, `${what} is damaged or no backup: ${cause.message}`, undefined, {
+    throw new CommandFailure(EXIT.no, `${what} is damaged or is not a backup: ${cause.message}`, undefined, {
       cause,
     });
   } finally {

@@ -1,6 +1,6 @@
 /**
- * Reads and changes a PaxosCluster. It is not validated: the plugin must show an invalid one, and one of
- * another release.
+ * Reads and changes a PaxosCluster. The resource is not validated, because the plugin must also display
+ * resources that are invalid or come from another release.
  */
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../node/src/cli/failure.ts';
@@ -13,7 +13,7 @@ import { asFailure, type Kubectl } from './kubectl.ts';
 
 const RESOURCE = 'paxosclusters.paxoskv.dev';
 
-/** Accepts `pxc/demo`, too. Throws `InvalidInput`. */
+/** Also accepts the form `pxc/demo`. Throws `InvalidInput`. */
 export function clusterName(field: string, text: string): string {
   const name = text.replace(/^(?:pxc|paxosclusters?)(?:\.paxoskv\.dev)?\//, '');
   const broken = NAME_RULES.find((rule) => !rule.holds({ metadata: { name } }));
@@ -25,7 +25,7 @@ export async function findCluster(kubectl: Kubectl, name: string): Promise<Paxos
   const text = await kubectl.run(['get', RESOURCE, name, '--ignore-not-found', '--output=json']);
   if (text.trim() === '') return undefined;
   const cluster = JSON.parse(text) as PaxosCluster;
-  // A new cluster lacks these.
+  // A newly created cluster may not have these fields.
   return {
     ...cluster,
     status: { ...cluster.status },
@@ -59,11 +59,11 @@ export async function readAwakeCluster(kubectl: Kubectl, name: string): Promise<
   return cluster;
 }
 
-/** For commands that the operator carries out. */
+/** For commands that depend on the operator. */
 export function requireUnpaused({ metadata: { name }, spec }: PaxosCluster): void {
   if (spec.paused)
     throw refused(
-      `${name} is paused, so the operator changes nothing`,
+      `${name} is paused, so the operator makes no changes`,
       `kubectl patch pxc ${name} --type merge -p '{"spec":{"paused":false}}'`,
     );
 }

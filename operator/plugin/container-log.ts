@@ -1,4 +1,4 @@
-/** Reads the log of one container across its restarts and across broken connections, each line once. */
+/** Reads the log of one container across restarts and broken connections, without duplicating lines. */
 import type { CommandFailure } from '../../node/src/cli/failure.ts';
 import { splitLines } from '../src/kube/line-splitter.ts';
 import type { Kubectl } from './kubectl.ts';
@@ -11,13 +11,13 @@ export class ContainerLog {
   readonly #pod: Pod['metadata'];
   readonly #since: string | undefined;
   readonly #take: (line: LogLine) => void;
-  /** The newest time that was taken, and how many lines had it. */
+  /** The newest timestamp read so far, and the number of lines with that timestamp. */
   #newest = { time: '', lines: 0 };
-  /** Runs of the container that were read to their end. */
+  /** The number of container instances whose logs were read completely. */
   #runsRead = 0;
   #isReading = false;
 
-  /** `since`: kubectl's option that says where to begin. */
+  /** `since` is the kubectl option that selects where to start. */
   constructor(kubectl: Kubectl, pod: Pod, since: string | undefined, take: (line: LogLine) => void) {
     this.#kubectl = kubectl;
     this.#pod = pod.metadata;
@@ -25,7 +25,7 @@ export class ContainerLog {
     this.#take = take;
   }
 
-  /** Takes what is new, unless an earlier call still does. `options` are kubectl's. */
+  /** Reads the new lines, unless an earlier call is still in progress. `options` are passed to kubectl. */
   async read(
     { name, restartCount, state, lastState }: ContainerStatus,
     ...options: string[]
@@ -34,7 +34,7 @@ export class ContainerLog {
     const isWaiting = (state?.running ?? state?.terminated) === undefined;
     if (this.#isReading || this.#runsRead > restartCount || (isWaiting && !hasEndedBefore)) return undefined;
     this.#isReading = true;
-    // While a container waits, its current log is that of the run that has ended.
+    // While a container is waiting, its current log belongs to the instance that terminated.
     const hasPrevious = hasEndedBefore && !isWaiting && this.#runsRead < restartCount;
     const previous = hasPrevious ? await this.#readRun(name, [...options, '--previous']) : undefined;
     const failure = await this.#readRun(name, options);

@@ -6,7 +6,7 @@
 
 /** How long kubectl must go on running after a text for that text to be shown. */
 const WAITING_MS = 500;
-/** Of a long output, the end has the reason. */
+/** Only the end of a long output is kept, because it contains the reason for the failure. */
 const CHARACTERS_MAX = 4_096;
 /** An entry of kubectl's own log, which repeats its error. A value of several lines is enclosed in `<>`. */
 const LOG_ENTRY = /^[IWE]\d{4} .*\n(?:(?:\t| >).*\n)*/gm;

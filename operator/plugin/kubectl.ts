@@ -12,7 +12,7 @@ import type { CommandLine, OptionSpec } from '../../node/src/cli/command-line.ts
 import { KubectlStderr } from './kubectl-stderr.ts';
 import { withoutKubercDefaults } from './kuberc.ts';
 
-/** Passed on as they are. */
+/** These options are passed to kubectl unchanged. */
 export const KUBECTL_OPTIONS: readonly OptionSpec[] = [
   { name: 'namespace', short: 'n', value: 'NAME', help: 'namespace of the PaxosCluster' },
   { name: 'context', value: 'NAME', help: 'context in the kubeconfig' },
@@ -44,7 +44,7 @@ type KubectlProcess = ChildProcessByStdio<Writable | null, Readable, Readable>;
 
 export interface Running {
   readonly stdout: Readable;
-  /** Undefined after a success. */
+  /** Resolves to undefined on success. */
   readonly ended: Promise<CommandFailure | undefined>;
   readonly stop: () => void;
 }
@@ -62,7 +62,7 @@ export class Kubectl {
     this.#showPrompt = showPrompt;
   }
 
-  /** Without a time limit. A `--namespace` in `args` overrides the user's. */
+  /** Starts kubectl without a time limit. A `--namespace` in `args` overrides the user's option. */
   start([verb = '', ...args]: readonly string[], input?: Readable, onPrompt?: () => void): Running {
     this.#environment ??= withoutKubercDefaults(process.env);
     // A credential plugin may ask for a password only if it has the terminal.
@@ -72,7 +72,7 @@ export class Kubectl {
       stdio: [stdin, 'pipe', 'pipe'],
     }) as KubectlProcess;
     children.add(child);
-    // If the input breaks off, kubectl fails and says why.
+    // If the input stream fails, kubectl also fails and reports the reason.
     if (input !== undefined && child.stdin !== null) pipeline(input, child.stdin, () => undefined);
     const ended = endOf(child, verb, (prompt) => {
       this.#showPrompt(prompt);
@@ -81,7 +81,7 @@ export class Kubectl {
     return { stdout: child.stdout, ended, stop: () => void child.kill() };
   }
 
-  /** Its output. `input` is sent as JSON. Throws `CommandFailure`. */
+  /** Runs kubectl and returns its output. `input` is sent as JSON. Throws `CommandFailure`. */
   async run(args: readonly string[], input?: object): Promise<string> {
     const json = input === undefined ? undefined : Readable.from([JSON.stringify(input)]);
     const running = this.start(args, json, () => {
@@ -111,7 +111,7 @@ export async function outputOf({ stdout, ended }: Running): Promise<string> {
   return output;
 }
 
-/** For `catch`, where a command goes on without the result and shows why. */
+/** A `catch` handler for commands that continue without the result and report the failure. */
 export function asFailure(error: unknown): CommandFailure {
   if (error instanceof CommandFailure) return error;
   throw error;
@@ -126,13 +126,11 @@ function endOf(child: KubectlProcess, verb: string, showPrompt: (text: string) =
   });
   return new Promise((resolve) => {
     child.once('error', ({ message }) =>
-      resolve(
-        new CommandFailure(EXIT.usage, `kubectl can't be started: ${message}`, 'put kubectl on the PATH'),
-      ),
+      resolve(new CommandFailure(EXIT.usage, `cannot start kubectl: ${message}`, 'put kubectl on the PATH')),
     );
     child.once('close', (code) => {
       children.delete(child);
-      const reason = stderr.unseen || (child.killed ? '' : stderr.lastShown) || 'no answer in time';
+      const reason = stderr.unseen || (child.killed ? '' : stderr.lastShown) || 'timed out';
       resolve(
         code === 0 ? undefined : new CommandFailure(exitCodeOf(verb, reason), `kubectl ${verb}: ${reason}`),
       );

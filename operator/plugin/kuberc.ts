@@ -63,8 +63,8 @@ function writeCopy(text: string): string {
   } catch (cause) {
     throw new CommandFailure(
       EXIT.usage,
-      `a copy of your kuberc without its defaults can't be written: ${(cause as Error).message}`,
-      'set TMPDIR to a directory that you can write',
+      `cannot write a temporary copy of your kuberc without its defaults: ${(cause as Error).message}`,
+      'set TMPDIR to a writable directory',
       { cause },
     );
   }

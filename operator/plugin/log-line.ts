@@ -3,7 +3,7 @@ import { jsonObject } from '../../node/ctl/client/problem.ts';
 import { REPLICA_CONTAINER } from './pods.ts';
 
 export interface LogLine {
-  /** In UTC with nine decimals, so that texts compare as times do. */
+  /** In UTC with nine decimals, so that the strings sort chronologically. */
   readonly time: string;
   readonly pod: string;
   readonly container: string;
@@ -13,8 +13,8 @@ export interface LogLine {
 const STAMPED = /^(\d{4}-\d\d-\d\dT[\d:]{8})(?:\.(\d+))?(Z|[+-]\d\d:\d\d) (.*)$/s;
 
 /**
- * From `kubectl logs --timestamps`, where each node uses its own time zone. Undefined for a remark of the
- * kubelet.
+ * Parses a line from `kubectl logs --timestamps`, in which each node uses its own time zone. Returns
+ * undefined for a message from the kubelet itself.
  */
 export function parseLogLine(pod: string, container: string, stamped: string): LogLine | undefined {
   const [, seconds, decimals = '', zone, text] = STAMPED.exec(stamped) ?? [];
@@ -27,7 +27,7 @@ export function byTime(left: LogLine, right: LogLine): number {
   return left.time < right.time ? -1 : Number(left.time > right.time);
 }
 
-/** The fields of a line of JSON; any other line is a `message`. */
+/** Returns the fields of a JSON line. Any other line becomes a `message` field. */
 export function recordOf({ time, pod, container, text }: LogLine): Record<string, unknown> {
   const fields = text.startsWith('{') ? jsonObject(Buffer.from(text)) : undefined;
   return { ...(fields ?? { message: text }), time, pod, container };
@@ -38,7 +38,7 @@ export function textOf(line: LogLine): string {
   const source = line.container === REPLICA_CONTAINER ? line.pod : `${line.pod}/${line.container}`;
   const content =
     typeof level === 'string' && typeof message === 'string' ? `${level.padEnd(5)} ${message}` : line.text;
-  // Scripts can log anything, and a terminal would obey it.
+  // Scripts can log arbitrary control characters, which a terminal would interpret.
   const printable = content.replaceAll(/[^\P{Cc}\n\t]/gu, '\uFFFD').replaceAll('\n', '\n  ');
   return `${line.time.replace(/\d{6}Z$/, 'Z')} ${source} ${printable}`;
 }

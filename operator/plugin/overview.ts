@@ -120,7 +120,7 @@ export function overviewOf(
   };
 }
 
-/** `silent` replicas run but can't be asked from here. They may serve clients. */
+/** `silent` replicas are running but are not reachable from here. They may still be serving clients. */
 function healthOf(
   {
     clusterId,

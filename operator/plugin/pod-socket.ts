@@ -1,4 +1,7 @@
-/** A connection to a port of a pod. Each has a `kubectl port-forward` of its own, which ends with it. */
+/**
+ * A connection to a port of a pod. Each connection has its own `kubectl port-forward` process, which exits
+ * when the connection closes.
+ */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -9,7 +12,7 @@ import { podHost } from '../src/desired/names.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import type { Kubectl, Running } from './kubectl.ts';
 
-/** A frozen pod and a node that is off answer nothing. */
+/** A frozen pod or a powered-off node never responds. */
 export const SILENCE_MS_MAX = 15_000;
 const LOOPBACK = '127.0.0.1';
 
@@ -19,7 +22,7 @@ export interface Route {
   readonly tls: SecureContextOptions | undefined;
 }
 
-/** The socket fails after a silence, until its timeout is set to 0. Throws `CommandFailure`. */
+/** The socket times out when it is idle, unless the caller sets its timeout to 0. Throws `CommandFailure`. */
 export async function connectToPod(
   { kubectl, cluster, tls }: Route,
   pod: string,
@@ -32,7 +35,7 @@ export async function connectToPod(
     const socket = tls === undefined ? connect(address) : connectSecurely({ ...address, ...tls, servername });
     socket.once('close', forward.stop).setNoDelay(true);
     socket.setTimeout(SILENCE_MS_MAX, () => socket.destroy(new Error('timed out')));
-    // Its reader finds the error in the socket.
+    // The code that reads from the socket handles the error.
     socket.on('error', () => undefined);
     await once(socket, tls === undefined ? 'connect' : 'secureConnect');
     return socket;
@@ -45,7 +48,7 @@ export async function connectToPod(
 export function noAnswer(pod: string, cause: unknown): CommandFailure {
   return new CommandFailure(
     EXIT.unreachable,
-    `${pod} does not answer: ${(cause as Error).message}`,
+    `${pod} is not responding: ${(cause as Error).message}`,
     undefined,
     { cause },
   );
@@ -62,5 +65,5 @@ async function localPortOf({ stdout, ended, stop }: Running): Promise<number> {
   const port = await Promise.race([listening, ended]);
   clearTimeout(timer);
   if (typeof port === 'number') return port;
-  throw port ?? new CommandFailure(EXIT.unreachable, 'kubectl port-forward: no answer in time');
+  throw port ?? new CommandFailure(EXIT.unreachable, 'kubectl port-forward: timed out');
 }

@@ -1,4 +1,4 @@
-/** The pods of a cluster and of the operator, as far as the plugin reads them. */
+/** Lists the pods of a cluster and of the operator, with the fields that the plugin needs. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { InvalidInput } from '../../node/src/errors.ts';
@@ -51,14 +51,14 @@ export function replicaPods(kubectl: Kubectl, cluster: string): Promise<Pod[]> {
   return kubectl.list('pods', `--selector=${podSelectorText(cluster)}`);
 }
 
-/** With those that write and restore its archive. */
+/** Includes the archiver and restore pods. */
 export async function allPods(kubectl: Kubectl, cluster: string): Promise<Pod[]> {
   return (
     await Promise.all(allPodSelectors(cluster).map((selector) => kubectl.list<Pod>('pods', selector)))
   ).flat();
 }
 
-/** Calls back whenever `allPods` may have another answer, until the process ends. */
+/** Invokes the callback whenever the result of `allPods` may have changed, until the process exits. */
 export function watchAllPods(kubectl: Kubectl, cluster: string, changed: () => void): void {
   const watch = async (selector: string): Promise<never> => {
     for (; ; await pause(WATCH_RETRY_MS)) {
@@ -76,7 +76,7 @@ function allPodSelectors(cluster: string): string[] {
   return [`--selector=${podSelectorText(cluster)}`, `--selector=${ARCHIVE_LABEL}=${cluster}`];
 }
 
-/** In all namespaces; in the current one for a user who may not list them all. */
+/** Searches all namespaces, or only the current one if the user may not list pods in all of them. */
 export async function operatorPods(kubectl: Kubectl): Promise<Pod[]> {
   const all = await kubectl.list<Pod>('pods', OPERATOR_SELECTOR, '--all-namespaces').catch(asFailure);
   if (Array.isArray(all)) return all;
@@ -85,7 +85,7 @@ export async function operatorPods(kubectl: Kubectl): Promise<Pod[]> {
   return near;
 }
 
-/** By its name or its number. Throws `InvalidInput`. */
+/** Finds a pod by its name or ordinal. Throws `InvalidInput`. */
 export function namedPod(field: string, text: string, pods: readonly Pod[]): Pod {
   const pod = pods.find(({ metadata: { name } }) => name === text || name.split('-').at(-1) === text);
   if (pod !== undefined) return pod;
@@ -107,7 +107,7 @@ export function isReady({ metadata, status }: Pod): boolean {
   );
 }
 
-/** Undefined if the container of the replica runs. */
+/** Returns undefined if the replica's container is running. */
 export function whyNotRunning(pod: Pod): string | undefined {
   const containers = containersOf(pod);
   if (containers.some(({ name, state }) => name === REPLICA_CONTAINER && state?.running !== undefined))

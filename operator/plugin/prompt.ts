@@ -45,7 +45,7 @@ export async function prompt(
           throw new CommandFailure(EXIT.unreachable, 'the transaction was discarded');
         session = await connect(session.database);
         output.note(
-          `Connected to ${session.pod} again, in database ${session.database}. WATCH, AUTH and other settings of the connection are reset.`,
+          `Connected to ${session.pod} again, in database ${session.database}. WATCH, AUTH and other connection state have been reset.`,
         );
       }
       state.isBusy = false;
@@ -62,7 +62,7 @@ function promptText(name: string, { database, inTransaction }: RedisSession): st
   return `${name}${database === 0 ? '' : `[${database}]`}${inTransaction ? '(TX)' : ''}> `;
 }
 
-/** False if the connection has ended. */
+/** Returns false if the connection was closed. */
 async function runLine(line: string, session: RedisSession, output: Output): Promise<boolean> {
   try {
     const [first, ...rest] = wordsOf(bytesOf(line));
@@ -77,7 +77,7 @@ async function runLine(line: string, session: RedisSession, output: Output): Pro
   }
 }
 
-/** In the case that the user has begun with. */
+/** Completions use the letter case that the user started typing in. */
 function completions(commands: readonly string[], typed: string): string[] {
   const lower = typed.toLowerCase();
   return commands

@@ -1,20 +1,23 @@
 /**
- * Keeps secrets and user data out of a report, in two steps. The first removes the places where users may
- * write anything. The second searches all that is left for the values of the cluster's Secrets and variables,
- * which a message may quote.
+ * Keeps secrets and user data out of a report, in two steps. The first step removes fields that can contain
+ * arbitrary user input. The second searches the remaining text for the values of the cluster's Secrets and
+ * environment variables, because a message may quote them.
  */
 import type { PodAdditions } from '../src/resource/spec/pod-template.ts';
 import { type LogLine, recordOf } from './log-line.ts';
 import { REPLICA_CONTAINER } from './pods.ts';
 
 const REDACTED = '[redacted]';
-/** Of the operator's other pods. In the pod of a replica, a sidecar may have such a name. */
+/**
+ * Container names in the other pods that the operator runs. In a replica's pod, a sidecar may use these
+ * names.
+ */
 const OTHER_CONTAINERS = ['archiver', 'restore', 'operator'];
-/** Fields that hold free text, wherever they stand. */
+/** Fields that contain free text, at any depth. */
 const FREE_FIELDS = new Set(['rules', 'httpHeaders', 'exec', 'lifecycle', 'podTemplate']);
 const OWN_ANNOTATION = /^paxoskv\.dev\//;
 const HARMLESS_VARIABLE = /^(?:PAXOSCTL_(?:ENDPOINTS|\w+_FILE)|PAXOSKV_LOG_\w+|NODE_OPTIONS)$/;
-/** Shorter values of variables, such as `true`, would be found everywhere. */
+/** Shorter variable values, such as `true`, would match everywhere. */
 const SEARCHED_CHARACTERS_MIN = 12;
 const URL_CREDENTIALS = /(?<=:\/\/)[^\s/"]+(?=@)/g;
 const URL_QUERY = /(:\/\/[^\s?"]+\?)[^\s"\\]+/g;
@@ -25,18 +28,18 @@ type Fields = Readonly<Record<string, unknown>>;
 
 export class Redaction {
   readonly #secrets = new Set<string>();
-  /** Of any other container, a report has neither settings nor logs. */
+  /** A report contains neither the settings nor the logs of any other container. */
   readonly ownContainers: ReadonlySet<unknown>;
 
   constructor({ containers = [], initContainers = [] }: PodAdditions = {}) {
     const added = [...containers, ...initContainers];
     const others = OTHER_CONTAINERS.filter((own) => !added.some(({ name }) => name === own));
     this.ownContainers = new Set([REPLICA_CONTAINER, 'prepare', ...others]);
-    // Learns their variables, which the API server may quote when it refuses the pod.
+    // Records their variables, which the API server may quote when it rejects the pod.
     this.object(added);
   }
 
-  /** Each line is searched for: as it is, and as JSON, URLs and base64 spell it. */
+  /** Each line of the value is searched for literally, and in its JSON, URL and base64 encodings. */
   addSecret(value: string): void {
     for (const line of [value, ...value.split(/[\r\n]+/)].filter((each) => each.trim() !== ''))
       for (const form of [
@@ -48,7 +51,9 @@ export class Redaction {
         this.#secrets.add(form);
   }
 
-  /** The first step, for objects of Kubernetes. `field` holds the value, or the list that it is in. */
+  /**
+   * The first step, for Kubernetes objects. `field` is the name of the field or list that contains the value.
+   */
   object(value: unknown, field = ''): unknown {
     if (FREE_FIELDS.has(field)) return REDACTED;
     if (Array.isArray(value)) return value.map((item) => this.object(item, field));
@@ -88,7 +93,8 @@ function mayShow(field: string, key: string, fields: Fields, ownContainers: Read
 }
 
 /**
- * The first step, for logs. Only scripts can log user data, and only JSON tells their lines from the others.
+ * The first step, for logs. Only scripts can log user data, and their lines can be identified only in JSON
+ * logs.
  */
 export function redactedLine(line: LogLine): Fields {
   const record = recordOf(line);

@@ -16,14 +16,14 @@ export type Words = readonly string[];
 
 const ENDLESS = /^(?:[ps]?subscribe|monitor)$/;
 const UNSUBSCRIBE = /^[ps]?unsubscribe$/;
-/** Their strings are text with many lines. */
+/** Commands whose replies are multi-line text. */
 const PROSE = /^(?:info|client (?:list|info)|cluster (?:info|nodes)|(?:memory|latency) doctor)\b/i;
 
 export function bytesOf(text: string): string {
   return Buffer.from(text).toString('latin1');
 }
 
-/** Throws `CommandFailure`. */
+/** Splits a line into arguments. Throws `CommandFailure`. */
 export function wordsOf(bytes: string): Words {
   const words = splitInlineCommand(bytes);
   if (words === undefined)
@@ -44,20 +44,20 @@ export class RedisSession {
     this.#reader = new ReplyReader(socket);
   }
 
-  /** `login`: the first command. Throws `CommandFailure`. */
+  /** `login` is the first command to send. Throws `CommandFailure`. */
   static async open(route: Route, pod: string, login: Words): Promise<RedisSession> {
     const socket = await connectToPod(route, pod, PORTS.redis);
     const session = new RedisSession(pod, socket);
     const reply = await session.ask(login).catch((error: unknown) => {
       throw noAnswer(pod, (error as Error).cause ?? error);
     });
-    // From now on commands may block, and people may think.
+    // Disable the timeout, because commands may block and the user may be idle.
     socket.setTimeout(0);
     if (reply.type !== 'error') return session;
     session.close();
     throw refused(
       `${pod} refused the login: ${reply.text}`,
-      'if the Secret has just changed, wait two minutes for the pods to get it',
+      'if the Secret has just changed, wait two minutes for it to reach the pods',
     );
   }
 
@@ -78,12 +78,12 @@ export class RedisSession {
     return this.#socket.writable && this.#socket.readable;
   }
 
-  /** The first reply. Throws `CommandFailure`. */
+  /** Sends a command and returns its first reply. Throws `CommandFailure`. */
   async ask(words: Words): Promise<Reply> {
     if (!this.isOpen)
       throw new CommandFailure(
         EXIT.unreachable,
-        `the connection to ${this.pod} has ended: the command was not sent`,
+        `the connection to ${this.pod} was closed: the command was not sent`,
       );
     this.#socket.write(encodeCommands([words]), 'latin1');
     const reply = await this.#next();
@@ -119,7 +119,7 @@ export class RedisSession {
       this.close();
       throw new CommandFailure(
         EXIT.unknown,
-        `the connection to ${this.pod} has ended: the command may have been done`,
+        `the connection to ${this.pod} was closed: the command may or may not have been executed`,
         undefined,
         { cause },
       );

@@ -6,7 +6,7 @@ import { bytesOf, wordsOf } from './redis-session.ts';
 import { type Reply, ReplyReader } from './reply-reader.ts';
 import { json, raw, readable } from './reply-text.ts';
 
-/** A byte at a time; a blank stands for the end of a line. */
+/** Feeds the parser one byte at a time. A space stands for a line ending. */
 function read(wire: string): Promise<Reply> {
   const bytes = Buffer.from(`${wire} `.replaceAll(' ', '\r\n'), 'latin1');
   return new ReplyReader(Readable.from([...bytes].map((byte) => Buffer.of(byte)))).next();

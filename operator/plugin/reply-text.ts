@@ -1,4 +1,4 @@
-/** Replies for people, for pipes and as JSON. */
+/** Formats replies as human-readable text, as raw output for pipes, or as JSON. */
 import { isUtf8 } from 'node:buffer';
 import type { Reply } from './reply-reader.ts';
 
@@ -10,7 +10,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '\\': '\\\\',
 };
 
-/** As users of redis-cli know it. */
+/** Uses the format of redis-cli. */
 export function readable(reply: Reply): string {
   if (reply.type === 'null') return '(nil)';
   if ('items' in reply) {
@@ -36,7 +36,7 @@ export function raw(reply: Reply): string {
   return 'items' in reply ? reply.items.map(raw).join('\n') : reply.text;
 }
 
-/** Built as a text, so that integers keep all 64 bits. */
+/** The JSON is built as a string, so that integers keep all 64 bits. */
 export function json(reply: Reply): string {
   if (reply.type === 'null') return 'null';
   if ('items' in reply) {

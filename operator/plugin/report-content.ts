@@ -21,9 +21,11 @@ const KINDS = [
   'poddisruptionbudgets',
   'networkpolicies',
 ];
-/** Of each run of a container: weeks at the default level, and small enough to attach. */
+/**
+ * The limit per container instance. It covers weeks at the default log level and is small enough to attach.
+ */
 const LOG_LINES_MAX = 10_000;
-/** Not the host and the port in a binding Secret, which a report needs. */
+/** Does not match the host and port keys of a binding Secret, whose values must stay in the report. */
 const SECRET_KEY = /password|secret|key|token/i;
 
 export class Report {
@@ -81,7 +83,7 @@ export class Report {
     for (const secret of names) {
       if (secret === undefined) continue;
       const entries = await this.#attempt(
-        `the Secret ${secret}, to search the report for it`,
+        `the Secret ${secret}, which is needed to redact its values from the report`,
         readSecret(this.#kubectl, secret),
       );
       for (const [key, value] of entries ?? []) if (SECRET_KEY.test(key)) this.#redaction.addSecret(value);
@@ -105,7 +107,7 @@ export class Report {
       'events',
       kubectl.list<{ involvedObject: { name?: string } }>('events', '--sort-by=.metadata.creationTimestamp'),
     );
-    // By name, since a pod that is gone has no labels.
+    // Match by name, because the labels of a deleted pod are not available.
     const ours = new RegExp(`^(?:data-)?${name}(?:-(?:\\d+|leader|read|peers|restore|archiver.*))?$`);
     this.#add(
       'events',

@@ -30,7 +30,7 @@ test('the new cluster reads the archive of the old one, and shares neither it no
 
 test('a time must exist, have a zone, and lie in the archive', () => {
   for (const time of ['yesterday', '2026-03-01T10:00:00', '2026-02-30T10:00:00Z', '2026-03-01T25:00:00Z'])
-    assert.throws(() => specOf({ time }), /must be a time with its zone/, time);
+    assert.throws(() => specOf({ time }), /must be a timestamp with a time zone/, time);
   assert.throws(() => specOf({ time: '2026-05-01T00:00:00Z' }), /in the past/);
   assert.throws(() => specOf({ time: '2026-01-01T00:00:00Z' }), /where the archive begins/);
 });

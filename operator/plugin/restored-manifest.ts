@@ -19,12 +19,12 @@ export interface RestoreRequest {
   readonly time: string | undefined;
   /** The name of a backup in the archive. */
   readonly backup: string | undefined;
-  /** Which cluster in the archive. */
+  /** Selects a cluster in the archive. */
   readonly clusterId: string | undefined;
   readonly tlsSecret: string | undefined;
 }
 
-/** Two clusters must not share an archive or an external address, and the new one is to run. */
+/** Two clusters must not share an archive or an external address, and the new cluster must start running. */
 const NOT_COPIED = new Set([
   'backup',
   'bootstrap',
@@ -73,12 +73,16 @@ function recoveryOf({ origin, time, backup, clusterId: otherId }: RestoreRequest
     );
   const clusterId = otherId ?? origin?.status?.clusterId;
   if (time === undefined) return { source, clusterId, backup };
-  // Date turns February 30 into a day of March.
+  // Date silently converts February 30 to a day in March.
   if (
     Number(TIME.exec(time)?.[1]) !== new Date(time.slice(0, 10)).getUTCDate() ||
     Number.isNaN(Date.parse(time))
   )
-    throw new InvalidInput('--time', time, 'must be a time with its zone, such as 2026-03-01T14:30:00Z');
+    throw new InvalidInput(
+      '--time',
+      time,
+      'must be a timestamp with a time zone, such as 2026-03-01T14:30:00Z',
+    );
   if (Date.parse(time) > nowMs) throw new InvalidInput('--time', time, 'must be in the past');
   const { restorableFrom: from, gaps = 0 } = origin?.status?.backup ?? {};
   if (otherId === undefined && gaps === 0 && from !== undefined && Date.parse(time) < Date.parse(from))

@@ -1,6 +1,4 @@
-/**
- * Reads the Secrets of a cluster. Their values stay in this process: they enter no file and no command line.
- */
+/** Reads the Secrets of a cluster. Their values are never written to a file or passed on a command line. */
 import type { SecureContextOptions } from 'node:tls';
 import { refused } from '../../node/src/cli/failure.ts';
 import { firstSecret } from '../src/desired/cluster-secret.ts';
@@ -20,10 +18,10 @@ export async function readSecret(kubectl: Kubectl, name: string): Promise<Map<st
   );
 }
 
-/** The first of two during a rotation, with one character per byte. */
+/** Returns the password with one character per byte. During a rotation, returns the first of the two. */
 export async function readPassword(kubectl: Kubectl, name: string, key: string): Promise<string> {
   const password = firstSecret((await readSecret(kubectl, name)).get(key) ?? '');
-  if (password === undefined) throw refused(`the Secret ${name} has nothing under the key ${key}`);
+  if (password === undefined) throw refused(`the Secret ${name} has no value for the key ${key}`);
   return password;
 }
 

@@ -1,4 +1,4 @@
-/** What follows from the answers of all replicas. */
+/** Derives the state of a cluster from the responses of its replicas. */
 import { type CommandFailure, refused } from '../../node/src/cli/failure.ts';
 import {
   compareBallotTexts,
@@ -8,9 +8,9 @@ import {
 import { quorumOf } from '../src/plan/cluster-view.ts';
 import type { Pod } from './pods.ts';
 
-/** One that does not run has neither status nor failure. */
+/** A replica that is not running has neither a status nor a failure. */
 export interface Replica {
-  /** Of its pod. */
+  /** The name of its pod. */
   readonly name: string;
   readonly pod: Pod;
   readonly status?: ReplicaStatus;
@@ -19,14 +19,17 @@ export interface Replica {
 
 export type Answering = Replica & { readonly status: ReplicaStatus };
 
-/** Those that answer and belong to a cluster, the most advanced first. */
+/** Returns the replicas that respond and belong to a cluster, with the most up-to-date first. */
 export function joined(replicas: readonly Replica[]): Answering[] {
   return replicas
     .filter((replica): replica is Answering => replica.status?.cluster !== undefined)
     .toSorted((left, right) => right.status.applied - left.status.applied);
 }
 
-/** Only if a quorum follows it: a replica that is cut off may still claim to lead. */
+/**
+ * Returns the leader only if a quorum follows it, because a partitioned replica may still claim to be the
+ * leader.
+ */
 export function leaderOf(replicas: readonly Replica[]): Answering | undefined {
   const all = joined(replicas);
   return all.find(({ status: claim }) => {
@@ -45,7 +48,10 @@ export function podOf({ addresses }: MemberStatus): string {
   return addresses.host.replace(/\..*/, '');
 }
 
-/** Why a command can't go on. If no replica could be asked, the cause says more than `message`. */
+/**
+ * Explains why a command cannot continue. If no replica was reachable, that failure is more useful than
+ * `message`.
+ */
 export function unavailable(replicas: readonly Replica[], cluster: string, message: string): CommandFailure {
   const cause =
     joined(replicas).length === 0

@@ -1,4 +1,4 @@
-/** Waits for the operator, and shows what it does meanwhile. */
+/** Waits for the operator and shows its progress. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { CommandFailure } from '../../node/src/cli/failure.ts';
@@ -11,16 +11,16 @@ import { asFailure } from './kubectl.ts';
 
 export const WAIT_OPTIONS: readonly OptionSpec[] = [
   { name: 'timeout', value: 'TIME', help: 'how long to wait for the operator', fallback: '10m' },
-  { name: 'no-wait', help: 'exit as soon as the rest is up to the operator' },
+  { name: 'no-wait', help: 'exit without waiting for the operator to finish' },
 ];
 
 const POLL_MS = 1_000;
 
-/** Says what is still missing; undefined: nothing. */
+/** Returns what is still pending, or undefined if the wait is over. */
 type Check = (cluster: PaxosCluster) => string | undefined | Promise<string | undefined>;
 export type Wait = (check: Check) => Promise<PaxosCluster>;
 
-/** To be called before any change, since it throws for an invalid `--timeout`. */
+/** Call this before making any change, because it throws if `--timeout` is invalid. */
 export function waiterOf({ kubectl, name, line, output }: Invocation): Wait {
   const timeoutMs = line.durationMs('timeout') ?? 0;
   return async (check) => {
@@ -33,7 +33,7 @@ export function waiterOf({ kubectl, name, line, output }: Invocation): Wait {
       if (performance.now() >= deadline)
         throw new CommandFailure(
           EXIT.unknown,
-          `not finished after ${line.text('timeout')}, and the request stays in force: ${missing}`,
+          `not finished after ${line.text('timeout')}, but the request remains in effect: ${missing}`,
           `kubectl paxoskv status ${name}`,
         );
       if (missing !== shown) output.note(missing);
@@ -42,7 +42,7 @@ export function waiterOf({ kubectl, name, line, output }: Invocation): Wait {
   };
 }
 
-/** What the operator does while the condition is not true. */
+/** Describes what the operator is doing while the condition is not true. */
 export function progressTowards(cluster: PaxosCluster, type: ConditionType): string | undefined {
   if (holds(cluster, type)) return undefined;
   if (!isObserved(cluster)) return 'waiting for the operator';

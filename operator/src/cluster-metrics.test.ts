@@ -19,7 +19,7 @@ function summary(fields: Partial<ClusterSummary>): ClusterSummary {
   };
 }
 
-/** Lines of Prometheus's text format that begin so. */
+/** Returns the lines of the Prometheus text format that have the given prefix. */
 async function linesOf(registry: Registry, beginning: string): Promise<string[]> {
   return (await registry.metrics()).split('\n').filter((line) => line.startsWith(beginning));
 }

@@ -40,13 +40,13 @@ export function registerClusterMetrics(registry: Registry, clusters: () => reado
     const { namespace, name, replicasWanted } = cluster;
     if (replicasWanted !== undefined) made.set({ namespace, name }, replicasWanted);
   });
-  gauge('replicas_ready', 'Ready pods of a cluster', [], (made, cluster) => {
+  gauge('replicas_ready', 'Ready pods in a cluster', [], (made, cluster) => {
     const { namespace, name, replicasReady } = cluster;
     made.set({ namespace, name }, replicasReady);
   });
   gauge(
     'asks_for_monitor',
-    '1 when the spec asks for a monitor, so Prometheus should scrape the replicas',
+    '1 when the spec requests a monitor, so Prometheus should scrape the replicas',
     [],
     (made, cluster) => {
       const { namespace, name, asksForMonitor } = cluster;
@@ -55,7 +55,7 @@ export function registerClusterMetrics(registry: Registry, clusters: () => reado
   );
   gauge(
     'archiver_up',
-    '1 when the archiver answers the operator; absent if none should run',
+    '1 when the archiver responds to the operator; absent if no archiver should be running',
     [],
     (made, cluster) => {
       const { namespace, name, archiverUp } = cluster;

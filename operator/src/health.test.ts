@@ -25,10 +25,10 @@ suite('HealthServer', () => {
     const port = await health.start();
     assert.deepEqual(await answerOf(port, '/healthz'), [200, '[+] process ok\nok\n']);
     assert.deepEqual(await answerOf(port, '/readyz'), [200, '[+] first ok\n[+] second ok\nok\n']);
-    fault = 'pods are not listed yet';
+    fault = 'pods have not been listed yet';
     assert.deepEqual(await answerOf(port, '/readyz'), [
       503,
-      '[+] first ok\n[-] second: pods are not listed yet\nfailed\n',
+      '[+] first ok\n[-] second: pods have not been listed yet\nfailed\n',
     ]);
     assert.equal((await answerOf(port, '/healthz'))[0], 200);
     assert.equal((await answerOf(port, '/'))[0], 404);
@@ -39,12 +39,12 @@ suite('HealthServer', () => {
   test('an informer is ready after its first list, and while the API server answers', () => {
     const informer = { resource: 'pods', hasSynced: false, age: Infinity, ageMs: () => informer.age };
     const check = informerCheck(informer);
-    assert.equal(check(), 'pods are not listed yet');
+    assert.equal(check(), 'pods have not been listed yet');
     informer.hasSynced = true;
     informer.age = 1_000;
     assert.equal(check(), undefined);
     informer.age = 301_000;
-    assert.equal(check(), 'the API server has not answered about pods for 301 s');
+    assert.equal(check(), 'the API server has not responded to requests for pods in 301 s');
   });
 });
 

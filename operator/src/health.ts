@@ -14,9 +14,12 @@ const INFORMER_AGE_MAX_MS = 300_000;
 
 export interface HealthServerOptions {
   readonly host: string;
-  /** 0 for any free one. */
+  /** 0 selects any free port. */
   readonly port: number;
-  /** By name. If one fails, the kubelet restarts the process, so they must not depend on the API server. */
+  /**
+   * The liveness checks, by name. If one fails, the kubelet restarts the process, so they must not depend on
+   * the API server.
+   */
   readonly live: Readonly<Record<string, Check>>;
   readonly ready: Readonly<Record<string, Check>>;
   readonly registry: Registry;
@@ -32,7 +35,7 @@ export class HealthServer {
     this.#server.requestTimeout = REQUEST_TIMEOUT_MS;
   }
 
-  /** Resolves with the port once it listens; rejects when it can't. */
+  /** Resolves with the port once the server is listening, and rejects if it cannot listen. */
   async start(): Promise<number> {
     const { host, port } = this.#options;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
@@ -63,10 +66,10 @@ export class HealthServer {
 /** Passes after the first list, and while the API server answers. */
 export function informerCheck(informer: Pick<Informer, 'hasSynced' | 'ageMs' | 'resource'>): Check {
   return () => {
-    if (!informer.hasSynced) return `${informer.resource} are not listed yet`;
+    if (!informer.hasSynced) return `${informer.resource} have not been listed yet`;
     const ageMs = informer.ageMs();
     if (ageMs <= INFORMER_AGE_MAX_MS) return undefined;
-    return `the API server has not answered about ${informer.resource} for ${Math.round(ageMs / 1_000)} s`;
+    return `the API server has not responded to requests for ${informer.resource} in ${Math.round(ageMs / 1_000)} s`;
   };
 }
 

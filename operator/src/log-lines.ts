@@ -79,7 +79,7 @@ function leadershipText({ lease, state, detail }: RuntimeEvent & { kind: 'leader
     case 'leading':
       return `acquired the Lease ${lease} as ${detail}: this process is active`;
     case 'following':
-      return `waiting for the Lease ${lease}, which ${detail} holds`;
+      return `waiting for the Lease ${lease}, which is held by ${detail}`;
     case 'released':
       return `released the Lease ${lease}`;
     case 'lost':

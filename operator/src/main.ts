@@ -76,7 +76,7 @@ metrics = new OperatorMetrics({
 const health = new HealthServer({
   host: options.healthHost,
   port: options.healthPort,
-  // An answer proves that the event loop runs.
+  // Any response proves that the event loop is running.
   live: {},
   // A standby process is always ready.
   ready: Object.fromEntries(
@@ -99,7 +99,7 @@ async function stop(): Promise<void> {
   isStopping = true;
   await fleet?.stop();
   await controller.stop();
-  // After the controller: another process becomes active now.
+  // Stop the election after the controller, because another process becomes active at this point.
   await election.stop();
   await health.stop();
   process.exit(0);

@@ -17,7 +17,7 @@ test('a removed informer has no age metric', async () => {
   assert.ok(!(await registry.metrics()).includes(age));
 });
 
-/** `RECORD=1 npm test -- operator/src/metrics` writes the table anew. */
+/** Regenerate the table with `RECORD=1 npm test -- operator/src/metrics`. */
 test("docs/reference/metrics.md lists every metric of the operator's own as it is", () => {
   const file = path.join(import.meta.dirname, '../../docs/reference/metrics.md');
   const page = readFileSync(file, 'utf8');

@@ -15,7 +15,7 @@ const LIST_REASONS = ['first', 'periodic', 'recovery'] as const;
 /** Sources of values that are read at each scrape. */
 export interface OperatorMetricSources {
   readonly loops: readonly Pick<ReconcileLoop, 'name' | 'concurrency' | 'counts'>[];
-  /** Those of optional kinds can change. */
+  /** A function, because the informers of optional kinds come and go. */
   readonly informers: () => readonly Pick<Informer, 'resource' | 'ageMs'>[];
   /** Empty while this process is not active. */
   readonly clusters: () => readonly ClusterSummary[];
@@ -37,7 +37,7 @@ export class OperatorMetrics {
   ]);
   readonly #reconcileSeconds = this.#histogram(
     'controller_runtime_reconcile_time_seconds',
-    'Time of a reconcile',
+    'Duration of a reconcile',
     ['controller'],
     RECONCILE_SECONDS,
   );
@@ -49,7 +49,7 @@ export class OperatorMetrics {
   );
   readonly #workSeconds = this.#histogram(
     'workqueue_work_duration_seconds',
-    'Time that a worker took for a key',
+    'Time that a worker spent processing a key',
     ['name'],
     QUEUE_SECONDS,
   );
@@ -58,7 +58,9 @@ export class OperatorMetrics {
     'method',
     'host',
   ]);
-  readonly #master = this.#gauge('leader_election_master_status', '1 when this process leads', ['name']);
+  readonly #master = this.#gauge('leader_election_master_status', '1 when this process is the leader', [
+    'name',
+  ]);
   readonly #lists = this.#counter('paxoskv_operator_lists_total', 'Full lists by informers, by reason', [
     'resource',
     'why',
@@ -70,7 +72,7 @@ export class OperatorMetrics {
   );
   readonly #droppedEvents = this.#counter(
     'paxoskv_operator_events_dropped_total',
-    'Events that did not reach the API server; the log has each with its reason',
+    'Events that did not reach the API server; each is logged with the reason',
     [],
   );
 
@@ -142,7 +144,7 @@ export class OperatorMetrics {
     };
     polled(
       'controller_runtime_max_concurrent_reconciles',
-      'Highest number of reconciles at a time',
+      'Maximum number of concurrent reconciles',
       'controller',
       (loop) => loop.concurrency,
     );
@@ -150,13 +152,13 @@ export class OperatorMetrics {
     polled('workqueue_depth', 'Keys waiting for a worker', 'name', ({ counts }) => counts.depth);
     polled(
       'workqueue_unfinished_work_seconds',
-      'Time that the current keys have taken so far, in total',
+      'Total time spent so far on the reconciles in progress',
       'name',
       (loop) => secondsUnderWay(loop).reduce((sum, seconds) => sum + seconds, 0),
     );
     polled(
       'workqueue_longest_running_processor_seconds',
-      'Time that the oldest current key has taken so far',
+      'Time spent so far on the longest reconcile in progress',
       'name',
       (loop) => Math.max(0, ...secondsUnderWay(loop)),
     );

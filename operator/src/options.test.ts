@@ -20,7 +20,7 @@ test('parseOptions() has a default for everything', () => {
     log: { format: 'json', level: 'info' },
   });
   for (const ask of ['--help', '-h'])
-    assert.match(parseOptions([ask], NOWHERE) as string, /^Runs the PaxosKV.*^ {2}--namespaces NAME/ms);
+    assert.match(parseOptions([ask], NOWHERE) as string, /^Manages PaxosKV.*^ {2}--namespaces NAME/ms);
   assert.equal(parseOptions(['--version'], NOWHERE), `paxoskv-operator ${VERSION}`);
 });
 

@@ -9,29 +9,33 @@ import {
 } from '../../node/src/logging/logging-options.ts';
 
 export interface Options {
-  /** The managed namespaces; empty: all. */
+  /** The managed namespaces. An empty list means all namespaces. */
   readonly namespaces: readonly string[];
-  /** Undefined: the namespace of the operator. */
+  /** If undefined, the operator's own namespace is used. */
   readonly leaseNamespace: string | undefined;
   readonly leaseName: string;
   readonly healthHost: string;
   readonly healthPort: number;
-  /** For the console of all clusters, on 127.0.0.1; undefined: none. */
+  /** The port of the console for all clusters, on 127.0.0.1. If undefined, there is no console. */
   readonly consolePort: number | undefined;
   /** Labels by which NetworkPolicies select the operator's pods. */
   readonly podLabels: Readonly<Record<string, string>>;
-  /** Without a slash at the end. */
+  /** The base URL of the documentation, without a trailing slash. */
   readonly documentation: string;
   readonly log: LoggingOptions;
 }
 
-const ABOUT = `Runs the PaxosKV clusters of a Kubernetes cluster.
+const ABOUT = `Manages PaxosKV clusters on Kubernetes.
 
-The API server comes from KUBECONFIG, else from ~/.kube/config, else from the service account of the pod.`;
+The operator connects to the API server with the first of these that is available: KUBECONFIG, ~/.kube/config, or the pod's service account.`;
 
 const OPTIONS: readonly OptionSpec[] = [
   { name: 'namespaces', value: 'NAME,...', help: 'namespaces to manage (default: all)' },
-  { name: 'lease-namespace', value: 'NAME', help: 'namespace of the Lease (default: that of the operator)' },
+  {
+    name: 'lease-namespace',
+    value: 'NAME',
+    help: "namespace of the Lease (default: the operator's namespace)",
+  },
   {
     name: 'lease-name',
     value: 'NAME',
@@ -44,11 +48,16 @@ const OPTIONS: readonly OptionSpec[] = [
     help: 'address of /healthz, /readyz and /metrics',
     fallback: '0.0.0.0',
   },
-  { name: 'health-port', value: 'PORT', help: 'their port; 0: any free port', fallback: '8081' },
+  {
+    name: 'health-port',
+    value: 'PORT',
+    help: 'port of these endpoints, or 0 for any free port',
+    fallback: '8081',
+  },
   {
     name: 'console-port',
     value: 'PORT',
-    help: 'port of a console for all clusters on 127.0.0.1, without a login (default: none)',
+    help: 'serve a console for all clusters on this port of 127.0.0.1, without authentication (default: none)',
   },
   {
     name: 'pod-labels',
@@ -101,11 +110,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
 
 function namespaceOf(option: string, name: string): string {
   if (NAMESPACE.test(name)) return name;
-  throw new InvalidInput(
-    option,
-    name,
-    'must have at most 63 lower-case letters, digits and hyphens in a name',
-  );
+  throw new InvalidInput(option, name, 'must use names of at most 63 lower-case letters, digits and hyphens');
 }
 
 /** The default: the folder in the repository. */

@@ -1,6 +1,6 @@
 /**
- * What the operator's runtime relies on in an API server, as tests: the stand-in passes them, and the real
- * one passes them too (`test/kube`), so that what is proved against the stand-in means something.
+ * Tests of the API server behavior that the operator's runtime relies on. Both the fake server and a real one
+ * (`test/kube`) must pass them, so that tests against the fake server are meaningful.
  */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
@@ -26,7 +26,7 @@ import { eventually } from '../../node/src/testing/eventually.ts';
 
 export interface ContractServer {
   readonly transport: Transport;
-  /** Empty at first, and the suite's alone. */
+  /** An initially empty namespace that only this suite uses. */
   readonly namespace: string;
 }
 
@@ -237,7 +237,7 @@ function testApply(server: () => Promise<ContractServer>): void {
         },
       ],
     };
-    // The controller of budgets writes its first status meanwhile.
+    // The disruption controller writes the budget's first status concurrently.
     await eventually('a version that nobody else writes', async () => {
       const newest = await api.get(POD_DISRUPTION_BUDGET, budget.metadata);
       return await applier.applyStatus(POD_DISRUPTION_BUDGET, newest, status).catch(falseIfConflict);

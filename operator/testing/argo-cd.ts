@@ -1,14 +1,14 @@
 /**
- * What Argo CD would delete: as it decides in gitops-engine (`GetManagedLiveObjs`, `pruneObject`), with its
- * default of tracking by a label.
+ * Computes which objects Argo CD would prune, following gitops-engine (`GetManagedLiveObjs`, `pruneObject`)
+ * with the default label-based tracking.
  */
 import { OWNED_KINDS } from '../src/controller/cluster-objects.ts';
 import { POD, STATEFUL_SET } from '../src/kube/builtin-kinds.ts';
 import type { FakeApiServer } from './fake-api-server.ts';
 
 /**
- * The names of what it takes for objects of an Application, which is in git without them. Pods belong to
- * their stateful set.
+ * Returns the names of the objects that Argo CD attributes to an Application although they are not in git.
+ * Pods belong to their StatefulSet.
  */
 export function prunedByArgoCd(server: FakeApiServer, application: string): string[] {
   const sets = server.list(STATEFUL_SET).map(({ metadata }) => metadata.name);
@@ -22,7 +22,7 @@ export function prunedByArgoCd(server: FakeApiServer, application: string): stri
         return !options.split(',').includes('Prune=false');
       })
       .map(({ metadata }) => metadata.name)
-      // It takes these for parts of their stateful set, as long as that is there.
+      // Argo CD treats these claims as part of their StatefulSet while it exists.
       .filter((name) => !sets.some((set) => name.startsWith(`data-${set}-`)))
   );
 }

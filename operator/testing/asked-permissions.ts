@@ -1,7 +1,4 @@
-/**
- * Which permissions the requests need that go through a transport: what an API server with RBAC would look
- * for.
- */
+/** Records the RBAC permissions that the requests sent through a transport require. */
 import * as builtin from '../src/kube/builtin-kinds.ts';
 import type { Kind } from '../src/kube/kind.ts';
 import type { KubeObject } from '../src/kube/kube-object.ts';
@@ -13,7 +10,7 @@ import { targetOf } from './requests.ts';
 const APPLY = 'application/apply-patch+yaml';
 
 export class AskedPermissions {
-  /** As `permissionNames` writes them. */
+  /** In the format of `permissionNames`. */
   readonly names = new Set<string>();
   readonly #server: FakeApiServer;
   readonly #kinds: readonly Kind[];
@@ -39,7 +36,7 @@ export class AskedPermissions {
 
   #note(request: ApiRequest): void {
     const { method, path, query = {}, contentType = 'application/json', body } = request;
-    // Which kinds there are, everybody may ask who has proved to be somebody.
+    // API discovery is open to every authenticated user.
     if (method === 'GET' && /^\/apis?\/[^/]+(?:\/[^/]+)?$/.test(path)) return;
     const { kind, name, isStatus, isEviction } = targetOf(this.#kinds, {
       method,
@@ -69,12 +66,12 @@ export class AskedPermissions {
   }
 }
 
-/** As the plugin `OwnerReferencesPermissionEnforcement` compares them. */
+/** Serializes the owners for the comparison that the `OwnerReferencesPermissionEnforcement` plugin makes. */
 function ownersOf({ metadata }: KubeObject): string {
   return (metadata.ownerReferences ?? []).map(({ uid }) => uid).join(' ');
 }
 
-/** One for each verb: `apps/v1 statefulsets patch`. */
+/** Returns one name per verb, such as `apps/v1 statefulsets patch`. */
 export function permissionNames(permissions: readonly Permission[]): string[] {
   return permissions.flatMap(({ kind, subresource, verbs }) => {
     const resource = subresource === undefined ? kind.plural : `${kind.plural}/${subresource}`;

@@ -1,8 +1,9 @@
 /**
- * A process that takes part in a leader election and does nothing else, for tests that stop, kill and wake
- * whole processes. It prints `leading` when it leads, and ends when it loses or is told to.
+ * A process that only takes part in a leader election, for tests that suspend, resume and kill whole
+ * processes. It prints `leading` when it becomes the leader, and exits when it loses leadership or receives a
+ * signal.
  *
- *     node candidate.ts NAMESPACE IDENTITY LEASE_MS
+ * ↵    node candidate.ts NAMESPACE IDENTITY LEASE_MS
  */
 import { apiServerFromEnvironment } from '../src/kube/kubeconfig.ts';
 import { HttpTransport } from '../src/kube/http-transport.ts';

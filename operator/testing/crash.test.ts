@@ -1,5 +1,6 @@
 /**
- * What tests of crashes rely on in the stand-in: the n-th write, done or lost, is the last that is answered.
+ * Tests the fake server's crash injection: the connection breaks at the n-th write, which is either applied
+ * or lost.
  */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';

@@ -1,4 +1,4 @@
-/** Requests to the stand-in for an API server without a network. */
+/** Sends requests to the fake API server without a network. */
 import { apiError, ConnectionFailed, RequestTimedOut } from '../src/kube/errors.ts';
 import type { ApiRequest, Transport } from '../src/kube/transport.ts';
 import type { FakeApiServer, Outcome } from './fake-api-server.ts';
@@ -7,7 +7,7 @@ import type { SeenRequest } from './requests.ts';
 export function directTransport(server: FakeApiServer): Transport {
   return {
     async request(request) {
-      // What is sent and what is answered share nothing, and no answer comes before its request was made.
+      // The request and the response share no objects, and the response is always asynchronous.
       await Promise.resolve();
       request.signal?.throwIfAborted();
       return await answered(request, server.handle(seen(request)));
@@ -46,7 +46,7 @@ function seen({ method, path, query = {}, body, contentType = 'application/json'
   return { method, path, query, body: body === undefined ? undefined : structuredClone(body), contentType };
 }
 
-/** What a watch has been told and its reader has not taken yet. */
+/** The lines of a watch that its reader has not consumed yet. */
 class Lines {
   readonly #asked: string;
   readonly #signal: AbortSignal | undefined;

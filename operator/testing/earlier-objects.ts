@@ -1,4 +1,4 @@
-/** What the operator of an earlier release has left at an API server: see `record-release.ts`. */
+/** The objects that an earlier release of the operator left in an API server. See `record-release.ts`. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { KubeObject } from '../src/kube/kube-object.ts';
@@ -7,9 +7,9 @@ export const EARLIER_OBJECTS = path.join(import.meta.dirname, 'earlier-objects.j
 
 export interface EarlierObjects {
   readonly release: string;
-  /** As they were stored. */
+  /** The objects as they were stored. */
   readonly objects: readonly KubeObject[];
-  /** What a process of it applies when it comes back. */
+  /** The objects that the earlier release applies after a rollback. */
   readonly applied: readonly KubeObject[];
 }
 

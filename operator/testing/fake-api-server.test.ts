@@ -1,4 +1,4 @@
-/** The stand-in keeps the promises of the real server, with and without a network. */
+/** The fake API server passes the contract tests, with and without a network. */
 import { after } from 'node:test';
 import { HttpTransport } from '../src/kube/http-transport.ts';
 import { testApiServer } from './api-server.contract.ts';

@@ -1,10 +1,9 @@
 /**
- * A stand-in for an API server, in this process: versions, pages, watches, conflicts, server-side apply with
- * owners of fields, the status subresource, preconditions, owners' orphans; and everything that can go wrong
- * with it, at a word. `api-server.contract.ts` holds it against the real one.
+ * An in-process fake API server. It supports resource versions, pagination, watches, conflicts, server-side
+ * apply with field ownership, the status subresource, preconditions, garbage collection and fault injection.
+ * `api-server.contract.ts` checks that it behaves like a real server.
  *
- * Without sockets (`transport()`) for tests by the thousand; with them (`FakeListener`) where the
- * connection is the point.
+ * Most tests use `transport()`, which needs no sockets. Tests of connection handling use `FakeListener`.
  */
 import * as builtin from '../src/kube/builtin-kinds.ts';
 import { isRecord } from '../src/kube/canonical-json.ts';
@@ -17,13 +16,13 @@ import { Refused, type StatusAnswer } from './refused.ts';
 import { isWatch, type SeenRequest, selects, type Target, targetOf } from './requests.ts';
 import { type Admission, type Preconditions, type Stored, StoredObjects } from './stored-objects.ts';
 
-/** What becomes of a request: an answer, silence for ever, or a connection that breaks. */
+/** The outcome of a request: a response, a hang, or a broken connection. */
 export type Outcome = StatusAnswer | 'hang' | 'cut';
 
 export interface FakeApiServerOptions {
-  /** Kinds beside the built-in ones. */
+  /** Kinds in addition to the built-in ones. */
   readonly kinds?: readonly Kind[];
-  /** How often watches get a bookmark by themselves. */
+  /** How often watches automatically receive a bookmark. */
   readonly bookmarkMs?: number;
 }
 
@@ -33,7 +32,7 @@ interface Fault {
   left: number;
 }
 
-/** Who writes when a test does so by itself. */
+/** The field manager of a test's direct writes. */
 const TEST_MANAGER = 'test';
 
 export class FakeApiServer {
@@ -54,7 +53,8 @@ export class FakeApiServer {
     this.watches = new FakeWatches(() => this.#objects.version, bookmarkMs);
   }
 
-  // What a test does by itself, as another client would; not counted, never failing by a planted fault.
+  // Direct access for tests, acting as another client. These calls are not counted and ignore injected
+  // faults.
 
   find<T extends KubeObject>(kind: Kind, name: ObjectName): Live<T> | undefined {
     return this.#objects.find(kind, name) as unknown as Live<T> | undefined;
@@ -69,12 +69,12 @@ export class FakeApiServer {
     return this.#objects.list(kind, namespace) as unknown as Live<T>[];
   }
 
-  /** With a status, if one is given. */
+  /** Also stores the status, if one is given. */
   create<T extends KubeObject>(kind: Kind, object: T): Live<T> {
     return this.#objects.create(kind, object, TEST_MANAGER, true) as unknown as Live<T>;
   }
 
-  /** With its identity, and with who owns which field, as `list` gave it. */
+  /** Restores an object returned by `list`, with its uid and field ownership. */
   restore(kind: Kind, object: KubeObject): void {
     this.#objects.restore(kind, object as unknown as Stored);
   }
@@ -92,25 +92,25 @@ export class FakeApiServer {
     this.#objects.delete(kind, name, preconditions);
   }
 
-  /** Somebody installs what knows the kind. */
+  /** Simulates installing the CRD of a kind. */
   define(kind: Kind): void {
     this.#kinds = [...this.#kinds, kind];
   }
 
-  /** And takes it away, with all objects of it. Its watches hear no more. */
+  /** Simulates deleting the CRD of a kind, and all its objects. Its watches receive no more events. */
   withdraw(kind: Kind): void {
     for (const { metadata } of this.list(kind)) this.delete(kind, metadata);
     this.#kinds = this.#kinds.filter((each) => each !== kind);
   }
 
-  /** Refuses objects with 422 and the sentence that is returned. */
+  /** Rejects objects with status 422 and the message that the function returns. */
   set admission(admission: Admission) {
     this.#objects.admission = admission;
   }
 
   // Faults.
 
-  /** The next so many requests that match get this instead. */
+  /** Injects this outcome into the given number of upcoming matching requests. */
   fail(
     times: number,
     outcome: Outcome | Refused,
@@ -123,15 +123,15 @@ export class FakeApiServer {
     });
   }
 
-  /** Versions and pages of before are gone: lists and watches from there get 410. */
+  /** Discards earlier versions and pages. Lists and watches that start from them get status 410. */
   compact(): void {
     this.#objects.compact();
     this.#pages.clear();
   }
 
   /**
-   * At the so-many-th write from now on (1 is the next) the connection to the client breaks, for that and
-   * all later requests, until {@link revive}. The write is done, or `lost`.
+   * Breaks the client's connection at the n-th write from now (1 is the next write), and for all later
+   * requests until {@link revive} is called. That write is either `done` or `lost`.
    */
   crashAtWrite(count: number, write: 'done' | 'lost'): void {
     this.#writesUntilCrash = count;
@@ -147,7 +147,7 @@ export class FakeApiServer {
     this.#writesUntilCrash = Infinity;
   }
 
-  // What was asked.
+  // Recorded requests.
 
   get requests(): readonly SeenRequest[] {
     return this.#requests;
@@ -161,9 +161,9 @@ export class FakeApiServer {
     this.#requests = [];
   }
 
-  // The two servers.
+  // The two transports.
 
-  /** Without a network: as quick as a function call, and as ordered. */
+  /** A transport without a network, which is as fast and as deterministic as a function call. */
   transport(): Transport {
     return directTransport(this);
   }
@@ -181,7 +181,7 @@ export class FakeApiServer {
     return 'cut';
   }
 
-  /** Accepts the watch, and returns what to call when its other end has gone; or says no. */
+  /** Accepts the watch and returns a function to call when the client disconnects, or returns a failure. */
   openWatch(request: SeenRequest, sink: WatchSink): (() => void) | Outcome {
     this.#requests.push(request);
     if (this.#hasCrashed) return 'cut';
@@ -253,7 +253,7 @@ export class FakeApiServer {
       metadata['continue'] = `${version}/${(this.#pageTokens += 1)}`;
       this.#pages.set(String(metadata['continue']), rest);
     }
-    // As the real one does: items without their kind.
+    // Like a real server, return the items without their kind.
     const items = all.slice(0, limit).map(withoutKind);
     return { status: 200, body: { kind: `${kind.kind}List`, apiVersion: kind.apiVersion, metadata, items } };
   }
@@ -273,7 +273,7 @@ export class FakeApiServer {
       case 'POST': {
         if (!target.isEviction)
           throw new Refused(405, 'MethodNotAllowed', 'POST is not supported on an object');
-        // Budgets are not looked at: who wants one to say no plants a fault.
+        // PodDisruptionBudgets are not evaluated. A test that needs a rejection injects a fault.
         const options = isRecord(body) ? body['deleteOptions'] : undefined;
         this.#objects.delete(kind, name, preconditionsIn(options));
         return { status: 201, body: { kind: 'Status', apiVersion: 'v1', status: 'Success' } };

@@ -1,4 +1,4 @@
-/** The stand-in for an API server on a loopback port, for tests in which the connection is the point. */
+/** Serves the fake API server on a loopback port, for tests of connection handling. */
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -15,7 +15,7 @@ export class FakeListener {
   readonly #http: http.Server;
   readonly #sockets = new Set<Socket>();
   #connections = 0;
-  /** What bearers must show. */
+  /** The bearer token that clients must send. */
   token = TOKEN;
 
   private constructor(server: FakeApiServer) {
@@ -34,7 +34,7 @@ export class FakeListener {
     return listener;
   }
 
-  /** Connections ever made. */
+  /** The total number of connections accepted. */
   get connections(): number {
     return this.#connections;
   }
@@ -43,12 +43,12 @@ export class FakeListener {
     return `http://127.0.0.1:${(this.#http.address() as AddressInfo).port}`;
   }
 
-  /** By a token in the configuration, or by a file that holds it. */
+  /** Authenticates with a token in the configuration, or with a token file. */
   access(tokenFile?: string): ApiServerAccess {
     return apiServerOf(this.#config(tokenFile));
   }
 
-  /** The text of a file for other processes. */
+  /** The content of a kubeconfig file for other processes. */
   get kubeconfig(): string {
     return this.#config().exportConfig();
   }
@@ -72,7 +72,7 @@ export class FakeListener {
   #config(tokenFile?: string): KubeConfig {
     const config = emptyKubeConfig();
     config.loadFromOptions({
-      // The client library takes an address without TLS only with this word.
+      // The client library accepts a URL without TLS only if skipTLSVerify is set.
       clusters: [{ name: 'fake', server: this.url, skipTLSVerify: true }],
       users: [
         tokenFile === undefined

@@ -1,15 +1,15 @@
-/** The open watches of the stand-in for an API server, and what can go wrong with them. */
+/** The open watches of the fake API server, with fault injection. */
 import type { Kind } from '../src/kube/kind.ts';
 import { Refused } from './refused.ts';
 import { type Query, selects } from './requests.ts';
 import { isSameKind, type StoredChange } from './stored-objects.ts';
 
-/** The other end of a watch. */
+/** The client side of a watch. */
 export interface WatchSink {
   line(text: string): void;
-  /** In good order. */
+  /** Closes the watch cleanly. */
   end(): void;
-  /** As a broken connection. */
+  /** Simulates a broken connection. */
   cut(): void;
 }
 
@@ -26,7 +26,7 @@ export class FakeWatches {
   readonly #watches = new Set<Watch>();
   readonly #bookmarks: NodeJS.Timeout | undefined;
   readonly #version: () => number;
-  /** While not `undefined`: what happened since deliveries are held back. */
+  /** The changes that are being held back, or `undefined` if delivery is not paused. */
   #held: StoredChange[] | undefined;
 
   constructor(version: () => number, bookmarkMs: number | undefined) {
@@ -35,12 +35,12 @@ export class FakeWatches {
     this.#bookmarks = setInterval(() => this.sendBookmarks(), bookmarkMs).unref();
   }
 
-  /** Those that are not frozen. */
+  /** The number of watches that are not frozen. */
   get open(): number {
     return [...this.#watches].filter(({ isFrozen }) => !isFrozen).length;
   }
 
-  /** Returns what the other end calls when it has gone. */
+  /** Returns a function that the client side calls when it disconnects. */
   add(
     kind: Kind,
     namespace: string | undefined,
@@ -65,12 +65,12 @@ export class FakeWatches {
     for (const watch of this.#watches) deliver(watch, change);
   }
 
-  /** From now on watches tell nothing: caches grow stale. */
+  /** Pauses delivery to all watches, so that caches become stale. */
   hold(): void {
     this.#held ??= [];
   }
 
-  /** Tells what was held back. */
+  /** Delivers the changes that were held back. */
   release(): void {
     const held = this.#held ?? [];
     this.#held = undefined;
@@ -98,12 +98,12 @@ export class FakeWatches {
     }
   }
 
-  /** Half-open: the connection stands, and nothing comes over it any more. */
+  /** Simulates half-open connections, which stay open but deliver nothing. */
   freezeAll(): void {
     for (const watch of this.#watches) watch.isFrozen = true;
   }
 
-  /** 410 inside of the stream, as the real server does when a watch is too slow. */
+  /** Sends status 410 within the stream, as a real server does when a watch is too slow. */
   expireAll(): void {
     const { body } = new Refused(410, 'Expired', 'too old resource version').answer;
     for (const watch of this.#watches) {

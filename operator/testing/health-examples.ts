@@ -1,6 +1,6 @@
 /**
- * Situations of a cluster, with the status that the operator gives them and what Flux and Argo CD must make
- * of it.
+ * Example cluster states, with the status that the operator writes and the health that Flux and Argo CD must
+ * derive from it.
  */
 import { withRefusals } from '../src/controller/refusals.ts';
 import { PROGRESS_DEADLINE_MS, withHealth } from '../src/plan/conditions/health.ts';

@@ -1,7 +1,4 @@
-/**
- * What of an object nobody can change once it is there: those fields that an operator may be tempted to
- * write.
- */
+/** The immutable fields that an operator might try to change. */
 import { canonicalJson, isRecord } from '../src/kube/canonical-json.ts';
 import type { Kind } from '../src/kube/kind.ts';
 import type { Json } from './managed-fields.ts';
@@ -16,7 +13,7 @@ const CHANGEABLE_OF_STATEFUL_SETS = [
   'minReadySeconds',
 ];
 
-/** In the real server's words; undefined: all that has changed may. */
+/** Returns the error message of a real server, or undefined if all changes are allowed. */
 export function immutabilityFault({ kind }: Kind, before: Json, after: Json): string | undefined {
   if (kind === 'Secret' && typeOf(before) !== typeOf(after))
     return `type: Invalid value: ${JSON.stringify(typeOf(after))}: field is immutable`;

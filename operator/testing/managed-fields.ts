@@ -1,20 +1,20 @@
 /**
- * Who owns which field of an object in the stand-in for an API server: server-side apply, as far as an
- * operator can tell it from the real one. Fields are known by their paths; items of lists that the real
- * schemas key (containers by name, conditions by type …) have a path each, all other lists are one field.
+ * Field ownership in the fake API server. It implements the parts of server-side apply that an operator can
+ * observe. Fields are identified by their paths. In lists that the real schemas define keys for, such as
+ * containers by name and conditions by type, each item has its own path. Any other list is a single field.
  */
 import { canonicalJson, isRecord } from '../src/kube/canonical-json.ts';
 
 export type Json = Record<string, unknown>;
 
-/** Manager (and subresource) → the paths that it owns, each as JSON of its steps. */
+/** Maps each manager (and subresource) to the paths that it owns. Each path is the JSON of its steps. */
 export type Owners = Map<string, Set<string>>;
 
 /** A step is a field's name, or the text of an item's key. */
 type Path = readonly string[];
 
 /**
- * By the list's name: the fields that tell its items apart. An empty list of fields: the items themselves do.
+ * The key fields of each list, by list name. If there are no key fields, the items themselves are the keys.
  */
 const KEYED_LISTS: Readonly<Record<string, readonly string[]>> = {
   containers: ['name'],
@@ -27,7 +27,7 @@ const KEYED_LISTS: Readonly<Record<string, readonly string[]>> = {
   finalizers: [],
 };
 
-/** Nobody owns these: they say which object it is, or belong to the server. */
+/** These fields have no owner, because they identify the object or belong to the server. */
 const NOT_OWNED = new Set([
   '["apiVersion"]',
   '["kind"]',
@@ -38,7 +38,7 @@ const NOT_OWNED = new Set([
 
 export class FieldConflict extends Error {}
 
-/** The paths of all fields with a value of their own. */
+/** Returns the paths of all leaf fields. */
 export function leafPaths(value: unknown, path: Path = [], found: Set<string> = new Set()): Set<string> {
   const keys = keysOfItems(value, path);
   if (keys !== undefined && Array.isArray(value)) {
@@ -69,10 +69,10 @@ export function valueAt(root: unknown, path: string): unknown {
 }
 
 /**
- * `live` with `config` laid over it for `manager`, without what it owned and no longer gives. `owners` is
- * brought up to date.
+ * Applies `config` to `live` on behalf of `manager`, removing the fields that the manager owned and no longer
+ * specifies. Updates `owners`.
  *
- * @throws {FieldConflict} when another manager owns a field with another value, and `force` is not given
+ * @throws {FieldConflict} if another manager owns a field with a different value and `force` is not set
  */
 export function applied(live: Json, config: Json, manager: string, force: boolean, owners: Owners): Json {
   const given = leafPaths(config);
@@ -87,7 +87,7 @@ export function applied(live: Json, config: Json, manager: string, force: boolea
   const merged = mergedWith(live, config, []) as Json;
   const before = owners.get(manager) ?? new Set();
   owners.set(manager, given);
-  // Items before what is in them: by then nobody can tell them by their keys.
+  // Remove list items before their fields, because an item cannot be found once its key fields are gone.
   for (const path of [...before].toSorted((a, b) => a.length - b.length)) {
     const isOwned = [...owners.values()].some((paths) => paths.has(path));
     if (!isOwned) removeWithEmptyParents(merged, JSON.parse(path) as string[]);
@@ -95,7 +95,7 @@ export function applied(live: Json, config: Json, manager: string, force: boolea
   return merged;
 }
 
-/** After any other write: what changed belongs to who changed it. */
+/** After any write other than an apply, the writer becomes the owner of the changed fields. */
 export function takeChanged(before: Json, after: Json, manager: string, owners: Owners): void {
   const own = owners.get(manager) ?? new Set();
   owners.set(manager, own);
@@ -131,7 +131,7 @@ function mergedWith(live: unknown, config: unknown, path: Path): unknown {
   return merged;
 }
 
-/** What held nothing else goes along, as at the real server. */
+/** Also removes parents that become empty, as a real server does. */
 function removeWithEmptyParents(root: Json, path: Path): void {
   removeAt(root, path);
   for (let length = path.length - 1; length > 0; length -= 1) {
@@ -161,7 +161,7 @@ function removeAt(root: unknown, path: Path): void {
   }
 }
 
-/** What tells the items of a list apart; `undefined` for what is no such list. */
+/** Returns the keys of a list's items, or `undefined` if the value is not a keyed list. */
 function keysOfItems(value: unknown, path: Path): string[] | undefined {
   const fields = Array.isArray(value) ? KEYED_LISTS[path.at(-1) ?? ''] : undefined;
   if (fields === undefined || !Array.isArray(value)) return undefined;

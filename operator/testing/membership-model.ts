@@ -1,6 +1,6 @@
 /**
- * What the replicas of a cluster have agreed on, as a model: the agreement itself is proved elsewhere, so
- * here it is one record. It allows and refuses what a leader allows and refuses.
+ * A model of the state that a cluster's replicas have agreed on. Consensus is tested elsewhere, so the state
+ * is a single record here. The model accepts and rejects the same requests as a real leader.
  */
 import { quorumOf } from '../src/plan/cluster-view.ts';
 
@@ -10,11 +10,11 @@ export interface ModelMember {
   readonly ordinal: number;
 }
 
-/** What is on a volume. */
+/** The contents of a volume. */
 export interface Directory {
   replica: string;
   cluster: string | undefined;
-  /** Everything up to here is on it. */
+  /** The directory contains all slots up to this one. */
   applied: number;
 }
 
@@ -22,22 +22,22 @@ export class ModelRefusal extends Error {
   override readonly name = 'ModelRefusal';
 }
 
-/** More than this behind, and a voter counts as not level. */
+/** A voter that lags by more slots than this has not caught up. */
 const LEVEL = 64;
 /**
- * Between a change that is chosen and one that is complete, so that somebody can look, and something can go
- * wrong, in between.
+ * The steps between choosing a change and completing it, so that observations and faults can happen in
+ * between.
  */
 const STEPS_TO_SETTLE = 2;
 
 export class ModelCluster {
   readonly id: string;
   members: ModelMember[];
-  /** Those of before, while a change is chosen and not complete: a quorum of them is needed as well. */
+  /** The previous members, while a change is chosen but not complete. A quorum of them is also needed. */
   #before: readonly ModelMember[] | undefined;
   #stepsToSettle = 0;
   readonly removed = new Set<string>();
-  /** Acknowledged, so that a quorum of the voters' directories holds it. */
+  /** The last acknowledged slot. A quorum of the voters' directories holds it. */
   committed = 0;
   ballot = 1;
   leader: string | undefined;
@@ -56,13 +56,13 @@ export class ModelCluster {
     return this.#before !== undefined;
   }
 
-  /** Of each of these a quorum is needed. */
+  /** A quorum of each of these sets is needed. */
   get electorates(): (readonly ModelMember[])[] {
     const before = this.#before?.filter(({ voter }) => voter);
     return before === undefined ? [this.voters] : [before, this.voters];
   }
 
-  /** The members, and those of before as long as they are needed. */
+  /** The current members, plus the previous members while they are still needed. */
   get everybody(): ModelMember[] {
     const gone = this.#before?.filter(({ id }) => this.removed.has(id)) ?? [];
     return [...this.members, ...gone];
@@ -72,7 +72,7 @@ export class ModelCluster {
     return this.everybody.some((member) => member.id === id);
   }
 
-  /** `running`: the directories of those that run and can talk, by id. */
+  /** `running` holds the directories of the running, reachable replicas, keyed by id. */
   elect(running: ReadonlyMap<string, Directory>): void {
     if (!this.#hasQuorum((id) => running.has(id))) {
       this.leader = undefined;
@@ -92,8 +92,8 @@ export class ModelCluster {
   }
 
   /**
-   * Acknowledges `count` writes if a quorum that is level takes them. `accepting`: of those that run, whose
-   * disks write.
+   * Acknowledges `count` writes if a caught-up quorum accepts them. `accepting` holds the running replicas
+   * whose disks work.
    */
   write(count: number, accepting: ReadonlyMap<string, Directory>): void {
     if (this.leader === undefined) return;
@@ -104,8 +104,8 @@ export class ModelCluster {
   }
 
   /**
-   * A leader completes the last change when it can: a quorum of the members of before and one of the new ones
-   * hold everything.
+   * Completes the last change once a quorum of the previous members and a quorum of the new members hold all
+   * slots.
    */
   settle(accepting: ReadonlyMap<string, Directory>): void {
     if (this.#before === undefined || this.leader === undefined) return;
@@ -160,7 +160,9 @@ export class ModelCluster {
     this.ballot += 1;
   }
 
-  /** It is chosen by those of before, and is complete when a quorum of the new ones holds it, too. */
+  /**
+   * The previous members choose the change. It is complete when a quorum of the new members also holds it.
+   */
   #change(members: ModelMember[], accepting: ReadonlyMap<string, Directory>): void {
     if (this.changeUnderWay) throw new ModelRefusal('change-under-way');
     const isLevel = (id: string): boolean => this.isLevel(id, accepting);

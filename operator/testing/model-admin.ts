@@ -1,4 +1,4 @@
-/** What a replica in a simulated world does when it is asked at its admin port. */
+/** Handles requests to the admin port of a simulated replica. */
 import type { Action } from '../src/plan/decision.ts';
 import { ModelCluster, ModelRefusal } from './membership-model.ts';
 import { NAME, type World } from './world.ts';

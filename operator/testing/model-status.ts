@@ -1,4 +1,4 @@
-/** What a replica says of itself in a simulated world. */
+/** The status that a simulated replica reports. */
 import type { ReplicaReport } from '../src/plan/observed.ts';
 import { NAME, type World, type WorldPod } from './world.ts';
 

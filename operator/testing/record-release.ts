@@ -104,7 +104,7 @@ async function record(): Promise<Omit<EarlierObjects, 'release'>> {
   return {
     objects: [PAXOS_CLUSTER, ...OWNED_KINDS]
       .flatMap((each) => server.list(each, NAMESPACE))
-      // At the addresses of the pods nobody answers any more.
+      // Clear the status, because nothing responds at the recorded pod addresses any more.
       .map((object) => (object.kind === 'Pod' ? { ...object, status: {} } : object)),
     applied: server.writes
       .filter((request) => isApply(request) && !request.path.endsWith('/status'))

@@ -1,4 +1,4 @@
-/** What the stand-in for an API server says no with: the status, reason and message of the real one. */
+/** Errors of the fake API server, with the same status, reason and message as those of a real server. */
 import type { Kind } from '../src/kube/kind.ts';
 
 export interface StatusAnswer {
@@ -11,7 +11,7 @@ export class Refused extends Error {
   readonly reason: string;
   readonly #fields: readonly string[];
 
-  /** `fields`: those of the object that are wrong. */
+  /** `fields` lists the invalid fields of the object. */
   constructor(status: number, reason: string, message: string, fields: readonly string[] = []) {
     super(message);
     this.status = status;
@@ -38,7 +38,7 @@ export class Refused extends Error {
   }
 }
 
-/** `statefulsets.apps "x"`: how the real one names an object. */
+/** Names an object as a real server does, such as `statefulsets.apps "x"`. */
 export function named({ apiVersion, plural }: Kind, name: string): string {
   const group = apiVersion.includes('/') ? `.${apiVersion.split('/')[0]}` : '';
   return `${plural}${group} "${name}"`;

@@ -1,4 +1,4 @@
-/** A request's path → what it is about, in the stand-in for an API server. */
+/** Parses request paths for the fake API server. */
 import type { Kind } from '../src/kube/kind.ts';
 import type { ObjectName } from '../src/kube/kube-object.ts';
 import type { ApiRequest } from '../src/kube/transport.ts';
@@ -6,7 +6,7 @@ import { Refused } from './refused.ts';
 
 export type Query = Readonly<Record<string, string>>;
 
-/** What of a request the stand-in looks at, and what tests count and match. */
+/** The parts of a request that the fake server uses, and that tests count and match. */
 export interface SeenRequest {
   readonly method: ApiRequest['method'];
   readonly path: string;
@@ -21,7 +21,7 @@ export interface Target {
   /** Absent for a whole collection. */
   readonly name: ObjectName | undefined;
   readonly isStatus: boolean;
-  /** A pod is asked to go. */
+  /** Whether the request evicts a pod. */
   readonly isEviction: boolean;
 }
 
@@ -50,7 +50,7 @@ export function targetOf(kinds: readonly Kind[], { path }: SeenRequest): Target 
   };
 }
 
-/** Only `name=value`, which is all that we send. */
+/** Supports only `name=value` selectors, because the operator sends no others. */
 export function selects(query: Query, metadata: Readonly<Record<string, unknown>> | undefined): boolean {
   if (metadata === undefined) return false;
   const labels = (metadata['labels'] ?? {}) as Readonly<Record<string, string>>;

@@ -1,4 +1,4 @@
-/** One event of each kind, and of each line that it may become, for tests of whoever listens. */
+/** Example events that cover every kind and every log line, for tests of observers. */
 import { ConnectionFailed } from '../src/kube/errors.ts';
 import type { RuntimeEvent } from '../src/kube/runtime-event.ts';
 

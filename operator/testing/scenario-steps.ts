@@ -1,6 +1,6 @@
 /**
- * What may runStep to a cluster while the operator looks after it. Each is done only where it leaves a quorum
- * its data.
+ * Things that can happen to a cluster while the operator manages it. A step runs only if a quorum keeps its
+ * data.
  */
 import { quorumOf } from '../src/plan/cluster-view.ts';
 import { NAME, NO_STATUS, type World, type WorldPod } from './world.ts';
@@ -51,7 +51,7 @@ function change(world: World, spec: Partial<World['spec']>): void {
   world.generation += 1;
 }
 
-/** The resource is deleted and made again; the volumes stay. */
+/** Deletes and recreates the resource, keeping the volumes. */
 function recreate(world: World): void {
   world.status = NO_STATUS;
   world.statusVersion += 1;
@@ -104,8 +104,8 @@ function strike(world: World, pod: WorldPod, kind: Extract<ScenarioStep, { ordin
 }
 
 /**
- * Only so many disks are lost that the others are a quorum that holds everything; and none before a cluster
- * is known.
+ * A disk may be lost only if the remaining disks form a quorum that holds all data, and only after the
+ * cluster is known.
  */
 function mayLose(world: World, pod: WorldPod): boolean {
   if (world.status.bootstrap !== undefined && world.clusters.size === 0) return false;
@@ -133,7 +133,7 @@ function mayLose(world: World, pod: WorldPod): boolean {
   return true;
 }
 
-/** The world as people leave it when nobody meddles any more. */
+/** Ends the disturbances, so that the cluster can converge. */
 export function calmDown(world: World): void {
   for (const pod of world.pods.values()) {
     pod.hidden = false;

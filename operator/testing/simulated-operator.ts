@@ -1,7 +1,7 @@
 /**
- * The operator's reader and hands in a simulated world. Its caches may lag, each kind by itself; it may die
- * after any write, and the next one knows nothing. Before it takes anything away, the rules are checked
- * against the world itself.
+ * The operator's reader and writer in a simulated world. The cache of each kind may lag independently. The
+ * operator may crash after any write, and its successor starts without state. Before each destructive action,
+ * the safety rules are checked against the actual world.
  */
 import { surplusVolumesGo } from '../src/controller/read-objects.ts';
 import { Refused } from '../src/controller/refusals.ts';
@@ -19,7 +19,7 @@ import { administer } from './model-admin.ts';
 import { reportOf } from './model-status.ts';
 import { NAME, seenPod, seenVolume, type World, type WorldPod } from './world.ts';
 
-/** The process of the operator ended here. */
+/** Thrown to simulate a crash of the operator process. */
 export class Died extends Error {
   override readonly name = 'Died';
 }
@@ -28,7 +28,7 @@ export class Conflict extends Error {
   override readonly name = 'Conflict';
 }
 
-/** What the API server held at one time. */
+/** A snapshot of the API server's objects. */
 type Picture = Pick<
   Observed,
   'generation' | 'spec' | 'recover' | 'status' | 'statefulSet' | 'pods' | 'volumes' | 'orders'
@@ -39,12 +39,9 @@ type Picture = Pick<
 };
 
 export interface ReconcileOptions {
-  /**
-   * How many pictures old the caches are, for the resource, the stateful set, the pods and the volumes; each
-   * may be another age.
-   */
+  /** The age of each cache in snapshots, for the resource, the StatefulSet, the pods and the volumes. */
   readonly ages: readonly [number, number, number, number];
-  /** It dies after so many writes; undefined: it lives. */
+  /** The operator crashes after this many writes. If undefined, it does not crash. */
   readonly diesAfter: number | undefined;
 }
 
@@ -100,7 +97,7 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
     this.#pictures.splice(PICTURES_MAX);
   }
 
-  /** Throws `Died` or `Conflict`; everything else is a fault of the operator. */
+  /** May throw `Died` or `Conflict`. Any other error is a bug in the operator. */
   async reconcile(options: ReconcileOptions): Promise<ReconcileResult> {
     this.#options = options;
     this.#writesLeft = options.diesAfter ?? Number.POSITIVE_INFINITY;

@@ -1,6 +1,6 @@
 /**
- * The objects of the stand-in for an API server: one counter of versions for all of them, a history of
- * changes for watches, and the rules that every write follows.
+ * The object store of the fake API server, with a global version counter, a history of changes for watches,
+ * and the rules that apply to every write.
  */
 import { randomUUID } from 'node:crypto';
 import { canonicalJson, isRecord } from '../src/kube/canonical-json.ts';
@@ -32,7 +32,7 @@ export interface ApplyOptions {
   readonly status: boolean;
 }
 
-/** Says why an object is not taken; becomes a 422. */
+/** Returns the reason for rejecting an object, which results in status 422. */
 export type Admission = (kind: Kind, object: Stored) => string | undefined;
 
 interface Entry {
@@ -44,7 +44,7 @@ interface Entry {
 const MICRO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/;
 
 export class StoredObjects {
-  /** The uids of what was removed. */
+  /** The uids of deleted objects. */
   readonly #gone = new Set<string>();
   readonly #entries = new Map<string, Entry>();
   #history: StoredChange[] = [];
@@ -78,7 +78,7 @@ export class StoredObjects {
       .toSorted((a, b) => (nameIn(a) < nameIn(b) ? -1 : 1));
   }
 
-  /** What happened after a version. */
+  /** Returns the changes after a version. */
   since(version: number): StoredChange[] {
     if (version < this.#forgottenVersion) {
       throw new Refused(410, 'Expired', `too old resource version: ${version} (${this.#forgottenVersion})`);
@@ -104,7 +104,7 @@ export class StoredObjects {
     return this.#commit(kind, undefined, status ? object : withoutStatus(object), owners);
   }
 
-  /** As another server of this kind had it: the same one, and its fields have the same owners. */
+  /** Restores an object from another fake server, with the same uid and field ownership. */
   restore(kind: Kind, object: Stored): void {
     const recorded = object.metadata['managedFields'] as readonly { manager: string; fields: string[] }[];
     const owners: Owners = new Map(recorded.map(({ manager, fields }) => [manager, new Set(fields)]));
@@ -169,7 +169,7 @@ export class StoredObjects {
     }
   }
 
-  /** With finalizers the object only begins to end. */
+  /** An object with finalizers is only marked for deletion. */
   delete(kind: Kind, name: ObjectName, { uid, resourceVersion }: Preconditions = {}): Stored {
     const entry = this.#entry(kind, name);
     requireVersion(kind, entry.object, {
@@ -197,7 +197,7 @@ export class StoredObjects {
     return this.#commit(entry.kind, entry, object, owners);
   }
 
-  /** The one way in: what the server decides by itself is set here. */
+  /** Every write goes through this method, which sets the server-managed fields. */
   #commit(kind: Kind, before: Entry | undefined, given: Stored, owners: Owners): Stored {
     const { resourceVersion: _, managedFields: __, ...metadata } = given.metadata;
     const known = before?.object.metadata;
@@ -245,7 +245,7 @@ export class StoredObjects {
     return object;
   }
 
-  /** What is made for an owner that has gone meanwhile goes, too. */
+  /** Garbage-collects an object whose owner was deleted before the object was written. */
   #collectLate(kind: Kind, object: Stored): void {
     const owners = ownersOf(object);
     const isLate = owners.length > 0 && owners.every(({ uid }) => this.#gone.has(String(uid)));
@@ -262,7 +262,7 @@ export class StoredObjects {
     return object;
   }
 
-  /** What belonged to it alone goes with it, as with propagation policy Background. */
+  /** Deletes the objects that have no other owner, as with the Background propagation policy. */
   #collectOrphans(uid: string): void {
     for (const { kind, object } of this.#entries.values()) {
       const references = ownersOf(object);
@@ -315,7 +315,7 @@ function objectGiven(kind: Kind, given: unknown): Stored {
   return structuredClone(given) as Stored;
 }
 
-/** To an apply or a patch with a uid, another one of that name is not in conflict but wrong. */
+/** If an apply or a patch names a uid that does not match, the error is Invalid rather than Conflict. */
 function requireUid(kind: Kind, live: Stored, { uid }: Json): void {
   if (uid === undefined || uid === live.metadata['uid']) return;
   const sentence = `metadata.uid: Invalid value: ${JSON.stringify(uid)}: field is immutable`;
@@ -354,12 +354,12 @@ function statusOnly({ apiVersion, kind, metadata, status }: Stored): Stored {
   return { apiVersion, kind, metadata: { name, ...(namespace === undefined ? {} : { namespace }) }, status };
 }
 
-/** What a manager applies and what it writes otherwise has two owners, as on the real server. */
+/** As on a real server, a manager's applies and its other writes count as separate owners. */
 function updater(manager: string): string {
   return `${manager} by update`;
 }
 
-/** Everything that a generation counts. */
+/** Returns the fields whose changes increment the generation. */
 function contentOf(object: Stored): Json {
   const { metadata: _, status: __, ...content } = object;
   return content;

@@ -1,4 +1,4 @@
-/** Leader election between whole processes: paused, told to end, and killed. */
+/** Tests leader election between real processes that are paused, terminated and killed. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,7 +11,7 @@ export interface ElectionPlace {
   readonly namespace: string;
 }
 
-/** What the issue of a dead leader may cost its users, with the default lease. */
+/** The longest acceptable takeover after the leader dies, with the default lease duration. */
 const TAKEOVER_MS = 20_000;
 
 class CandidateProcess {

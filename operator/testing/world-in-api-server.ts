@@ -1,7 +1,7 @@
 /**
- * A simulated world behind a stand-in for an API server: what a kubelet and the controllers of Kubernetes do
- * goes to and fro between the two, and the model's replicas answer at real admin ports, on addresses of this
- * machine.
+ * Connects a simulated world to the fake API server. The actions of the kubelet and the Kubernetes
+ * controllers are synchronized between the two, and the simulated replicas serve real admin ports on loopback
+ * addresses.
  */
 import { randomInt } from 'node:crypto';
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
@@ -41,9 +41,12 @@ export class WorldInApiServer {
   managedSettings: Readonly<Record<string, string>> = {};
   readonly #server: FakeApiServer;
   readonly #namespace: string;
-  /** A network of this machine's own, so that each pod has the ports that pods have. */
+  /** A loopback subnet, so that each pod has its own address and can use the standard ports. */
   readonly #network = `127.${randomInt(1, 255)}.${randomInt(0, 255)}`;
-  /** By kind and name: the uid that the API server gave to what the world has, and what was written last. */
+  /**
+   * The uid that the API server assigned to each simulated object, and its last written state, keyed by kind
+   * and name.
+   */
   readonly #mirrored = new Map<string, { readonly uid: string; written: string }>();
   readonly #listeners: net.Server[] = [];
   readonly #sockets = new Set<net.Socket>();
@@ -76,12 +79,12 @@ export class WorldInApiServer {
     await Promise.all(closed);
   }
 
-  /** Of the pod of that ordinal. */
+  /** Returns the address of the pod with this ordinal. */
   address(ordinal: number): string {
     return `${this.#network}.${ordinal + 1}`;
   }
 
-  // --- To and fro ---------------------------------------------------------------------------------
+  // --- Synchronization ----------------------------------------------------------------------------
 
   #step(): void {
     this.#takeStatefulSet();

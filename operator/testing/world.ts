@@ -1,7 +1,7 @@
 /**
- * A Kubernetes small enough to think about: a stateful set's controller, a kubelet and volumes, with a model
- * of the replicas in the pods. Every step is taken when somebody asks for it, so that a test decides what
- * happens between two of them.
+ * A minimal model of Kubernetes: a StatefulSet controller, a kubelet and volumes, with a model of the
+ * replicas in the pods. The world advances only when a test asks it to, so the test controls what happens
+ * between two steps.
  */
 import type {
   ObservedPod,
@@ -19,20 +19,22 @@ export interface WorldPod {
   readonly revision: string;
   readonly image: string;
   readonly createdMs: number;
-  /** Who made it read these, if anything. */
+  /** The orders that the pod read at startup, if any. */
   readonly orders: Orders | undefined;
   deleting: boolean;
-  /** Until it is gone, once it is being deleted. */
+  /** The steps until the pod is gone, once its deletion has started. */
   stepsLeft: number;
   running: boolean;
   waitingReason: string | undefined;
   exitCode: number | undefined;
   labelledLeader: boolean;
-  /** What the operator hears of it is what it said then; the others don't hear of it at all. */
+  /**
+   * The operator keeps receiving the report from when the pod froze, and the other replicas cannot reach it.
+   */
   frozen: boolean;
-  /** The operator's questions don't reach it. */
+  /** The operator's requests do not reach the pod. */
   hidden: boolean;
-  /** Its disk writes nothing, though it talks: it accepts nothing. */
+  /** The pod communicates, but its disk is stalled, so it accepts no writes. */
   stalled: boolean;
 }
 
@@ -54,7 +56,7 @@ export interface WorldSpec {
   replicas: number;
   paused: boolean;
   hibernated?: boolean;
-  /** One that begins with `bad` can't be pulled. */
+  /** An image whose name starts with `bad` cannot be pulled. */
   image: string;
   retainsWhenScaled: boolean;
 }
@@ -64,7 +66,7 @@ export interface WorldStatefulSet {
   resourceVersion: number;
   replicas: number;
   image: string;
-  /** As its controller has seen it. */
+  /** The image that the StatefulSet controller has observed. */
   observedImage: string;
   /** The operator has set `whenScaled: Retain`, whatever the spec says. */
   retains?: boolean;
@@ -85,13 +87,13 @@ export const NO_STATUS: RecordedStatus = {
   conditions: [],
 };
 const STEP_MS = 1_000;
-/** Slots that one step of catching up brings. */
+/** The number of slots that a replica catches up in one step. */
 const CATCH_UP_SLOTS = 200;
 
 export class World {
   nowMs = 1_000_000;
   generation = 1;
-  /** The resource is there. */
+  /** Whether the PaxosCluster exists. */
   exists = true;
   spec: WorldSpec;
   status: RecordedStatus = NO_STATUS;
@@ -102,9 +104,9 @@ export class World {
   readonly pods = new Map<string, WorldPod>();
   readonly volumes = new Map<string, WorldVolume>();
   readonly clusters = new Map<string, ModelCluster>();
-  /** What pods that are frozen said last, by their uid. */
+  /** The last report of each frozen pod, keyed by uid. */
   readonly frozenReports = new Map<string, ReplicaReport>();
-  /** Sentences about rules that were broken. */
+  /** Descriptions of violated safety rules. */
   readonly violations: string[] = [];
   #drawn = 0;
 
@@ -121,7 +123,7 @@ export class World {
     return this.volumes.get(`data-${NAME}-${pod.ordinal}`);
   }
 
-  /** What lives in a pod that runs. */
+  /** Returns the data directory of a running pod. */
   directoryOf(pod: WorldPod): Directory | undefined {
     return pod.running ? this.volumeOf(pod)?.directory : undefined;
   }
@@ -137,7 +139,7 @@ export class World {
     return found;
   }
 
-  /** Of those that run, whose disks write. */
+  /** Directories of the running replicas whose disks accept writes. */
   accepting(cluster: ModelCluster): Map<string, Directory> {
     const found = this.running(cluster);
     for (const pod of this.pods.values()) {
@@ -147,12 +149,15 @@ export class World {
     return found;
   }
 
-  /** Without its disk the cluster, the newest if one was recovered from, may never choose anything again. */
+  /**
+   * Whether the cluster (the newest one, after a recovery) might never choose another slot without this
+   * replica's disk.
+   */
   needs(replica: string): boolean {
     return [...this.clusters.values()].at(-1)?.needs(replica) === true;
   }
 
-  /** Everything that happens by itself happens a little. */
+  /** Advances all background activity by one step. */
   step(): void {
     this.nowMs += STEP_MS;
     this.#stepStatefulSet();
@@ -184,7 +189,7 @@ export class World {
     }
   }
 
-  /** The policy of the stateful set takes the volume along with the pod. */
+  /** The StatefulSet's retention policy deletes the volume together with the pod. */
   #condemn(ordinal: number): void {
     const volume = this.volumeOf({ ordinal });
     if (volume === undefined) return;
@@ -219,7 +224,7 @@ export class World {
 
   #stepPod(pod: WorldPod): void {
     if (pod.deleting) {
-      // It goes on for a while, and looks as healthy as before.
+      // A terminating pod keeps running for a while, and still looks healthy.
       pod.stepsLeft -= 1;
       if (pod.stepsLeft <= 0) this.pods.delete(pod.name);
       return;
@@ -243,10 +248,10 @@ export class World {
     pod.waitingReason = undefined;
   }
 
-  /** What an init container does by the file of orders; false while it holds still. */
+  /** Simulates the init container executing the orders. Returns false while the init container is waiting. */
   #obey(pod: WorldPod, volume: WorldVolume): boolean {
     const { directory } = volume;
-    // The file follows what is written to it, for who still waits.
+    // A pod that is still waiting sees updates to the orders file.
     const orders = pod.orders?.recovery === undefined ? pod.orders : this.orders;
     if (directory === undefined || orders === undefined) return true;
     const { removedReplicas, retiredClusters, recovery } = orders;
@@ -277,7 +282,7 @@ export class World {
   }
 
   #stepCluster(cluster: ModelCluster): void {
-    // Members link to those of their configuration, which hear then whose they are.
+    // Members connect to the other replicas in their configuration, which then learn their cluster id.
     const isTold = this.running(cluster).size > 0;
     for (const { id, ordinal } of cluster.members) {
       const directory = this.volumeOf({ ordinal })?.directory;
@@ -294,7 +299,7 @@ export class World {
       if (directory !== undefined)
         directory.applied = Math.min(cluster.committed, directory.applied + CATCH_UP_SLOTS);
     }
-    // Who was removed hears of it and ends.
+    // A removed replica learns of its removal and exits.
     for (const pod of this.pods.values()) {
       const directory = this.directoryOf(pod);
       if (directory?.cluster !== cluster.id || !cluster.removed.has(directory.replica)) continue;

@@ -12,13 +12,13 @@ const ROOT = path.join(import.meta.dirname, '../..');
 const LAUNCHER = 'operator/plugin/kubectl-paxoskv';
 
 export interface Archive {
-  /** In krew's words: `linux_amd64`. */
+  /** The platform in krew's notation, such as `linux_amd64`. */
   readonly platform: string;
   readonly name: string;
   readonly sha256: string;
 }
 
-/** `runtime`: a folder with `bin/node` for that platform, and its `LICENSE`. */
+/** `runtime` is a directory with `bin/node` for that platform, and its `LICENSE`. */
 export function writeArchive(folder: string, platform: string, runtime: string): Archive {
   const name = `kubectl-paxoskv_${PAXOSKV_VERSION}_${platform}.tar.gz`;
   const archive = path.resolve(folder, name);
@@ -30,7 +30,7 @@ export function writeArchive(folder: string, platform: string, runtime: string):
       cpSync(path.join(runtime, file), path.join(content, 'node_modules/node', file));
     chmodSync(path.join(content, 'node_modules/node/bin/node'), 0o755);
     writeFileSync(path.join(content, 'package.json'), '{ "type": "module" }\n');
-    // The same sources give the same checksum.
+    // These options make the archive reproducible.
     const alike = [
       '--sort=name',
       '--mtime=2000-01-01 UTC',
@@ -46,7 +46,7 @@ export function writeArchive(folder: string, platform: string, runtime: string):
   return { platform, name, sha256: createHash('sha256').update(readFileSync(archive)).digest('hex') };
 }
 
-/** `url`: where the archives will be. */
+/** `url` is where the archives will be published. */
 export function manifestOf(archives: readonly Archive[], url: string): string {
   const platforms = archives.map(({ platform, name, sha256 }) => {
     const [os, arch] = platform.split('_');

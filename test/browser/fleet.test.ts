@@ -153,7 +153,7 @@ test(
     const allIsWell = /^The cluster is healthy\.$/;
     await says(allIsWell, /^$/);
     heardMsAgo = 185_000;
-    await says(/^The operator has had no answer from the API server for 3 min: /, /^$/);
+    await says(/^The operator has had no response from the API server for 3 min, /, /^$/);
     heardMsAgo = 0;
     await says(allIsWell, /^$/);
 
@@ -171,8 +171,8 @@ test(
     await opened.page.setRequestInterception(true);
     isSilent = true;
     await says(
-      /^The operator does not answer: what is below is stale\. /,
-      /^As it was (?:[5-9]|\d\d) s ago\.$/,
+      /^The operator is not responding, so the data below is stale\. /,
+      /^Last updated (?:[5-9]|\d\d) s ago\.$/,
     );
     assert.equal(openMost, 1);
     isSilent = false;

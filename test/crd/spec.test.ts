@@ -172,7 +172,7 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
   for (const memory of ['512m', 512]) {
     it(`refuses a memory request of ${memory}`, async () => {
       const { stderr } = await tryToCreate(cluster('case', { resources: { requests: { memory } } }));
-      assert.match(stderr, /spec\.resources\.requests\.memory.*write M or Mi, as in 512Mi/s);
+      assert.match(stderr, /spec\.resources\.requests\.memory.*use M or Mi, as in 512Mi/s);
     });
   }
 

@@ -60,7 +60,7 @@ story('bad backup settings leave the working archiver alone', async (world) => {
       { schedule: SCHEDULE, destination },
       reason,
       cause,
-      'previous archiver goes on',
+      'previous archiver keeps writing',
     );
     assert.ok((await archiverPods(demo)).includes(first));
     assert.equal((await demo.read()).status?.backup?.destination, `s3://${bucket}`);
@@ -98,7 +98,7 @@ async function mistakesOnOneClaim(world: World, demo: Cluster): Promise<void> {
   const [first = ''] = await archiverPods(demo);
   const { clusterId, backup } = (await demo.read()).status ?? {};
   const file = `demo/${clusterId}/backups/${backup?.lastBackup?.name}.json`;
-  await change(world, demo, at(file), 'ArchiverFailing', 'not a file', 'previous archiver goes on');
+  await change(world, demo, at(file), 'ArchiverFailing', 'not a file', 'previous archiver keeps writing');
   const resources = { requests: { cpu: '1000' } };
   await change(
     world,
@@ -106,7 +106,7 @@ async function mistakesOnOneClaim(world: World, demo: Cluster): Promise<void> {
     { ...at('demo'), resources },
     'ArchiverFailing',
     'Insufficient cpu',
-    'previous archiver goes on',
+    'previous archiver keeps writing',
   );
   assert.ok((await archiverPods(demo)).includes(first));
   await takesOver('moved');

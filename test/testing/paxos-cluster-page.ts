@@ -9,11 +9,11 @@ import { STATUS } from '../../operator/src/resource/status/status.ts';
 
 const INTRODUCTION = `# PaxosCluster
 
-This page lists the fields of the resource \`PaxosCluster\` (\`paxoskv.dev/v1alpha1\`);
+This page lists the fields of the \`PaxosCluster\` resource (\`paxoskv.dev/v1alpha1\`).
 [The operator](../kubernetes/operator.md) describes how to run a cluster.
 
-The API server refuses a spec that breaks a
-rule below and says what to write instead. \`kubectl explain pxc.spec\` prints the same descriptions.
+The API server rejects a spec that violates one of the rules below, with a message that explains how to
+correct it. \`kubectl explain pxc.spec\` prints the same descriptions.
 
 <!-- generated: RECORD=1 npm test -- kubernetes-doc -->`;
 
@@ -22,7 +22,7 @@ const COLUMNS_MAX = 110;
 /** Kubernetes documents the fields of these types. */
 const DOCUMENTED_BY_KUBERNETES =
   /(?:^|\.)(?:nodeAffinity|podAffinity|podAntiAffinity|labelSelector|podSelector|namespaceSelector|podTemplate\.spec)$/;
-/** What the type says already. */
+/** Rules that the type column already implies. */
 const PLAIN_RULE = /^(?:self\.matches|isQuantity|self\.all\(key, key\.matches)/;
 
 interface Row {
@@ -60,7 +60,8 @@ function specTables(): string {
       const meaning = wordWrap(`${meaningOf(field.node)}${ownDefault(field)}`, COLUMNS_MAX);
       const own = field.node.fields;
       const [model] = fields.find(([, { node }]) => node.kind === 'record' && node.fields === own) ?? [];
-      const body = model === name ? table(SPEC_COLUMNS, rows) : `It has the fields of \`spec.${model}\`.`;
+      const body =
+        model === name ? table(SPEC_COLUMNS, rows) : `It has the same fields as \`spec.${model}\`.`;
       sections.push(`### spec.${name}\n\n${meaning}\n\n${body}`);
     } else if (first !== undefined) alone.push(first, ...rows);
   }
@@ -95,7 +96,7 @@ function innerFields(path: string, node: Node): [string, Field][] {
   return Object.entries(node.fields).map(([name, field]) => [`${path}.${name}`, field]);
 }
 
-/** Rules, each with the field that its error names. */
+/** Returns each rule with the field that its error refers to. */
 function rulesOf(node: Node): [string, string | undefined][] {
   const rules = 'rules' in node ? node.rules.filter(({ cel = '' }) => !PLAIN_RULE.test(cel)) : [];
   const transitions = node.kind === 'record' ? node.transitions : [];
@@ -136,7 +137,7 @@ function typeOf(node: Node): string {
   }
 }
 
-/** For a section whose fields have no defaults of their own. */
+/** Describes the default of a section whose fields have no defaults of their own. */
 function ownDefault({ node, fallback }: Field): string {
   const given = Object.keys(fallback ?? {});
   const isShown =
@@ -144,7 +145,7 @@ function ownDefault({ node, fallback }: Field): string {
   return isShown ? '' : ` Default: \`${JSON.stringify(fallback)}\`.`;
 }
 
-/** A section is there with the defaults of its fields. */
+/** A section shows no default, because its default consists of the defaults of its fields. */
 function fallbackText(node: Node, fallback: unknown): string {
   return node.kind === 'record'
     ? ''

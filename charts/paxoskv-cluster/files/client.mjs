@@ -10,7 +10,7 @@ const TRY_MS = 5_000;
 const PAUSE_MS = 1_000;
 
 const { HOST: host = '', PASSWORD: passwords = '', CERTIFICATES: directory } = process.env;
-// During a change there are two passwords, and both are valid.
+// During a rotation there are two passwords, and both are valid.
 const [password] = passwords.split('\n');
 const key = `helm-test:${randomUUID()}`;
 const value = randomUUID();
@@ -43,7 +43,7 @@ function tried() {
   return new Promise((resolve, reject) => {
     const socket = connected();
     let received = '';
-    socket.setTimeout(TRY_MS, () => socket.destroy(new Error(`no answer within ${TRY_MS} ms`)));
+    socket.setTimeout(TRY_MS, () => socket.destroy(new Error(`no reply within ${TRY_MS} ms`)));
     socket.once('error', reject);
     socket.once('close', () => reject(new Error(`${host} answered ${JSON.stringify(received)}`)));
     socket.on('data', (data) => {

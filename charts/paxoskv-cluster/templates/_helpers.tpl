@@ -1,4 +1,4 @@
-{{- /* At most 40 characters, since names of pods and Services begin with it. */}}
+{{- /* At most 40 characters, because it is the prefix of pod and Service names. */}}
 {{- define "paxoskv-cluster.name" -}}
 {{- default .Release.Name .Values.name | trunc 40 | trimSuffix "-" }}
 {{- end }}
@@ -18,7 +18,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 
-{{- /* A map as JSON, without null values and the maps that become empty. */}}
+{{- /* Renders a map as JSON, omitting null values and any maps that are empty as a result. */}}
 {{- define "paxoskv-cluster.given" -}}
 {{- $given := dict }}
 {{- range $name, $value := . }}
@@ -34,14 +34,14 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- toJson $given }}
 {{- end }}
 
-{{- /* The Secret with the password; empty without a password. */}}
+{{- /* The name of the password Secret, or empty if authentication is disabled. */}}
 {{- define "paxoskv-cluster.authSecretName" -}}
 {{- if .Values.auth.enabled }}
 {{- default (printf "%s-auth" (include "paxoskv-cluster.name" .)) .Values.auth.secretName }}
 {{- end }}
 {{- end }}
 
-{{- /* The Secret with the certificates; empty without TLS. */}}
+{{- /* The name of the TLS Secret, or empty if TLS is disabled. */}}
 {{- define "paxoskv-cluster.tlsSecretName" -}}
 {{- with .Values.tls }}
 {{- default (printf "%s-%s" (include "paxoskv-cluster.name" $) (ternary "tls-server" "tls" (default false .managed))) .secretName }}

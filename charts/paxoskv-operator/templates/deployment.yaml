@@ -82,7 +82,7 @@ spec:
             - name: metrics
               containerPort: {{ .Values.metrics.port }}
               protocol: TCP
-          # Time to list thousands of objects from a slow API server.
+          # Allows enough time to list thousands of objects from a slow API server.
           startupProbe:
             httpGet:
               path: /healthz

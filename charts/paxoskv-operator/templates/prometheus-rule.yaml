@@ -1,7 +1,7 @@
 {{- with .Values.prometheusRule }}
 {{- if .enabled }}
 {{- $namespace := default $.Release.Namespace .namespace }}
-{{- /* A file instead of a template, since Prometheus uses the same braces. */}}
+{{- /* The rules are a plain file, because Prometheus uses the same template delimiters as Helm. */}}
 {{- $shipped := "https://paxoskv.dev/runbooks" }}
 {{- $documented := ternary $shipped (printf "%s/runbooks" (trimSuffix "/" (default "" $.Values.documentation))) (empty $.Values.documentation) }}
 {{- $runbooks := trimSuffix "/" (default $documented .runbookUrl) }}

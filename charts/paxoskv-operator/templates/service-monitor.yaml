@@ -20,7 +20,7 @@ spec:
       app.kubernetes.io/component: operator
   endpoints:
     - port: metrics
-      # Metrics of clusters have the label namespace, which must not be replaced by the operator's.
+      # Cluster metrics have their own namespace label, which the operator's namespace must not overwrite.
       honorLabels: true
       interval: {{ .Values.metrics.serviceMonitor.interval }}
       {{- with .Values.metrics.serviceMonitor.relabelings }}

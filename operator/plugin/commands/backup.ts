@@ -1,4 +1,7 @@
-/** `backup`: by the archiver to the destination of `spec.backup`, or from a replica to a local file. */
+/**
+ * The `backup` command. Either the archiver writes the backup to the destination in `spec.backup`, or the
+ * plugin downloads it from a replica to a local file.
+ */
 import { randomUUID } from 'node:crypto';
 import { EXIT, type ExitCode } from '../../../node/src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../../node/src/cli/failure.ts';
@@ -18,10 +21,10 @@ export const BACKUP: Command = {
   operands: [CLUSTER_NAME],
   summary: 'Take a backup now',
   notes:
-    'Writes to the destination of spec.backup. With --file, writes to this machine instead, and needs neither the operator nor a quorum. The file appears when it is complete and checked.',
+    'Writes the backup to spec.backup.destination. With --file, writes it to a local file instead, which needs neither the operator nor a quorum. The file appears only when it is complete and verified.',
   examples: ['demo', 'demo --file monday.backup'],
   options: [
-    { name: 'file', value: 'FILE', help: 'write to this new file; -: to standard output' },
+    { name: 'file', value: 'FILE', help: 'write to this new file, or to standard output with -' },
     ...WAIT_OPTIONS,
   ],
   run(invocation) {
@@ -36,33 +39,33 @@ async function toArchive(invocation: Invocation): Promise<ExitCode> {
   const before = await readAwakeCluster(kubectl, name);
   if (before.spec.backup === undefined)
     throw refused(
-      `${name} has no spec.backup that says where backups go`,
+      `${name} has no backup destination, because spec.backup is not set`,
       `kubectl paxoskv backup ${name} --file FILE`,
     );
   requireUnpaused(before);
   const id = randomUUID();
   await patchCluster(kubectl, name, { metadata: { annotations: { [BACKUP_ANNOTATION]: id } } });
   if (line.has('no-wait')) {
-    output.result({ request: id, done: false }, `backup ${id} is requested`);
+    output.result({ request: id, done: false }, `requested backup ${id}`);
     return EXIT.ok;
   }
   const { status } = await wait((cluster) => {
     const { request, running } = cluster.status.backup ?? {};
-    // A later request replaces this one, and its backup holds no less.
+    // A later request replaces this one, and its backup contains at least the same writes.
     const isOurs = request?.id === (cluster.metadata.annotations[BACKUP_ANNOTATION] ?? id);
     if (!isOurs) return 'waiting for the operator';
     if (request.phase === 'Completed') return undefined;
     if (request.phase === 'Failed')
       throw new CommandFailure(
         EXIT.unknown,
-        `the backup failed, and the archiver tries again: ${request.message}`,
+        `the backup failed, and the archiver will retry it: ${request.message}`,
         `kubectl paxoskv logs ${name}`,
       );
-    if (running !== undefined) return `the backup runs: ${bytesText(running.bytes)}`;
+    if (running !== undefined) return `backup in progress: ${bytesText(running.bytes)}`;
     return `waiting for the archiver${holds(cluster, 'BackupsReady') ? '' : `: ${conditionOf(cluster, 'BackupsReady')?.message}`}`;
   });
   const backup = status.backup?.request?.backup;
-  output.result({ request: id, done: true, backup }, `the backup ${backup} is complete and checked`);
+  output.result({ request: id, done: true, backup }, `the backup ${backup} is complete and verified`);
   return EXIT.ok;
 }
 
@@ -96,18 +99,20 @@ async function toFile(invocation: Invocation, file: string): Promise<ExitCode> {
 }
 
 /**
- * A replica that has applied all that is chosen by now, if possible a follower. Without a leader, the most
- * advanced one.
+ * Picks a replica that has applied every slot chosen so far, preferably a follower. If there is no leader,
+ * picks the most up-to-date replica.
  */
 async function sourceOf(admin: AdminPorts, name: string): Promise<{ pod: string; upToDate: boolean }> {
   let replicas = await admin.survey();
   const leader = leaderOf(replicas)?.status;
   if (leader === undefined) {
     const [best] = joined(replicas);
-    if (best === undefined) throw unavailable(replicas, name, `no replica of ${name} runs with data`);
+    if (best === undefined)
+      throw unavailable(replicas, name, `no replica of ${name} is running and has data`);
     return { pod: best.name, upToDate: false };
   }
-  // A new leader may not know yet all that its predecessor chose, but it has accepted it.
+  // A new leader has accepted every slot that its predecessor chose, but may not know yet that they are
+  // chosen.
   const slot = Math.max(leader.chosen, leader.durable);
   for (const deadline = performance.now() + SILENCE_MS_MAX; performance.now() < deadline;) {
     const current = joined(replicas).filter(

@@ -17,7 +17,7 @@ import { prompt } from '../prompt.ts';
 import { bytesOf, RedisSession, type Words, wordsOf } from '../redis-session.ts';
 import { readPassword, readTls } from '../secrets.ts';
 
-/** How a replica says that a write may have been done. */
+/** The error with which a replica reports that a write may or may not have taken effect. */
 const UNKNOWN_OUTCOME = /^UNKNOWNOUTCOME /;
 
 export const CLI: Command = {
@@ -25,14 +25,18 @@ export const CLI: Command = {
   operands: [CLUSTER_NAME, { name: 'COMMAND', optional: true, variadic: true }],
   summary: 'Run Redis commands, or open a prompt',
   notes:
-    'Takes the password and the CA from the Secrets of the cluster. Without COMMAND, opens a prompt, or reads one command per line from a pipe. Stops at the first error and exits with 1, or with 5 if the command may have been done. Put -- before a command with words that look like options.',
+    "Reads the password and the CA from the cluster's Secrets. Without COMMAND, opens a prompt, or reads one command per line from a pipe. Stops at the first error and exits with 1, or with 5 if the command may have been executed. Put -- before a command whose arguments look like options.",
   examples: ['demo', 'demo SET greeting hello', 'demo < commands.txt'],
   options: [
-    { name: 'pod', value: 'POD', help: 'connect to this pod (default: the leader, or any that answers)' },
+    {
+      name: 'pod',
+      value: 'POD',
+      help: 'connect to this pod (default: the leader, or any pod that responds)',
+    },
     { name: 'db', value: 'N', help: 'the database', fallback: '0' },
     { name: 'redis-user', value: 'NAME', help: 'log in as this user of spec.users' },
     { name: 'tls-cert-file', value: 'FILE', help: 'client certificate, if the cluster requires one' },
-    { name: 'tls-key-file', value: 'FILE', help: 'its private key' },
+    { name: 'tls-key-file', value: 'FILE', help: 'private key of the client certificate' },
   ],
   async run(invocation) {
     const { kubectl, name, operands, line, output } = invocation;
@@ -55,7 +59,7 @@ export const CLI: Command = {
         if (error !== undefined) return UNKNOWN_OUTCOME.test(error) ? EXIT.unknown : EXIT.no;
       }
       if (session.inTransaction)
-        throw new CommandFailure(EXIT.no, 'MULTI has no EXEC: the transaction was discarded');
+        throw new CommandFailure(EXIT.no, 'MULTI without EXEC: the transaction was discarded');
       return EXIT.ok;
     } finally {
       session.close();
@@ -128,6 +132,6 @@ async function openSession(
   }
   throw (
     failure ??
-    new CommandFailure(EXIT.unreachable, `no pod of ${name} runs`, `kubectl paxoskv status ${name}`)
+    new CommandFailure(EXIT.unreachable, `no pod of ${name} is running`, `kubectl paxoskv status ${name}`)
   );
 }

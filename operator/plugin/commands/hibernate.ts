@@ -30,9 +30,9 @@ async function hibernate(invocation: Invocation, hibernated: boolean): Promise<E
   const wait = waiterOf(invocation);
   requireUnpaused(await readCluster(kubectl, name));
   const { spec } = await patchCluster(kubectl, name, { spec: { hibernated: hibernated || null } });
-  // The API server drops a field that its definition lacks.
+  // The API server silently drops a field that the installed CRD does not define.
   if (hibernated && spec.hibernated !== true)
-    throw refused('the installed operator does not know hibernation', 'upgrade the operator');
+    throw refused('the installed operator does not support hibernation', 'upgrade the operator');
   const done = !line.has('no-wait');
   if (done) await wait((cluster) => progressTowards(cluster, hibernated ? 'Hibernated' : 'MembersReady'));
   output.result(

@@ -10,22 +10,22 @@ import { asFailure } from '../kubectl.ts';
 import { byTime, type LogLine, recordOf, textOf } from '../log-line.ts';
 import { allPods, containersOf, type Pod, watchAllPods } from '../pods.ts';
 
-/** How long a line waits at least for earlier lines of other pods. */
+/** The minimum time that a line is held back, in case earlier lines from other pods arrive. */
 const HOLD_MS = 500;
-/** Until new containers and broken connections are taken up. */
+/** The interval at which new containers are picked up and broken connections are retried. */
 const RETRY_MS = 1_000;
 
 export const LOGS: Command = {
   name: 'logs',
   operands: [CLUSTER_NAME],
-  summary: 'Print the logs of all pods in order of time',
+  summary: 'Print the logs of all pods in chronological order',
   notes:
-    'Includes init containers, the archiver, and the run before the last restart of each container. Exits with 5 if a log could not be read.',
+    'Includes init containers, the archiver, and the previous instance of each restarted container. Exits with 5 if a log could not be read.',
   examples: ['demo --since 1h', 'demo -f --tail 20'],
   options: [
-    { name: 'follow', short: 'f', help: 'go on until Ctrl-C, also with pods that start later' },
-    { name: 'since', value: 'TIME', help: 'only lines that are newer, such as 30s, 5m or 2h' },
-    { name: 'tail', value: 'N', help: 'begin with the last N lines of all pods together' },
+    { name: 'follow', short: 'f', help: 'stream the logs until Ctrl-C, including those of new pods' },
+    { name: 'since', value: 'TIME', help: 'print only lines newer than this, such as 30s, 5m or 2h' },
+    { name: 'tail', value: 'N', help: 'start with the last N lines of the combined log' },
   ],
   async run(invocation) {
     const { kubectl, name, line, output } = invocation;
@@ -34,7 +34,7 @@ export const LOGS: Command = {
     await readCluster(kubectl, name);
     const pods = await allPods(kubectl, name);
     if (pods.length === 0) output.note(`${name} has no pods`);
-    // At least one line of each container, which tells where to go on.
+    // Read at least one line from each container, to know where to resume.
     const isComplete = await logs.read(pods, `--tail=${tail || 1}`);
     logs.printLast(tail < 0 ? Infinity : tail);
     if (!line.has('follow')) return isComplete ? EXIT.ok : EXIT.unknown;
@@ -58,7 +58,7 @@ async function follow({ kubectl, name }: Invocation, logs: ClusterLogs): Promise
 class ClusterLogs {
   readonly #invocation: Invocation;
   readonly #since: string | undefined;
-  /** By the uid of the pod and the name of the container. */
+  /** Keyed by pod uid and container name. */
   readonly #logs = new Map<string, ContainerLog>();
   readonly #lastWarnings = new Map<string, string>();
   readonly #held: LogLine[] = [];
@@ -68,7 +68,7 @@ class ClusterLogs {
   constructor(invocation: Invocation) {
     const since = invocation.line.text('since');
     if (since !== undefined && !/^(?:\d+[hms])+$/.test(since))
-      throw new InvalidInput('--since', since, 'must be a time such as 30s, 5m or 2h');
+      throw new InvalidInput('--since', since, 'must be a duration such as 30s, 5m or 2h');
     this.#invocation = invocation;
     this.#since = since === undefined ? undefined : `--since=${since}`;
   }

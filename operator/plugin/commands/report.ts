@@ -1,6 +1,6 @@
 /**
- * `report`: an archive for a bug report. What can't be read is listed in it, since reports are made when
- * things are broken.
+ * The `report` command writes an archive for a bug report. Reports are usually made when something is broken,
+ * so items that cannot be read are listed in the archive instead of failing the command.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,9 +17,9 @@ import { Report } from '../report-content.ts';
 export const REPORT: Command = {
   name: 'report',
   operands: [CLUSTER_NAME],
-  summary: 'Write an archive for a bug report, without secrets and data',
+  summary: 'Write an archive for a bug report, without secrets or data',
   notes:
-    "Holds the cluster's objects and events, the status and metrics of each replica, and the logs of its pods and of the operator. Names, labels and addresses of pods and nodes stay in it.",
+    "The archive contains the cluster's objects and events, the status and metrics of each replica, and the logs of its pods and of the operator. The names, labels and addresses of pods and nodes are not redacted.",
   examples: ['demo', 'demo --file report.tar.gz'],
   options: [
     { name: 'file', value: 'FILE', help: 'write to this new file (default: report-NAME-TIME.tar.gz)' },

@@ -16,8 +16,8 @@ import { type Origin, restoredManifest } from '../restored-manifest.ts';
 import { progressTowards, type Wait, WAIT_OPTIONS, waiterOf } from '../waiting.ts';
 
 /**
- * `paxosctl prepare` takes over a directory `next` when the pod starts again, so only a complete one gets
- * this name.
+ * `paxosctl prepare` adopts a directory named `next` when the pod restarts, so the directory gets this name
+ * only when it is complete.
  */
 const RESTORE_IN_POD =
   'cd /data && rm -rf next next.unfinished && paxosctl restore - --dir next.unfinished --address "$0" && mv next.unfinished next && sync .';
@@ -27,27 +27,31 @@ export const RESTORE: Command = {
   operands: [CLUSTER_NAME],
   summary: 'Create a cluster from an archive or a backup file',
   notes:
-    'NAME is the new cluster. It gets the settings of --from or --from-manifest, without spec.backup and the settings of Services. Its data comes from the archive of that cluster, or from --file.',
+    'NAME is the name of the new cluster. It copies the settings of --from or --from-manifest, except spec.backup and the Service settings. Its data comes from the archive of the original cluster, or from --file.',
   examples: [
     'copy --from demo --time 2026-03-01T14:30:00Z',
     'demo --from-manifest demo.yaml',
     'copy --from demo --file monday.backup',
   ],
   options: [
-    { name: 'from', value: 'NAME', help: 'the original PaxosCluster, which stays as it is' },
-    { name: 'from-manifest', value: 'FILE', help: 'its manifest, if it is gone or in another namespace' },
+    { name: 'from', value: 'NAME', help: 'the original PaxosCluster, which is not modified' },
+    {
+      name: 'from-manifest',
+      value: 'FILE',
+      help: 'manifest of the original, if it was deleted or is in another namespace',
+    },
     {
       name: 'time',
       value: 'TIME',
-      help: 'the moment to restore, as in RFC 3339 (default: the end of the archive)',
+      help: 'point in time to restore, in RFC 3339 format (default: the end of the archive)',
     },
-    { name: 'backup', value: 'NAME', help: 'restore this backup of the archive, without later writes' },
+    { name: 'backup', value: 'NAME', help: 'restore this backup from the archive, without later writes' },
     {
       name: 'cluster-id',
       value: 'ID',
-      help: 'which cluster in the archive (default: that of --from, or the only one)',
+      help: 'cluster to restore from the archive (default: the --from cluster, or the only one)',
     },
-    { name: 'file', value: 'FILE', help: 'restore this backup instead of the archive' },
+    { name: 'file', value: 'FILE', help: 'restore this backup file instead of the archive' },
     { name: 'tls-secret', value: 'NAME', help: 'Secret with the certificate of the new cluster' },
     { name: 'dry-run', help: 'only print the manifest of the new cluster' },
     ...WAIT_OPTIONS,
@@ -76,7 +80,9 @@ export const RESTORE: Command = {
       archiving !== undefined &&
       archiving.status !== 'True'
     )
-      output.note(`the archive of ${origin?.metadata.name} may lack its last writes: ${archiving.message}`);
+      output.note(
+        `the archive of ${origin?.metadata.name} may be missing the latest writes: ${archiving.message}`,
+      );
     if (line.has('dry-run')) {
       output.value(manifest);
       return EXIT.ok;
@@ -92,7 +98,7 @@ export const RESTORE: Command = {
       `${name} is ${done ? 'restored and ready' : 'being restored'}${message === undefined ? '' : `: ${message}`}`,
     );
     if (origin?.spec?.backup !== undefined)
-      output.note(`${name} takes no backups until you give it a spec.backup with a destination of its own.`);
+      output.note(`${name} takes no backups until you set spec.backup with a separate destination.`);
     return EXIT.ok;
   },
 };
@@ -116,7 +122,7 @@ async function originOf({ kubectl, line }: Invocation): Promise<Origin | undefin
     );
   }
   if (from !== undefined) throw new InvalidInput('--from', from, 'must not be given with --from-manifest');
-  // Lets kubectl turn YAML into one line of JSON for each object, whatever namespace the file names.
+  // Uses kubectl to convert the YAML to one line of JSON per object, regardless of the namespace in the file.
   const text = await kubectl
     .run([
       'patch',
@@ -135,29 +141,30 @@ async function originOf({ kubectl, line }: Invocation): Promise<Origin | undefin
     .filter((each) => each !== '')
     .map((each) => JSON.parse(each) as Origin & { kind: string })
     .filter(({ kind }) => kind === KIND);
-  if (clusters.length !== 1) throw new InvalidInput('--from-manifest', file, `must hold exactly one ${KIND}`);
+  if (clusters.length !== 1)
+    throw new InvalidInput('--from-manifest', file, `must contain exactly one ${KIND}`);
   return clusters[0];
 }
 
-/** Goes on with a cluster that waits for a file, as an interrupted restore leaves it. */
+/** Creates the cluster, or reuses a cluster that an interrupted restore left waiting for its file. */
 async function create({ kubectl, name, line }: Invocation, manifest: object): Promise<void> {
   const existing = await findCluster(kubectl, name);
   if (existing !== undefined) {
     const isEmpty =
       AWAIT_RESTORE_ANNOTATION in existing.metadata.annotations && existing.status.clusterId === undefined;
-    // Without an operator, the status does not show that the restored replica serves clients by now.
+    // If the operator is down, the status does not show that the restored replica is already serving clients.
     if (line.has('file') && isEmpty && !(await replicaPods(kubectl, name)).some(isReady)) return;
     throw refused(
-      `the PaxosCluster ${name} exists, and a restore never replaces data`,
+      `the PaxosCluster ${name} already exists, and a restore never replaces data`,
       'choose another name',
     );
   }
   if ((await kubectl.list('persistentvolumeclaims', clusterSelector(name))).length > 0)
     throw refused(
-      `volumes of an earlier cluster ${name} exist, and a restore never replaces data`,
-      `choose another name, or see them: kubectl get pvc ${clusterSelector(name)}`,
+      `volumes of an earlier cluster ${name} still exist, and a restore never replaces data`,
+      `choose another name, or list the volumes: kubectl get pvc ${clusterSelector(name)}`,
     );
-  // Strictly: an older definition would drop spec.bootstrap, and the cluster would start empty.
+  // Validation is strict, because an older CRD would drop spec.bootstrap and the cluster would start empty.
   await kubectl.run(['create', '--validate=strict', '--filename=-'], manifest);
 }
 
@@ -190,7 +197,7 @@ async function upload({ kubectl, name, output }: Invocation, file: string, wait:
     throw new CommandFailure(
       EXIT.unknown,
       asFailure(cause).message,
-      `repeat the command: ${name} exists and waits for its data`,
+      `repeat the command: ${name} exists and is waiting for its data`,
       { cause },
     );
   }
@@ -204,7 +211,7 @@ function progressOf(cluster: PaxosCluster): string | undefined {
   if (restore?.phase === 'Failed')
     throw new CommandFailure(
       EXIT.unknown,
-      `the restore failed, and the operator tries again: ${restore.message}`,
+      `the restore failed, and the operator will retry it: ${restore.message}`,
       `kubectl paxoskv status ${name}`,
     );
   if (restore?.phase === 'Skipped')

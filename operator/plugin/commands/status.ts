@@ -1,4 +1,4 @@
-/** `status`: the replicas' own answers beside the operator's conditions. */
+/** The `status` command shows what the replicas report, together with the operator's conditions. */
 import { EXIT, type ExitCode } from '../../../node/src/cli/exit-code.ts';
 import { bytesText, type Column, tableOf } from '../../../node/src/cli/output.ts';
 import { fleetOf } from '../../src/fleet/fleet-view.ts';
@@ -12,17 +12,20 @@ import { type Health, type Overview, overviewOf } from '../overview.ts';
 import { operatorPods } from '../pods.ts';
 
 const MEANINGS: Readonly<Record<Health, readonly [ExitCode, string]>> = {
-  Healthy: [EXIT.ok, 'all replicas serve'],
-  Degraded: [EXIT.ok, 'the cluster serves, but not with all replicas'],
-  NotWritable: [EXIT.ok, 'the cluster serves reads and deletes, but refuses writes that add data'],
-  Hibernated: [EXIT.no, 'no pod runs, and the volumes hold all data'],
-  NotBootstrapped: [EXIT.no, 'the replicas form no cluster yet'],
-  NoLeader: [EXIT.no, 'a quorum runs without a leader. If this lasts, check port 7379 between the pods'],
+  Healthy: [EXIT.ok, 'all replicas are serving'],
+  Degraded: [EXIT.ok, 'the cluster is serving, but some replicas are not'],
+  NotWritable: [EXIT.ok, 'the cluster serves reads and deletes, but rejects writes that add data'],
+  Hibernated: [EXIT.no, 'no pods are running, and the volumes hold all data'],
+  NotBootstrapped: [EXIT.no, 'the replicas have not formed a cluster yet'],
+  NoLeader: [
+    EXIT.no,
+    'a quorum is running but has no leader. If this persists, check port 7379 between the pods',
+  ],
   QuorumLost: [
     EXIT.no,
     'reads and writes fail. Bring the pods back: no data is lost while their volumes exist',
   ],
-  Unknown: [EXIT.unknown, 'too few replicas can be asked from here. The cluster may still serve'],
+  Unknown: [EXIT.unknown, 'too few replicas are reachable from here. The cluster may still be serving'],
 };
 
 const COLUMNS: readonly Column[] = [
@@ -51,7 +54,7 @@ export const STATUS: Command = {
   operands: [CLUSTER_NAME],
   summary: 'Show health, usage, replicas and backups',
   notes:
-    'Asks each replica, so it needs neither the operator nor a quorum. Exits with 0 if the cluster serves, with 1 if it does not, with 5 if that is unknown.',
+    'Queries each replica directly, so it needs neither the operator nor a quorum. Exits with 0 if the cluster is serving, 1 if it is not, and 5 if that is unknown.',
   examples: ['demo', 'demo -n shop -o json'],
   options: [],
   async run({ kubectl, name, output }) {
@@ -122,7 +125,7 @@ function backupText({ backup }: Overview): string {
   const { lastBackup, nextBackupAt, running, restorableFrom, restorableUntil } = backup;
   return [
     lastBackup === undefined ? 'none yet' : `last at ${lastBackup.time} (${bytesText(lastBackup.bytes)})`,
-    running === undefined ? '' : `, one runs since ${running.startedAt}`,
+    running === undefined ? '' : `, in progress since ${running.startedAt}`,
     nextBackupAt === undefined ? '' : `, next at ${nextBackupAt}`,
     restorableFrom === undefined
       ? ''
@@ -132,7 +135,7 @@ function backupText({ backup }: Overview): string {
 
 function operatorText({ operator: { running, observedSpec } }: Overview): string {
   if (running === false)
-    return 'no ready pod: conditions and backup times may be outdated, and nothing is repaired';
+    return 'no ready pod: conditions and backup times may be outdated, and failures are not repaired';
   if (!observedSpec) return 'has not seen the current spec yet';
   return running === null ? 'unknown: its pods could not be listed' : 'running';
 }

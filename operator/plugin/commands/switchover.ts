@@ -1,4 +1,4 @@
-/** `switchover`: a leadership transfer, by the names of pods. */
+/** The `switchover` command transfers leadership to another pod. */
 import { EXIT } from '../../../node/src/cli/exit-code.ts';
 import { refused } from '../../../node/src/cli/failure.ts';
 import { AdminPorts } from '../admin-ports.ts';
@@ -12,7 +12,7 @@ export const SWITCHOVER: Command = {
   operands: [CLUSTER_NAME, { name: 'POD', optional: true }],
   summary: 'Make another replica the leader',
   notes:
-    'POD is a name or a number; by default, the ready voter with the most data. No pod restarts, and clients keep their connections.',
+    'POD is a pod name or ordinal. The default is the most up-to-date ready voter. No pod restarts, and clients keep their connections.',
   examples: ['demo', 'demo demo-2'],
   options: [],
   async run({ kubectl, name, operands: [wanted], output }) {
@@ -33,12 +33,14 @@ export const SWITCHOVER: Command = {
     );
     if (target === undefined) {
       const why = pod === undefined ? 'no other voter is ready' : `${pod.metadata.name} is not a ready voter`;
-      throw refused(`${why}: ${leader.name} stays the leader`, `kubectl paxoskv status ${name}`);
+      throw refused(`${why}: ${leader.name} remains the leader`, `kubectl paxoskv status ${name}`);
     }
     if (target !== leader) await admin.ask(leader.name, '/v1/transfer', { to: target.status.id });
     output.result(
       { leader: target.name, formerLeader: leader.name },
-      target === leader ? `${leader.name} leads already` : `${target.name} leads instead of ${leader.name}`,
+      target === leader
+        ? `${leader.name} is already the leader`
+        : `${target.name} has replaced ${leader.name} as the leader`,
     );
     return EXIT.ok;
   },

@@ -32,6 +32,6 @@ test('a pod has 20 seconds to find a node, two minutes to start, and any time to
   assert.equal(troubleAfter(19, {}, unscheduled), undefined);
   assert.equal(troubleAfter(20, {}, unscheduled), 'no such claim');
   assert.equal(troubleAfter(119, {}), undefined);
-  assert.match(troubleAfter(120, {}) ?? '', /does not start/);
+  assert.match(troubleAfter(120, {}) ?? '', /has not started/);
   assert.equal(troubleAfter(9_999, { state: { running: {} } }), undefined);
 });

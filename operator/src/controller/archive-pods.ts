@@ -7,7 +7,7 @@ import type { ArchiveLocation } from '../resource/spec/archive-location.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 import { type ContainerStatus, statusOf } from './read-objects.ts';
 
-/** For a node, a volume and an image. */
+/** The time allowed to schedule the pod, attach a volume and pull an image. */
 const START_PATIENCE_MS = 120_000;
 /** Before the scheduler's reason for finding no node is reported. */
 const SCHEDULING_PATIENCE_MS = 20_000;
@@ -74,7 +74,7 @@ export function readRestorePod(objects: ClusterObjects, nowMs: number): RestoreP
   };
 }
 
-/** Why its container failed the last time, or does not start. */
+/** Returns why the pod's container last failed, or why it does not start. */
 export function troubleOf(pod: LooseObject, nowMs: number): string | undefined {
   const { state, lastState } = containerOf(pod) ?? {};
   const ended = state?.terminated ?? lastState?.terminated;
@@ -87,10 +87,10 @@ export function troubleOf(pod: LooseObject, nowMs: number): string | undefined {
   // Waiting does not help a pod whose claim does not exist.
   if (/persistentvolumeclaim "[^"]*" not found/.test(scheduled?.message ?? '')) return scheduled?.message;
   if (isYoung || ended !== undefined || state?.running !== undefined) return undefined;
-  return scheduled?.message ?? 'it does not start: read its events';
+  return scheduled?.message ?? 'it has not started: check its events';
 }
 
-/** Others may have added sidecars. */
+/** Other controllers may have injected sidecars. */
 function containerOf(pod: LooseObject): ContainerStatus | undefined {
   return statusOf(pod).containerStatuses?.find(({ name }) => name === pod.metadata.labels?.[COMPONENT_LABEL]);
 }

@@ -32,7 +32,7 @@ test('a bad schedule changes nothing in a running archiver, and does not hold ba
   const live = next({ schedule: '0 2 * * MON-FRI' });
   for (const schedule of ['0 */48 * * *', '*/90 * * * *', '0 22-2 * * *', '0 0 31 2 *']) {
     assert.deepEqual(next({ schedule }, live, live.template), live);
-    assert.match(scheduleFault(schedule) ?? '', /^spec\.backup\.schedule must be .*: it is "/);
+    assert.match(scheduleFault(schedule) ?? '', /^spec\.backup\.schedule must be .*, but is "/);
   }
   const { args } = next({ schedule: '*/90 * * * *', keep: 3 }, live).template.spec.containers[0];
   assert.partialDeepStrictEqual(args, ['--schedule=0 2 * * MON-FRI', '--keep=3']);

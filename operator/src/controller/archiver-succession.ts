@@ -44,7 +44,7 @@ export function nextArchiver(
 /** Names the field, the value and the rule; undefined if the schedule is valid. */
 export function scheduleFault(schedule: string): string | undefined {
   const { rule } = parseSchedule(schedule);
-  return rule && `spec.backup.schedule ${rule}: it is ${JSON.stringify(schedule)}`;
+  return rule && `spec.backup.schedule ${rule}, but is ${JSON.stringify(schedule)}`;
 }
 
 /** The first that is valid: the schedule of the spec, that of the Deployment, or the default. */

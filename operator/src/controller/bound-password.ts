@@ -1,10 +1,10 @@
-/** Which password the binding gives to applications while it is being changed. */
+/** Chooses the password that the service binding publishes during a password rotation. */
 import { PASSWORD_KEY } from '../desired/auth-secret.ts';
 import { base64, secretsIn } from '../desired/cluster-secret.ts';
 import type { Binding } from '../desired/desired-state-input.ts';
 import { CHANGES_AT } from '../desired/service-binding.ts';
 
-/** Kubelets take up to a minute and a half to give a changed Secret to the replicas. */
+/** Kubelets take up to 90 seconds to deliver a changed Secret to the replicas. */
 const PASSWORD_DELAY_MS = 120_000;
 
 interface ExistingSecret {
@@ -13,8 +13,8 @@ interface ExistingSecret {
 }
 
 /**
- * The first of `passwords`, but only when the replicas know it. Until then the existing one stays, if it is
- * still valid.
+ * Returns the first of `passwords` once the replicas have had time to receive it. Until then, keeps the
+ * currently bound password if it is still valid.
  */
 export function boundPassword(
   passwords: string,

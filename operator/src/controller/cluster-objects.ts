@@ -67,7 +67,7 @@ export interface ClusterObjects {
   readonly resource: LooseObject;
   readonly statefulSet: LooseObject | undefined;
   readonly pods: readonly LooseObject[];
-  /** Of the archiver and of a restore. */
+  /** The archiver and restore pods. */
   readonly archivePods?: readonly LooseObject[];
   readonly claims: readonly LooseObject[];
   readonly orders: LooseObject | undefined;
@@ -77,7 +77,7 @@ export interface ObjectSource {
   objects(name: Required<ObjectName>): Promise<ClusterObjects | undefined>;
 }
 
-/** By kind. There is one for each namespace if the operator manages only some. */
+/** The informers of each kind. If the operator manages only some namespaces, there is one per namespace. */
 export type Informers = ReadonlyMap<Kind, readonly Informer[]>;
 
 export class CachedObjects implements ObjectSource {
@@ -100,9 +100,7 @@ export class CachedObjects implements ObjectSource {
     return (this.#informers.get(kind) ?? []).flatMap(({ cache }) => cache.select()) as LooseObject[];
   }
 
-  /**
-   * Time since the last answer of the API server about this kind, in the namespace where it is longest ago.
-   */
+  /** The time since the API server last responded for this kind, taking the maximum over all namespaces. */
   ageMs(kind: Kind): number {
     return Math.max(0, ...(this.#informers.get(kind) ?? []).map((informer) => informer.ageMs()));
   }

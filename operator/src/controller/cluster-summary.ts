@@ -20,11 +20,14 @@ export interface ClusterSummary {
   readonly archiverUp?: boolean;
   /** Whether the operator knows the leader. */
   readonly hasLeader: boolean;
-  /** Of all types; undefined: `Unknown`, or not in the status yet. */
+  /**
+   * Has an entry for every type. The value is undefined if the condition is `Unknown` or not yet in the
+   * status.
+   */
   readonly conditions: Readonly<Record<ConditionType, boolean | undefined>>;
 }
 
-/** From the last written status, which may be that of an earlier process. */
+/** Uses the last written status, which may come from an earlier operator process. */
 export function clusterSummary(resource: LooseObject): ClusterSummary {
   const parsed = parsePaxosCluster(resource);
   // The status is useful even if the spec is invalid.

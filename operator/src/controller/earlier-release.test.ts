@@ -81,7 +81,7 @@ suite('a cluster of an earlier release', () => {
     assert.deepEqual(tracked(server), KEPT);
     await operate(t, server);
     assert.deepEqual(tracked(server), []);
-    // Of those above the present number of pods, too; each still says whose it is.
+    // This includes ordinals above the current pod count. Each object still has its cluster label.
     assert.deepEqual(
       kept(server).map(({ metadata }) => `${metadata.name} ${metadata.labels?.['paxoskv.dev/cluster']}`),
       [...KEPT, 'demo-service-binding'].map((name) => `${name} demo`),

@@ -1,4 +1,4 @@
-/** Secrets of users with the names that the operator would choose. */
+/** Tests user-created Secrets that have the names the operator would choose. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';

@@ -6,8 +6,8 @@ type Data = Readonly<Record<string, string>>;
 type SecretFields = KubeObject & { readonly type?: string; readonly data?: Data };
 
 /**
- * For a Secret of the operator: the desired object with the current type and, if the Secret is immutable, the
- * current data.
+ * Returns the desired form of an operator-owned Secret, keeping its current type and, if the Secret is
+ * immutable, its current data.
  */
 export function withoutImmutableFields(wanted: KubeObject, live: LooseObject): KubeObject {
   const { data = {}, type: _, ...rest } = wanted as SecretFields;
@@ -22,9 +22,9 @@ export function withoutImmutableFields(wanted: KubeObject, live: LooseObject): K
 }
 
 /**
- * For a Secret that a user created with a password, before the cluster: the missing keys that clients need to
- * connect. The Secret gets no label and no owner, so that it outlives the cluster. Undefined if it is
- * immutable or managed by a controller.
+ * Returns the connection keys that are missing from a password Secret that the user created before the
+ * cluster. The Secret gets no label and no owner, so it outlives the cluster. Returns undefined if the Secret
+ * is immutable or managed by a controller.
  */
 export function missingKeysOf(wanted: KubeObject, live: LooseObject): KubeObject | undefined {
   const { apiVersion, kind, metadata, data } = wanted as SecretFields;

@@ -26,7 +26,7 @@ export function podsWithoutRole(cluster: string, pods: readonly LooseObject[]): 
   );
 }
 
-/** Only this version of the pod: a newer one may have the leader's label. */
+/** Patches only this version of the pod, because a newer version may have the leader label. */
 export async function labelFollower(api: KubeApi, pod: LooseObject): Promise<void> {
   const { resourceVersion } = pod.metadata;
   try {

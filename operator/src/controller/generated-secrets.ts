@@ -114,7 +114,7 @@ export class GeneratedSecrets {
     lacking: string,
   ): Replacement | undefined {
     if (isReplacement === true) {
-      const message = `${lacking}: generated a new ${key}, which replaces the old one at once`;
+      const message = `${lacking}: generated a new ${key}, which replaces the old one immediately`;
       return { value: generate(), event: { type: 'Warning', reason: 'SecretRegenerated', message } };
     }
     const remembered = this.#memory.of(metadata).get(secretName);

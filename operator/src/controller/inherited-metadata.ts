@@ -1,11 +1,12 @@
 /**
- * Passes `spec.inheritedMetadata` on to volume claims and Secrets. Server-side apply cannot do this: the
- * claim template of a StatefulSet is immutable, and it removes nothing that a Secret was created with.
+ * Propagates `spec.inheritedMetadata` to volume claims and Secrets. Server-side apply cannot do this, because
+ * the claim template of a StatefulSet is immutable, and because apply does not remove the fields that a
+ * Secret was created with.
  */
 import type { InheritedMetadata } from '../desired/owned-object.ts';
 import type { ObjectMetadata } from '../kube/kube-object.ts';
 
-/** Annotations with the inherited keys, separated by commas. Other keys belong to somebody else. */
+/** These annotations list the inherited keys, separated by commas. The operator does not touch other keys. */
 const LABEL_KEYS = 'paxoskv.dev/inherited-labels';
 const ANNOTATION_KEYS = 'paxoskv.dev/inherited-annotations';
 

@@ -59,7 +59,7 @@ export class LiveArchive {
     };
   }
 
-  /** Returns why the archiver refuses. The next reconcile asks again. */
+  /** Returns the reason if the archiver rejects the request. The next reconcile retries it. */
   async requestBackup(id: string): Promise<string | undefined> {
     const endpoint = await this.#endpoint(this.#archiverPod);
     try {

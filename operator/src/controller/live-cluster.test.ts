@@ -1,4 +1,4 @@
-/** On a fake API server. */
+/** Tests `LiveCluster` against a fake API server. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';

@@ -1,6 +1,6 @@
 /**
- * Reads and changes one cluster at the API server and its replicas, during one reconcile. Changes apply only
- * to the observed versions and uids.
+ * Reads and changes one cluster during one reconcile, through the API server and the replicas. Changes apply
+ * only to the observed versions and uids.
  */
 import { randomBytes } from 'node:crypto';
 import { firstClaim, restorePod } from '../desired/archive/restore-pod.ts';
@@ -95,7 +95,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
   /** Whether, by the last observation, the pod template must not get the memory limit of the spec yet. */
   #holdsMemoryLimit = false;
 
-  /** `cluster`: from the cache. */
+  /** `cluster` comes from the cache. */
   constructor(dependencies: ClusterDependencies, cluster: PaxosCluster, transferFailures: number) {
     this.#dependencies = dependencies;
     this.#cluster = cluster;
@@ -123,7 +123,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       ...(await this.#dependencies.secrets.credentialsOf(cluster, objects)),
       podUser: await this.#dependencies.podUsers.userOf(metadata, objects),
     };
-    // Before the replicas are asked, whose reports must be fresh.
+    // Query the archiver first, so that the replicas' reports are as fresh as possible.
     const archive = await new LiveArchive(this.#dependencies, cluster, objects).observe();
     const reports = await this.#reportsOf(objects, credentials);
     const status = readStatus(cluster.status);
@@ -165,7 +165,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     return observed;
   }
 
-  /** The latest version if its spec is valid. If not, the next reconcile reports the errors. */
+  /** Returns the latest version if its spec is valid. Otherwise, the next reconcile reports the errors. */
   #clusterOf({ resource }: ClusterObjects): PaxosCluster {
     const parsed = parsePaxosCluster(resource);
     return parsed.kind === 'parsed' ? parsed.cluster : this.#cluster;
@@ -383,7 +383,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     try {
       await api.create(PERSISTENT_VOLUME_CLAIM, firstClaim(input));
     } catch (error) {
-      // From an earlier attempt, or from the user.
+      // An earlier attempt or the user has already created it.
       if (!(error instanceof AlreadyExists)) throw error;
     }
     await api.create(POD, restorePod(input, bootstrap.recovery, cluster.metadata.generation));

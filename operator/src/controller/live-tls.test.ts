@@ -199,7 +199,7 @@ suite('turning TLS on and off', () => {
       create('misnamed', one, [one], 'DNS:demo');
       for (const [from, to, obstacle] of [
         ['old', 'absent', /the Secret absent does not exist/],
-        ['old', 'misnamed', /does not name demo-0\.demo-peers\.shop\.svc/],
+        ['old', 'misnamed', /is not valid for demo-0\.demo-peers\.shop\.svc/],
         ['old', 'new', /do not trust each other/],
         ['old', 'trusting', undefined],
         ['trusting', 'new', undefined],

@@ -147,7 +147,7 @@ export class LiveTls {
       return { message: `the pods keep their TLS settings while ${lacking}`, needsPerson: false };
     const files = (await this.#filesOf(secretName)) ?? {};
     const refused = (why: string): TlsObstacle => ({
-      message: `the pods do not get the Secret ${secretName}, because ${why}`,
+      message: `the Secret ${secretName} is not rolled out to the pods, because ${why}`,
       needsPerson: true,
     });
     const fault = await this.#faultOf(secretName);
@@ -160,7 +160,7 @@ export class LiveTls {
       const isEditable = !this.#isManagedSecret(secretName) && !this.#isManagedSecret(other);
       return refused(
         `it and the Secret ${other} of the running pods do not trust each other: ` +
-          (isEditable ? 'put both authorities into ca.crt of both Secrets, or ' : '') +
+          (isEditable ? 'add both CAs to ca.crt of both Secrets, or ' : '') +
           'turn TLS off and wait until status.tls is gone before you turn it on again',
       );
     }
@@ -271,7 +271,7 @@ function releaseObstacle({ spec, status }: PaxosCluster): TlsObstacle | undefine
   const releases = (status.members ?? []).flatMap(({ version }) => version ?? []);
   const old = releases.find((release) => OLD_RELEASE.test(release));
   if (old !== undefined) {
-    const message = `TLS is not turned on or off while a replica runs release ${old}, which cannot accept both TLS and plaintext: upgrade spec.image to 0.3.0 or later`;
+    const message = `TLS cannot be turned on or off while a replica runs release ${old}, which cannot accept both TLS and plaintext: upgrade spec.image to 0.3.0 or later`;
     // During an upgrade, the obstacle goes away by itself.
     return { message, needsPerson: false };
   }

@@ -130,7 +130,7 @@ function takenName(secrets: Secrets, cluster: string): string | undefined {
 function lostText(cluster: string, id: string): string {
   return (
     `the Secret ${managedAuthorityName(cluster)} is missing or damaged, so the certificate cannot be renewed: ` +
-    'restore it from a backup, or ask for a new authority, which clients must then trust, with ' +
+    'restore it from a backup, or request a new certificate authority, which clients must then trust, with ' +
     `"kubectl annotate --overwrite pxc ${cluster} ${REPLACE_AUTHORITY_ANNOTATION}=${id}"`
   );
 }
@@ -148,19 +148,19 @@ function eventOf(change: PkiChange, secretName: string): PlannedEvent {
       return event(
         'Warning',
         'AuthorityReplaced',
-        `replaced the authority, because ${change.why}. Clients must load ca.crt again within an hour`,
+        `replaced the certificate authority, because ${change.why}. Clients must reload ca.crt within an hour`,
       );
     case 'restoreAuthority':
-      return event('Warning', 'SecretRestored', "restored the same authority from the operator's memory");
-    case 'renewAuthority':
       return event(
-        'Normal',
-        'AuthorityRenewed',
-        'renewed the certificate of the authority, with the same key',
+        'Warning',
+        'SecretRestored',
+        "restored the same certificate authority from the operator's memory",
       );
+    case 'renewAuthority':
+      return event('Normal', 'AuthorityRenewed', 'renewed the CA certificate with the same key');
     case 'issue':
       return event('Normal', 'CertificateIssued', `issued a certificate, because ${change.why}`);
     case 'publish':
-      return event('Normal', 'TrustUpdated', 'updated the authorities in ca.crt');
+      return event('Normal', 'TrustUpdated', 'updated the CA certificates in ca.crt');
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Brings the users of the spec into the cluster. The replicas get hashes only, and write nothing to their log
- * while nothing differs.
+ * Applies the users in the spec to the cluster. The replicas receive only password hashes, and do not write
+ * to their log unless something has changed.
  */
 import { createHash } from 'node:crypto';
 import { secretsIn } from '../desired/cluster-secret.ts';
@@ -13,7 +13,7 @@ import {
   USERS_IN_STATUS_MAX,
 } from '../resource/status/users.ts';
 
-/** Returns the status of each user. `send` answers why users were refused, by their names. */
+/** Returns the status of each user. `send` returns the reason for each rejected user, keyed by user name. */
 export async function applyUsers(
   { metadata, spec, userPasswords }: Pick<DesiredStateInput, 'metadata' | 'spec' | 'userPasswords'>,
   before: readonly UserStatus[],
@@ -27,7 +27,8 @@ export async function applyUsers(
     );
     // Without a password nobody can authenticate as this user.
     const rules = ['on', user.rules, 'resetpass', ...hashes].join(' ');
-    const fault = hashes.length > 0 ? undefined : (lacking ?? `the Secret ${secretName} holds no password`);
+    const fault =
+      hashes.length > 0 ? undefined : (lacking ?? `the Secret ${secretName} contains no password`);
     return { name: user.name, secretName, rules, fault };
   });
   try {
@@ -35,8 +36,8 @@ export async function applyUsers(
     return users.map((user) => statusOf(user, refused.get(user.name) ?? user.fault));
   } catch (error) {
     if (!(error instanceof ReplicaFailure)) throw error;
-    // Users that have left the spec stay in the status until they are deleted, so that the operator tries
-    // again.
+    // Users that were removed from the spec stay in the status until they are deleted, so that the operator
+    // retries.
     const leaving = before.filter(({ name }) => !users.some((user) => user.name === name));
     const message = `the users could not be checked or changed: ${error.message}`;
     return [...users, ...leaving].slice(0, USERS_IN_STATUS_MAX).map((user) => statusOf(user, message));

@@ -118,7 +118,7 @@ suite('ObjectWriter', () => {
       applier: new ServerSideApplier(api),
       cached: new CachedObjects(new Map()),
     });
-    // The volume of the first pod is lost: nothing is made for it here.
+    // The volume of the first pod is lost, and the writer must not recreate it.
     const pods = [0, 1].map((ordinal) => ({ metadata: { name: `${name}-${ordinal}` } }) as LooseObject);
     assert.deepEqual((await writer.write(wanted, { ...NOTHING, pods })).refusals, []);
     const [only, ...more] = server.list(PERSISTENT_VOLUME_CLAIM);

@@ -50,11 +50,11 @@ import type { ApplyRefusal } from './refusals.ts';
 /** Pods can use objects of these kinds that a user has created. */
 const SHARED_KINDS: readonly Kind[] = [SECRET, SERVICE_ACCOUNT];
 /**
- * How often the operator checks objects of users. It does not watch them, since it needs only a few of all
+ * How often the operator checks user-created objects. It does not watch them, because it needs only a few
  * Secrets.
  */
 const EXISTING_AGE_MS = 60_000;
-/** How often it retries to enlarge a volume: the StorageClass may allow it later. */
+/** How often the operator retries a volume expansion, in case the StorageClass allows it later. */
 const REFUSED_AGE_MS = 300_000;
 /** For retries of refused objects: a quota or an admission policy may change without an event. */
 const REFUSED_BACKOFF: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000, jitter: 'equal' };
@@ -84,7 +84,9 @@ interface ClusterRefusals {
   readonly objects: Map<string, RefusedObject>;
   /** The same for objects whose labels could not be changed. */
   readonly tracked: Map<string, RefusedObject>;
-  /** Objects of users that pods use, by kind and name, with the desired object at the last check. */
+  /**
+   * User-created objects that pods use, keyed by kind and name, with the desired object at the last check.
+   */
   readonly existing: Map<string, { readonly text: string; readonly atMs: number }>;
   /** Claims that could not grow, by uid. */
   readonly claims: Map<string, { readonly size: string; readonly atMs: number }>;
@@ -123,7 +125,9 @@ export class ObjectWriter {
     return known;
   }
 
-  /** Returns what the API server refuses, and continues with the other objects. */
+  /**
+   * Returns the objects that the API server rejects. A rejection does not prevent writing the other objects.
+   */
   async write(input: DesiredStateInput, objects: ClusterObjects): Promise<Written> {
     const refusals: Written['refusals'][number][] = [];
     const note = (refusal: Written['refusals'][number] | undefined): void => {
@@ -132,7 +136,7 @@ export class ObjectWriter {
     const refused = this.#refusalsOf(input);
     const labelRefusals = await this.#updateLabels(refused, input, objects);
     for (const object of this.#wanted(input, objects)) {
-      // The first pods start only when all objects exist that they need and that protect them.
+      // The first pods start only after all the objects that they need, or that protect them, exist.
       const isFirst = kindOf(object) === STATEFUL_SET && objects.statefulSet === undefined;
       if (isFirst && refusals.length > 0) continue;
       const { kind, metadata } = object;
@@ -174,7 +178,7 @@ export class ObjectWriter {
   }
 
   /**
-   * Removes the labels of Argo CD, passes inherited ones on and labels followers and the claims of users.
+   * Removes Argo CD's labels, propagates inherited metadata, and labels followers and user-created claims.
    * This must happen before the operator applies these objects.
    */
   async #updateLabels(
@@ -243,10 +247,11 @@ export class ObjectWriter {
     const { name, namespace = '' } = object.metadata;
     const seen = kind === STATEFUL_SET ? objects.statefulSet : cached.find(kind, { name, namespace });
     if (seen === undefined && SHARED_KINDS.includes(kind) && this.#isKnownToExist(object, input)) return;
-    // The caches have only objects with the operator's labels. There may be another one of this name.
+    // The caches contain only objects with the operator's labels, so an unlabelled object with this name may
+    // exist.
     const live = seen ?? (await api.find<LooseObject>(kind, { name, namespace }));
     if (live !== undefined && !belongsTo(live, input.metadata)) {
-      // The password must not get into a Secret of somebody else.
+      // The password must not be written to a Secret that the cluster does not own.
       const isShared = SHARED_KINDS.includes(kind) && name !== serviceBindingName(input.metadata.name);
       if (!isShared || live.metadata.labels?.[CLUSTER_LABEL] !== undefined) throw new NameTaken(live);
       if (kind === SECRET) await this.#addMissingKeys(live, object);
@@ -271,7 +276,7 @@ export class ObjectWriter {
     }
   }
 
-  /** The object of a user was checked a short time ago, and the desired object is the same. */
+  /** Whether a user-created object was checked recently and the desired object has not changed since. */
   #isKnownToExist(object: KubeObject, input: DesiredStateInput): boolean {
     const last = this.#refusalsOf(input).existing.get(`${object.kind}/${object.metadata.name}`);
     return last?.text === canonicalJson(object) && performance.now() - last.atMs < EXISTING_AGE_MS;
@@ -291,7 +296,7 @@ export class ObjectWriter {
     try {
       await api.delete(kind, { name, namespace: metadata.namespace, uid: live.metadata.uid });
     } catch (error) {
-      // It is gone already, or its kind is.
+      // The object or its kind no longer exists.
       if (!(error instanceof NotFound)) throw error;
     }
     applier.forget(kind, { name, namespace: metadata.namespace });
@@ -322,7 +327,7 @@ export class ObjectWriter {
   }
 }
 
-/** The definition of the kind was deleted. `OptionalKinds` notices this soon. */
+/** The CRD of this kind was deleted. `OptionalKinds` detects this at its next poll. */
 function isGone(kind: string, error: unknown): error is NotFound {
   return error instanceof NotFound && OPTIONAL_KINDS.some((optionalKinds) => optionalKinds.kind === kind);
 }
@@ -335,7 +340,7 @@ class NameTaken extends Error {
     const cluster = metadata.labels?.[CLUSTER_LABEL];
     const owner =
       cluster === undefined ? 'does not belong to this cluster' : `belongs to the PaxosCluster ${cluster}`;
-    super(`an object of this name exists and ${owner}: delete or rename one of the two`);
+    super(`an object with this name already exists and ${owner}: delete or rename one of the two`);
   }
 }
 
@@ -346,7 +351,7 @@ function belongsTo(live: LooseObject, { name, uid }: DesiredStateInput['metadata
   return (live.metadata.ownerReferences ?? []).some((owner) => owner.uid === uid);
 }
 
-/** Also if it has no owner and the label of a cluster with this name. */
+/** An object without an owner also counts if it has the label of a cluster with this name. */
 function isOwnedBy({ metadata }: LooseObject, { name, uid }: DesiredStateInput['metadata']): boolean {
   const owners = metadata.ownerReferences ?? [];
   if (owners.length === 0) return metadata.labels?.[CLUSTER_LABEL] === name;

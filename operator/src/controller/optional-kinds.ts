@@ -30,7 +30,7 @@ const FIRST_LIST_MS = 10_000;
 
 export interface OptionalKindsOptions {
   readonly api: KubeApi;
-  /** Gets the informers of each existing kind. */
+  /** Receives the informers of each kind that exists. */
   readonly informers: Map<Kind, readonly Informer[]>;
   readonly informersOf: (kind: Kind) => readonly Informer[];
   readonly observer: RuntimeObserver;

@@ -198,7 +198,7 @@ suite('PaxosClusterController', () => {
     server.forgetRequests();
     change({ replicas: 3 });
     await settled('3/3');
-    // Each time that a pod goes its volume may, and no other.
+    // Each time a pod is removed, only its own volume may be deleted.
     const sets = server.writes
       .filter(({ path }) => path.includes('/statefulsets/'))
       .map(
@@ -302,7 +302,7 @@ suite('PaxosClusterController', () => {
       () => server.find(SECRET, { namespace: NAMESPACE, name: 'demo-auth' }) === undefined,
     );
     await settled('3/3');
-    // Not before the last pod that has it in its file system: it could not start again.
+    // It must not be deleted before the last pod that mounts it, because that pod could not restart.
     const deleted = server.writes
       .filter(({ method, path }) => method === 'DELETE' || path.endsWith('/eviction'))
       .map(({ path }) => path);
@@ -320,7 +320,7 @@ suite('PaxosClusterController', () => {
       const notes = server.list(EVENT, NAMESPACE).map((event) => event as { note?: string });
       return notes.filter(({ note }) => note?.includes('must support resize') === true).length === 3;
     });
-    // Once, not with every reconcile.
+    // This happens once, not on every reconcile.
     server.forgetRequests();
     const looks = seen.length;
     await eventually('two looks', () => seen.length > looks + 1);
@@ -338,7 +338,7 @@ suite('PaxosClusterController', () => {
     await eventually('the event', () =>
       server.list(EVENT, NAMESPACE).some((event) => (event as { reason?: string }).reason === 'ApplyRefused'),
     );
-    // Allowed meanwhile: it is asked for again.
+    // Once it is allowed, the operator retries the request.
     await settled('3/3');
     const { spec } = server.get(POD_DISRUPTION_BUDGET, NAME) as unknown as { spec: object };
     assert.deepEqual(spec, (budget as unknown as { spec: object }).spec);

@@ -41,14 +41,14 @@ const AFTER_CONFLICT_MS = 200;
 const AFTER_REFUSAL_MS = 1_000;
 /** A busy replica is not down. Its report arrives when its current command ends. */
 const AFTER_BUSY_MS = 1_000;
-/** A reconcile mostly waits for answers of replicas. */
+/** A reconcile spends most of its time waiting for replicas. */
 const CONCURRENCY = 8;
 
 export interface ControllerOptions {
   readonly api: KubeApi;
   /** Whether this process is the active operator. Otherwise it sends no changes to replicas. */
   readonly mayAct: () => boolean;
-  /** The managed namespaces; empty: all. */
+  /** The managed namespaces. An empty list means all namespaces. */
   readonly namespaces: readonly string[];
   /** The operator's own pods; undefined if it runs outside of Kubernetes. */
   readonly operator: OperatorPods | undefined;
@@ -81,8 +81,7 @@ export class PaxosClusterController {
     const applier = new ServerSideApplier(api);
     const informersOf = (kind: Kind): readonly Informer[] => this.#informersOf(options, kind, applier);
     this.#informers = new Map([PAXOS_CLUSTER, ...OWNED_KINDS].map((kind) => [kind, informersOf(kind)]));
-    // Only backups need Deployments, and roles that were written for an earlier release do not allow to list
-    // them.
+    // Only backups need Deployments, and roles written for an earlier release do not allow listing them.
     this.required = this.informers.filter(({ resource }) => resource !== DEPLOYMENT.plural);
     this.#optionalKinds = new OptionalKinds({
       api,

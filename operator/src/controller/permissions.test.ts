@@ -62,7 +62,7 @@ suite('the permissions of the operator', () => {
         () => status().ready === ready && status().conditions?.find(isMembersUpdated)?.status === 'True',
       ));
 
-    // Founded, scaled and rolled, with a lost volume and a larger one.
+    // Bootstrap, scale and update a cluster, then lose one volume and expand the others.
     make(DEMO, { replicas: 3, image: 'good:1', monitoring: { monitor: 'ServiceMonitor' } });
     await settled('3/3');
     server.delete(PERSISTENT_VOLUME_CLAIM, { namespace: NAMESPACE, name: 'data-demo-1' });
@@ -82,13 +82,14 @@ suite('the permissions of the operator', () => {
       owned.every(([kind, name]) => server.get(kind, name).metadata.ownerReferences?.length === 1),
     );
 
-    // An image that can't be pulled, until the next spec has a better one.
+    // An image that cannot be pulled. The next spec corrects it.
     server.patch(PAXOS_CLUSTER, DEMO, { spec: { image: 'bad:3' } });
     await eventually('a broken pod', () =>
       [...world.pods.values()].some(({ image, running }) => image === 'bad:3' && !running),
     );
 
-    // What one spec wants, and the next does not. Without Secrets there are no pods, but everything else.
+    // Objects that one spec needs and the next does not. Without the Secrets, everything except pods is
+    // created.
     make(SEALED, {
       tls: { certManager: { issuerRef: { name: 'house' } } },
       monitoring: { monitor: 'PodMonitor' },
@@ -141,7 +142,7 @@ suite('the permissions of the operator', () => {
     );
     await eventually('one policy', () => server.list(NETWORK_POLICY, NAMESPACE).length === 1);
 
-    // What happens again updates the existing Event.
+    // A repeated event updates the existing Event object.
     const events = new EventRecorder({ api, controller: reporter, observer: () => {} });
     t.after(() => events.stop());
     const regarding = server.get(PAXOS_CLUSTER, DEMO);

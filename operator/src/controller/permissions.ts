@@ -40,7 +40,8 @@ export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   // The operator writes only the status.
   { kind: PAXOS_CLUSTER, verbs: ['get', ...WATCHED] },
   { kind: PAXOS_CLUSTER, subresource: 'status', verbs: ['patch'] },
-  // The StatefulSet creates pods. The operator labels and restarts them, and creates that of a restore.
+  // The StatefulSet creates the replica pods. The operator labels and restarts them, and creates the restore
+  // pod.
   { kind: POD, verbs: [...WATCHED, 'create', 'patch', 'delete'] },
   // Restarts of serving pods respect PodDisruptionBudgets.
   { kind: POD, subresource: 'eviction', verbs: ['create'] },
@@ -50,11 +51,11 @@ export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   { kind: STATEFUL_SET, verbs: ['get', ...WATCHED, ...APPLIED] },
   // The archiver.
   { kind: DEPLOYMENT, verbs: ['get', ...WATCHED, ...APPLIED] },
-  // `get`: whether the name is taken, before the first apply.
+  // `get` checks whether the name is taken before the first apply.
   { kind: SERVICE, verbs: ['get', ...WATCHED, ...APPLIED] },
   { kind: SERVICE_ACCOUNT, verbs: ['get', ...WATCHED, ...APPLIED] },
   { kind: CONFIG_MAP, verbs: ['get', ...WATCHED, ...APPLIED] },
-  // `get`: also the Secrets that a spec names.
+  // `get` also reads the Secrets that a spec names.
   { kind: SECRET, verbs: ['get', ...WATCHED, ...APPLIED] },
   { kind: NETWORK_POLICY, verbs: ['get', ...WATCHED, ...APPLIED] },
   { kind: POD_DISRUPTION_BUDGET, verbs: ['get', ...WATCHED, ...APPLIED] },
@@ -62,7 +63,7 @@ export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   { kind: CERTIFICATE, verbs: ['get', ...WATCHED, ...APPLIED] },
   { kind: SERVICE_MONITOR, verbs: ['get', ...WATCHED, ...APPLIED] },
   { kind: POD_MONITOR, verbs: ['get', ...WATCHED, ...APPLIED] },
-  // The users that OpenShift allows for pods.
+  // Reads the user ids that OpenShift allows in the namespace.
   { kind: NAMESPACE, verbs: ['get'] },
   { kind: EVENT, verbs: ['create', 'patch'] },
 ];

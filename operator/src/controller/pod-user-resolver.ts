@@ -1,6 +1,6 @@
 /**
- * Chooses the user of a cluster's pods: the current one, since a change restarts all pods; for a new cluster,
- * one that the namespace allows.
+ * Chooses the user that a cluster's pods run as. An existing cluster keeps its user, because a change would
+ * restart all pods. A new cluster gets a user that the namespace allows.
  */
 import { assignedUser, IMAGE_USER, type PodUser } from '../desired/pod-user.ts';
 import { isRefusal } from '../kube/errors.ts';
@@ -13,7 +13,7 @@ interface Secured {
 }
 
 /**
- * A restarting pod is missing for a shorter time. After this time, the API server seems to refuse the pods
+ * If no pod exists for longer than a restart takes, the operator assumes that the API server rejects pods
  * with the current user.
  */
 const REFUSED_MS = 10_000;

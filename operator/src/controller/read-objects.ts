@@ -314,15 +314,15 @@ export function isMounted(
 }
 
 /**
- * Whether the StatefulSet may apply `whenScaled: Delete` now. This is so only while surplus pods exist, and
- * only if each of their volumes belongs to a removed replica or was never provisioned. At other times the
- * policy could delete volumes of members, or volumes that were retained earlier.
+ * Whether the StatefulSet may use `whenScaled: Delete` now. This is safe only while surplus pods exist, and
+ * only if each of their volumes belongs to a removed replica or was never provisioned. At other times, the
+ * policy could delete the volumes of members, or volumes that were retained earlier.
  */
 export function surplusVolumesGo(
   podCount: number,
   { pods, volumes }: Pick<Observed, 'pods' | 'volumes'>,
 ): boolean {
-  // A hibernated cluster keeps all volumes, also those whose pods a stale cache lacks.
+  // A hibernated cluster keeps all volumes, including those whose pods are missing from a stale cache.
   if (podCount === 0) return false;
   const leaving = pods.filter(({ ordinal }) => ordinal >= podCount);
   const spare = volumes.filter(

@@ -13,7 +13,7 @@ import { World, type WorldSpec } from '../../testing/world.ts';
 import { WAKING_MS_MAX } from '../plan/hibernation.ts';
 
 const SPEC: WorldSpec = { replicas: 3, paused: false, image: 'good-1', retainsWhenScaled: true };
-/** After so many reconciles a cluster must match its spec. */
+/** A cluster must match its spec after this many reconciles. */
 const RECONCILES_MAX = 400;
 
 async function tryReconcile(

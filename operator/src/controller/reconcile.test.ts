@@ -1,4 +1,4 @@
-/** With a fake reader and writer. */
+/** Tests a reconcile with a fake reader and writer. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import {
@@ -117,7 +117,7 @@ suite('reconcileCluster()', () => {
         'PodDisruptionBudget demo: exceeded quota',
       ]),
     );
-    // Said once.
+    // It is reported only once.
     const again = { ...outdated, status: statuses[0]!, nowMs: outdated.nowMs + 5_000 };
     assert.deepEqual((await reconciled(again, again, undefined, [refusal])).statuses, []);
   });

@@ -1,6 +1,6 @@
 /**
- * One reconcile of one cluster: observe, decide, apply objects, carry out actions, write the status, record
- * events. Before an action that cannot be undone, it observes the cluster again without caches.
+ * One reconcile of one cluster: observe, decide, apply objects, execute actions, write the status and record
+ * events. Before an irreversible action, the reconcile observes the cluster again without caches.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { AlreadyExists, type Forbidden, type Invalid, isRefusal } from '../kube/errors.ts';
@@ -11,9 +11,9 @@ import type { Observed, RecordedStatus } from '../plan/observed.ts';
 import { type ApplyRefusal, isHeldBack, Refused, withBudget, withRefusals } from './refusals.ts';
 
 export interface ClusterReader {
-  /** From the caches, with current answers of the replicas; undefined if the cluster is gone. */
+  /** Reads objects from the caches and queries the replicas. Returns undefined if the cluster is gone. */
   observe(): Promise<Observed | undefined>;
-  /** From the API server. */
+  /** Reads objects directly from the API server. */
   observeUncached(): Promise<Observed | undefined>;
 }
 
@@ -23,13 +23,13 @@ export interface ClusterWriter {
    * refuses.
    */
   applyObjects(decision: Decision & { readonly podCount: number }): Promise<readonly ApplyRefusal[]>;
-  /** Gives the leader the users of the spec, and returns the status with what became of them. */
+  /** Sends the users in the spec to the leader, and returns the status with the result for each user. */
   applyUsers(status: RecordedStatus): Promise<RecordedStatus>;
   /** Gives the leader the settings of the spec, and returns the status with what became of them. */
   applySettings?(status: RecordedStatus): Promise<RecordedStatus>;
-  /** Passes an open request for a backup on to the archiver. */
+  /** Forwards a pending backup request to the archiver. */
   requestBackup?(status: RecordedStatus): Promise<void>;
-  /** Fails if the cluster has another resourceVersion by now. */
+  /** Fails if the cluster's resourceVersion has changed. */
   writeStatus(status: RecordedStatus, resourceVersion: string): Promise<void>;
   /**
    * Throws `Refused` if a replica or a PodDisruptionBudget refuses. The next reconcile then decides again.
@@ -58,7 +58,7 @@ export async function reconcileCluster(
   const podCount = await safePodCount(decision, observed, reader);
   const refusals = podCount === undefined ? [] : await writer.applyObjects({ ...decision, podCount });
   const actions = decision.actions.filter((action) => !isHeldBack(action, refusals, observed, status));
-  // Before the actions, which may restart the leader.
+  // This comes before the actions, which may restart the leader.
   const withUsers = await writer.applyUsers(status);
   const withSettings = (await writer.applySettings?.(withUsers)) ?? withUsers;
   const { done, refused, failure } = await carryOut(actions, reader, writer);
@@ -69,7 +69,8 @@ export async function reconcileCluster(
   );
   const nextStatus = withHealth(outcome, observed);
   const isComplete = done.length === decision.actions.length;
-  // First: if the status can't be written, the next reconcile has the other events again, but not this one.
+  // Record this event first. If the status write fails, the next reconcile produces the other events again,
+  // but not this one.
   if (isComplete && actionEvent !== undefined) writer.recordEvent(actionEvent);
   if (!isDeepStrictEqual(nextStatus, observed.status))
     await writer.writeStatus(nextStatus, observed.resourceVersion);
@@ -90,7 +91,7 @@ const REFUSED_PAUSE_MS = 2_000;
 
 const GONE: ReconcileResult = { requeueAfterMs: undefined, refused: undefined, done: [] };
 
-/** An intent never changes, so it must not follow from a stale cache. */
+/** An intent never changes, so it must not be based on a stale cache. */
 async function recordIntent(reader: ClusterReader, writer: ClusterWriter): Promise<ReconcileResult> {
   const observed = await reader.observeUncached();
   if (observed === undefined) return GONE;
@@ -105,7 +106,7 @@ function isIntent({ kind }: Action): boolean {
   return kind === 'recordBootstrap' || kind === 'recordRecovery';
 }
 
-/** Scaling down can delete volumes, so it must not follow from a stale cache. */
+/** Scaling down can delete volumes, so it must not be based on a stale cache. */
 async function safePodCount(
   { podCount }: Decision,
   { statefulSet }: Observed,
@@ -140,7 +141,7 @@ async function carryOut(
       await writer.execute(action);
     } catch (error) {
       if (error instanceof Refused) return { done, refused: error };
-      // After an uncached read, an object that exists already belongs to somebody else.
+      // After an uncached read, an object that already exists must belong to another owner.
       if (!isRefusal(error) && !(error instanceof AlreadyExists)) throw error;
       return {
         done,

@@ -1,6 +1,6 @@
 /**
- * What happens if the API server refuses an object, for example because of a quota, an admission policy or an
- * immutable field. Everything that does not depend on it continues, and the status quotes the server's
+ * Handles objects that the API server rejects, for example because of a quota, an admission policy or an
+ * immutable field. Work that does not depend on the object continues, and the status quotes the server's
  * message.
  */
 import type { Action } from '../plan/decision.ts';
@@ -29,7 +29,7 @@ export interface ApplyRefusal {
   readonly message: string;
 }
 
-/** For one refusal: together they fit into a condition's message. */
+/** The limit for one refusal, so that all refusals fit into a condition's message. */
 const REFUSAL_CHARACTERS_MAX = 1_024;
 
 /** Whether an action depends on a refused object. */
@@ -91,8 +91,8 @@ function textOf({ kind, name, message }: ApplyRefusal): string {
 }
 
 /**
- * Cuts between characters. The API server would replace half a character, and the status would differ
- * forever.
+ * Truncates at a character boundary. The API server would replace a partial character, and the stored status
+ * would then never equal the desired one.
  */
 function cutText(text: string): string {
   return text.slice(0, REFUSAL_CHARACTERS_MAX).toWellFormed();

@@ -139,7 +139,7 @@ suite('SharedSecrets', () => {
     await access();
     server.delete(SECRET, AUTH);
     server.create(SECRET, { apiVersion, kind, metadata: AUTH, data: {} } as never);
-    // It was not there yet when it was looked for.
+    // The Secret did not exist yet when the operator looked for it.
     server.fail(1, new Refused(404, 'NotFound', 'not found'), ({ method, path }) => {
       return method === 'GET' && path.endsWith(`/secrets/${AUTH.name}`);
     });

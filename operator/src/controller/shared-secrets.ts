@@ -79,7 +79,7 @@ export class SharedSecrets {
     const missing = lacking.filter((message) => message !== undefined);
     const canConnect = passwords.lacking === undefined && (!tls.isRequired || tls.authority !== undefined);
     const binding = canConnect ? boundPassword(passwords.value ?? '', bound, nowMs) : undefined;
-    // The pods do not need these, so a missing one holds nothing up.
+    // The pods do not need these Secrets, so a missing one does not block anything.
     const userPasswords = new Map<string, UserPassword>();
     for (const user of users)
       userPasswords.set(user.name, await this.#userPassword(served, user.name, user.secretName));
@@ -194,7 +194,7 @@ function mayHaveBound(secretName: string, bound: LooseObject | undefined): boole
 function adviceFor({ status }: PaxosCluster, holders: string, file: string): string | undefined {
   if (status.clusterId === undefined) return undefined;
   return (
-    `the operator does not generate another value, which would lock ${holders} out: create it with the ` +
+    `the operator does not generate a new value, because that would lock ${holders} out: create the Secret with the ` +
     `value that running pods still have in /run/paxoskv/${file}, or with a new one`
   );
 }

@@ -107,8 +107,8 @@ export function writtenStatus(
       ({ type, reason }) =>
         (type === 'SecretsReady' && reason === 'SecretMissing') || reason === 'ApplyRefused',
     );
-  // Earlier releases name this Secret. Another one would restart the bound applications, whose roles may not
-  // allow to read it.
+  // Earlier releases publish this Secret. Switching to another one would restart the bound applications,
+  // whose roles may not allow reading it.
   const auth = ownAuthSecretName(metadata.name);
   const isBoundToAuth = last?.binding?.name === auth && authSecretName({ metadata, spec }) === auth;
   const { recovery } = status;

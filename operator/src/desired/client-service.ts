@@ -10,7 +10,7 @@ interface ServiceTarget {
   readonly name: string;
   /** The value of the label `paxoskv.dev/service`. */
   readonly purpose: string;
-  /** Of the selected pods; undefined: all. */
+  /** The role of the selected pods, or undefined for all pods. */
   readonly role?: string | undefined;
   readonly ports?: readonly ServicePort[];
 }

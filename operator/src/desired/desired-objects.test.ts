@@ -39,7 +39,7 @@ test('every object is labelled and owned by its cluster, but Secrets only if the
     for (const { kind, metadata } of desiredObjects(input)) {
       assert.equal(metadata.namespace, 'shop', kind);
       assert.equal(metadata.labels['paxoskv.dev/cluster'], 'demo', kind);
-      // Nothing hangs in Terminating when the operator is gone.
+      // No object gets stuck in Terminating when the operator is gone.
       assert.ok(!('finalizers' in metadata), kind);
       assert.equal(metadata.labels['app.kubernetes.io/managed-by'], 'paxoskv-operator', kind);
       const guardsData = kind === 'Secret' && metadata.name !== 'demo-archiver';

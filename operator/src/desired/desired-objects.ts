@@ -57,8 +57,8 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
 }
 
 /**
- * Without the generated value, which is written only when the Secret is created: applying it again could
- * overwrite a newer value of a user.
+ * Omits the generated value, which is written only when the Secret is created. Applying it again could
+ * overwrite a newer value that the user has set.
  */
 function withoutGenerated(secret: OwnedObject | undefined, key: string): OwnedObject | undefined {
   if (secret === undefined) return undefined;
@@ -86,7 +86,8 @@ export function surplusObjects(input: DesiredStateInput): ObjectReference[] {
     input.spec.tls?.secretName !== certManagerSecretName(name);
   const ownPassword = ownAuthSecretName(name);
   const optional: ObjectReference[] = [
-    // A spec can name the Secret that the operator generated for an earlier one. It is the user's then.
+    // A spec can name the Secret that the operator generated for an earlier spec. It then belongs to the
+    // user.
     ...(authSecretName(input) === ownPassword || namedSecrets(input).includes(ownPassword)
       ? []
       : [{ apiVersion: 'v1', kind: 'Secret', name: ownPassword }]),

@@ -32,7 +32,7 @@ export interface DesiredStateInput {
   readonly clusterSecret: string | undefined;
   /** The generated password; undefined if the spec needs none, or while it is missing. */
   readonly password: string | undefined;
-  /** Of the users in the spec, by name. */
+  /** The passwords of the users in the spec, keyed by user name. */
   readonly userPasswords: ReadonlyMap<string, UserPassword>;
   /** What the immutable claim template of the existing StatefulSet requests. */
   readonly templateStorage:
@@ -51,11 +51,11 @@ export interface DesiredStateInput {
 export interface Binding {
   /** Undefined if clients need none. */
   readonly password: string | undefined;
-  /** When a newer password takes its place. */
+  /** When a newer password replaces this one. */
   readonly changesAt?: string;
 }
 
-/** What the Secret of a user holds, or why it holds nothing. */
+/** The password in a user's Secret, or the reason why there is none. */
 export interface UserPassword {
   readonly password?: string;
   readonly lacking?: string;

@@ -2,7 +2,7 @@
 
 export const CLUSTER_LABEL = 'paxoskv.dev/cluster';
 export const ROLE_LABEL = 'paxoskv.dev/role';
-/** On the generated Secret of a user: its name. */
+/** Set on the generated Secret of a user. The value is the user name. */
 export const USER_LABEL = 'paxoskv.dev/user';
 /** On the pods of the archiver and of a restore, in place of `CLUSTER_LABEL`. */
 export const ARCHIVE_LABEL = 'paxoskv.dev/archive-of';

@@ -73,7 +73,7 @@ function tlsMounts(tls: TlsSettings): Mount[] {
     : [own, secretMount(CLIENT_AUTHORITY_VOLUME, clients, { 'tls-client-ca-file': 'ca.crt' })];
 }
 
-/** `files`: option → key of the Secret. The pod gets only these keys. */
+/** `files` maps each option to a key of the Secret. Only these keys are mounted. */
 export function secretMount(
   name: string,
   secretName: string,

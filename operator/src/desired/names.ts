@@ -17,7 +17,7 @@ export const ownUserSecretName = (cluster: string, user: string): string => `${c
 export const userSecretName = (cluster: string, user: { name: string; secretName?: string }): string =>
   user.secretName ?? ownUserSecretName(cluster, user.name);
 
-/** The name of the claim template, with which the names of claims begin. */
+/** The name of the claim template, which is the prefix of the claim names. */
 export const DATA_VOLUME = 'data';
 
 export const podName = (cluster: string, ordinal: number): string => `${cluster}-${ordinal}`;

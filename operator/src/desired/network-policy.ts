@@ -48,8 +48,8 @@ export function networkPolicy(input: DesiredStateInput): OwnedObject | undefined
 }
 
 /**
- * The operator and monitors. Undefined, for all: a policy cannot select an operator outside of Kubernetes.
- * Changes also require a secret.
+ * Returns the operator and the monitors. If the operator runs outside Kubernetes, a policy cannot select it,
+ * so the result is undefined, which allows all peers. Requests that change anything still require a secret.
  */
 export function adminPeers({ spec, operator }: DesiredStateInput): object[] | undefined {
   const { monitors = [SCRAPERS] } = spec.networkPolicy;
@@ -64,8 +64,8 @@ function operatorPeer({ namespace, labels }: OperatorPods): object {
 }
 
 /**
- * `from` undefined: from anywhere. An empty list gives no rule, since a rule with an empty list would allow
- * all connections.
+ * If `from` is undefined, all peers are allowed. An empty list produces no rule, because a rule with an empty
+ * list would allow all connections.
  */
 function allow(from: readonly object[] | undefined, ports: readonly PortName[]): object[] {
   if (from === undefined) return [{ ports: policyPorts(ports) }];

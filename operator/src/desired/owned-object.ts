@@ -35,21 +35,21 @@ export interface OwnerReference {
 /** An instruction to Argo CD. */
 export const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
 /**
- * Protects an object from Argo CD, when it syncs and when it deletes an Application. Argo CD deletes only
- * objects without an owner: some of these never have one, and the others have none after
- * `kubectl delete --cascade=orphan`. Without the StatefulSet, the volumes may be deleted.
+ * Keeps Argo CD from deleting an object when it syncs or deletes an Application. Argo CD deletes only objects
+ * without an owner. Some of these objects never have one, and the others lose theirs after
+ * `kubectl delete --cascade=orphan`. Deleting the StatefulSet may also delete the volumes.
  */
 export const KEPT_BY_ARGO_CD = { [SYNC_OPTIONS]: 'Prune=false,Delete=false' };
 
 export type InheritedMetadata = Pick<OwnedMetadata, 'labels' | 'annotations'>;
 
-/** For every object and pod. It cannot lift the protection from Argo CD. */
+/** The metadata for every object and pod. It cannot override the protection from Argo CD. */
 export function inheritedMetadata({ spec }: Pick<DesiredStateInput, 'spec'>): InheritedMetadata {
   const { [SYNC_OPTIONS]: _, ...annotations } = spec.inheritedMetadata?.annotations ?? {};
   return { labels: spec.inheritedMetadata?.labels ?? {}, annotations };
 }
 
-/** `more`: labels and annotations of the user. */
+/** `more` holds the user's labels and annotations. */
 export function ownedMetadata(
   { metadata, spec }: Pick<DesiredStateInput, 'metadata' | 'spec'>,
   name: string,

@@ -1,7 +1,7 @@
 /** Merges `spec.podTemplate.spec` into the operator's pod. */
 import type { PodAdditions } from '../resource/spec/pod-template.ts';
 
-/** The least that the restricted Pod Security Standard asks of a container. */
+/** The minimum that the restricted Pod Security Standard requires of a container. */
 export const UNPRIVILEGED = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
 
 export interface ReplicaContainer {
@@ -44,7 +44,7 @@ export function withAdditions(additions: PodAdditions, own: ReplicaPod): object 
   };
 }
 
-/** Unless it has a security context of its own. */
+/** Makes a container unprivileged, unless it has its own security context. */
 function unprivileged(container: object): object {
   return { securityContext: UNPRIVILEGED, ...container };
 }

@@ -20,12 +20,12 @@ export function podDisruptionBudget(input: DesiredStateInput): OwnedObject | und
 }
 
 /**
- * As many pods as the current voters can miss. `maxUnavailable` instead of `minAvailable`, since a learner is
- * also a healthy pod but does not replace a voter.
+ * The number of pods that the current voters can lose. The budget uses `maxUnavailable` instead of
+ * `minAvailable`, because a learner is a healthy pod but cannot replace a voter.
  *
  * A voter that lost its volume cannot be part of the quorum, although its pod is healthy.
  *
- * A single replica may always be evicted: otherwise it would block every drain.
+ * A single replica may always be evicted, because it would otherwise block every drain.
  */
 export function unavailableMax(replicas: number, voterCount: number, lostVoterCount = 0): number {
   if (replicas === 1 && voterCount <= 1) return 1;

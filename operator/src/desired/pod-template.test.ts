@@ -13,7 +13,7 @@ function podOf(...given: Parameters<typeof inputExample>): any {
   return template.spec;
 }
 
-/** What the replica itself makes of the arguments, in the pod of ordinal 0. */
+/** Parses the arguments as the replica in pod 0 would. */
 function optionsOf(...given: Parameters<typeof inputExample>): Options {
   const args = podOf(...given).containers[0].args as string[];
   const real = args.map((each) => each.replace('$(POD_NAME)', 'demo-0'));
@@ -97,7 +97,7 @@ test('podTemplate() has a grace period that is longer than the drain', () => {
   const pod = podOf();
   const drain = (pod.containers[0].args as string[]).find((each) => each.startsWith('--drain-time='));
   assert.equal(drain, '--drain-time=5s');
-  // Five seconds to finish requests, two to hand over the lead.
+  // Allow five seconds to finish requests and two to transfer leadership.
   assert.ok(pod.terminationGracePeriodSeconds >= 5 + 5 + 2);
 });
 
@@ -164,10 +164,10 @@ test("an init container prepares the directory with the replica's volumes and no
   assert.deepEqual(prepare.securityContext, containers[0].securityContext);
 });
 
-/** `RECORD=1 npm test -- pod-template` writes it anew; `npx oxfmt` makes it pretty. */
+/** Regenerate the recording with `RECORD=1 npm test -- pod-template`, and format it with `npx oxfmt`. */
 test('podTemplate() does not change: that would restart all pods when the operator is upgraded', () => {
   const file = path.join(import.meta.dirname, 'testing/pod-template.json');
-  // The image is written into each cluster when it is made.
+  // The image is stored in each cluster's spec when the cluster is created.
   const template = podTemplate(inputExample({ image: 'paxoskv/node:0.1.0' }));
   if (process.env['RECORD'] === '1') writeFileSync(file, `${JSON.stringify(template, undefined, 2)}\n`);
   assert.deepEqual(template, JSON.parse(readFileSync(file, 'utf8')), 'if it must be, say so in CHANGELOG.md');

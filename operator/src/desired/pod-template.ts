@@ -16,7 +16,7 @@ const POD_NAME = { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metada
 const DEFAULT_CONTAINER = { 'kubectl.kubernetes.io/default-container': 'node' };
 export const RESTRICTED = { ...UNPRIVILEGED, readOnlyRootFilesystem: true };
 const DATA_DIRECTORY = '/data';
-/** Not the mount itself, which may have a `lost+found` and holds renamed directories. */
+/** A subdirectory, because the mount point may contain `lost+found` and renamed directories. */
 const REPLICA_DIRECTORY = `${DATA_DIRECTORY}/replica`;
 /**
  * A stopping replica serves for this time, until the Services have removed it. This usually takes 1 to 3 s.
@@ -138,7 +138,10 @@ function volumeMounts(input: DesiredStateInput): object[] {
   ];
 }
 
-/** Equal for all pods. With `--join`, an unjoined replica waits until it is added to a cluster. */
+/**
+ * The options are the same for all pods. With `--join`, an unjoined replica waits until it is added to a
+ * cluster.
+ */
 function options(input: DesiredStateInput): string[] {
   const { metadata, spec } = input;
   const { dataQuota, leaseReads } = spec.engine;

@@ -1,7 +1,7 @@
 /** The user and groups of the pods. */
 export interface PodUser {
   readonly runAsUser: number;
-  /** Absent: the group that the image has for this user, or 0. */
+  /** If absent, the pods use the image's group for this user, or 0. */
   readonly runAsGroup?: number | undefined;
   readonly fsGroup: number;
 }
@@ -18,10 +18,11 @@ const USERS = 'openshift.io/sa.scc.uid-range';
 const GROUPS = 'openshift.io/sa.scc.supplemental-groups';
 
 /**
- * OpenShift assigns users and groups to each namespace, and its constraint `restricted-v2` refuses others.
- * The pods name the first ones, so that they are the same under other constraints, such as `anyuid`.
+ * OpenShift assigns ranges of users and groups to each namespace, and its `restricted-v2` constraint rejects
+ * all others. The pods explicitly use the first ids of these ranges, so that they stay the same under other
+ * constraints, such as `anyuid`.
  *
- * Undefined if the namespace has none.
+ * Returns undefined if the namespace has no ranges.
  */
 export function assignedUser(
   annotations: Readonly<Record<string, string>> | undefined = {},

@@ -1,4 +1,4 @@
-/** The ports of a pod, by who uses them. */
+/** The ports of a pod, grouped by purpose. */
 import { PORTS as DEFAULT_PORTS, SENTINEL_PORT } from '../resource/ports.ts';
 
 export const PORTS = { ...DEFAULT_PORTS, sentinel: SENTINEL_PORT } as const;

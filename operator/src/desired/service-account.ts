@@ -1,4 +1,4 @@
-/** Without a token, since the pods never access the API server. */
+/** The ServiceAccount of the pods. It mounts no token, because the pods never access the API server. */
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 

@@ -48,9 +48,9 @@ function askedClass({ spec, templateStorage }: DesiredStateInput): Record<string
 }
 
 /**
- * Immutable: the operator enlarges the claims themselves. It must be the same in every release: otherwise the
- * StatefulSet could not be updated after a rollback of the operator. `retained-objects.ts` removes a label
- * from the claims instead.
+ * The claim template is immutable, so the operator expands the claims directly. The template must be the same
+ * in every release, or the StatefulSet could not be updated after a rollback of the operator. That is why
+ * `retained-objects.ts` removes a label from the claims instead of the template.
  */
 function claimTemplate({ metadata, spec, templateStorage }: DesiredStateInput): object {
   return {

@@ -15,7 +15,7 @@ export function userSecret(
   return { ...secret, metadata: { ...secret.metadata, labels } };
 }
 
-/** Those that the operator has generated. */
+/** Returns only the Secrets that the operator generates. */
 export function userSecrets(input: DesiredStateInput): OwnedObject[] {
   return (input.spec.users ?? []).flatMap(({ name, secretName }) => {
     const password = input.userPasswords.get(name)?.password;

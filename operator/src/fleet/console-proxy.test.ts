@@ -26,7 +26,7 @@ async function saying(t: TestContext, ...lines: readonly string[]): Promise<Repl
   return { address: HOST, port, host: 'carts-0', secret: undefined, authority: undefined };
 }
 
-/** Asks through a server of its own. */
+/** Sends a request through a dedicated proxy server. */
 async function ask(
   t: TestContext,
   endpoints: ReplicaApi | readonly ReplicaApi[],
@@ -95,7 +95,10 @@ test('an invalid answer becomes status 502', async (t) => {
   ]) {
     const answer = await ask(t, await saying(t, ...lines), 'live');
     assert.equal(answer.status, 502, lines[0]);
-    assert.match(((await answer.json()) as { detail: string }).detail, /^no replica answers: carts-0: /);
+    assert.match(
+      ((await answer.json()) as { detail: string }).detail,
+      /^no replica is responding: carts-0: /,
+    );
   }
 });
 
@@ -120,7 +123,7 @@ test('the next replica is tried if one does not answer, hangs or sends an invali
 
 test('an incomplete answer is incomplete for the browser, too', async (t) => {
   const endpoint = await saying(t, 'HTTP/1.1 200 So', 'Content-Length: 9', '', 'half');
-  // What has begun is not begun again elsewhere.
+  // A response that has already started is not retried on another replica.
   const answer = await ask(t, [endpoint, endpoint], 'keys/a');
   assert.equal(answer.status, 200);
   await assert.rejects(answer.text());

@@ -1,11 +1,11 @@
 /**
- * Forwards requests of a cluster's console to its replicas, trying one after the other, and returns the
- * answer. It forwards only requests that read data. For the status it adds the cluster secret; for keys the
- * user must enter the password of clients.
+ * Forwards requests from a cluster's console to its replicas, trying each in turn, and returns the response.
+ * Only read requests are forwarded. The proxy adds the cluster secret to status requests. To read keys, the
+ * user must enter the client password.
  *
- * The consoles of all clusters have the same origin here, but not everybody who chooses the image of one
- * cluster may see the others. So the proxy sets the content type itself: a browser never runs an answer of a
- * replica as a script.
+ * The consoles of all clusters share one origin here, but a user who chooses the image of one cluster may not
+ * be allowed to see the others. The proxy therefore sets the content type itself, so that a browser never
+ * runs a replica's response as a script.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
@@ -58,7 +58,7 @@ export async function forward(
       failures.push(`${endpoint.host}: ${error instanceof Error ? error.message : String(error)}`);
     }
   }
-  fail(response, `no replica answers: ${failures.join('; ')}`);
+  fail(response, `no replica is responding: ${failures.join('; ')}`);
 }
 
 async function passOn(answer: IncomingMessage, rest: string, response: ServerResponse): Promise<void> {
@@ -78,7 +78,7 @@ function fail(response: ServerResponse, detail: string): void {
   response.end(JSON.stringify({ status: 502, detail }));
 }
 
-/** By the request, not by the answer. */
+/** The content type is derived from the request, never from the response. */
 function typeOf(rest: string, status: number): string {
   if (status >= 300) return 'application/problem+json';
   if (rest === LIVE) return 'text/event-stream';

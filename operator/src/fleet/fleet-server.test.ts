@@ -1,4 +1,4 @@
-/** The page with all clusters at a real port, in front of a replica that writes down what it is asked. */
+/** Tests the overview page on a real port, with a fake replica that records its requests. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -57,7 +57,7 @@ interface Asked {
   readonly headers: IncomingHttpHeaders;
 }
 
-/** By what a page calls itself. */
+/** Extracts the name that a page declares in its HTML. */
 function nameIn(text: string): string | undefined {
   return /<meta id="page" name="page" content="([\w-]{22})"/.exec(text)?.[1];
 }
@@ -150,7 +150,7 @@ test('forwards requests of a console, with the cluster secret for the status and
   const stream = await ask(`${base}live`, { signal: abort.signal });
   assert.equal(stream.headers.get('content-type'), 'text/event-stream');
   assert.equal(stream.headers.get('set-cookie'), null);
-  // The page is from here, so the replica's word for its own does not count.
+  // The operator serves the page, so it ignores the page name that the replica reports.
   assert.equal(stream.headers.get('paxoskv-page'), nameIn(await (await ask(base)).text()));
   const chunk = await stream.body?.getReader().read();
   assert.equal(new TextDecoder().decode(chunk?.value as Uint8Array), 'event: frame\n\n');

@@ -24,7 +24,7 @@ const LOOPBACK = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/;
 const CONSOLE = /^\/clusters\/([a-z0-9][a-z0-9-]*)\/([a-z0-9][a-z0-9.-]*)\/console\/(.*)$/;
 
 export interface FleetServerOptions extends ReplicaEndpointsOptions {
-  /** 0 for any free one. */
+  /** 0 selects any free port. */
   readonly port: number;
 }
 
@@ -43,7 +43,7 @@ export class FleetServer {
     this.#server.maxConnections = CONNECTIONS_MAX;
   }
 
-  /** Resolves with the port once it listens; rejects when it can't. */
+  /** Resolves with the port once the server is listening, and rejects if it cannot listen. */
   async start(): Promise<number> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     this.#server.once('error', reject);
@@ -91,7 +91,7 @@ export class FleetServer {
         await forward(endpoints, rest, request, response);
       }
     } catch (error) {
-      // The API server does not return the Secret.
+      // The Secret could not be read from the API server.
       refuse(response, 503, error instanceof Error ? error.message : String(error));
     }
   }

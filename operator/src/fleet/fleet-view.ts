@@ -37,7 +37,7 @@ export interface Fleet {
   readonly heardMsAgo: number;
 }
 
-/** These are shown if they are True, all others if they are not. */
+/** These conditions are shown when they are True. All others are shown when they are not True. */
 const SHOWN_WHEN_TRUE: ReadonlySet<string> = new Set<ConditionType>([
   'Stalled',
   'Degraded',

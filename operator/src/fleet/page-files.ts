@@ -38,7 +38,7 @@ export interface PageFile {
 export interface Page {
   /** A hash of all files, by which an open page notices that it belongs to another release. */
   readonly name: string;
-  /** By name; the page itself also by the empty name. */
+  /** Keyed by file name. The empty name also maps to the page itself. */
   readonly files: ReadonlyMap<string, PageFile>;
 }
 

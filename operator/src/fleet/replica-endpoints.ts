@@ -45,7 +45,10 @@ export class ReplicaEndpoints {
     this.#options = options;
   }
 
-  /** Replicas with an address, sorted by how likely they answer; an error message if there are none. */
+  /**
+   * Returns the replicas that have an address, with the most likely to respond first, or an error message if
+   * there are none.
+   */
   async find(name: ClusterName): Promise<readonly ReplicaApi[] | string> {
     const { cached, adminPort = PORTS.admin } = this.#options;
     const objects = await cached.objects(name);

@@ -20,7 +20,9 @@ test('the proxy comes from HTTPS_PROXY or HTTP_PROXY, in upper or lower case, wi
   assert.equal(environmentProxy(new URL('http://10.96.0.1'), { HTTP_PROXY: PROXY })?.href, `${PROXY}/`);
   assert.throws(
     () => environmentProxy(secure, { HTTPS_PROXY: 'ftp://proxy' }),
-    new InvalidAccess('HTTPS_PROXY must be a URL such as http://proxy.example.com:3128: it is "ftp://proxy"'),
+    new InvalidAccess(
+      'HTTPS_PROXY must be a URL such as http://proxy.example.com:3128, but is "ftp://proxy"',
+    ),
   );
 });
 

@@ -21,7 +21,7 @@ export function environmentProxy(server: URL, environment: Environment): URL | u
   const address = text.includes('://') ? text : `http://${text}`;
   const proxy = URL.canParse(address) ? new URL(address) : undefined;
   if (proxy === undefined || !['http:', 'https:'].includes(proxy.protocol)) {
-    throw new InvalidAccess(`${name} must be a URL such as http://proxy.example.com:3128: it is "${text}"`);
+    throw new InvalidAccess(`${name} must be a URL such as http://proxy.example.com:3128, but is "${text}"`);
   }
   return proxy;
 }

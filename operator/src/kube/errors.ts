@@ -66,7 +66,7 @@ export class Unavailable extends ApiError {
 export class RequestTimedOut extends KubeError {
   readonly code = 'TIMED_OUT';
   constructor(asked: string, timeoutMs: number) {
-    super(`${asked}: no answer within ${timeoutMs} ms`);
+    super(`${asked}: no response within ${timeoutMs} ms`);
   }
 }
 
@@ -110,7 +110,7 @@ export interface Refusal {
   readonly retryAfterMs: number | undefined;
 }
 
-/** Makes the error for a status of 400 or above. `body` usually holds a `Status` object. */
+/** Creates the error for an HTTP status of 400 or above. `body` usually contains a `Status` object. */
 export function apiError(asked: string, status: number, body: string, retryAfterSeconds?: string): ApiError {
   const { reason, message, fields, retryAfter } = statusObject(body);
   const seconds = Number(retryAfterSeconds ?? retryAfter);

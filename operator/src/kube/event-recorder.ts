@@ -18,7 +18,9 @@ import { TokenBucket } from './token-bucket.ts';
 const NOTE_BYTES_MAX = 1_024;
 const REASON_BYTES_MAX = 128;
 const INSTANCE_BYTES_MAX = 128;
-/** Of the object's name in the Event's: with a point and 16 digits it stays below 253. */
+/**
+ * The limit for the object's name within the Event's name. With a dot and 16 digits, the total stays below 253.
+ */
 const NAME_CHARACTERS_MAX = 200;
 /**
  * More than the usual number of different events within an hour. Beyond this, the oldest series starts again.
@@ -42,7 +44,7 @@ export interface EventDetails {
   readonly reason: string;
   /** The action that was taken or failed, in CamelCase. */
   readonly action: string;
-  /** The message for people. */
+  /** The human-readable message. */
   readonly note: string;
 }
 
@@ -63,7 +65,7 @@ interface Series {
   readonly details: EventDetails;
   readonly name: string;
   readonly startedMs: number;
-  /** Of the first occurrence. It never changes. */
+  /** The time of the first occurrence. It never changes. */
   readonly eventTime: string;
   count: number;
   /** The last count that was sent. */
@@ -215,7 +217,7 @@ export class EventRecorder {
 
   /** Called on shutdown if the API server is unavailable. */
   #dropRest(): void {
-    for (const { details } of this.#unsent) this.#drop(details, 'the operator stops');
+    for (const { details } of this.#unsent) this.#drop(details, 'the operator is shutting down');
     this.#unsent.clear();
   }
 
@@ -235,7 +237,7 @@ function digestOf({ regarding, type, reason, action, note }: EventDetails): stri
   return createHash('sha256').update(text).digest('base64');
 }
 
-/** Cuts the text between characters. */
+/** Truncates the text at a character boundary. */
 function cutText(text: string, bytesMax: number): string {
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytesMax));
   return text.slice(0, read);

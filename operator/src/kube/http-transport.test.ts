@@ -204,12 +204,12 @@ suite('HttpTransport', () => {
     config.loadFromOptions({ clusters: [], users: [], contexts: [], currentContext: 'nowhere' });
     assert.throws(
       () => apiServerOf(config),
-      new InvalidAccess('kubeconfig: current-context must name a context with a cluster: it is "nowhere"'),
+      new InvalidAccess('kubeconfig: current-context must name a context with a cluster, but is "nowhere"'),
     );
     config.loadFromClusterAndUser({ name: 'c', server: 'nonsense', skipTLSVerify: false }, { name: 'u' });
     assert.throws(
       () => apiServerOf(config),
-      new InvalidAccess('kubeconfig: the server of a cluster must be a URL: it is "nonsense"'),
+      new InvalidAccess('kubeconfig: the server of a cluster must be a URL, but is "nonsense"'),
     );
   });
 });

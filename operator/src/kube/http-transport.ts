@@ -59,7 +59,7 @@ export class HttpTransport implements Transport {
       try {
         return JSON.parse(body);
       } catch (error) {
-        throw new BadAnswer(`${asked(request)}: the answer is not JSON`, { cause: error });
+        throw new BadAnswer(`${asked(request)}: the response is not JSON`, { cause: error });
       }
     } catch (error) {
       throw timed.translated(error);
@@ -112,8 +112,9 @@ export class HttpTransport implements Transport {
       try {
         return await exchange(url, options, body);
       } catch (error) {
-        // The server closed an idle connection at the same moment, and has not read the request. If it has,
-        // all methods except POST can be repeated. All idle connections may be closed by now.
+        // The server closed an idle connection just as the request was sent, and probably has not read it.
+        // Even if it has, every method except POST is safe to repeat. The other idle connections may also be
+        // closed.
         if (!(error instanceof StaleConnection) || request.method === 'POST' || stale > IDLE_SOCKETS_MAX) {
           throw error;
         }
@@ -157,7 +158,9 @@ function proxyFor({ href }: URL): NonNullable<http.AgentOptions['proxyEnv']> {
   return { HTTP_PROXY: href, HTTPS_PROXY: href };
 }
 
-/** The length, since Node.js sends the body of a DELETE without any sign of where it ends. */
+/**
+ * Sets Content-Length explicitly, because Node.js otherwise sends the body of a DELETE without any framing.
+ */
 function bodyHeaders({ contentType = 'application/json' }: ApiRequest, body: Buffer): OutgoingHttpHeaders {
   return { 'content-type': contentType, 'content-length': body.length };
 }
@@ -202,7 +205,8 @@ async function wholeBody(answer: IncomingMessage): Promise<string> {
   let bytes = 0;
   for await (const chunk of answer as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > ANSWER_BYTES_MAX) throw new BadAnswer(`the answer has more than ${ANSWER_BYTES_MAX} bytes`);
+    if (bytes > ANSWER_BYTES_MAX)
+      throw new BadAnswer(`the response is larger than ${ANSWER_BYTES_MAX} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();

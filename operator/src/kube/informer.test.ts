@@ -47,7 +47,7 @@ class Watched {
     });
   }
 
-  /** Reads what is there, opens the watch, and forgets what was told until then. */
+  /** Lists the existing objects, opens the watch, and discards the changes reported so far. */
   async start(): Promise<void> {
     this.informer.start();
     await this.informer.synced();
@@ -318,7 +318,7 @@ suite('Informer', () => {
   });
 });
 
-/** Each object is told of as added, then modified, then deleted, and so on. */
+/** Each object must be reported as added, then modified, then deleted, in that order. */
 function assertConsistent(changes: readonly string[]): void {
   const present = new Set<string>();
   for (const change of changes) {

@@ -27,8 +27,8 @@ export interface InformerTiming {
   /** The length of a watch, plus or minus a third, so that not all watches end together. */
   readonly watchMs: number;
   /**
-   * After so long without data, the connection may be half-open, and the watch is opened again. Servers
-   * usually send a bookmark each minute, but do not have to, so silence is not an error.
+   * After this time without data, the connection may be half-open, so the watch is reopened. Servers usually
+   * send a bookmark every minute, but are not required to, so silence is not an error.
    */
   readonly silenceMs: number;
   /** After this time, all objects are listed again when a watch ends. */
@@ -128,7 +128,7 @@ export class Informer<T extends KubeObject = KubeObject> {
         if (this.#mustList()) await this.#list();
         await this.#watch();
       } catch (error) {
-        // Only external failures are retried. A bug ends the process.
+        // Only external failures are retried. A bug terminates the process.
         if (signal.aborted) return;
         if (!(error instanceof KubeError)) throw error;
         await this.#recover(error);
@@ -143,7 +143,7 @@ export class Informer<T extends KubeObject = KubeObject> {
   /** Waits before the next try. The delay grows until a watch delivers an event. */
   async #recover(error: KubeError): Promise<void> {
     // A server may never accept this version again, for example after it was restored from a backup. A broken
-    // connection does not have this meaning.
+    // connection does not invalidate the version.
     if (error instanceof ApiError && !NOT_ABOUT_VERSION.includes(error.status))
       this.#resourceVersion = undefined;
     const asked = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0;

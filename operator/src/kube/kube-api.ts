@@ -120,7 +120,7 @@ export class KubeApi {
   /**
    * Replaces the whole object.
    *
-   * @throws {Conflict} if it has another resourceVersion by now
+   * @throws {Conflict} if its resourceVersion has changed
    */
   async replace<T extends KubeObject>(kind: Kind, object: Live<T>): Promise<Live<T>> {
     const path = objectPath(kind, object.metadata);

@@ -47,11 +47,11 @@ export function apiServerOf(config: KubeConfig, environment: Environment = {}): 
   const cluster = config.getCurrentCluster();
   if (cluster === null) {
     throw new InvalidAccess(
-      `kubeconfig: current-context must name a context with a cluster: it is "${config.currentContext}"`,
+      `kubeconfig: current-context must name a context with a cluster, but is "${config.currentContext}"`,
     );
   }
   if (!URL.canParse(cluster.server)) {
-    throw new InvalidAccess(`kubeconfig: the server of a cluster must be a URL: it is "${cluster.server}"`);
+    throw new InvalidAccess(`kubeconfig: the server of a cluster must be a URL, but is "${cluster.server}"`);
   }
   const server = new URL(cluster.server);
   return {

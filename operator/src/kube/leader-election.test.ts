@@ -168,7 +168,7 @@ suite('LeaderElection', () => {
     assert.equal(one.election.leads, true);
     const startedMs = performance.now();
     while (performance.now() - startedMs < QUICK.renewDeadlineMs + 10) {
-      // As if stopped: nothing else of this process runs.
+      // Busy-wait to simulate a stopped process, in which nothing else runs.
     }
     assert.equal(one.election.leads, false);
     const guarded = new KubeApi({

@@ -44,7 +44,7 @@ export interface LeaderElectionOptions {
   readonly lease: ObjectName;
   /** Unique for each process, also after a restart. */
   readonly identity: string;
-  /** Called once if leadership is lost. The process must then end. */
+  /** Called once if leadership is lost. The process must then exit. */
   readonly onLost: (reason: string) => void;
   readonly observer: RuntimeObserver;
   readonly timing?: LeaseTiming;
@@ -208,7 +208,7 @@ export class LeaderElection {
       await this.#api.replace(LEASE, released(lease));
       this.#tell('released', this.#identity);
     } catch (error) {
-      // The Lease expires.
+      // The Lease will expire on its own.
       this.#tolerate(error);
     }
   }
@@ -239,7 +239,7 @@ export class LeaderElection {
     return sinceMs + (durationMs(lease) ?? this.#timing.leaseMs) - performance.now();
   }
 
-  /** At the latest when the Lease expires. */
+  /** The next check happens no later than when the Lease expires. */
   #nextCheckMs(): number {
     const usualMs = jittered(this.#timing.retryMs, 0.2);
     const untilExpiryMs = this.#untilExpiryMs();

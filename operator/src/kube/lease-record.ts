@@ -40,7 +40,7 @@ export function newLease(name: ObjectName, identity: string, leaseMs: number): L
   };
 }
 
-/** With a new holder. */
+/** Returns the Lease with a new holder. */
 export function taken(lease: Live<LeaseObject>, identity: string, leaseMs: number): Live<LeaseObject> {
   const now = microTime(new Date());
   const leaseTransitions = (lease.spec?.leaseTransitions ?? 0) + 1;
@@ -61,7 +61,9 @@ export function renewed(lease: Live<LeaseObject>): Live<LeaseObject> {
   return { ...lease, spec: { ...lease.spec, renewTime: microTime(new Date()) } };
 }
 
-/** Without a holder, and with a short duration for clients that ignore this. */
+/**
+ * Returns the Lease without a holder. It also gets a short duration, for clients that ignore an empty holder.
+ */
 export function released(lease: Live<LeaseObject>): Live<LeaseObject> {
   return {
     ...lease,

@@ -17,7 +17,7 @@ import { HttpTransport } from './http-transport.ts';
 const HOST = 'api.example.test';
 const PATH = '/api/v1/namespaces/test/configmaps';
 
-/** An API server behind TLS that has one answer. */
+/** Starts a TLS API server that always sends the same response. */
 async function startApiServer(
   t: TestContext,
 ): Promise<{ readonly port: number; readonly authority: string }> {
@@ -35,7 +35,7 @@ async function startApiServer(
   return { port: await listen(t, server), authority };
 }
 
-/** A proxy that keeps a list of the tunnels that it was asked for, and of who asked. */
+/** Starts a proxy that records each requested tunnel and who requested it. */
 async function startProxy(
   t: TestContext,
   apiPort: number,

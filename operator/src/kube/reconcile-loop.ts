@@ -9,7 +9,7 @@ import { WorkQueue } from './work-queue.ts';
  */
 export const RECONCILE_BACKOFF: BackoffPolicy = { initialMs: 100, maxMs: 60_000, jitter: 'equal' };
 
-/** When to reconcile the key again if no object changes; `undefined`: not at all. */
+/** When to reconcile the key again if no object changes. `undefined` means never. */
 export interface Reconciled {
   readonly requeueAfterMs?: number | undefined;
 }
@@ -95,7 +95,7 @@ export class ReconcileLoop {
       const result = requeueAfterMs === undefined ? 'success' : 'requeue_after';
       this.#report(key, result, startedMs, requeueAfterMs, undefined);
     } catch (error) {
-      // Also for assertion errors: a bug that affects one object must not stop the others.
+      // This includes assertion errors, because a bug that affects one object must not stop the others.
       const failures = this.#failures.get(key) ?? 0;
       const nextInMs = backoffMs(failures, this.#backoff);
       this.#failures.set(key, failures + 1);

@@ -90,7 +90,7 @@ function withoutStatus(object: Live): unknown {
   return { ...rest, metadata: kept };
 }
 
-/** To remember thousands of objects in little memory. */
+/** Digests keep memory usage low when there are thousands of objects. */
 function digest(value: unknown): string {
   return createHash('sha256').update(canonicalJson(value)).digest('base64');
 }

@@ -66,15 +66,15 @@ export function hasExactly(certificate: X509Certificate, hosts: readonly string[
 /** Says why replicas could not connect to `host` with these files. Returns undefined if they can. */
 export function whyUnusable(files: PemFiles, host: string, nowMs: number): string | undefined {
   const leaf = leafOf(files);
-  if (leaf === undefined) return 'tls.crt and tls.key are not a certificate and its key in PEM';
+  if (leaf === undefined) return 'tls.crt and tls.key are not a certificate and its key in PEM format';
   if (!isValidAt(leaf, nowMs))
     return `the certificate is valid only from ${leaf.validFrom} to ${leaf.validTo}`;
-  if (leaf.checkHost(host) === undefined) return `the certificate does not name ${host}`;
+  if (leaf.checkHost(host) === undefined) return `the certificate is not valid for ${host}`;
   // Node.js calls the extended key usage `keyUsage`. A certificate without it may be used for anything.
   const usages = leaf.keyUsage as string[] | undefined;
   if (usages !== undefined && !REPLICA_USAGES.every((usage) => usages.includes(usage)))
-    return 'the certificate is not for both servers and clients';
-  return isTrusted(files, files) ? undefined : 'the certificate is not from an authority in ca.crt';
+    return 'the certificate does not allow both server and client authentication';
+  return isTrusted(files, files) ? undefined : 'the certificate is not signed by a CA in ca.crt';
 }
 
 /** The object identifiers of `serverAuth` and `clientAuth`. */

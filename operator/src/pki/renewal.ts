@@ -76,7 +76,7 @@ export function authorityKeyIn(files: PemFiles | undefined): KeyObject | undefin
   return key?.asymmetricKeyDetails?.namedCurve === 'prime256v1' ? key : undefined;
 }
 
-const ASKED_FOR: PkiStep = { kind: 'replaceAuthority', why: 'an annotation asks for it' };
+const ASKED_FOR: PkiStep = { kind: 'replaceAuthority', why: 'an annotation requested it' };
 
 function withoutAuthority({ server, authorityCopy, publishedId, replacedId, nowMs }: PkiState): PkiStep {
   if (authorityCopy !== undefined) return { kind: 'restoreAuthority', files: authorityCopy };
@@ -106,7 +106,7 @@ function serverStep({ server, hosts, nowMs }: PkiState, authority: X509Certifica
     return ageMs >= OVERLAP_MS ? issue('the authority was replaced', all) : { kind: 'none' };
   }
   const trusted = ageMs < OVERLAP_MS ? all : authority.toString();
-  if (!hasExactly(leaf, hosts)) return issue('the names have changed', trusted);
+  if (!hasExactly(leaf, hosts)) return issue('the host names have changed', trusted);
   if (isDue(leaf, nowMs)) return issue('the old one was due for renewal', trusted);
   return server?.['ca.crt'] === trusted ? { kind: 'none' } : { kind: 'publish', trusted };
 }

@@ -35,7 +35,7 @@ function reportAt(seconds: number, changes: Partial<ArchiverReport>): ArchiverRe
   };
 }
 
-/** Decides again and again, each time with the status of the time before. */
+/** Runs a series of decisions, each starting from the status that the previous one produced. */
 class History {
   status = decide(healthy()).status;
   writes = 0;
@@ -181,7 +181,7 @@ test('while new settings fail, the status shows the archive that the previous ar
   });
   history.see(60, {}, { archiver: { report, predecessor: reportAt(60, {}), trouble: undefined } });
   assert.equal(history.condition, 'False BackupFailed');
-  assert.match(history.message, /previous archiver goes on writing to s3:\/\/backups.*no bucket/);
+  assert.match(history.message, /previous archiver keeps writing to s3:\/\/backups.*no bucket/);
   assert.partialDeepStrictEqual(history.status.backup, {
     destination: 's3://backups',
     restorableUntil: at(60),

@@ -29,7 +29,7 @@ export function openRequest(
     : undefined;
 }
 
-/** A new backup can be ahead of the archived log for some seconds. That looks like a gap, and is none. */
+/** A new backup can be a few seconds ahead of the archived log. That looks like a gap, but is not one. */
 function isLogAboutToFollow(report: ArchiverReport | undefined): boolean {
   return report?.errors.log === null && (report.backups.at(-1)?.slot ?? 0) > (report.log?.slot ?? Infinity);
 }
@@ -42,7 +42,7 @@ function reportInForce(archiver: ObservedArchiver | undefined): ArchiverReport |
 function archiveOf(archiver: ObservedArchiver, before: BackupStatus): BackupStatus {
   const report = reportInForce(archiver);
   const { running: _, nextBackupAt: __, ...lasting } = before;
-  // What can be restored matters most when the archiver or the cluster is gone.
+  // Keep the last known state, because it matters most when the archiver or the cluster is gone.
   if (report === undefined) return lasting;
   const { destination, backups, windows, nextBackupAt } = report;
   const isUnread = backups.length === 0 && report.log === null;
@@ -65,7 +65,7 @@ function archiveOf(archiver: ObservedArchiver, before: BackupStatus): BackupStat
   };
 }
 
-/** Whether nothing has happened but that the window has grown by less than a step. */
+/** Whether the only change is that the restorable window has grown by less than one step. */
 function isRoutine(
   { backups, windows, errors, untilMs = 0 }: ArchiverReport,
   before: BackupStatus,
@@ -79,7 +79,7 @@ function isRoutine(
 }
 
 function runningOf({ running }: ArchiverReport, before: BackupStatus['running']): BackupStatus['running'] {
-  // Attempts that fail at once are not shown one by one.
+  // Attempts that fail immediately are not reported individually.
   if (running === null || (running.phase === 'writing' && running.bytes === 0)) return undefined;
   const { startedAt, bytes, totalBytes } = running;
   const phase = running.phase === 'writing' ? 'Writing' : 'Verifying';
@@ -101,7 +101,7 @@ function requestOf({ backupRequest, archiver, status, spec }: Observed): BackupS
     return failed(
       `the annotation paxoskv.dev/backup must have 1 to ${REQUEST_CHARACTERS_MAX} letters, digits, "_", ".", ":", "+" and "-"`,
     );
-  // Also after its backup has expired.
+  // A request stays completed even after its backup has expired.
   if (before?.phase === 'Completed') return before;
   if (archiver === undefined) return failed('the cluster has no spec.backup: set spec.backup.destination');
   const { report } = archiver;
@@ -119,7 +119,8 @@ function requestOf({ backupRequest, archiver, status, spec }: Observed): BackupS
 }
 
 /**
- * The archiver tries no backup before it has written to the log, so wrong keys show as an error of the log.
+ * The archiver attempts a backup only after it has archived part of the log, so invalid credentials appear as
+ * a log error.
  */
 export function backupFailure({ errors, windows }: ArchiverReport): string | null {
   return errors.backup ?? (windows.length === 0 ? errors.log : null);
@@ -136,11 +137,11 @@ export function backupEvents(before: RecordedStatus, next: RecordedStatus): Plan
   const events: PlannedEvent[] = [];
   const { lastBackup: last, gaps = 0, restorableFrom } = next.backup ?? {};
   if (last !== undefined && last.name !== before.backup?.lastBackup?.name) {
-    const message = `backup ${last.name} is written and checked: ${last.bytes} bytes`;
+    const message = `backup ${last.name} was written and verified: ${last.bytes} bytes`;
     events.push({ type: 'Normal', reason: 'BackupCompleted', message });
   }
   if (gaps > (before.backup?.gaps ?? 0)) {
-    const message = `the archiver missed a part of the log: some moments before ${restorableFrom} cannot be restored`;
+    const message = `the archiver missed part of the log: some points in time before ${restorableFrom} cannot be restored`;
     events.push({ type: 'Warning', reason: 'ArchiveGap', message });
   }
   const [was, is] = [before, next].map(({ conditions }) =>

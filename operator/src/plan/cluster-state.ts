@@ -17,7 +17,7 @@ export interface ClusterState {
 
 /** What the operator does next. */
 export interface Plan {
-  /** The step to carry out; undefined if there is none. */
+  /** The step to execute, or undefined if there is none. */
   readonly step: Step | undefined;
   /** Steps that wait for something. */
   readonly waiting: readonly Step[];

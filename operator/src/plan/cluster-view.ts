@@ -20,7 +20,7 @@ export interface Member {
   readonly id: string;
   readonly voter: boolean;
   readonly leads: boolean;
-  /** Of the pod at its address; undefined if that is not a pod of this cluster. */
+  /** The ordinal of the pod at its address, or undefined if that is not a pod of this cluster. */
   readonly ordinal: number | undefined;
   /** The pod with that ordinal, which may run another replica by now. */
   readonly pod: ObservedPod | undefined;
@@ -155,7 +155,7 @@ function memberOf(
     volumeLost: answer !== undefined && answer.id !== id,
     connected,
     lagSlots,
-    // The operator cannot ask a member outside of this cluster's pods, and relies on the leader.
+    // The operator cannot query a member that is not one of this cluster's pods, so it relies on the leader.
     caughtUp: isNearLeader && (ordinal === undefined || (report?.ready === true && pod?.deleting === false)),
   };
 }

@@ -179,7 +179,7 @@ suite('findQuorum()', () => {
 
   test('does not report a missing leader while a replica follows one that does not answer', () => {
     const hidden = answering(healthy(), {
-      // Frozen since it led, while the others have elected another one.
+      // This replica froze while it was the leader, and the others have since elected a new one.
       0: { role: 'leader', leader: idOf(0) },
       1: undefined,
       2: { leader: idOf(1) },

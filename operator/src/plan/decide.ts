@@ -1,7 +1,7 @@
 /**
- * Decides what to do next, without I/O. The rules are sorted by urgency, and each reconcile carries out the
- * step of one rule: the next one observes its effect. Labels, annotations and startup orders are safe at any
- * time and are updated alongside.
+ * Decides what to do next, without I/O. The rules are ordered by urgency. Each reconcile executes the step of
+ * one rule, and the next reconcile observes its effect. Labels, annotations and startup orders are safe to
+ * update at any time, so they are updated in every reconcile.
  */
 import { conditionsOf } from './conditions/conditions.ts';
 import type { Action, Decision, Step } from './decision.ts';
@@ -26,7 +26,7 @@ import { blockedTlsChange } from './steps/tls-change.ts';
 import { annotateVolumes } from './steps/annotate-volumes.ts';
 import type { ClusterView } from './cluster-view.ts';
 
-/** After an action: its effect shows soon. */
+/** The requeue delay after an action, whose effect appears quickly. */
 const BUSY_MS = 500;
 /** While the operator waits for something. */
 const WAITING_MS = 2_000;
@@ -63,8 +63,8 @@ export function decide(observed: Observed): Decision {
 }
 
 /**
- * All rules run, so that the status can name what each waits for. Only the first step that has actions is
- * carried out.
+ * All rules run, so that the status can report what each is waiting for. Only the first step that has actions
+ * is executed.
  */
 function planOf(state: ClusterState): Plan {
   const { observed, view } = state;
@@ -106,13 +106,13 @@ function changesOf(observed: Observed, view: ClusterView): (Step | undefined)[] 
 
 const CHANGE_IN_PROGRESS: Step = {
   reason: 'ChangingMembers',
-  message: 'waiting for the current change of members to complete',
+  message: 'waiting for the current membership change to complete',
   actions: [],
 };
 const CHANGE_UNKNOWN: Step = {
   reason: 'ChangingMembers',
   message:
-    'the leader runs an older release, which does not report whether the last change of members is complete',
+    'the leader runs an older release, which does not report whether the last membership change is complete',
   actions: [],
 };
 

@@ -1,4 +1,6 @@
-/** The result of `decide()`: actions, status and events. The controller carries it out as it is. */
+/**
+ * The result of `decide()`: actions, status and events. The controller executes it without further decisions.
+ */
 import type { RestoreStatus } from '../resource/status/backup.ts';
 import type { ConditionType } from '../resource/status/conditions.ts';
 import type {
@@ -74,31 +76,31 @@ export interface PlannedEvent {
 export interface Condition {
   readonly type: ConditionType;
   readonly status: ConditionStatus;
-  /** In camel case, for programs. */
+  /** A machine-readable reason in CamelCase. */
   readonly reason: string;
-  /** A sentence for people. */
+  /** A human-readable message. */
   readonly message: string;
 }
 
 export interface Decision {
-  /** The replicas of the StatefulSet; undefined: the operator applies no objects. */
+  /** The replica count of the StatefulSet. If undefined, the operator applies no objects. */
   readonly podCount: number | undefined;
   /** The content of the orders that pods read at startup. */
   readonly orders: Orders;
-  /** Whether the leader's Service selects the pod with the leader label; false: it selects all pods. */
+  /** Whether the leader's Service selects the pod with the leader label. If false, it selects all pods. */
   readonly leaderKnown: boolean;
-  /** In this order. */
+  /** Executed in this order. */
   readonly actions: readonly Action[];
   /** Written if it differs from the observed one. */
   readonly status: RecordedStatus;
   readonly events: readonly PlannedEvent[];
-  /** The one of them that tells of the actions. */
+  /** The event that reports the actions, if there is one. */
   readonly actionEvent: PlannedEvent | undefined;
   /** When to reconcile again if no object changes. */
   readonly requeueAfterMs: number;
 }
 
-/** What a rule proposes. A step without actions waits, and its message says for what. */
+/** What a rule proposes. A step without actions is waiting, and its message says what it is waiting for. */
 export interface Step {
   readonly reason: string;
   readonly message: string;
@@ -112,7 +114,9 @@ export interface Step {
   readonly restore?: RestoreStatus;
 }
 
-/** Actions that stop pods or change members or the leader must not follow from a stale cache. */
+/**
+ * Actions that stop pods, change the membership or transfer leadership must not be based on a stale cache.
+ */
 export function needsUncachedRead({ kind }: Action): boolean {
   return kind !== 'annotateVolume' && kind !== 'labelLeader' && kind !== 'takeSnapshot';
 }

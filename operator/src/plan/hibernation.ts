@@ -1,6 +1,6 @@
 /**
- * A hibernated cluster has volumes and no pods. All pods stop at once, as in a power failure, which replicas
- * survive at any moment: so hibernation changes no members and needs no quorum.
+ * A hibernated cluster has volumes but no pods. All pods stop at once, as in a power failure, which replicas
+ * can survive at any time. Hibernation therefore needs neither a membership change nor a quorum.
  */
 import type { ConditionType } from '../resource/status/conditions.ts';
 import type { Condition } from './decision.ts';
@@ -14,9 +14,9 @@ import { restore } from './steps/restore.ts';
 export const WAKING_MS_MAX = 300_000;
 
 const MESSAGES = {
-  Hibernating: 'spec.hibernated is true: the pods are stopping, and their volumes stay',
-  Hibernated: 'spec.hibernated is true: no pod runs, and the volumes stay',
-  Waking: 'the pods are starting on their volumes after a hibernation',
+  Hibernating: 'spec.hibernated is true: the pods are stopping, and their volumes are kept',
+  Hibernated: 'spec.hibernated is true: no pods are running, and the volumes are kept',
+  Waking: 'the pods are starting from their volumes after hibernation',
 } as const;
 
 type Phase = keyof typeof MESSAGES;
@@ -37,8 +37,8 @@ export function isHibernationReason(reason: string): boolean {
 }
 
 /**
- * A recovery is completed first: it judges pods by their age and their absence. So is a restore: until then,
- * no volume has the data.
+ * A recovery must finish first, because it relies on the age and absence of pods. A restore must also finish
+ * first, because no volume has the data until then.
  */
 export function shouldHibernate(observed: Observed): boolean {
   const { spec, status } = observed;
@@ -74,7 +74,7 @@ export function withHibernation(observed: Observed, conditions: readonly Conditi
   return [...explained, because('Hibernated', phase === 'Hibernated')];
 }
 
-/** No pod protects the claims from deletion, and no replica replaces a lost copy. */
+/** During hibernation, no pod protects the claims from deletion, and no replica can replace a lost copy. */
 function lostVolumes({ name, status, volumes }: Observed): Condition | undefined {
   const kept = new Set(
     volumes.filter(({ deleting }) => !deleting).map(({ ordinal }) => podName(name, ordinal)),
@@ -91,7 +91,7 @@ function awake({ spec }: Observed): Condition {
   const common = { type: 'Hibernated', status: 'False' } as const;
   if (spec.hibernated !== true)
     return { ...common, reason: 'NotAskedFor', message: 'spec.hibernated is not set' };
-  const message = `hibernation waits while ${spec.paused ? 'spec.paused is true' : 'a restore or a recovery is in progress'}`;
+  const message = `hibernation is postponed while ${spec.paused ? 'spec.paused is true' : 'a restore or a recovery is in progress'}`;
   return { ...common, reason: 'Postponed', message };
 }
 

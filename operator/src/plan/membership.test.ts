@@ -35,7 +35,7 @@ const withReplicas = (replicas: number, observed: Observed): Observed => ({
   ...observed,
   spec: { ...observed.spec, replicas },
 });
-/** demo-1 runs another replica than the member with its address. */
+/** demo-1 runs a different replica from the member that has its address. */
 const volumeLost = answering(healthy(), { 1: { ...UNJOINED, id: NEW_REPLICA_ID } });
 const newReplica = memberExample(1, { id: NEW_REPLICA_ID, voter: false });
 

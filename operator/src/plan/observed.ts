@@ -53,11 +53,11 @@ export interface ObservedPod extends ObjectIdentity {
   readonly neverStarted?: boolean;
   /** What the scheduler or the kubelet says about that reason. */
   readonly waitingMessage?: string | undefined;
-  /** Of the last run of its container; undefined if it never ended. */
+  /** The exit code of the container's last run, or undefined if it has never terminated. */
   readonly exitCode: number | undefined;
   /** The last time that one of its containers ended with an error. */
   readonly lastFailure?: ContainerFailure | undefined;
-  /** Those that run. */
+  /** The running sidecars. */
   readonly sidecars?: readonly { readonly startedMs: number; readonly restarted: boolean }[];
   readonly createdMs: number;
   /** It has the label that the leader's Service selects. */
@@ -211,7 +211,7 @@ export interface BootstrapLatch {
 
 /** The intent to recover a cluster that lost its quorum. */
 export interface RecoveryLatch {
-  /** The annotation that ordered it. Each order is carried out once. */
+  /** The annotation that requested it. Each request is executed once. */
   readonly request: string;
   readonly fromCluster: string;
   readonly toCluster: string;
@@ -229,7 +229,7 @@ export interface RecoveryLatch {
 export interface RefusedRecovery {
   /** The annotation, or its beginning: see `rememberedText`. */
   readonly request: string;
-  /** The reason, for people. */
+  /** The human-readable reason. */
   readonly message: string;
 }
 
@@ -284,7 +284,7 @@ export interface RecordedStatus {
   readonly conditions: readonly RecordedCondition[];
   /** Derived from the conditions when they are final. */
   readonly summary?: Summary;
-  /** Absent without any. The plan leaves them to the controller. */
+  /** Absent if there are no users. The controller sets this field, not the plan. */
   readonly users?: readonly UserStatus[];
   /** The plan leaves this to the controller, too. */
   readonly settings?: SettingsStatus;
@@ -336,7 +336,7 @@ export interface Observed {
   readonly pods: readonly ObservedPod[];
   readonly restorePod?: RestorePod | undefined;
   readonly volumes: readonly ObservedVolume[];
-  /** By pod name, of the replicas that answered. */
+  /** The reports of the replicas that responded, keyed by pod name. */
   readonly reports: ReadonlyMap<string, ReplicaReport>;
   /** The orders that are stored now. */
   readonly orders: Orders | undefined;

@@ -68,7 +68,7 @@ export function unstartedPod({ name, pods, statefulSet, status, nowMs }: Observe
       neverStarted === true && !deleting && nowMs - createdMs >= CREATION_MS,
   );
   if (late !== undefined) {
-    const message = `${late.name} has no container yet. "kubectl describe pod ${late.name}" shows whether it waits for a volume, a Secret or an image`;
+    const message = `${late.name} has no container yet. "kubectl describe pod ${late.name}" shows whether it is waiting for a volume, a Secret or an image`;
     return { reason: 'ContainerCreating', message };
   }
   const count = statefulSet?.replicas ?? 0;
@@ -76,7 +76,7 @@ export function unstartedPod({ name, pods, statefulSet, status, nowMs }: Observe
   const isLasting = updated?.status === 'False' && nowMs - updated.sinceMs >= CREATION_MS;
   // The pod of a rolling update is missing for a moment, too, but is back before the next reconcile.
   if (!isLasting || pods.length >= count || status.replicas >= count) return undefined;
-  const message = `${pods.length} of ${count} pods exist. "kubectl describe statefulset ${name}" shows whether a quota or a policy refuses the others`;
+  const message = `${pods.length} of ${count} pods exist. "kubectl describe statefulset ${name}" shows whether a quota or a policy is blocking the others`;
   return { reason: 'PodsMissing', message };
 }
 
@@ -121,7 +121,7 @@ function failureText({ pod, container, reason, exitCode }: PodFailure): string {
     return `${pod}: the container ${container} ran out of memory (OOMKilled). A restart does not solve this: raise ${field}`;
   }
   const meaning = container === REPLICA_CONTAINER ? EXIT_MEANINGS[exitCode] : undefined;
-  return `${pod}: the container ${container} ended with exit code ${exitCode}${meaning === undefined ? '' : ` (${meaning})`}. Read its log with "kubectl logs ${pod} -c ${container} --previous"`;
+  return `${pod}: the container ${container} exited with code ${exitCode}${meaning === undefined ? '' : ` (${meaning})`}. Read its log with "kubectl logs ${pod} -c ${container} --previous"`;
 }
 
 /** One event for each failure. */

@@ -184,7 +184,7 @@ suite('decide() recovers a lost quorum', () => {
       /not known to be lost/,
     ],
     ['with a pod that has no volume of the cluster', ordered('demo=demo-0,demo-4'), /demo-4 has no volume/],
-    ['without a pod that answers', ordered('demo=demo-2'), /demo-0 runs too/],
+    ['without a pod that answers', ordered('demo=demo-2'), /demo-0 is also running/],
   ];
   for (const [name, observed, message] of refusals) {
     test(`not ${name}`, () => {

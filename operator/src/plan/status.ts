@@ -1,6 +1,6 @@
 /**
- * Makes the status of the `PaxosCluster`. Equal observations give equal statuses, so that the operator writes
- * it only on change.
+ * Computes the status of the `PaxosCluster`. Equal observations produce equal statuses, so the operator
+ * writes the status only when something changes.
  */
 import { backupStatusOf } from './backup-status.ts';
 import type { Condition } from './decision.ts';

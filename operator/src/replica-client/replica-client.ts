@@ -286,7 +286,8 @@ export class ReplicaClient {
   }
 
   async #change(endpoint: ReplicaEndpoint, method: string, path: string, content: unknown): Promise<unknown> {
-    if (!this.#mayAct()) throw new MayNotAct(`${method} ${path} at ${endpoint.host}: another process leads`);
+    if (!this.#mayAct())
+      throw new MayNotAct(`${method} ${path} at ${endpoint.host}: another operator process is active`);
     const { signal, cancel } = this.#changeDeadline(endpoint);
     const { status, body } = await this.#send(endpoint, method, path, content, { signal }).finally(cancel);
     if (status >= 200 && status < 300) return body;
@@ -334,7 +335,7 @@ export class ReplicaClient {
       // The request is invalid and was not sent, for example because the secret does not fit into a header.
       if (cause instanceof TypeError) throw cause;
       const reason = request.signal?.aborted === true ? 'the request timed out' : (cause as Error).message;
-      throw new ReplicaFailure('no-answer', `${endpoint.host} does not answer: ${reason}`, { cause });
+      throw new ReplicaFailure('no-answer', `${endpoint.host} is not responding: ${reason}`, { cause });
     }
   }
 }

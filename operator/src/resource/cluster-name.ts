@@ -13,7 +13,7 @@ export const NAME_RULES: readonly Rule<{ readonly metadata: { readonly name: str
   {
     cel: `size(self.metadata.name) <= ${NAME_CHARACTERS_MAX}`,
     holds: ({ metadata }) => metadata.name.length <= NAME_CHARACTERS_MAX,
-    must: `must have at most ${NAME_CHARACTERS_MAX} characters in metadata.name, since names of pods and Services begin with it`,
+    must: `must have at most ${NAME_CHARACTERS_MAX} characters in metadata.name, which is the prefix of pod and Service names`,
   },
   {
     cel: `self.metadata.name.matches('${NAME.source}')`,

@@ -7,7 +7,9 @@ import { SPEC } from './spec/spec.ts';
 import { STORAGE_CLASS_TRANSITION } from './spec/storage.ts';
 import { STATUS } from './status/status.ts';
 
-/** Until the operator writes one. Flux and Helm take an object without a status for ready. */
+/**
+ * The default status until the operator writes one. Flux and Helm treat an object without a status as ready.
+ */
 export const UNOBSERVED_STATUS = { observedGeneration: 0 };
 
 /** Columns of `kubectl get pxc`; those with a priority only with `-o wide`. */
@@ -15,10 +17,10 @@ const COLUMNS: readonly Schema[] = [
   { name: 'Ready', type: 'string', jsonPath: '.status.ready', description: 'Ready and desired pods' },
   conditionColumn('Available', 'status', 'Whether clients are served'),
   { name: 'Leader', type: 'string', jsonPath: '.status.leader', description: 'The leader' },
-  textColumn('Reason', 'reason', 'Serving, or what affects clients and what causes it'),
+  textColumn('Reason', 'reason', 'Serving, or the impact on clients and its cause'),
   { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
   {
-    ...conditionColumn('QuorumAvailable', 'status', 'Whether a quorum answers'),
+    ...conditionColumn('QuorumAvailable', 'status', 'Whether a quorum responds'),
     name: 'Quorum',
     priority: 1,
   },

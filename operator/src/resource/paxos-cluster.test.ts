@@ -1,4 +1,4 @@
-/** The table of cases against the parser; `test/crd` shows it to a real API server. */
+/** Runs the table of cases against the parser. `test/crd` runs the same cases against a real API server. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ParsedPaxosCluster, parsePaxosCluster } from './paxos-cluster.ts';
@@ -95,7 +95,7 @@ test('parsePaxosCluster() tells all faults at once, each with what was written',
     result.faults.map(faultText).join('\n'),
     [
       'metadata.name: Invalid value: "No": must have only lower-case letters, digits and "-" in metadata.name, and begin with a letter, such as my-cluster',
-      'spec.replicas: Invalid value: 2: must be 1, 3, 5 or 7: an even number survives no more losses than the odd number below it',
+      'spec.replicas: Invalid value: 2: must be 1, 3, 5 or 7: an even number tolerates no more failures than the odd number below it',
       `spec.image: Invalid value: "a": must be an image with a tag or a digest, such as paxoskv/node:${VERSION}`,
       'spec.storage: Invalid value: 7: must be an object',
     ].join('\n'),

@@ -30,7 +30,10 @@ export type ParsedPaxosCluster =
   | { readonly kind: 'parsed'; readonly cluster: PaxosCluster }
   | { readonly kind: 'faulty'; readonly metadata: PaxosClusterMetadata; readonly faults: readonly Fault[] };
 
-/** What has passed the API server has faults only when its definition there is of another release. */
+/**
+ * An object that the API server has accepted can be invalid only if the installed CRD is from another
+ * release.
+ */
 export function parsePaxosCluster(raw: unknown): ParsedPaxosCluster {
   const object = recordOf(raw);
   const metadata = metadataOf(object['metadata']);
@@ -60,7 +63,9 @@ export function parsePaxosCluster(raw: unknown): ParsedPaxosCluster {
   };
 }
 
-/** The API server's own part: where it is not as it must be, this is no object of an API server. */
+/**
+ * The API server maintains the metadata, so invalid metadata is an assertion failure, not a validation error.
+ */
 function metadataOf(raw: unknown): PaxosClusterMetadata {
   const metadata = recordOf(raw);
   const textOf = (name: string): string => {

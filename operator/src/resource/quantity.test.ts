@@ -40,5 +40,5 @@ test('wholeUnits() says of an amount of memory how many bytes it is', () => {
     ),
   );
   assert.equal(wholeUnits('1500m'), 2n);
-  assert.throws(() => wholeUnits('ten'), /"ten" is no quantity/);
+  assert.throws(() => wholeUnits('ten'), /"ten" is not a quantity/);
 });

@@ -1,6 +1,9 @@
-/** Amounts as Kubernetes writes them: `10Gi`, `1.5G`, `500m`, `1e3`. */
+/** Parses Kubernetes quantities such as `10Gi`, `1.5G`, `500m` and `1e3`. */
 
-/** In thousandths, the finest that an amount of memory or processors needs; powers of ten and of two. */
+/**
+ * The suffixes, as powers of ten and of two. Values are counted in thousandths, which is precise enough for
+ * memory and CPU.
+ */
 const DECIMAL = new Map([
   ['n', -9],
   ['u', -6],
@@ -21,12 +24,12 @@ const BINARY = new Map([
   ['Pi', 50n],
   ['Ei', 60n],
 ]);
-/** A quantity that needs more is none that a person wrote. */
+/** No realistic quantity is longer than this. */
 export const QUANTITY_CHARACTERS_MAX = 32;
-/** An exponent beyond this is no amount of anything. */
+/** No realistic quantity has a larger exponent. */
 const EXPONENT_MAX = 30;
 
-/** In thousandths, rounded up; undefined: it is no quantity. */
+/** Returns the value in thousandths, rounded up, or undefined if the text is not a quantity. */
 export function parseQuantity(text: string): bigint | undefined {
   const [, sign, whole = '', fraction = '', suffix = ''] =
     /^([+-]?)(\d*)(?:\.(\d*))?([numkMGTPE]|[KMGTPE]i|[eE][+-]?\d{1,3})?$/.exec(text) ?? [];
@@ -41,10 +44,10 @@ export function parseQuantity(text: string): bigint | undefined {
   return sign === '-' ? -thousandths : thousandths;
 }
 
-/** Whole units, rounded up: bytes, for an amount of memory. Only of what was parsed before. */
+/** Returns the value in whole units, such as bytes, rounded up. The text must be a valid quantity. */
 export function wholeUnits(text: string): bigint {
   const thousandths = parseQuantity(text);
-  if (thousandths === undefined) throw new RangeError(`${JSON.stringify(text)} is no quantity`);
+  if (thousandths === undefined) throw new RangeError(`${JSON.stringify(text)} is not a quantity`);
   return dividedUp(thousandths, 1_000n);
 }
 

@@ -2,7 +2,7 @@
 export const VERSION = '0.3.0';
 export const NODE_IMAGE = `paxoskv/node:${VERSION}`;
 
-/** The machinery of other names: `paxosclusters.paxoskv.dev`, `kubectl get pxc`. */
+/** The parts of names such as `paxosclusters.paxoskv.dev` and `kubectl get pxc`. */
 export const GROUP = 'paxoskv.dev';
 export const API_VERSION_NAME = 'v1alpha1';
 export const API_VERSION = 'paxoskv.dev/v1alpha1';

@@ -1,4 +1,4 @@
-/** What the pods of the archiver and of a restore have in common. */
+/** The parts that the archiver pod and the restore pod have in common. */
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { type ArchiveComponent, archivePodSelector } from '../labels.ts';
 import type { Mount } from '../mounts.ts';
@@ -7,8 +7,8 @@ import { ifGiven, podBasics, podTemplate, RESTRICTED } from '../pod-template.ts'
 import type { ArchiveAccess } from './location.ts';
 
 /**
- * No label by which people select replicas: an anti-affinity that counted such a pod would keep a replica off
- * its node.
+ * Omits the labels that users select replicas by. An anti-affinity rule that matched this pod would keep a
+ * replica off its node.
  */
 export function archivePodMetadata(
   { metadata, spec }: DesiredStateInput,
@@ -26,8 +26,8 @@ export function archivePodMetadata(
 }
 
 /**
- * As in the pods of replicas, whether they come from `spec.scheduling` or `spec.podTemplate`: a restore
- * chooses the node of a volume.
+ * These fields are copied from the replica pods, whether they come from `spec.scheduling` or
+ * `spec.podTemplate`, because the restore pod determines the node of a volume.
  */
 const SHARED_FIELDS = new Set([
   'nodeSelector',

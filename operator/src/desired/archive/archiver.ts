@@ -16,7 +16,10 @@ import { archiveAccess, givenOptions } from './location.ts';
 
 export const ARCHIVER_PORT = 9479;
 export const TOKEN_KEY = 'token';
-/** On the pod, as JSON: what the pod for an earlier destination reports says nothing about this one. */
+/**
+ * Records the pod's destination as JSON, so that reports from a pod for an earlier destination can be
+ * ignored.
+ */
 export const DESTINATION_ANNOTATION = 'paxoskv.dev/destination';
 const PORT_NAME = 'archiver';
 /** A failing archiver stays alive: it reports why, and a restart would not help. */
@@ -47,7 +50,7 @@ export function archiverObjects(input: DesiredStateInput): OwnedObject[] {
   ];
 }
 
-/** All that `archiverObjects` returns for any spec. */
+/** Every object that `archiverObjects` can return for any spec. */
 export function archiverReferences(cluster: string): { apiVersion: string; kind: string; name: string }[] {
   return Object.entries(API_VERSIONS).map(([kind, apiVersion]) => ({
     apiVersion,
@@ -66,8 +69,8 @@ const API_VERSIONS = {
 } as const;
 
 /**
- * The token allows only to ask for a backup. The cluster secret must not travel to the archiver's port, which
- * has no TLS.
+ * The token only authorizes backup requests. The cluster secret must not be sent to the archiver's port,
+ * which has no TLS.
  */
 export function tokenSecret(
   input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
@@ -140,7 +143,7 @@ function policy(input: DesiredStateInput): OwnedObject {
   };
 }
 
-/** Of the same kind as for the replicas, and with the same label for the cluster on its series. */
+/** The monitor has the same kind as the replicas' monitor, and adds the same cluster label to its series. */
 function monitoring(input: DesiredStateInput): OwnedObject[] {
   const { monitor, labels, interval } = input.spec.monitoring;
   const selector = selectorOf(input);

@@ -14,7 +14,7 @@ interface Variable {
 }
 
 export interface ArchiveAccess {
-  /** Of `paxosctl`. */
+  /** Options for `paxosctl`. */
   readonly options: readonly string[];
   readonly mounts: readonly Mount[];
   readonly serviceAccountName: string | undefined;
@@ -72,7 +72,7 @@ export function archiveSecrets({ s3 }: ArchiveLocation = {}): { name: string; ke
   ].flatMap(({ name, keys }) => (name === undefined ? [] : [{ name, keys }]));
 }
 
-/** At `/name`. */
+/** Mounts the claim at `/name`. */
 export function claimMount(name: string, claimName: string, readOnly: boolean): Mount {
   return {
     volume: { name, persistentVolumeClaim: { claimName } },

@@ -11,14 +11,14 @@ import { archivePodMetadata, archivePodSpec, besideArchiver } from './archive-po
 import { archiveAccess, claimMount, givenOptions } from './location.ts';
 
 /**
- * The generation of the spec that the pod was made for. A pod cannot change, so another generation gets
- * another pod.
+ * The generation of the spec that the pod was created for. Pods are immutable, so a new generation gets a new
+ * pod.
  */
 export const GENERATION_ANNOTATION = 'paxoskv.dev/generation';
 
 /**
- * Starts afresh each time. Only a complete directory is named `next`, which `paxosctl prepare` gives to the
- * replica. An earlier one may be the last copy.
+ * Each attempt starts from scratch. The directory is renamed to `next` only when it is complete, and
+ * `paxosctl prepare` then hands it to the replica. An existing directory may be the last copy of its data.
  */
 const SCRIPT = `set -e
 trap 'cat /dev/termination-log' EXIT
@@ -65,13 +65,13 @@ export function restorePod(
     spec: {
       ...archivePodSpec(input, { container, access, mounts, affinity }),
       restartPolicy: 'OnFailure',
-      // There is nothing to finish.
+      // The pod has no work to finish on shutdown.
       terminationGracePeriodSeconds: 1,
     },
   };
 }
 
-/** The StatefulSet takes it over, and sets its owner by the retention policy. */
+/** The StatefulSet adopts this claim, and sets its owner according to the retention policy. */
 export function firstClaim(input: DesiredStateInput): OwnedObject {
   const { ownerReferences: _, ...metadata } = retainedMetadata(input, claimName(input.metadata.name, 0));
   return { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec: claimSpec(input.spec.storage) };

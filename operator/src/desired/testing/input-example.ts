@@ -68,7 +68,7 @@ export const FULL_SPEC = {
   engine: { dataQuota: '1Gi', leaseReads: true },
 } as const;
 
-/** The `spec` of an object, as loosely typed as a test likes it. */
+/** Returns the `spec` of an object, loosely typed for convenience. */
 // oxlint-disable-next-line typescript/no-explicit-any -- a test names the fields that it expects
 export function specOf(object: OwnedObject | undefined): any {
   assert.ok(object);

@@ -3,9 +3,9 @@ import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
 import type { ArchiverReport, Observed } from '../observed.ts';
 
-/** An election or the restart of a replica interrupts the log for less. */
+/** An election or a replica restart interrupts log archiving for less than this. */
 const LOG_PATIENCE_MS = 120_000;
-/** For the archiver to try again after the replicas have started. */
+/** The time allowed for the archiver to retry after the replicas have started. */
 const RETRY_PATIENCE_MS = 30_000;
 
 type Finding = Omit<Condition, 'type'>;
@@ -31,7 +31,7 @@ function withSettings(finding: Finding, { archiver, spec, nowMs }: Observed): Fi
   const goesOn = predecessor !== undefined && reported(predecessor, nowMs).status === 'True';
   const message =
     goesOn && finding.status !== 'True'
-      ? `the previous archiver goes on writing to ${predecessor.destination} until the new one works: ${finding.message}`
+      ? `the previous archiver keeps writing to ${predecessor.destination} until the new one works: ${finding.message}`
       : finding.message;
   if (scheduleFault === undefined) return { ...finding, message };
   const more = finding.status === 'False' ? `; also, ${message}` : '';
@@ -41,14 +41,14 @@ function withSettings(finding: Finding, { archiver, spec, nowMs }: Observed): Fi
 function findingOf({ observed, clusterId }: ClusterState): Finding {
   const { archiver, spec, name, nowMs } = observed;
   if (archiver === undefined)
-    return { status: 'True', reason: 'NotAskedFor', message: 'the spec asks for no backups' };
+    return { status: 'True', reason: 'NotAskedFor', message: 'backups are not configured' };
   if (spec.hibernated)
     return { status: 'Unknown', reason: 'Hibernated', message: 'the archiver is stopped with the replicas' };
   if (archiver.report?.cluster === null && !hasServedAWhile(observed))
     return {
       status: 'Unknown',
       reason: 'WaitingForReplicas',
-      message: 'the archiver waits for the replicas',
+      message: 'the archiver is waiting for the replicas',
     };
   if (archiver.report !== undefined) return reported(archiver.report, nowMs);
   if (archiver.trouble !== undefined)
@@ -62,7 +62,7 @@ function findingOf({ observed, clusterId }: ClusterState): Finding {
     : {
         status: 'Unknown',
         reason: 'NoAnswer',
-        message: `waiting for the pod of the Deployment ${name}-archiver to answer`,
+        message: `waiting for the pod of the Deployment ${name}-archiver to respond`,
       };
 }
 
@@ -85,7 +85,7 @@ function reported(report: ArchiverReport, nowMs: number): Finding {
     return {
       status: 'False',
       reason: 'LogArchiveBehind',
-      message: errors.log ?? 'the archived log ends more than two minutes ago',
+      message: errors.log ?? 'the archived log is more than two minutes behind',
     };
   if (errors.retention !== null)
     return { status: 'False', reason: 'RetentionFailed', message: errors.retention };

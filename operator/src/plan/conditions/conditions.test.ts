@@ -243,7 +243,7 @@ const cases: [string, Observed, ConditionType, string, RegExp?][] = [
     silent,
     'QuorumAvailable',
     'Unknown NoAnswer',
-    /no answer from demo-0, demo-1, demo-2\. .*check the network/,
+    /no response from demo-0, demo-1, demo-2\. .*check the network/,
   ],
 ];
 

@@ -22,7 +22,12 @@ export function withHealth(status: RecordedStatus, observed: Observed): Recorded
   const lasting = troubles.find((trouble) => lasts(trouble, observed));
   const stalled: Condition =
     lasting === undefined
-      ? { type: 'Stalled', status: 'False', reason: 'NotStalled', message: 'no lasting failure is known' }
+      ? {
+          type: 'Stalled',
+          status: 'False',
+          reason: 'NotStalled',
+          message: 'no persistent failure was detected',
+        }
       : { ...lasting, type: 'Stalled', status: 'True' };
   const ready = readiness(others, lasting ?? unfinished(others, observed) ?? troubles[0]);
   return {
@@ -41,7 +46,7 @@ function lasts({ reason, sinceMs }: RecordedCondition, { status, generation, now
   return nowMs - startMs >= PROGRESS_DEADLINE_MS;
 }
 
-/** With `OnDelete`, outdated pods are what the spec asks for. */
+/** With `OnDelete`, outdated pods do not count as unfinished work. */
 function unfinished(conditions: readonly Condition[], { spec }: Observed): Condition | undefined {
   return conditions.find(
     ({ type, status, reason }) =>

@@ -30,7 +30,7 @@ function findingOf({ observed, clusterId, view }: ClusterState): Finding {
     return { status: 'Unknown', reason: 'NotFounded', message: 'the cluster is not bootstrapped yet' };
   const report = view?.leader.report ?? reportsOf(observed, clusterId)[0]?.[1];
   return report === undefined
-    ? { status: 'Unknown', reason: 'NoAnswer', message: 'no replica answers the operator' }
+    ? { status: 'Unknown', reason: 'NoAnswer', message: 'no replica is responding to the operator' }
     : quotaFinding(observed.memory, report);
 }
 
@@ -49,12 +49,12 @@ function quotaFinding({ limit, quota }: MemorySettings, { usage, version }: Repl
         : 'This cluster has data from before release 0.3.0, and is exempt from the memory budget';
     const remedy = `Set spec.engine.dataQuota${safe === Infinity ? '' : ` to at most ${allowed()}`}`;
     const alternative = usage === undefined ? '' : ', or run CONFIG SET enforce-memory-budget yes';
-    const message = `no quota keeps the data within the memory, so clients can get the pods OOM-killed. ${cause}. ${remedy}${alternative}`;
+    const message = `no quota limits the data to the available memory, so writes can cause the pods to be OOM-killed. ${cause}. ${remedy}${alternative}`;
     return { status: 'False', reason: 'QuotaNotEnforced', message };
   }
   if (configured !== undefined && configured > safe) {
     const field = quota === undefined ? 'maxmemory' : 'spec.engine.dataQuota';
-    const message = `${field} is ${roundedQuantity(configured)}, but the cluster holds only ${allowed()}. Raise spec.resources.limits.memory, or lower the quota`;
+    const message = `${field} is ${roundedQuantity(configured)}, but the cluster can hold only ${allowed()}. Raise spec.resources.limits.memory, or lower the quota`;
     return { status: 'False', reason: 'QuotaExceedsMemory', message };
   }
   return limit === undefined
@@ -62,7 +62,7 @@ function quotaFinding({ limit, quota }: MemorySettings, { usage, version }: Repl
         status: 'True',
         reason: 'NoMemoryLimit',
         message:
-          'each replica plans with all memory of its node. Set spec.resources.limits.memory if other pods share the nodes',
+          'each replica assumes that it can use all the memory of its node. Set spec.resources.limits.memory if other pods share the nodes',
       }
     : { status: 'True', reason: 'QuotaFits', message: `the quota keeps the cluster within ${allowed()}` };
 }

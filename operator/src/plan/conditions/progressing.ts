@@ -13,7 +13,7 @@ export function progress(
       type,
       status: 'False',
       reason: 'SpecInvalid',
-      message: 'the spec is invalid: the operator changes nothing',
+      message: 'the spec is invalid: the operator makes no changes',
     };
   }
   if (observed.spec.paused) {
@@ -21,7 +21,7 @@ export function progress(
       type,
       status: 'False',
       reason: 'Paused',
-      message: 'spec.paused is true: the operator changes nothing',
+      message: 'spec.paused is true: the operator makes no changes',
     };
   }
   if (cluster.kind === 'conflict') {
@@ -29,7 +29,7 @@ export function progress(
       type,
       status: 'False',
       reason: 'ClusterIdMismatch',
-      message: 'the pods and volumes belong to different clusters: the operator changes nothing',
+      message: 'the pods and volumes belong to different clusters: the operator makes no changes',
     };
   }
   const current = step ?? waiting[0];

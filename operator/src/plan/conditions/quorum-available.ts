@@ -24,7 +24,7 @@ export function quorumAvailable({ observed, view, quorum }: ClusterState): Condi
       return { type, status: 'False', reason: 'NotFounded', message: 'the cluster is not bootstrapped yet' };
     case 'lost': {
       const gone = quorum.gone.join('; ');
-      const message = `${quorum.gone.length} of ${quorum.voters} voters are gone: ${gone}. The cluster serves no writes and no linearizable reads until a quorum is back. The operator recovers it only on your order: see ${quorumRunbook(observed)}`;
+      const message = `${quorum.gone.length} of ${quorum.voters} voters are gone: ${gone}. The cluster serves no writes and no linearizable reads until a quorum is back. The operator starts a recovery only if you request it: see ${quorumRunbook(observed)}`;
       return { type, status: 'False', reason: 'QuorumLost', message };
     }
     case 'leaderless': {
@@ -37,7 +37,7 @@ export function quorumAvailable({ observed, view, quorum }: ClusterState): Condi
             type,
             status: 'False',
             reason: 'NoLeader',
-            message: `a quorum of the voters answers the operator, but they elect no leader. Check that the pods reach each other on port 7379: see ${quorumRunbook(observed)}`,
+            message: `a quorum of the voters responds to the operator, but has not elected a leader. Check that the pods can reach each other on port 7379: see ${quorumRunbook(observed)}`,
           }
         : {
             type,
@@ -47,7 +47,7 @@ export function quorumAvailable({ observed, view, quorum }: ClusterState): Condi
           };
     }
     case 'unknown': {
-      const silent = quorum.silent.length === 0 ? '' : `: no answer from ${quorum.silent.join(', ')}`;
+      const silent = quorum.silent.length === 0 ? '' : `: no response from ${quorum.silent.join(', ')}`;
       const cause =
         observed.missingSecrets[0] ??
         podTrouble(observed)?.message ??
@@ -56,7 +56,7 @@ export function quorumAvailable({ observed, view, quorum }: ClusterState): Condi
         type,
         status: 'Unknown',
         reason: 'NoAnswer',
-        message: `too few voters answer the operator${silent}. ${cause}`,
+        message: `too few voters respond to the operator${silent}. ${cause}`,
       };
     }
   }

@@ -28,7 +28,7 @@ export function paused({ observed }: ClusterState): Condition {
         type,
         status: 'True',
         reason: 'AskedFor',
-        message: 'spec.paused is true: the operator changes nothing',
+        message: 'spec.paused is true: the operator makes no changes',
       }
     : { type, status: 'False', reason: 'NotAskedFor', message: 'the operator applies the spec' };
 }

@@ -31,7 +31,7 @@ export function storageReady({ observed }: ClusterState): Condition {
             type,
             status: 'False',
             reason: 'VolumeTooSmall',
-            message: `${volume.name} ${message}. To let it grow, its StorageClass must set allowVolumeExpansion: true, and a quota must leave room`,
+            message: `${volume.name} ${message}. To expand it, its StorageClass must set allowVolumeExpansion: true, and any ResourceQuota must allow the new size`,
           };
     }
   }
@@ -45,5 +45,5 @@ export function storageReady({ observed }: ClusterState): Condition {
 
 export function pendingText({ name, pending }: ObservedVolume): string {
   if (pending === undefined) return `${name} is not bound to a volume`;
-  return `${name} waits for a volume of ${pending.size} from ${classText(pending)}. If this lasts, check with "kubectl get storageclass" that the class exists, and read the events of the claim`;
+  return `${name} is waiting for a volume of ${pending.size} from ${classText(pending)}. If this persists, check with "kubectl get storageclass" that the class exists, and read the events of the claim`;
 }

@@ -33,7 +33,7 @@ export function writable({ observed, view }: ClusterState, available: Condition)
       type,
       status: 'Unknown',
       reason: 'NoAnswer',
-      message: 'the leader does not answer the operator',
+      message: 'the leader is not responding to the operator',
     };
   // A replica that is low on memory refuses only its own clients, and one that is not ready has none.
   const serving = [view.leader, ...view.members.filter(({ caughtUp }) => caughtUp)];

@@ -1,7 +1,7 @@
 /**
  * Annotates each PersistentVolumeClaim with its cluster and replica, or with the replica that was removed.
- * The annotations outlive the `PaxosCluster`. Only a confirmed leader without a change of members in progress
- * proves that a replica was removed.
+ * The annotations outlive the `PaxosCluster`. A replica counts as removed only if a confirmed leader reports
+ * this and no membership change is in progress.
  */
 import type { Action } from '../decision.ts';
 import type { Observed } from '../observed.ts';

@@ -22,13 +22,14 @@ export type KnownCluster =
   | { readonly kind: 'conflict'; readonly clusterIds: readonly string[] };
 
 /**
- * The status decides. If it has no cluster id yet, the operator adopts the cluster that the replicas report.
+ * The cluster id in the status takes precedence. If there is none yet, the operator adopts the cluster that
+ * the replicas report.
  */
 export function knownCluster(observed: Observed): KnownCluster {
   const { clusterId, bootstrap, recovery } = observed.status;
   if (clusterId !== undefined) return { kind: 'known', clusterId };
-  // The pods of a deleted PaxosCluster of this name still answer while they stop, and their volumes may go
-  // with them.
+  // The pods of a deleted PaxosCluster with this name still respond while they terminate, and their volumes
+  // may be deleted with them.
   const staying = [...observed.reports].filter(
     ([name]) => !observed.pods.some((pod) => pod.name === name && pod.deleting),
   );
@@ -76,14 +77,14 @@ export function proposeBootstrap(observed: Observed): Step | undefined {
         'WaitingForPods',
         observed.status.restore?.phase === 'Completed'
           ? 'waiting for the first replica to start with the restored data'
-          : `waiting for ${name}: the operator bootstraps the cluster when all pods answer with an empty data directory`,
+          : `waiting for ${name}: the operator bootstraps the cluster when all pods report an empty data directory`,
       );
     }
     if (ordinal < observed.spec.replicas) unjoined.push({ pod, report });
   }
   const [first] = unjoined;
   if (first === undefined || new Set(unjoined.map(({ report }) => report.id)).size < unjoined.length) {
-    return wait('WaitingForPods', 'several pods answer with the same replica id');
+    return wait('WaitingForPods', 'several pods report the same replica id');
   }
   const refusal = refuseEmptyCluster(observed);
   if (refusal !== undefined) return refusal;
@@ -127,14 +128,14 @@ function startSeed(latch: BootstrapLatch, unjoined: readonly InitialMember[]): S
     event: {
       type: 'Normal',
       reason: 'ClusterFounded',
-      message: `${seed.pod.name} bootstraps cluster ${latch.clusterId} with ${unjoined.length} members`,
+      message: `${seed.pod.name} is bootstrapping cluster ${latch.clusterId} with ${unjoined.length} members`,
     },
   };
 }
 
 /**
- * Whether the volume may hold a member: its replica has not reported to be unjoined, and was not removed from
- * the cluster.
+ * Whether the volume may hold a member: its replica has not reported that it is unjoined, and was not removed
+ * from the cluster.
  */
 function mayHoldMember(ordinal: number, { name, reports, volumes }: Observed): boolean {
   const report = reports.get(podName(name, ordinal));

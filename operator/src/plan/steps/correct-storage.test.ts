@@ -62,7 +62,7 @@ test('a claim that gets no volume is reported with its class', () => {
   const storage = status.conditions.find(({ type }) => type === 'StorageReady');
   assert.match(
     storage?.message ?? '',
-    /^data-demo-0 waits for a volume of 1Gi from the StorageClass "standrd"/,
+    /^data-demo-0 is waiting for a volume of 1Gi from the StorageClass "standrd"/,
   );
 });
 

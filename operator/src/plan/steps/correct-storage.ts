@@ -26,7 +26,7 @@ export function correctStorage({ spec, statefulSet, volumes, pods }: Observed): 
   const { name, uid, resourceVersion, pending } = claim;
   if (claim.deleting) return { reason: REASON, message: `waiting until ${name} is gone`, actions: [] };
   const pod = pods.find(({ ordinal, running }) => ordinal === claim.ordinal && !running);
-  const message = `replacing the claim ${name}, which never got a volume of ${pending.size} from ${classText(pending)}`;
+  const message = `replacing the claim ${name}, which was never bound to a volume of ${pending.size} from ${classText(pending)}`;
   return {
     reason: REASON,
     message,

@@ -40,7 +40,7 @@ export function holdMemoryLimit({
   ) {
     const kept =
       templateLimit === Infinity ? 'get no limit' : `keep their limit of ${roundedQuantity(templateLimit)}`;
-    const message = `spec.resources.limits.memory is ${roundedQuantity(limit)}, which allows ${roundedQuantity(safeBytes)} of data, and the cluster has more. The pods ${kept} until you raise it or delete data`;
+    const message = `spec.resources.limits.memory is ${roundedQuantity(limit)}, which allows ${roundedQuantity(safeBytes)} of data, but the cluster holds more. The pods ${kept} until you raise the limit or delete data`;
     const reason = LIMIT_BELOW_DATA;
     return { reason, message, actions: [], needsPerson: true, event: { type: 'Warning', reason, message } };
   }
@@ -48,14 +48,15 @@ export function holdMemoryLimit({
   if (reports.size === 0 && status.conditions.some(({ reason }) => isHibernationReason(reason)))
     return {
       reason: 'WaitingForPods',
-      message: 'the pods start with their previous memory limit, and report their data first',
+      message:
+        'the pods are starting with their previous memory limit, so that they can report their data size first',
       actions: [],
     };
   const stale = usages.find(({ peakDataBytes = Infinity }) => peakDataBytes > safeBytes);
   if (stale === undefined) return undefined;
   return {
     reason: 'TakingSnapshot',
-    message: `${stale.pod} takes a snapshot, so that it need not load deleted data under the lower memory limit`,
+    message: `${stale.pod} is taking a snapshot, so that it does not have to load deleted data under the lower memory limit`,
     actions: [{ kind: 'takeSnapshot', pod: stale.pod }],
   };
 }

@@ -56,7 +56,7 @@ suite('setAside() and ordersOf()', () => {
     assert.deepEqual(ordersOf(twice, undefined).retiredClusters, [oldest, OTHER_CLUSTER]);
     const away = answering(twice, { 2: { cluster: oldest } });
     assert.equal(aside(away), 'demo-2 RetiredCluster');
-    // Nothing needs a person: it is set aside by itself.
+    // No manual action is needed, because the directory is set aside automatically.
     const degraded = decide(away).status.conditions.find(({ type }) => type === 'Degraded');
     assert.equal(degraded?.reason, 'VoterMissing');
     const begun = latchExample({ toCluster: 'b'.repeat(32) });

@@ -9,9 +9,9 @@ import type { ClusterView } from '../cluster-view.ts';
 
 /** The exit code of a replica that was removed from its cluster: see `node/src/main.ts`. */
 export const EXIT_REMOVED = 4;
-/** The kubelet may give a younger pod the previous content of the ConfigMap. */
+/** A pod younger than this may have received the previous content of the ConfigMap from the kubelet. */
 const ORDER_PATIENCE_MS = 20_000;
-/** One for each recovery that a person ordered; together about 4 KiB. */
+/** Each recovery adds one entry. At this limit, the entries take about 4 KiB. */
 const RETIRED_CLUSTERS_MAX = 100;
 
 /** Keeps earlier orders. Adds a removed replica only when no change of members needs it any more. */

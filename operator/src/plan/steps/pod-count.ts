@@ -12,8 +12,8 @@ export function podCountOf(
   view: ClusterView | undefined,
 ): number {
   if (shouldHibernate(observed)) return 0;
-  // Before the cluster is known, any volume may hold it: its replica must start and report. A hibernation,
-  // too, may precede the annotations.
+  // Until the cluster is known, any volume may hold it, so each volume's replica must start and report. A
+  // cluster can also be hibernated before its volumes are annotated.
   const isWaking = observed.statefulSet?.replicas === 0;
   const volumes = observed.volumes
     .filter(

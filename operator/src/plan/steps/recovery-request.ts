@@ -1,7 +1,7 @@
 /**
- * Checks a recovery order such as `paxoskv.dev/recover: demo=demo-0,demo-2`. It must name every volume that
- * is left, since each may hold writes that the others lack. The status remembers a refused order: otherwise
- * the operator might carry it out much later, when it becomes possible.
+ * Validates a recovery request such as `paxoskv.dev/recover: demo=demo-0,demo-2`. The request must list every
+ * remaining volume, because each may hold writes that the others lack. The status records a rejected request.
+ * Otherwise, the operator might execute it much later, when it becomes possible.
  */
 import { type Observed, ordinalOf, podName, type RefusedRecovery } from '../observed.ts';
 import { reportsOf } from '../cluster-view.ts';
@@ -16,7 +16,7 @@ export function parseRequest(request: string, cluster: string): string[] | strin
     return `the annotation ${RECOVER_ANNOTATION} must have at most ${REQUEST_CHARACTERS_MAX} characters`;
   }
   const [name, list, ...rest] = request.split('=');
-  const form = `write ${RECOVER_ANNOTATION}: ${cluster}=${cluster}-0, and name all pods whose volumes are left`;
+  const form = `write ${RECOVER_ANNOTATION}: ${cluster}=${cluster}-0, and list all pods whose volumes still exist`;
   if (name?.trim() !== cluster || list === undefined || rest.length > 0) {
     return `the annotation ${RECOVER_ANNOTATION} must repeat the cluster's name: ${form}`;
   }
@@ -40,7 +40,7 @@ export function faultOf(
     .map(([name]) => name)
     .find(unnamed);
   if (answering !== undefined) {
-    return `${answering} runs too, and may hold writes that the others lack: ${remedy(observed, answering)}`;
+    return `${answering} is also running, and may hold writes that the others lack: ${remedy(observed, answering)}`;
   }
   const kept = [...holders].find(unnamed);
   if (kept !== undefined) {
@@ -51,7 +51,7 @@ export function faultOf(
       running && unnamed(name) && !observed.reports.has(name) && volumeOf(observed, name)?.deleting !== true,
   );
   if (silent === undefined) return undefined;
-  return `${silent.name} runs without answering the operator, and may hold writes that the others lack: ${remedy(observed, silent.name)}`;
+  return `${silent.name} is running but not responding to the operator, and may hold writes that the others lack: ${remedy(observed, silent.name)}`;
 }
 
 /** The pods whose volumes hold a replica of this cluster, as far as the operator can tell. */
@@ -71,14 +71,14 @@ function holdersOf(observed: Observed, clusterId: string): Set<string> {
 
 function remedy(observed: Observed, pod: string): string {
   const claim = volumeOf(observed, pod)?.name;
-  return `name this pod, even if its data is damaged. Only if its volume cannot be read at all, delete the ${claim === undefined ? 'volume' : `claim ${claim}`} and the pod`;
+  return `add this pod to the annotation, even if its data is damaged. If its volume cannot be read at all, delete the ${claim === undefined ? 'volume' : `claim ${claim}`} and the pod`;
 }
 
 function volumeOf(observed: Observed, pod: string): Observed['volumes'][number] | undefined {
   return observed.volumes.find(({ ordinal }) => ordinal === ordinalOf(observed.name, pod));
 }
 
-/** One character more than the limit, so that a long order differs from its beginning. */
+/** Keeps one character more than the limit, so that an overlong request differs from its valid prefix. */
 function rememberedText(request: string): string {
   return request.slice(0, REQUEST_CHARACTERS_MAX + 1).toWellFormed();
 }
@@ -92,6 +92,6 @@ export function refusalOf({ recover, status }: Observed): RefusedRecovery | unde
 export function refusal(request: string, why: string): RefusedRecovery {
   return {
     request: rememberedText(request),
-    message: `${why}. To order a recovery again, remove the annotation ${RECOVER_ANNOTATION}, wait until this message disappears, and set it again`,
+    message: `${why}. To request a recovery again, remove the annotation ${RECOVER_ANNOTATION}, wait until this message disappears, and set it again`,
   };
 }

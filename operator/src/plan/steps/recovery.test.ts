@@ -85,7 +85,7 @@ suite('recover() refuses an order that omits', () => {
     [
       'a pod that is starting',
       withPods(first, { 1: STARTING, 2: STARTING }),
-      /^the volume of demo-1 exists.*name this pod, even if its data is damaged\. .* delete the claim data-demo-1 and the pod/,
+      /^the volume of demo-1 exists.*add this pod to the annotation, even if its data is damaged\. .* delete the claim data-demo-1 and the pod/,
     ],
     [
       'a volume without a pod',
@@ -98,7 +98,7 @@ suite('recover() refuses an order that omits', () => {
         ...first,
         volumes: [volumeExample(0), volumeExample(1, { replicaId: undefined, clusterId: undefined })],
       },
-      /^demo-1 runs without answering.*claim data-demo-1/,
+      /^demo-1 is running but not responding.*claim data-demo-1/,
     ],
   ];
   for (const [name, observed, message] of cases) {
@@ -240,7 +240,7 @@ suite('recover() during a recovery', () => {
     );
     const still = podExample(0, { ...STARTING, waitingReason: 'PodInitializing', createdMs: NOW_MS });
     const waiting = underway(300_000, { ...silent, pods: [still] });
-    assert.match(recover(waiting, LOST)?.message ?? '', /see the log of its container prepare/);
+    assert.match(recover(waiting, LOST)?.message ?? '', /see the log of its "prepare" container/);
   });
 
   test('creates one event when it is stuck, also while it deletes pods', () => {

@@ -21,7 +21,7 @@ import { faultOf, parseRequest, refusal, refusalOf } from './recovery-request.ts
 const ORDER_PATIENCE_MS = 30_000;
 /** A shorter loss may only be a restart. */
 const LOST_BEFORE_MS = 10_000;
-/** A recovery without problems takes less. */
+/** A healthy recovery takes less time than this. */
 const STUCK_MS = 300_000;
 
 /** Undefined without an order. */
@@ -49,7 +49,7 @@ function begin(observed: Observed, request: string, quorum: QuorumFinding): Step
   if (fault !== undefined) return refuse(request, fault);
   if (!wasLostBefore(observed)) {
     const seconds = LOST_BEFORE_MS / 1_000;
-    const message = `the quorum was lost just now: the recovery starts if it does not return within ${seconds} s`;
+    const message = `the quorum was lost only recently: the recovery starts if the quorum does not return within ${seconds} s`;
     return { reason: 'Recovering', message, actions: [] };
   }
   return start({
@@ -103,7 +103,7 @@ function continueRecovery(observed: Observed, latch: RecoveryLatch, quorum: Quor
     const step = proceed(observed, latch);
     return {
       ...step,
-      message: `${step.message}. The operator refuses the new order: ${refused.message}`,
+      message: `${step.message}. The operator rejects the new request: ${refused.message}`,
       needsPerson: true,
     };
   }
@@ -116,8 +116,8 @@ function continueRecovery(observed: Observed, latch: RecoveryLatch, quorum: Quor
 }
 
 /**
- * The same seed keeps the id of the new cluster, which its directory may have by now. Another seed gets a new
- * id.
+ * If the seed is unchanged, the new cluster keeps its id, which the seed's directory may already contain. A
+ * different seed gets a new id.
  */
 function replaced(
   observed: Observed,
@@ -157,8 +157,8 @@ function proceed(observed: Observed, latch: RecoveryLatch): Step {
   const what =
     missing.length > 0
       ? missing.join('; ')
-      : `${latch.seedPod} does not run as its first replica, see the log of its container prepare`;
-  const message = `the recovery has made no progress for ${STUCK_MS / 60_000} minutes: ${what}. Repair this without deleting a readable volume, or order the recovery with other survivors: see ${quorumRunbook(observed)}`;
+      : `${latch.seedPod} is not running as the first replica of the new cluster (see the log of its "prepare" container)`;
+  const message = `the recovery has made no progress for ${STUCK_MS / 60_000} minutes: ${what}. Fix this without deleting a readable volume, or request the recovery with other survivors: see ${quorumRunbook(observed)}`;
   return {
     reason: 'RecoveryStuck',
     message,

@@ -61,7 +61,7 @@ function replace(lost: Member, observed: Observed, view: ClusterView): Step | un
   }
   if (!mayRemove(view, lost.id)) {
     return wait(
-      `waiting for a quorum of the other voters to catch up, to remove replica ${lost.id}, which lost its volume`,
+      `waiting for a quorum of the other voters to catch up before removing replica ${lost.id}, which lost its volume`,
     );
   }
   return removal();

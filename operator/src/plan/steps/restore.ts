@@ -1,6 +1,6 @@
 /**
- * A cluster with `spec.bootstrap.recovery` is never bootstrapped empty, and restored only once. While no
- * replica runs, a pod of its own fills the first volume. The status records its success before the replicas
+ * A cluster with `spec.bootstrap.recovery` is never bootstrapped empty, and is restored only once. Before any
+ * replica runs, a dedicated pod fills the first volume. The status records its success before the replicas
  * start, and the source is never read again.
  */
 import { type RestoreStatus, statusMessage } from '../../resource/status/backup.ts';
@@ -35,7 +35,7 @@ export function refuseEmptyCluster({ spec, status, name }: Observed): Step | und
       `the restored volume was lost before its replica started: delete this PaxosCluster and ${claims}, and create it again`,
     );
   if (spec.restores !== true) return undefined;
-  return failed(`volumes from before hold no cluster and are in the way of the restore: delete ${claims}`);
+  return failed(`existing volumes hold no cluster and are blocking the restore: delete ${claims}`);
 }
 
 export function restoreStatusOf(
@@ -48,7 +48,7 @@ export function restoreStatusOf(
   if (clusterId === undefined) return step?.restore ?? before;
   return {
     phase: 'Skipped',
-    message: `the volumes hold cluster ${clusterId}, which continues with its data: to restore the archive, create a PaxosCluster of another name`,
+    message: `the volumes hold cluster ${clusterId}, which keeps its data: to restore the archive, create a PaxosCluster with a different name`,
   };
 }
 

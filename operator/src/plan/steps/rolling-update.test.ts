@@ -58,7 +58,7 @@ suite('roll()', () => {
       withPods(answering(withMembers(outdated, [zero, one]), { 2: undefined }), { 2: { ...OLD, ...GONE } }),
       withPods(healthy(1), { 0: OLD }),
     ];
-    // One that may get its vote gets it first.
+    // A learner that can be promoted is promoted first.
     assert.deepEqual(others.map(evicts), [[false], [false], [], [false], [false]]);
   });
 
@@ -67,7 +67,7 @@ suite('roll()', () => {
     const cut = withMembers(unheard, [zero, one, memberExample(2, { connected: false })]);
     const down = { ready: false, running: false };
     const cases: [Observed, Parameters<typeof podExample>[1], boolean, boolean][] = [
-      // With a leader its word counts, without one the kubelet's.
+      // The leader's report decides if there is a leader. Otherwise, the kubelet's does.
       [cut, down, true, true],
       [cut, { ready: true }, false, false],
       [cut, { ready: false, running: true }, true, false],
@@ -97,7 +97,7 @@ suite('roll()', () => {
     const slow = withMembers(withPods(healthy(), all), [zero, behind(1), two]);
     assert.deepEqual(deleted(slow), ['demo-1']);
     assert.deepEqual(deleted(withPods(healthy(), all)), ['demo-2']);
-    // Not even when the kubelet has not found it ready yet.
+    // This holds even if the kubelet has not marked the pod ready yet.
     const unready = withPods(healthy(), { ...all, 0: { ...OLD, ready: false } });
     assert.deepEqual(deleted(unready), ['demo-2']);
   });

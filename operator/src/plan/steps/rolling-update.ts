@@ -16,8 +16,8 @@ import { TRANSFERS_MAX } from './scale-down.ts';
  */
 export const LEADERLESS_MS = 30_000;
 /**
- * A sidecar that keeps crashing is ready for a moment after each start. Given to all pods, it would leave the
- * Services without endpoints.
+ * A crash-looping sidecar is briefly ready after each start. If it were rolled out to all pods, the Services
+ * would have no endpoints.
  */
 const SIDECAR_STEADY_MS = { first: 15_000, restarted: 60_000 };
 
@@ -36,7 +36,7 @@ export function roll(
   if (outdated.length === 0) return undefined;
   const broken = outdated.find((pod) => isBroken(pod, observed, view));
   if (broken !== undefined)
-    return restart(broken, 'Broken', `restarting ${broken.name}, which is outdated and does not serve`);
+    return restart(broken, 'Broken', `restarting ${broken.name}, which is outdated and not serving`);
   return view === undefined
     ? rollLeaderless(observed, found, outdated)
     : rollServing(observed, view, outdated);
@@ -65,7 +65,7 @@ function rollServing(
   if (view.changeUnderWay)
     return wait(
       'ChangingMembers',
-      'waiting for the current change of members to complete before the next restart',
+      'waiting for the current membership change to complete before the next restart',
     );
   const isOutdated = (member: Member): boolean => outdated.some(({ name }) => name === member.pod?.name);
   const absent = view.voters.find(
@@ -116,7 +116,7 @@ function rollServing(
     if (target === undefined)
       return wait(
         'WaitingForHeir',
-        `waiting for a voter that has caught up, to transfer leadership from ${pod.name}`,
+        `waiting for a voter to catch up before transferring leadership from ${pod.name}`,
       );
     return {
       reason: 'TransferringLead',
@@ -133,7 +133,7 @@ function isSteady({ sidecars = [] }: ObservedPod, nowMs: number): boolean {
   );
 }
 
-/** Pods that serve less go first, the leader last. */
+/** Pods that contribute least to the cluster restart first, and the leader restarts last. */
 function rank(member: Member | undefined): number {
   if (member === undefined || !member.voter) return 0;
   if (member.leads && member.caughtUp) return 3;
@@ -171,8 +171,8 @@ function rollLeaderless(
 }
 
 /**
- * Only a voter that serves is evicted, which respects the PodDisruptionBudget. Other pods are deleted without
- * asking: the new template may be what repairs the cluster, and a single replica is unavailable in any case.
+ * Only a serving voter is evicted, which respects the PodDisruptionBudget. Other pods are deleted directly,
+ * because the new template may be what repairs the cluster, and a single replica is unavailable in any case.
  */
 function restart(
   pod: ObservedPod,

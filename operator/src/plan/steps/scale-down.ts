@@ -16,8 +16,8 @@ export function removeTopMember(observed: Observed, view: ClusterView): Step | u
     );
   const [highest] = surplus;
   if (highest === undefined) return undefined;
-  // A lower member that lost its volume may have to go first: without its vote, the others may do without the
-  // highest one.
+  // A member with a lower ordinal that lost its volume may have to be removed first. The smaller quorum may
+  // then allow removing the highest member.
   const top = surplus.find((member) => !member.voter || mayRemove(view, member.id));
   if (top === undefined) {
     return {
@@ -34,7 +34,7 @@ export function removeTopMember(observed: Observed, view: ClusterView): Step | u
     if (target === undefined) {
       return {
         reason: 'WaitingForHeir',
-        message: `waiting for a remaining voter that has caught up, to transfer leadership from ${pod}`,
+        message: `waiting for a remaining voter to catch up before transferring leadership from ${pod}`,
         actions: [],
       };
     }

@@ -85,10 +85,10 @@ suite('addLearner() and promote()', () => {
 
   test('promote a learner only if a quorum that includes it has caught up', () => {
     const learner = memberExample(3, { voter: false });
-    // Of four voters three are a quorum: two and the new one.
+    // With four voters, the quorum is three: two existing voters and the new one.
     assert.deepEqual(promoted([zero, one, behind(2), learner]), ['promote']);
     assert.deepEqual(promoted([zero, behind(1), behind(2), learner]), []);
-    // Of three voters two are.
+    // With three voters, the quorum is two.
     assert.deepEqual(promoted([zero, behind(1), learner]), ['promote']);
     assert.deepEqual(promoted([behind(0), behind(1), learner]), []);
   });

@@ -16,7 +16,7 @@ export function addLearner(observed: Observed, view: ClusterView): Step | undefi
     if (pod === undefined || report === undefined || !canJoin(report, pod, view)) continue;
     return {
       reason: 'AddingMember',
-      message: `adding ${name} (replica ${report.id}), which gets a vote after it has caught up`,
+      message: `adding ${name} (replica ${report.id}), which becomes a voter after it has caught up`,
       actions: [{ kind: 'addLearner', leaderPod: view.leaderPod, id: report.id, pod: name }],
       event: { type: 'Normal', reason: 'MemberAdded', message: `adding ${name} (replica ${report.id})` },
     };
@@ -25,7 +25,7 @@ export function addLearner(observed: Observed, view: ClusterView): Step | undefi
   if (missing === undefined) return undefined;
   return {
     reason: 'WaitingForPod',
-    message: `waiting for ${podName(observed.name, missing)} to answer with an empty data directory`,
+    message: `waiting for ${podName(observed.name, missing)} to report an empty data directory`,
     actions: [],
   };
 }
@@ -57,7 +57,7 @@ export function promote(observed: Observed, view: ClusterView): Step | undefined
   if (caughtUp < quorumOf(view.voters.length + 1)) {
     return {
       reason: 'WaitingForQuorum',
-      message: `waiting for a quorum of the voters to catch up before ${name} gets a vote`,
+      message: `waiting for a quorum of the voters to catch up before ${name} becomes a voter`,
       actions: [],
     };
   }

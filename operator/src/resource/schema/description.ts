@@ -60,7 +60,7 @@ export interface ChoiceNode extends Described {
   readonly choices: readonly string[];
 }
 
-/** An amount as Kubernetes writes them: `10Gi`, `500m`, or a bare number. */
+/** A Kubernetes quantity: `10Gi`, `500m`, or a plain number. */
 export interface QuantityNode extends Described {
   readonly kind: 'quantity';
   /**
@@ -160,7 +160,7 @@ export function section<Value>(node: Description<Value, RecordNode>): Field<Valu
   return { node, presence: 'defaulted', fallback: defaultsOf(node) };
 }
 
-/** With the defaults of its fields, since the API server validates a default before it adds these. */
+/** Includes the defaults of its fields, because the API server validates a default before it adds those. */
 function defaultsOf(node: RecordNode): Readonly<Record<string, unknown>> {
   const defaults: Record<string, unknown> = {};
   for (const [name, { presence, fallback }] of Object.entries(node.fields)) {

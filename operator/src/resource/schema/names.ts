@@ -16,7 +16,7 @@ export function objectName(meaning: string): Description<string> {
     rules: [
       matching(
         /^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/,
-        'must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret',
+        'must be an object name of lower-case letters, digits, "-" and ".", such as my-secret',
       ),
     ],
   });
@@ -32,7 +32,7 @@ export function qualifiedName(meaning: string): Description<string> {
     rules: [
       matching(
         QUALIFIED,
-        'must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team',
+        'must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team',
       ),
     ],
   });
@@ -45,7 +45,7 @@ export function labelValue(meaning: string): Description<string> {
     rules: [
       matching(
         /^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$/,
-        'must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends',
+        'must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit',
       ),
     ],
   });
@@ -53,7 +53,7 @@ export function labelValue(meaning: string): Description<string> {
 
 /** Labels that the user adds to objects of the operator. */
 export function ownLabels(meaning: string): Description<Readonly<Record<string, string>>> {
-  return map(meaning, labelValue('The value of this label.'), {
+  return map(meaning, labelValue('A label value.'), {
     entriesMax: ENTRIES_MAX,
     rules: [QUALIFIED_KEYS, NO_RESERVED_KEYS],
   });
@@ -68,7 +68,7 @@ export function ownAnnotations(meaning: string): Description<Readonly<Record<str
 
 /** Labels in a selector. */
 export function selectorLabels(meaning: string): Description<Readonly<Record<string, string>>> {
-  return map(meaning, labelValue('The value to look for.'), {
+  return map(meaning, labelValue('The value to match.'), {
     entriesMax: ENTRIES_MAX,
     rules: [QUALIFIED_KEYS],
   });
@@ -77,7 +77,7 @@ export function selectorLabels(meaning: string): Description<Readonly<Record<str
 const QUALIFIED_KEYS: Rule<Readonly<Record<string, string>>> = {
   cel: `self.all(key, key.matches(r'${QUALIFIED.source}'))`,
   holds: (entries) => Object.keys(entries).every((key) => QUALIFIED.test(key)),
-  must: 'must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team',
+  must: 'must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team',
 };
 
 const NO_RESERVED_KEYS: Rule<Readonly<Record<string, string>>> = {
@@ -86,5 +86,5 @@ const NO_RESERVED_KEYS: Rule<Readonly<Record<string, string>>> = {
     Object.keys(entries).every(
       (key) => !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'),
     ),
-  must: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team',
+  must: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team',
 };

@@ -145,7 +145,7 @@ function givenOr(field: Field, raw: unknown): unknown {
 function refuseDoubles(keys: readonly string[], items: readonly unknown[], refuse: (must: string) => void) {
   if (keys.length === 0) return;
   const names = items.map((item) => keys.map((key) => JSON.stringify(valueAt(item, key))).join());
-  if (new Set(names).size < names.length) refuse(`must name each ${keys.join(' and ')} once`);
+  if (new Set(names).size < names.length) refuse(`must list each ${keys.join(' and ')} only once`);
 }
 
 function mapEntries(

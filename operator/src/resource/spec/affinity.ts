@@ -15,10 +15,10 @@ const TAKES_ONE = ['Gt', 'Lt'];
 const NODE_CONDITION = record(
   'One condition.',
   {
-    key: required(qualifiedName('The key of the label.')),
-    operator: required(choice('How it is compared.', ['In', 'NotIn', 'Exists', 'DoesNotExist', 'Gt', 'Lt'])),
+    key: required(qualifiedName('The label key.')),
+    operator: required(choice('The comparison.', ['In', 'NotIn', 'Exists', 'DoesNotExist', 'Gt', 'Lt'])),
     values: optional(
-      list('What it is compared with.', text('A value.', { charactersMax: NODE_VALUE_CHARACTERS_MAX }), {
+      list('The values to match.', text('A value.', { charactersMax: NODE_VALUE_CHARACTERS_MAX }), {
         itemsMax: VALUES_MAX,
       }),
     ),
@@ -43,31 +43,31 @@ const NODE_CONDITION = record(
 
 const NODE_TERM = record('Conditions that must all hold.', {
   matchExpressions: optional(
-    list('Conditions on labels of the node.', NODE_CONDITION, { itemsMax: EXPRESSIONS_MAX }),
+    list('Conditions on node labels.', NODE_CONDITION, { itemsMax: EXPRESSIONS_MAX }),
   ),
   matchFields: optional(
-    list('Conditions on fields of the node, such as metadata.name.', NODE_CONDITION, {
+    list('Conditions on node fields, such as metadata.name.', NODE_CONDITION, {
       itemsMax: EXPRESSIONS_MAX,
     }),
   ),
 });
 
-const POD_TERM = record('Pods, and the topology in which they count as near.', {
+const POD_TERM = record('A set of pods and a topology key.', {
   labelSelector: optional(LABEL_SELECTOR),
   namespaceSelector: optional(LABEL_SELECTOR),
   namespaces: optional(
-    list('Their namespaces; none: the same one.', objectName('A namespace.'), { itemsMax: TERMS_MAX }),
+    list("Their namespaces, by default this pod's.", objectName('A namespace.'), { itemsMax: TERMS_MAX }),
   ),
   topologyKey: required(
-    qualifiedName('Nodes with the same value of this label form one domain, such as kubernetes.io/hostname.'),
+    qualifiedName('The node label that defines a topology domain, such as kubernetes.io/hostname.'),
   ),
   matchLabelKeys: optional(
-    list('Labels of the pod itself that those pods must share.', qualifiedName('A key.'), {
+    list("Keys of labels whose values must match this pod's.", qualifiedName('A key.'), {
       itemsMax: KEYS_MAX,
     }),
   ),
   mismatchLabelKeys: optional(
-    list('Labels of the pod itself that those pods must not share.', qualifiedName('A key.'), {
+    list("Keys of labels whose values must differ from this pod's.", qualifiedName('A key.'), {
       itemsMax: KEYS_MAX,
     }),
   ),
@@ -75,13 +75,13 @@ const POD_TERM = record('Pods, and the topology in which they count as near.', {
 
 const POD_TERMS = {
   requiredDuringSchedulingIgnoredDuringExecution: optional(
-    list('Terms that must hold.', POD_TERM, { itemsMax: TERMS_MAX }),
+    list('Required terms.', POD_TERM, { itemsMax: TERMS_MAX }),
   ),
   preferredDuringSchedulingIgnoredDuringExecution: optional(
     list(
-      'Terms that the scheduler prefers.',
+      'Preferred terms.',
       record('A preferred term and its weight.', {
-        weight: required(integer('How much it counts.', WEIGHT)),
+        weight: required(integer('The weight.', WEIGHT)),
         podAffinityTerm: required(POD_TERM),
       }),
       { itemsMax: TERMS_MAX },
@@ -91,19 +91,19 @@ const POD_TERMS = {
 
 export const AFFINITY = record('Affinity of the pods, as in a pod.', {
   nodeAffinity: optional(
-    record('Affinity to nodes.', {
+    record('Node affinity.', {
       requiredDuringSchedulingIgnoredDuringExecution: optional(
-        record('Terms that must hold.', {
+        record('Required terms.', {
           nodeSelectorTerms: required(
-            list('One of these must hold.', NODE_TERM, { itemsMin: 1, itemsMax: TERMS_MAX }),
+            list('One of these must match.', NODE_TERM, { itemsMin: 1, itemsMax: TERMS_MAX }),
           ),
         }),
       ),
       preferredDuringSchedulingIgnoredDuringExecution: optional(
         list(
-          'Terms that the scheduler prefers.',
+          'Preferred terms.',
           record('A preferred term and its weight.', {
-            weight: required(integer('How much it counts.', WEIGHT)),
+            weight: required(integer('The weight.', WEIGHT)),
             preference: required(NODE_TERM),
           }),
           { itemsMax: TERMS_MAX },
@@ -111,6 +111,6 @@ export const AFFINITY = record('Affinity of the pods, as in a pod.', {
       ),
     }),
   ),
-  podAffinity: optional(record('Affinity to pods.', POD_TERMS)),
-  podAntiAffinity: optional(record('Anti-affinity to pods.', POD_TERMS)),
+  podAffinity: optional(record('Pod affinity.', POD_TERMS)),
+  podAntiAffinity: optional(record('Pod anti-affinity.', POD_TERMS)),
 });

@@ -11,7 +11,7 @@ import {
 } from '../schema/description.ts';
 import { objectName } from '../schema/names.ts';
 
-/** A key of S3 has 1,024 bytes, with the name of the file. */
+/** An S3 key has at most 1,024 bytes, including the file name. */
 const PATH_CHARACTERS_MAX = 512;
 
 function relativePath(meaning: string) {
@@ -20,7 +20,7 @@ function relativePath(meaning: string) {
     rules: [
       matching(
         /^\w[-\w.]*([/]\w[-\w.]*)*$/,
-        'must be names of letters, digits, "_", "-" and "." with "/" only between them, none beginning with "." or "-", such as shop/demo',
+        'must be a relative path such as shop/demo, whose segments consist of letters, digits, "_", "-" and "." and do not start with "." or "-"',
       ),
     ],
   });
@@ -29,9 +29,9 @@ function relativePath(meaning: string) {
 const SERVER_URL = /^https?:[/][/][-\w.:\x5b\x5d]+[/]?$/;
 
 const ENCRYPTION = record(
-  'Server-side encryption of new files, by default that of the bucket. A restore ignores it: S3 decrypts by itself.',
+  "Server-side encryption of new files. Defaults to the bucket's setting. A restore ignores it, because S3 decrypts automatically.",
   {
-    type: required(choice('AES256 uses keys that S3 manages, aws:kms a key in KMS.', ['AES256', 'aws:kms'])),
+    type: required(choice('AES256 uses S3-managed keys, and aws:kms uses a KMS key.', ['AES256', 'aws:kms'])),
     kmsKeyId: optional(
       text('The ID, ARN or alias of the key, by default aws/s3.', {
         charactersMax: 2_048,
@@ -55,7 +55,7 @@ const ENCRYPTION = record(
 );
 
 const PROXY = record(
-  'An HTTP proxy for the requests to S3 and to the token service of AWS.',
+  'An HTTP proxy for requests to S3 and AWS STS.',
   {
     url: optional(
       text('The URL of the proxy.', {
@@ -69,10 +69,12 @@ const PROXY = record(
       }),
     ),
     secretName: optional(
-      objectName('In place of url: a Secret whose key url has the URL with a user and a password.'),
+      objectName(
+        'An alternative to url: a Secret whose key "url" contains the URL with a user name and password.',
+      ),
     ),
     noProxy: optional(
-      text('Domains and addresses that are reached directly, separated by commas, as in NO_PROXY.', {
+      text('Comma-separated domains and addresses that bypass the proxy, as in NO_PROXY.', {
         charactersMax: 4_096,
       }),
     ),
@@ -89,7 +91,7 @@ const PROXY = record(
 );
 
 const S3 = record(
-  'A bucket of Amazon S3, or of a server with its API.',
+  'A bucket in Amazon S3 or on an S3-compatible server.',
   {
     bucket: required(
       text('The name of the bucket, which must exist.', {
@@ -102,9 +104,9 @@ const S3 = record(
         ],
       }),
     ),
-    prefix: optional(relativePath('The folder in the bucket.')),
+    prefix: optional(relativePath('The key prefix in the bucket.')),
     endpoint: optional(
-      text('The URL of the server, by default that of Amazon S3 in the region.', {
+      text('The URL of the server. Defaults to Amazon S3 in the given region.', {
         charactersMax: 270,
         rules: [matching(SERVER_URL, 'must be a URL without a path, such as https://s3.example.com:9000')],
       }),
@@ -117,7 +119,7 @@ const S3 = record(
     ),
     addressing: optional(
       choice(
-        'Whether the bucket is in the path or in the host name of requests. By default, Path with an endpoint, else Virtual.',
+        'Whether requests name the bucket in the path or in the host name. Defaults to Path if endpoint is set, and to Virtual otherwise.',
         ['Path', 'Virtual'],
       ),
     ),
@@ -128,11 +130,11 @@ const S3 = record(
     ),
     serviceAccountName: optional(
       objectName(
-        'In place of keys: a ServiceAccount of yours with a role by EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses the instance profile of its node.',
+        "An alternative to access keys: a ServiceAccount that has a role through EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses its node's instance profile.",
       ),
     ),
     authoritySecretName: optional(
-      objectName('A Secret with ca.crt, if the certificate of the server is from a private authority.'),
+      objectName("A Secret with ca.crt, if the server's certificate is signed by a private CA."),
     ),
     encryption: optional(ENCRYPTION),
     proxy: optional(PROXY),
@@ -149,7 +151,7 @@ const S3 = record(
   },
 );
 
-const VOLUME = record('A volume of yours. The operator never changes or deletes its claim.', {
+const VOLUME = record('An existing volume. The operator never changes or deletes its claim.', {
   claimName: required(objectName('A PersistentVolumeClaim in the same namespace.')),
   path: optional(relativePath('The directory on the volume.')),
 });

@@ -3,12 +3,12 @@ import { boolean, defaulted, optional, record } from '../schema/description.ts';
 import { objectName } from '../schema/names.ts';
 
 export const AUTH = record(
-  'The password of clients.',
+  'Password authentication for clients.',
   {
     enabled: defaulted(boolean('Whether clients need a password.'), true),
     secretName: optional(
       objectName(
-        'A Secret in the same namespace with the key "password": one password per line, at most two. By default, the operator creates <name>-auth with a random password.',
+        'A Secret in the same namespace whose key "password" contains one or two passwords, one per line. By default, the operator creates <name>-auth with a random password.',
       ),
     ),
   },

@@ -23,18 +23,18 @@ export const DEFAULT_SCHEDULE = '@daily';
 const CRON = /^\s*(@\w+|\S+(\s+\S+){4,6})\s*$/;
 
 export const BACKUP = record(
-  'Scheduled backups and an archive of the log, to restore any moment since the oldest backup. A change restarts no replica. The files outlive this field and the cluster.',
+  'Scheduled backups and a log archive, for point-in-time recovery to any time since the oldest backup. A change does not restart the replicas. The files are kept if you remove this field or delete the cluster.',
   {
     destination: required(archiveLocation('Where backups and the log are stored.')),
     schedule: defaulted(
       text(
-        'When backups start, as in cron, in UTC. The first backup starts at once. The condition BackupsReady reports a mistake in a field, and the previous schedule then stays.',
+        'The backup schedule in cron format, in UTC. The first backup starts immediately. If the schedule is invalid, the BackupsReady condition reports it and the previous schedule stays in effect.',
         {
           charactersMax: 128,
           rules: [
             matching(
               CRON,
-              'must be @hourly, @daily, @weekly, @monthly or five fields of cron: minute, hour, day, month and day of the week, such as "30 2 * * *"',
+              'must be @hourly, @daily, @weekly, @monthly or five cron fields: minute, hour, day, month and day of the week, such as "30 2 * * *"',
             ),
           ],
         },
@@ -42,11 +42,14 @@ export const BACKUP = record(
       DEFAULT_SCHEDULE,
     ),
     keep: defaulted(
-      integer('How many backups are kept. Older ones are deleted with their log.', { min: 1, max: KEEP_MAX }),
+      integer('The number of backups to keep. Older backups are deleted with their part of the log.', {
+        min: 1,
+        max: KEEP_MAX,
+      }),
       7,
     ),
     keepDays: optional(
-      integer('Also keeps what is needed to restore any moment of so many days.', {
+      integer('Also keeps the files needed to restore any point in time within this many days.', {
         min: 1,
         max: KEEP_DAYS_MAX,
       }),
@@ -61,7 +64,7 @@ export const BACKUP = record(
 export type BackupSpec = ValueOf<typeof BACKUP>;
 
 export const BOOTSTRAP = record(
-  'The data that a new cluster starts with, by default none. It has no effect once the cluster has data.',
+  'The initial data of a new cluster, which is empty by default. It has no effect once the cluster has data.',
   {
     recovery: required(
       record(
@@ -69,10 +72,12 @@ export const BOOTSTRAP = record(
         {
           source: required(archiveLocation('The backup.destination of that cluster.')),
           time: optional(
-            time('The moment to restore, such as 2026-11-21T16:53:00Z. By default, the end of the archive.'),
+            time(
+              'The point in time to restore, such as 2026-11-21T16:53:00Z. Defaults to the end of the archive.',
+            ),
           ),
           backup: optional(
-            text('In place of a time: the name of the backup to restore.', {
+            text('The name of the backup to restore, as an alternative to time.', {
               charactersMax: 128,
               rules: [
                 matching(/^\w[-\w.:]*$/, 'must be the name of a backup, as in status.backup.lastBackup.name'),
@@ -80,10 +85,13 @@ export const BOOTSTRAP = record(
             }),
           ),
           clusterId: optional(
-            text('The status.clusterId of that cluster, if the source holds the archives of several.', {
-              charactersMax: 32,
-              rules: [matching(/^[0-9a-f]{32}$/, 'must be the id of a cluster: 32 hexadecimal digits')],
-            }),
+            text(
+              'The status.clusterId of that cluster, if the source contains archives of several clusters.',
+              {
+                charactersMax: 32,
+                rules: [matching(/^[0-9a-f]{32}$/, 'must be the id of a cluster: 32 hexadecimal digits')],
+              },
+            ),
           ),
         },
         {

@@ -29,38 +29,43 @@ const POLICIES = [
 const QUOTA_MIN = '1Ki';
 
 const DATABASE = record('The settings of one database.', {
-  index: required(integer('Its number, as in SELECT.', { min: 0, max: DATABASES_MAX - 1 })),
+  index: required(integer('The database number, as in SELECT.', { min: 0, max: DATABASES_MAX - 1 })),
   quota: optional(
-    quantity('The limit for its keys and values. The data quota of the cluster applies as well.', {
-      rules: [atLeast(QUOTA_MIN, `must be at least ${QUOTA_MIN}: for no quota, omit the field`)],
-    }),
+    quantity(
+      "The size limit for the keys and values of this database. The cluster's data quota also applies.",
+      {
+        rules: [atLeast(QUOTA_MIN, `must be at least ${QUOTA_MIN}: for no quota, omit the field`)],
+      },
+    ),
   ),
-  evictionPolicy: optional(choice('Which of its keys are deleted when a quota is reached.', POLICIES)),
+  evictionPolicy: optional(
+    choice('Which keys of this database are evicted when a quota is reached.', POLICIES),
+  ),
 });
 
 export const DATABASES = record(
-  'The numbered databases, their quotas and their eviction policies. A change restarts no pod. CONFIG SET cannot change what is set here. It needs an image of release 0.3.0 or later.',
+  'The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings. Requires release 0.3.0 or later.',
   {
     count: optional(
-      integer('The number of databases. A new cluster has 16. Removing the field keeps the present number.', {
+      integer('The number of databases. A new cluster has 16. Removing the field keeps the current number.', {
         min: 1,
         max: DATABASES_MAX,
       }),
     ),
     evictionPolicy: optional(
       choice(
-        'Which keys are deleted when a quota is reached, in the databases without a policy of their own. With noeviction, the default, writes are refused instead.',
+        'Which keys are evicted when a quota is reached, in databases that have no policy of their own. With the default, noeviction, writes are rejected instead.',
         POLICIES,
       ),
     ),
     evictionSamples: optional(
-      integer('How many keys are compared to choose one for eviction. The default is 5.', {
+      integer('The number of keys sampled to choose one for eviction. The default is 5.', {
         min: 1,
         max: SAMPLES_MAX,
       }),
     ),
     overrides: optional(
-      list('The databases that have a quota or a policy of their own.', DATABASE, {
+      list('Quotas and eviction policies of individual databases.', DATABASE, {
         itemsMax: DATABASES_MAX,
         keys: ['index'],
       }),

@@ -6,12 +6,12 @@ const QUOTA_MIN = '1Mi';
 export const ENGINE = record("The replicas' settings. A change restarts the pods one at a time.", {
   dataQuota: optional(
     quantity(
-      'The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster evicts keys where a policy allows that, and otherwise refuses writes and still accepts deletes. At most a third of storage.size. The memory limit sets a quota, too, and the lower one applies. While the field is set, CONFIG SET cannot change maxmemory.',
+      'The size limit for all keys and values, counting 112 bytes of overhead per key. Above it, the cluster evicts keys if an eviction policy allows that. Otherwise it rejects writes but still accepts deletes. The memory limit also implies a quota, and the lower of the two applies. While this field is set, CONFIG SET cannot change maxmemory. It can be at most a third of storage.size.',
       {
         rules: [
           atLeast(
             QUOTA_MIN,
-            `must be at least ${QUOTA_MIN}: to leave the quota to the memory limit, omit the field`,
+            `must be at least ${QUOTA_MIN}: to derive the quota from the memory limit, omit the field`,
           ),
         ],
       },
@@ -19,7 +19,7 @@ export const ENGINE = record("The replicas' settings. A change restarts the pods
   ),
   leaseReads: defaulted(
     boolean(
-      'Whether the leader answers reads by a lease. This is faster, but reads can be stale if a clock runs wrong by a fifth or a machine freezes.',
+      "Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or a machine freezes.",
     ),
     false,
   ),

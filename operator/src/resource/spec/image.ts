@@ -18,7 +18,7 @@ const PULL_SECRETS_MAX = 8;
 export const IMAGE_FIELDS = {
   image: defaulted(
     text(
-      'The image of the replicas, with its version. A change restarts the pods one at a time, the leader last.',
+      'The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.',
       {
         charactersMax: IMAGE_CHARACTERS_MAX,
         rules: [

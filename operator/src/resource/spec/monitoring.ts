@@ -10,11 +10,13 @@ export const MONITORING = record("How the Prometheus operator finds the replicas
     ),
     'None',
   ),
-  labels: optional(ownLabels('Labels of that object, by which Prometheus selects it.')),
+  labels: optional(ownLabels('Labels of that object, which Prometheus uses to select it.')),
   interval: defaulted(
-    text('How often Prometheus reads the metrics.', {
+    text('How often Prometheus scrapes the metrics.', {
       charactersMax: 8,
-      rules: [matching(/^[1-9][0-9]{0,4}(s|m)$/, 'must be a time in seconds or minutes, such as 30s or 1m')],
+      rules: [
+        matching(/^[1-9][0-9]{0,4}(s|m)$/, 'must be a duration in seconds or minutes, such as 30s or 1m'),
+      ],
     }),
     '30s',
   ),

@@ -18,19 +18,19 @@ export function cidr(meaning: string) {
       {
         cel: 'isCIDR(self)',
         holds: (value) => CIDR.test(value),
-        must: 'must be a range of addresses, such as 10.0.0.0/8 or fd00::/8',
+        must: 'must be a CIDR range, such as 10.0.0.0/8 or fd00::/8',
       },
     ],
   });
 }
 
 const PEER = record(
-  'Pods by their labels, or addresses.',
+  'Pods selected by label, or an IP range.',
   {
     podSelector: optional(LABEL_SELECTOR),
     namespaceSelector: optional(LABEL_SELECTOR),
     ipBlock: optional(
-      record('A range of addresses.', {
+      record('An IP range.', {
         cidr: required(cidr('The range.')),
         except: optional(list('Excluded ranges.', cidr('A range.'), { itemsMax: EXCEPTIONS_MAX })),
       }),
@@ -49,7 +49,7 @@ const PEER = record(
 );
 
 export const NETWORK_POLICY = record(
-  'Which connections the replicas accept. The network must enforce NetworkPolicy.',
+  'Restricts connections to the replicas. The network plugin must enforce NetworkPolicies.',
   {
     enabled: defaulted(
       boolean(
@@ -59,7 +59,7 @@ export const NETWORK_POLICY = record(
     ),
     clients: optional(
       list(
-        'Which peers may reach the client ports, as in a NetworkPolicy. By default, all may. An empty list admits none.',
+        'Which peers may reach the client ports, as in a NetworkPolicy. By default, all may. An empty list denies all.',
         PEER,
         {
           itemsMax: PEERS_MAX,

@@ -74,14 +74,14 @@ const PORT = openRecord(AS_USUAL, {
   name: optional(
     text(AS_USUAL, {
       ...NAME,
-      rules: [noneOf(Object.keys(PORTS), 'the Services find the replica by these names')],
+      rules: [noneOf(Object.keys(PORTS), 'the Services use these port names')],
     }),
   ),
   containerPort: required(
     integer(AS_USUAL, {
       min: 1,
       max: 65_535,
-      rules: [noneOf<number>(Object.values(PORTS), 'the replica listens there')],
+      rules: [noneOf<number>(Object.values(PORTS), 'the replica uses these ports')],
     }),
   ),
 });
@@ -125,10 +125,10 @@ const REPLICA_FIELDS = {
 };
 
 const CONTAINER = openRecord(
-  'A sidecar, or additions to the container node, which runs the replica.',
+  'A sidecar, or additions to the container "node", which runs the replica.',
   {
     name: required(
-      text(AS_USUAL, { ...NAME, rules: [noneOf(['prepare'], 'the operator has a container of this name')] }),
+      text(AS_USUAL, { ...NAME, rules: [noneOf(['prepare'], 'the operator uses this container name')] }),
     ),
     env: optional(
       list(AS_USUAL, openRecord(AS_USUAL, { name: required(text(AS_USUAL, PATH)) }), {
@@ -150,7 +150,7 @@ const CONTAINER = openRecord(
       ...Object.keys(REPLICA_FIELDS).map((field) => ({
         cel: `self.name != 'node' || !has(self.${field})`,
         holds: (container: { readonly name: string }) => container.name !== 'node' || !(field in container),
-        must: `must be absent in the container node: ${/^(image|resources)/.test(field) ? `set spec.${field}` : 'the operator decides how a replica runs'}`,
+        must: `must be absent in the container node: ${/^(image|resources)/.test(field) ? `set spec.${field}` : 'the operator manages this field'}`,
         field,
       })),
       {
@@ -176,7 +176,7 @@ const INIT_CONTAINER = openRecord(
     name: required(
       text(AS_USUAL, {
         ...NAME,
-        rules: [noneOf(['node', 'prepare'], 'the operator has containers of these names')],
+        rules: [noneOf(['node', 'prepare'], 'the operator uses these container names')],
       }),
     ),
     image: required(text(AS_USUAL, PATH)),
@@ -187,7 +187,7 @@ const INIT_CONTAINER = openRecord(
 
 const VOLUME = openRecord(AS_USUAL, {
   name: required(
-    text(AS_USUAL, { ...NAME, rules: [noneOf(OWN_VOLUMES, 'the operator has volumes of these names')] }),
+    text(AS_USUAL, { ...NAME, rules: [noneOf(OWN_VOLUMES, 'the operator uses these volume names')] }),
   ),
 });
 
@@ -219,22 +219,25 @@ function mountsExist(field: 'containers' | 'initContainers'): Rule<Mounting> {
 }
 
 const POD_SPEC = openRecord(
-  "As in a pod. Containers, init containers and volumes are added, securityContext is merged, and other fields replace the operator's. What would break a replica is refused.",
+  "A partial pod spec. Containers, init containers and volumes are added, securityContext is merged, and other fields override the operator's. Settings that would break a replica are rejected.",
   {
     containers: optional(list('Sidecars.', CONTAINER, { itemsMax: CONTAINERS_MAX, keys: ['name'] })),
     initContainers: optional(
-      list("They start before the operator's.", INIT_CONTAINER, { itemsMax: CONTAINERS_MAX, keys: ['name'] }),
+      list("These run before the operator's init container.", INIT_CONTAINER, {
+        itemsMax: CONTAINERS_MAX,
+        keys: ['name'],
+      }),
     ),
     volumes: optional(list('Additional volumes.', VOLUME, { itemsMax: VOLUMES_MAX, keys: ['name'] })),
     securityContext: optional(SECURITY_CONTEXT),
     terminationGracePeriodSeconds: optional(
-      integer('A replica needs this time to hand over its work.', { ...NUMBER, min: GRACE_SECONDS_MIN }),
+      integer('The time that a replica has to shut down gracefully.', { ...NUMBER, min: GRACE_SECONDS_MIN }),
     ),
     restartPolicy: optional(choice('A replica always restarts.', ['Always'])),
     dnsPolicy: optional(
       text(AS_USUAL, {
         ...NAME,
-        rules: [noneOf(['Default'], "replicas find each other by the cluster's DNS")],
+        rules: [noneOf(['Default'], 'replicas find each other through the cluster DNS')],
       }),
     ),
     hostNetwork: optional(boolean(AS_USUAL)),
@@ -245,10 +248,10 @@ const POD_SPEC = openRecord(
   },
   {
     rules: [
-      absent('hostNetwork', 'all replicas use the same ports; spec.service admits clients from outside'),
+      absent('hostNetwork', 'all replicas use the same ports; use spec.service for external clients'),
       absent('hostname', 'replicas find each other by the names of their pods'),
       absent('subdomain', 'replicas find each other by the names of their pods'),
-      absent('nodeName', 'all replicas would fail with one node; set nodeSelector or affinity'),
+      absent('nodeName', 'all replicas would run on one node; set nodeSelector or affinity'),
       absent('activeDeadlineSeconds', 'replicas would stop without regard to the quorum'),
       mountsExist('containers'),
       mountsExist('initContainers'),
@@ -257,7 +260,7 @@ const POD_SPEC = openRecord(
 );
 
 export const POD_TEMPLATE = record(
-  "Sidecars, volumes and any other part of the replicas' pods. A change restarts them one at a time.",
+  "Sidecars, volumes and other settings of the replicas' pods. A change restarts the pods one at a time.",
   {
     metadata: optional(
       record('Metadata of the pods.', {

@@ -8,7 +8,7 @@ const MEMORY_LIMIT_MIN = '128Mi';
 /** Kubernetes accepts `512m` and `512` as amounts of memory, but nobody means them. */
 const MEGABYTES = forNewValues(
   "!isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0",
-  'must be 0 or at least 1M: a number counts bytes, and the suffix m thousandths of a byte. For megabytes, write M or Mi, as in 512Mi',
+  'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi',
 );
 
 const AMOUNTS = {
@@ -26,7 +26,7 @@ interface Amounts {
 }
 
 export const RESOURCES = record(
-  'Requests and limits of each replica, as in a container. Set a memory limit of at least 256Mi: from 1Gi on, 60 % of it is for data. Without one, a replica plans with all memory of its node.',
+  'Resource requests and limits of each replica. Set a memory limit of at least 256Mi. With 1Gi or more, 60% of it is available for data. Without a limit, a replica assumes that it can use all the memory of its node.',
   {
     requests: optional(record('Reserved resources.', AMOUNTS)),
     limits: optional(record('Upper limits.', AMOUNTS)),
@@ -39,7 +39,7 @@ export const RESOURCES = record(
       {
         cel: `!has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.limits.memory)) || quantity(string(self.limits.memory)).compareTo(quantity('${MEMORY_LIMIT_MIN}')) >= 0`,
         holds: ({ limits }) => limits?.memory === undefined || notBelow(limits.memory, MEMORY_LIMIT_MIN),
-        must: `must be at least ${MEMORY_LIMIT_MIN}: with less, a replica cannot start`,
+        must: `must be at least ${MEMORY_LIMIT_MIN}: a replica cannot start with less`,
         field: 'limits.memory',
       },
     ],

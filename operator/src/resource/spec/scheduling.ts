@@ -19,7 +19,7 @@ const TOLERATION = record(
     key: optional(
       text('The key of the taint. Without it, all taints match.', { charactersMax: TAINT_CHARACTERS_MAX }),
     ),
-    operator: defaulted(choice('How its value is compared.', ['Equal', 'Exists']), 'Equal'),
+    operator: defaulted(choice('How the value is compared.', ['Equal', 'Exists']), 'Equal'),
     value: optional(text('The value of the taint.', { charactersMax: TAINT_VALUE_CHARACTERS_MAX })),
     effect: optional(
       choice('The effect of the taint. Without it, all effects match.', [
@@ -59,11 +59,11 @@ const TOLERATION = record(
 const CONSTRAINT = record(
   'A topology over which the pods are spread.',
   {
-    maxSkew: required(integer('By how many pods two domains may differ.', { min: 1, max: SKEW_MAX })),
+    maxSkew: required(
+      integer('The maximum difference in pod count between two domains.', { min: 1, max: SKEW_MAX }),
+    ),
     topologyKey: required(
-      qualifiedName(
-        'Nodes with the same value of this label form one domain, such as topology.kubernetes.io/zone.',
-      ),
+      qualifiedName('The node label that defines a topology domain, such as topology.kubernetes.io/zone.'),
     ),
     whenUnsatisfiable: required(
       choice('What the scheduler does if no node satisfies the constraint.', [
@@ -74,9 +74,11 @@ const CONSTRAINT = record(
     labelSelector: optional(LABEL_SELECTOR),
     minDomains: optional(integer('The minimum number of domains.', { min: 1, max: DOMAINS_MAX })),
     nodeAffinityPolicy: optional(
-      choice('Whether nodes that the affinity excludes count.', ['Honor', 'Ignore']),
+      choice('Whether the skew calculation honors node affinity.', ['Honor', 'Ignore']),
     ),
-    nodeTaintsPolicy: optional(choice('Whether tainted nodes count.', ['Honor', 'Ignore'])),
+    nodeTaintsPolicy: optional(
+      choice('Whether the skew calculation honors node taints.', ['Honor', 'Ignore']),
+    ),
   },
   {
     rules: [
@@ -91,7 +93,7 @@ const CONSTRAINT = record(
   },
 );
 
-export const SCHEDULING = record('On which nodes the pods run.', {
+export const SCHEDULING = record('Controls which nodes the pods run on.', {
   nodeSelector: optional(selectorLabels('Labels that a node must have.')),
   affinity: optional(AFFINITY),
   tolerations: optional(list('Taints that the pods tolerate.', TOLERATION, { itemsMax: TOLERATIONS_MAX })),

@@ -8,18 +8,16 @@ export const VALUES_MAX = 32;
 const WITH_VALUES = ['In', 'NotIn'];
 
 export const LABEL_SELECTOR = record('Selects objects by their labels. An empty selector matches all.', {
-  matchLabels: optional(selectorLabels('Labels that must be there.')),
+  matchLabels: optional(selectorLabels('Required labels.')),
   matchExpressions: optional(
     list(
       'Conditions that must all hold.',
       record(
         'One condition.',
         {
-          key: required(qualifiedName('The key of the label.')),
-          operator: required(choice('How it is compared.', ['In', 'NotIn', 'Exists', 'DoesNotExist'])),
-          values: optional(
-            list('What it is compared with.', labelValue('A value.'), { itemsMax: VALUES_MAX }),
-          ),
+          key: required(qualifiedName('The label key.')),
+          operator: required(choice('The comparison.', ['In', 'NotIn', 'Exists', 'DoesNotExist'])),
+          values: optional(list('The values to match.', labelValue('A value.'), { itemsMax: VALUES_MAX })),
         },
         {
           rules: [

@@ -6,10 +6,10 @@ import { objectName } from '../schema/names.ts';
 const MASTER_NAME_CHARACTERS_MAX = 128;
 
 export const SENTINEL = record(
-  'Opens port 26379 on the Service for clients, for programs that are configured for Redis Sentinel. A change restarts the pods one at a time. It needs an image of release 0.3.0 or later.',
+  'Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Requires release 0.3.0 or later.',
   {
     masterName: defaulted(
-      text('The name that clients ask for.', {
+      text('The master name that clients ask for.', {
         charactersMax: MASTER_NAME_CHARACTERS_MAX,
         rules: [
           matching(
@@ -22,7 +22,7 @@ export const SENTINEL = record(
     ),
     secretName: optional(
       objectName(
-        'A Secret in the same namespace with the key "password", which Sentinel clients must send. By default, the port needs no password. It shows no data.',
+        'A Secret in the same namespace whose key "password" contains the password for Sentinel clients. By default, the port needs no password. It exposes no data.',
       ),
     ),
   },

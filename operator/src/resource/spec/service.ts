@@ -16,16 +16,16 @@ import { ownAnnotations, ownLabels, qualifiedName } from '../schema/names.ts';
 import { cidr } from './network-policy.ts';
 
 const RANGES_MAX = 64;
-/** The maximum of DNS. */
+/** The maximum length of a DNS name. */
 const HOST_CHARACTERS_MAX = 253;
 const PORT = { min: 1, max: 65_535 };
 
 const EXTERNAL = record(
-  'Where clients outside of Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can restart the pods one at a time.',
+  'The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.',
   {
     host: required(
       text(
-        'A DNS name or an IP address. It enters the certificate that the operator or cert-manager issues.',
+        'A DNS name or an IP address. It is added to the certificate that the operator or cert-manager issues.',
         {
           charactersMax: HOST_CHARACTERS_MAX,
           rules: [
@@ -39,13 +39,13 @@ const EXTERNAL = record(
     ),
     redisPort: optional(
       integer(
-        'The port that leads to 6379. By default 6379, or nodePorts.redis with the type NodePort.',
+        'The external port for 6379. Defaults to 6379, or to nodePorts.redis for the type NodePort.',
         PORT,
       ),
     ),
     clusterPort: optional(
       integer(
-        'The port that leads to 5379. By default 5379, or nodePorts.cluster with the type NodePort.',
+        'The external port for 5379. Defaults to 5379, or to nodePorts.cluster for the type NodePort.',
         PORT,
       ),
     ),
@@ -62,7 +62,7 @@ function onlyWith(types: readonly string[], field: string): Rule<{ readonly type
 }
 
 export const SERVICE = record(
-  'The Service for clients. It leads to all ready replicas; each of them accepts every request.',
+  'The Service for clients. It routes to all ready replicas, each of which accepts any request.',
   {
     type: defaulted(
       choice('The type of the Service.', ['ClusterIP', 'NodePort', 'LoadBalancer']),
@@ -73,16 +73,16 @@ export const SERVICE = record(
       ownAnnotations('Annotations of the Service, for example for load balancers and DNS.'),
     ),
     nodePorts: optional(
-      record('Ports on the nodes. By default, Kubernetes chooses them.', {
+      record('The node ports. By default, Kubernetes assigns them.', {
         redis: optional(integer('For Redis clients.', PORT)),
         http: optional(integer('For HTTP clients.', PORT)),
         cluster: optional(integer('For Redis Cluster clients.', PORT)),
       }),
     ),
-    externalTrafficPolicy: optional(choice('Local keeps the addresses of clients.', ['Cluster', 'Local'])),
+    externalTrafficPolicy: optional(choice('Local preserves client IP addresses.', ['Cluster', 'Local'])),
     loadBalancerClass: optional(qualifiedName('Which controller provides the load balancer.')),
     loadBalancerSourceRanges: optional(
-      list('The clients that the load balancer admits.', cidr('A range of addresses.'), {
+      list('The client IP ranges that the load balancer allows.', cidr('A CIDR range.'), {
         itemsMax: RANGES_MAX,
       }),
     ),
@@ -110,13 +110,13 @@ export const SERVICE = record(
 export const WRITE_SERVICE: typeof SERVICE = {
   ...SERVICE,
   meaning:
-    'Settings of the Service <name>-leader, which always exists. It leads to the leader, where writes are fastest.',
+    'Settings of the Service <name>-leader, which always exists. It routes to the leader, where writes are fastest.',
 };
 
 export const READ_SERVICE: typeof SERVICE = {
   ...SERVICE,
   meaning:
-    'Creates the Service <name>-read. It leads to the ready followers, whose reads are linearizable too, or to the leader if there is none.',
+    'Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable.',
 };
 
 export type ServiceSettings = ValueOf<typeof SERVICE>;

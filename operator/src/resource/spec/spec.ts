@@ -36,7 +36,7 @@ export const SPEC = record(
   {
     replicas: defaulted(
       integer(
-        'The number of replicas: 1, 3, 5 or 7. A cluster of 3 survives the loss of one, 5 of two, 7 of three. A change adds or removes one at a time.',
+        'The number of replicas: 1, 3, 5 or 7. These tolerate 0, 1, 2 and 3 failures, respectively. The operator adds or removes one replica at a time.',
         {
           min: 1,
           max: 7,
@@ -44,7 +44,7 @@ export const SPEC = record(
             {
               cel: 'self % 2 == 1',
               holds: (replicas) => replicas % 2 === 1,
-              must: 'must be 1, 3, 5 or 7: an even number survives no more losses than the odd number below it',
+              must: 'must be 1, 3, 5 or 7: an even number tolerates no more failures than the odd number below it',
             },
           ],
         },
@@ -56,10 +56,10 @@ export const SPEC = record(
     resources: defaulted(RESOURCES, { requests: { cpu: '100m', memory: '256Mi' } }),
     scheduling: section(SCHEDULING),
     updateStrategy: section(
-      record('How pods get a new image or other settings.', {
+      record('How a new image or other changes are rolled out to the pods.', {
         type: defaulted(
           choice(
-            'LeaderLast restarts one pod at a time, the leader last, and keeps a quorum. OnDelete updates a pod when you delete it.',
+            'LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete updates a pod only when you delete it.',
             ['LeaderLast', 'OnDelete'],
           ),
           'LeaderLast',
@@ -76,11 +76,11 @@ export const SPEC = record(
     // upgrade.
     hibernated: optional(
       boolean(
-        'Whether all pods are stopped. Volumes, Secrets and Services stay, and the cluster wakes with all its data.',
+        'Whether all pods are stopped. Volumes, Secrets and Services are kept, so the cluster resumes with all its data.',
       ),
     ),
     podDisruptionBudget: section(
-      record('The PodDisruptionBudget, which keeps a quorum while nodes are drained.', {
+      record('The PodDisruptionBudget, which preserves a quorum while nodes are drained.', {
         enabled: defaulted(boolean('Whether the operator creates a PodDisruptionBudget.'), true),
       }),
     ),
@@ -117,7 +117,7 @@ export const SPEC = record(
       {
         cel: 'self.auth.enabled || !has(self.users) || size(self.users) == 0',
         holds: ({ auth, users = [] }) => auth.enabled || users.length === 0,
-        must: 'must be empty while auth is not enabled, since everybody may do everything then: set auth.enabled to true',
+        must: 'must be empty while auth is not enabled, since every client then has full access: set auth.enabled to true',
         field: 'users',
       },
       PLAINTEXT_NEEDS_RELEASE,

@@ -27,20 +27,20 @@ export const STORAGE = record(
     ),
     storageClassName: optional(
       objectName(
-        'The StorageClass of the volumes, by default the default class of Kubernetes. It can be corrected until the cluster is bootstrapped.',
+        'The StorageClass of the volumes. If it is not set, the default StorageClass is used. It can be changed until the cluster is bootstrapped.',
       ),
     ),
     retentionPolicy: section(
       record('What happens to volumes that are no longer in use.', {
         whenDeleted: defaulted(
           choice(
-            'When the PaxosCluster is deleted. Retain keeps the volumes and the generated Secrets: a new PaxosCluster of the same name continues with the same data, id and password.',
+            'What happens when the PaxosCluster is deleted. Retain keeps the volumes and the generated Secrets, so a new PaxosCluster with the same name resumes with the same data, id and password.',
             POLICIES,
           ),
           'Retain',
         ),
         whenScaled: defaulted(
-          choice('When `replicas` shrinks and a replica has left the cluster.', POLICIES),
+          choice('What happens to the volume of a replica that is removed by scaling down.', POLICIES),
           'Delete',
         ),
       }),

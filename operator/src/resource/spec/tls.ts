@@ -15,26 +15,26 @@ import {
 import { objectName } from '../schema/names.ts';
 
 export const TLS = record(
-  'Makes all ports use TLS. To add it to an existing cluster or remove it, set allowPlaintext first.',
+  'Enables TLS on all ports. To enable or disable TLS on an existing cluster, set allowPlaintext first.',
   {
     managed: optional(
       boolean(
-        'Whether the operator issues and renews the certificate, with an authority of its own. Clients find ca.crt in the binding Secret.',
+        'Whether the operator issues and renews the certificate, using its own CA. Clients find ca.crt in the binding Secret.',
       ),
     ),
     secretName: optional(
       objectName(
-        'A Secret in the same namespace with tls.crt, tls.key and ca.crt. The certificate must name *.<name>-peers.<namespace>.svc and the Services, for servers and clients.',
+        'A Secret in the same namespace with tls.crt, tls.key and ca.crt. The certificate must be valid for *.<name>-peers.<namespace>.svc and the Services, and allow both server and client authentication.',
       ),
     ),
     certManager: optional(
-      record('cert-manager issues the certificate in the Secret <name>-tls.', {
+      record('Has cert-manager issue the certificate into the Secret <name>-tls.', {
         issuerRef: required(
-          record('The issuer of the certificate. It must write ca.crt.', {
+          record('The issuer of the certificate. It must provide ca.crt.', {
             name: required(objectName('Its name.')),
             kind: defaulted(choice('Its kind.', ['Issuer', 'ClusterIssuer']), 'Issuer'),
             group: defaulted(
-              text('The group of its kind.', {
+              text('The API group of the issuer.', {
                 charactersMax: 253,
                 rules: [
                   matching(
@@ -51,13 +51,11 @@ export const TLS = record(
     ),
     allowPlaintext: optional(
       boolean(
-        'Whether all ports also accept connections without TLS, so that clients can move to it one by one. It needs release 0.3.0.',
+        'Whether all ports also accept plaintext connections, so that clients can switch to TLS gradually. Requires release 0.3.0 or later.',
       ),
     ),
     clientAuthoritySecretName: optional(
-      objectName(
-        'A Secret with ca.crt. Clients must present a certificate from this authority. By default, they present none.',
-      ),
+      objectName('A Secret with ca.crt. If it is set, clients must present a certificate signed by this CA.'),
     ),
   },
   {

@@ -1,4 +1,4 @@
-/** Users beside `default`, each with its permissions and its password. */
+/** Users other than `default`, each with its own permissions and password. */
 import { list, matching, optional, record, required, text } from '../schema/description.ts';
 import { objectName } from '../schema/names.ts';
 
@@ -7,12 +7,12 @@ export const USERS_MAX = 64;
 export const USER_NAME_CHARACTERS_MAX = 63;
 const RULES_CHARACTERS_MAX = 4_096;
 
-/** Everybody who may read the resource would know such a password. */
+/** A password in the rules would be visible to everyone who can read the resource. */
 const PASSWORD_RULE = /(^|\s)([<>#!]|nopass)/;
 
 const USER = record('One user.', {
   name: required(
-    text('The name that clients give with AUTH.', {
+    text('The user name that clients send with AUTH.', {
       charactersMax: USER_NAME_CHARACTERS_MAX,
       rules: [
         matching(
@@ -28,26 +28,26 @@ const USER = record('One user.', {
     }),
   ),
   rules: required(
-    text('What the user may do, as in ACL SETUSER: for example "~orders:* +@all -@dangerous".', {
+    text('The user\'s ACL rules, as in ACL SETUSER, such as "~orders:* +@all -@dangerous".', {
       charactersMax: RULES_CHARACTERS_MAX,
       rules: [
         {
           cel: `!self.matches(r'${PASSWORD_RULE.source}')`,
           holds: (rules) => !PASSWORD_RULE.test(rules),
-          must: 'must say nothing about passwords: they are in the Secret of the user',
+          must: "must not contain password rules: passwords belong in the user's Secret",
         },
       ],
     }),
   ),
   secretName: optional(
     objectName(
-      'A Secret in the same namespace with the key "password": one password per line. By default, the operator creates <name>-user-<user> with a random password.',
+      'A Secret in the same namespace whose key "password" contains one password per line. By default, the operator creates <name>-user-<user> with a random password.',
     ),
   ),
 });
 
 export const USERS = list(
-  'Users with their own passwords and permissions. A user that leaves this list is deleted, with its generated Secret.',
+  'ACL users with their own passwords and permissions. Removing a user from this list deletes the user and its generated Secret.',
   USER,
   { itemsMax: USERS_MAX, keys: ['name'] },
 );

@@ -1,4 +1,4 @@
-/** What the archiver reports, and what has become of `spec.bootstrap.recovery`. */
+/** The status of the archive, and the result of `spec.bootstrap.recovery`. */
 import {
   choice,
   integer,
@@ -14,7 +14,7 @@ export const REQUEST_CHARACTERS_MAX = 64;
 const MESSAGE_CHARACTERS_MAX = 1_024;
 const AMOUNT = { min: 0, max: Number.MAX_SAFE_INTEGER };
 
-const MESSAGE = text('The explanation, for people.', { charactersMax: MESSAGE_CHARACTERS_MAX });
+const MESSAGE = text('A human-readable message.', { charactersMax: MESSAGE_CHARACTERS_MAX });
 
 /** One line that fits into a `message`, from the output of a program. */
 export function statusMessage(output: string): string {
@@ -23,13 +23,13 @@ export function statusMessage(output: string): string {
 
 export const BACKUP_STATUS = record('The archive, as the archiver last reported it.', {
   destination: optional(
-    text('Its URL, or its directory in the pod of the archiver.', { charactersMax: 1_024 }),
+    text("The URL of the archive, or its directory in the archiver's pod.", { charactersMax: 1_024 }),
   ),
   backups: optional(integer('The number of backups.', AMOUNT)),
   lastBackup: optional(
-    record('The newest backup that was written and checked.', {
+    record('The newest backup that was written and verified.', {
       name: required(text('Its name in the archive.', { charactersMax: 1_024 })),
-      time: required(time('The moment that it holds.')),
+      time: required(time('The point in time that it captures.')),
       bytes: required(integer('Its size.', AMOUNT)),
     }),
   ),
@@ -39,19 +39,21 @@ export const BACKUP_STATUS = record('The archive, as the archiver last reported 
       startedAt: required(time('When it started.')),
       phase: required(choice('A backup is written, then read back.', ['Writing', 'Verifying'])),
       percent: required(integer('The progress of this phase, in steps of 10.', { min: 0, max: 100 })),
-      bytes: required(integer('The bytes of this phase at the last step.', AMOUNT)),
+      bytes: required(integer('The bytes processed in this phase, as of the last step.', AMOUNT)),
     }),
   ),
-  restorableFrom: optional(time('Every moment from this one to restorableUntil can be restored.')),
+  restorableFrom: optional(time('Any point in time from this one to restorableUntil can be restored.')),
   restorableUntil: optional(
-    time('The last moment that is known to be restorable. The archive may be five minutes further.'),
+    time('The latest point in time known to be restorable. The archive may be up to five minutes ahead.'),
   ),
   gaps: optional(integer('Gaps in the archived log before restorableFrom.', AMOUNT)),
   request: optional(
-    record('The last backup that the annotation paxoskv.dev/backup asked for.', {
-      id: required(text('The annotation, or its beginning.', { charactersMax: REQUEST_CHARACTERS_MAX })),
+    record('The last backup requested with the annotation paxoskv.dev/backup.', {
+      id: required(
+        text("The annotation's value, possibly truncated.", { charactersMax: REQUEST_CHARACTERS_MAX }),
+      ),
       phase: required(
-        choice('How far it is. A backup that has Failed is retried.', [
+        choice('The state of the request. A failed backup is retried.', [
           'Pending',
           'Running',
           'Completed',
@@ -66,9 +68,9 @@ export const BACKUP_STATUS = record('The archive, as the archiver last reported 
 
 export type BackupStatus = ValueOf<typeof BACKUP_STATUS>;
 
-export const RESTORE_STATUS = record('The restore that spec.bootstrap.recovery asks for.', {
+export const RESTORE_STATUS = record('The restore requested in spec.bootstrap.recovery.', {
   phase: required(
-    choice('A restore that has Failed is retried. Skipped: the volumes held a cluster already.', [
+    choice('A failed restore is retried. Skipped means that the volumes already held a cluster.', [
       'Running',
       'Failed',
       'Completed',

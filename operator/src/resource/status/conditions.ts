@@ -60,9 +60,9 @@ export const CONDITION = record('One condition.', {
   type: required(text('The type of the condition.', { charactersMax: 316 })),
   status: required(choice('Whether the condition holds.', ['True', 'False', 'Unknown'])),
   reason: required(
-    text('The reason, for programs.', { charactersMin: 1, charactersMax: REASON_CHARACTERS_MAX }),
+    text('A machine-readable reason.', { charactersMin: 1, charactersMax: REASON_CHARACTERS_MAX }),
   ),
-  message: required(text('The explanation, for people.', { charactersMax: MESSAGE_CHARACTERS_MAX })),
+  message: required(text('A human-readable message.', { charactersMax: MESSAGE_CHARACTERS_MAX })),
   lastTransitionTime: required(time('When the status last changed.')),
   observedGeneration: optional(
     integer('The generation of the spec that this condition describes.', {

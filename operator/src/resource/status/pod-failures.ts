@@ -4,12 +4,12 @@ import { integer, list, record, required, text, time, type ValueOf } from '../sc
 const PODS_MAX = 64;
 const name = (meaning: string) => required(text(meaning, { charactersMax: 253 }));
 
-const POD_FAILURE = record('The last container of a pod that has failed.', {
+const POD_FAILURE = record('The most recent container failure in a pod.', {
   pod: name('The name of the pod.'),
   container: name('The name of the container.'),
   reason: name('The reason that the kubelet reports, such as OOMKilled or Error.'),
   exitCode: required(integer('The exit code.', { min: -(2 ** 31), max: 2 ** 31 - 1 })),
-  time: required(time('When the container ended.')),
+  time: required(time('When the container terminated.')),
 });
 
 export const POD_FAILURES = list('The last failure of each existing pod that has had one.', POD_FAILURE, {

@@ -5,7 +5,9 @@ export const SETTINGS_MESSAGE_CHARACTERS_MAX = 1_024;
 
 export const SETTINGS_STATUS = record('Whether spec.databases is in effect.', {
   ready: required(boolean('Whether the cluster has all these settings.')),
-  message: optional(text('Why it does not have them.', { charactersMax: SETTINGS_MESSAGE_CHARACTERS_MAX })),
+  message: optional(
+    text('Why the settings are not in effect.', { charactersMax: SETTINGS_MESSAGE_CHARACTERS_MAX }),
+  ),
 });
 
 export type SettingsStatus = ValueOf<typeof SETTINGS_STATUS>;

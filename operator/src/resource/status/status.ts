@@ -33,7 +33,7 @@ const MEMBER = record('One member of the cluster.', {
   id: required(replicaId),
   pod: optional(podName('The pod of the member.')),
   role: required(
-    choice('Leader and Voter have a vote. A Learner receives all data and has no vote yet.', [
+    choice('The Leader and Voters vote. A Learner receives all data but does not vote yet.', [
       'Leader',
       'Voter',
       'Learner',
@@ -51,11 +51,11 @@ export const STATUS = record(
   {
     observedGeneration: optional(integer('The generation of the spec that this status describes.', SLOTS)),
     reason: optional(
-      text('The column REASON: Serving, or what affects clients and what causes it, separated by commas.', {
+      text('The REASON column: Serving, or a comma-separated list of the impact on clients and its causes.', {
         charactersMax: 1_024,
       }),
     ),
-    message: optional(text('The explanation of `reason`, for people.', { charactersMax: 32_768 })),
+    message: optional(text('A human-readable explanation of `reason`.', { charactersMax: 32_768 })),
     conditions: optional(
       list('Conditions of the cluster.', CONDITION, { itemsMax: CONDITIONS_MAX, keys: ['type'] }),
     ),
@@ -73,26 +73,26 @@ export const STATUS = record(
       ),
     ),
     recovery: optional(
-      record('The recovery from a lost quorum, after you have ordered it.', {
+      record('The recovery from a lost quorum, if you requested one.', {
         request: required(text('The annotation that started the recovery.', { charactersMax: 1_024 })),
         fromCluster: required(clusterId('The id of the cluster that lost its quorum.')),
         toCluster: required(clusterId('The id of the new cluster.')),
         seedPod: required(podName('The pod of the first replica of the new cluster.')),
         survivors: required(
-          list('The pods whose volumes were named.', podName('The name of a pod.'), {
+          list('The surviving pods that the request lists.', podName('The name of a pod.'), {
             itemsMax: MEMBERS_MAX,
           }),
         ),
-        done: required(boolean('Whether the new cluster has answered.')),
+        done: required(boolean('Whether the new cluster has responded.')),
         startedAt: required(time('When the recovery started.')),
       }),
     ),
     refusedRecovery: optional(
       record(
-        'The last recovery order that the operator refused. The order has no effect while its annotation stays the same.',
+        'The last recovery request that the operator rejected. It has no effect until the annotation changes.',
         {
-          request: required(text('The annotation, or its beginning.', { charactersMax: 1_025 })),
-          message: required(text('The explanation, for people.', { charactersMax: 32_768 })),
+          request: required(text("The annotation's value, possibly truncated.", { charactersMax: 1_025 })),
+          message: required(text('A human-readable message.', { charactersMax: 32_768 })),
         },
       ),
     ),
@@ -101,9 +101,9 @@ export const STATUS = record(
     updatedReplicas: optional(integer('The number of pods with the current settings.', COUNT)),
     ready: optional(text('Ready and desired pods, such as 3/3.', { charactersMax: 16 })),
     selector: optional(text('The label selector of the pods, for autoscalers.', { charactersMax: 1_024 })),
-    leader: optional(podName('The pod that leads.')),
+    leader: optional(podName("The leader's pod.")),
     members: optional(
-      list('The members, voters and learners.', MEMBER, { itemsMax: MEMBERS_MAX, keys: ['id'] }),
+      list('All members, both voters and learners.', MEMBER, { itemsMax: MEMBERS_MAX, keys: ['id'] }),
     ),
     dataQuota: optional(
       text('The data quota in effect: engine.dataQuota, or what the memory of the smallest member allows.', {

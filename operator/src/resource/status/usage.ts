@@ -5,16 +5,16 @@ const bytes = (meaning: string) => required(integer(meaning, { min: 0, max: Numb
 const column = (meaning: string) => optional(text(meaning, { charactersMax: 32 }));
 
 export const USAGE_STATUS = record(
-  'How full the cluster is. The operator updates the figures when one has changed by a tenth, at most twice a minute. Replicas report them since release 0.3.0.',
+  "The cluster's resource usage. The operator updates the figures when one changes by 10%, at most twice a minute. Requires release 0.3.0 or later.",
   {
     dataBytes: bytes('The size of the data, as the quota counts it.'),
-    memoryBytes: bytes('The memory that the replica with the least free memory uses.'),
+    memoryBytes: bytes('The memory usage of the replica with the least free memory.'),
     memoryLimitBytes: bytes('The memory limit of that replica, or else the memory of its node.'),
     diskBytes: bytes('The used space on the volume with the least free space.'),
     diskSizeBytes: bytes('The size of that volume, or 0 if it is unknown.'),
-    data: column('The size of the data for people, such as 120Mi.'),
-    memory: column('Used and allowed memory for people, such as 310Mi/1Gi.'),
-    disk: column('Used and total disk space for people, such as 1.2Gi/10Gi.'),
+    data: column('The human-readable data size, such as 120Mi.'),
+    memory: column('Human-readable memory usage and limit, such as 310Mi/1Gi.'),
+    disk: column('Human-readable disk usage and capacity, such as 1.2Gi/10Gi.'),
     time: required(time('When the replicas reported these figures.')),
   },
 );

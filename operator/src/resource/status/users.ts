@@ -1,15 +1,15 @@
-/** What has become of the users in the spec. */
+/** The status of the users in the spec. */
 import { boolean, list, optional, record, required, text, type ValueOf } from '../schema/description.ts';
 import { USER_NAME_CHARACTERS_MAX, USERS_MAX } from '../spec/users.ts';
 
-/** Those of the spec, and as many that are not deleted yet. */
+/** The users in the spec, plus the same number of users that are waiting to be deleted. */
 export const USERS_IN_STATUS_MAX = 2 * USERS_MAX;
 export const USER_MESSAGE_CHARACTERS_MAX = 1_024;
 
 const USER = record('One user.', {
   name: required(text('Its name.', { charactersMax: USER_NAME_CHARACTERS_MAX })),
   secretName: required(text('The Secret with its password.', { charactersMax: 253 })),
-  ready: required(boolean('Whether the cluster has its rules and its password.')),
+  ready: required(boolean("Whether the user's rules and password are in effect.")),
   message: optional(text('Why it is not ready.', { charactersMax: USER_MESSAGE_CHARACTERS_MAX })),
 });
 

@@ -25,7 +25,7 @@ export const REFUSED_BACKUPS = [
   backup(
     { destination: { volume: { ...volume, path: 'a/../..' } } },
     'destination.volume.path',
-    'must be names',
+    'must be a relative path',
   ),
   ...['nightly', '2 * * *', '@daily 2'].map((schedule) =>
     backup({ schedule }, 'schedule', 'must be @hourly'),

@@ -96,7 +96,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'a pull secret that is no name',
     spec: { imagePullSecrets: [{ name: 'My Secret' }] },
     path: 'spec.imagePullSecrets[0].name',
-    must: 'must be the name of an object',
+    must: 'must be an object name',
   },
   {
     what: 'a pull secret twice',
@@ -134,7 +134,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'a class that is no name',
     spec: { storage: { storageClassName: 'Fast_SSD' } },
     path: 'spec.storage.storageClassName',
-    must: 'must be the name of an object',
+    must: 'must be an object name',
   },
   {
     what: 'a policy of its own for deletion',
@@ -192,13 +192,13 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'a node label that is no key',
     spec: { scheduling: { nodeSelector: { 'my pool': 'a' } } },
     path: 'spec.scheduling.nodeSelector',
-    must: 'must have keys with at most 63 letters',
+    must: 'must have keys of at most 63 letters',
   },
   {
     what: 'a node label with a value that is none',
     spec: { scheduling: { nodeSelector: { pool: 'a b' } } },
     path: 'spec.scheduling.nodeSelector[pool]',
-    must: 'must be the value of a label',
+    must: 'must be a label value',
   },
   {
     what: 'a toleration that compares nothing',
@@ -300,7 +300,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'a priority class that is no name',
     spec: { scheduling: { priorityClassName: 'Very High' } },
     path: 'spec.scheduling.priorityClassName',
-    must: 'must be the name of an object',
+    must: 'must be an object name',
   },
 
   // --- Life ---
@@ -334,13 +334,13 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'an annotation that is no key',
     spec: { service: { annotations: { 'a b': 'c' } } },
     path: 'spec.service.annotations',
-    must: 'must have keys with at most 63 letters',
+    must: 'must have keys of at most 63 letters',
   },
   {
     what: "the operator's own annotation",
     spec: { service: { annotations: { 'paxoskv.dev/cluster-id': 'x' } } },
     path: 'spec.service.annotations',
-    must: 'must not use app.kubernetes.io/ and paxoskv.dev/',
+    must: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/',
   },
   {
     what: 'an endless annotation',
@@ -358,13 +358,13 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'an interval in words',
     spec: { monitoring: { interval: 'often' } },
     path: 'spec.monitoring.interval',
-    must: 'must be a time in seconds or minutes',
+    must: 'must be a duration in seconds or minutes',
   },
   {
     what: 'a label of a monitor that is none',
     spec: { monitoring: { labels: { release: 'my prometheus' } } },
     path: 'spec.monitoring.labels[release]',
-    must: 'must be the value of a label',
+    must: 'must be a label value',
   },
 
   // --- Network policy ---
@@ -384,7 +384,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'a range that is none',
     spec: { networkPolicy: { clients: [{ ipBlock: { cidr: '10.0.0.0' } }] } },
     path: 'spec.networkPolicy.clients[0].ipBlock.cidr',
-    must: 'must be a range of addresses',
+    must: 'must be a CIDR range',
   },
   {
     what: 'a Secret for the password while auth is off',
@@ -414,13 +414,13 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'a password among the rules',
     spec: { users: [{ name: 'a', rules: '+get >secret' }] },
     path: 'spec.users[0].rules',
-    must: 'must say nothing about passwords',
+    must: 'must not contain password rules',
   },
   {
     what: 'a Secret that is no name',
     spec: { auth: { secretName: 'mine/theirs' } },
     path: 'spec.auth.secretName',
-    must: 'must be the name of an object',
+    must: 'must be an object name',
   },
   {
     what: 'TLS without a certificate',
@@ -470,13 +470,13 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: "the operator's own label",
     spec: { pod: { labels: { 'app.kubernetes.io/name': 'mine' } } },
     path: 'spec.pod.labels',
-    must: 'must not use app.kubernetes.io/ and paxoskv.dev/',
+    must: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/',
   },
   {
     what: 'a label that is no key',
     spec: { pod: { labels: { '-team': 'a' } } },
     path: 'spec.pod.labels',
-    must: 'must have keys with at most 63 letters',
+    must: 'must have keys of at most 63 letters',
   },
   {
     what: 'too many labels',
@@ -526,7 +526,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'a quota of nothing',
     spec: { engine: { dataQuota: '0' } },
     path: 'spec.engine.dataQuota',
-    must: 'must be at least 1Mi: to leave the quota to the memory limit, omit the field',
+    must: 'must be at least 1Mi: to derive the quota from the memory limit, omit the field',
   },
   {
     what: 'a quota in words',
