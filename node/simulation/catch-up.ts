@@ -1,6 +1,7 @@
 /**
- * What a log would serve to a peer as chosen is what was chosen: read as `CatchUpServer` reads it, of every
- * member at the end of a run, since hardly any peer asks for just the slots that are wrong.
+ * Checks that the entries that a log would serve to a peer are the chosen ones. At the end of a run, it reads
+ * the log of every member in the same way as `CatchUpServer`, because peers rarely ask for exactly the slots
+ * that are wrong.
  */
 import type { Slot } from '../src/paxos/ballot.ts';
 import { NotHeld } from '../src/storage/failures.ts';
@@ -19,15 +20,15 @@ export class CatchUpChecker {
     for (const machine of machines) {
       const { log, replica } = machine;
       if (log === undefined || replica === undefined)
-        throw new Error(`replica ${machine.place} does not run`);
+        throw new Error(`replica ${machine.place} is not running`);
       const { chosen: known, durableThrough } = replica.core;
       this.#read(machine, log.firstSlot, Math.min(known, durableThrough));
     }
   }
 
-  /** Undefined once everything is read, and right. */
+  /** Undefined once all logs have been read and are correct. */
   get fault(): string | undefined {
-    return this.#reading === 0 ? undefined : `Liveness: ${this.#reading} logs are not read`;
+    return this.#reading === 0 ? undefined : `Liveness: ${this.#reading} logs have not been read completely`;
   }
 
   #read(machine: Machine, from: Slot, through: Slot): void {
@@ -35,14 +36,14 @@ export class CatchUpChecker {
     this.#reading += 1;
     machine.log?.read(from, through, CHUNK_BYTES, (error, entries) => {
       this.#reading -= 1;
-      // A snapshot stands for it, and may have been taken this very moment.
+      // A snapshot, possibly taken just now, has replaced this part of the log.
       if (error instanceof NotHeld) return;
       if (error !== undefined) throw error;
       for (const entry of entries) {
         const value = this.#chosen.value(entry.slot);
         if (value === undefined || Buffer.compare(value, valueOf(entry)) !== 0) {
           throw new Violation(
-            `ServedIsChosen: replica ${machine.place} serves another value at slot ${entry.slot}`,
+            `ServedIsChosen: replica ${machine.place} serves a value that was not chosen at slot ${entry.slot}`,
           );
         }
       }

@@ -1,13 +1,13 @@
 /**
- * At the end of a run: without further writes every key and field with a deadline expires, whatever happened
- * to the clocks.
+ * Checks at the end of a run that every key and field with a TTL expires without further writes, regardless
+ * of what happened to the clocks.
  */
 import { commandByName } from '../src/kv/execution/registry.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
 import { FIELDS } from './clients/collection-calls.ts';
 import type { Machine } from './cluster/machine.ts';
 
-/** The first key that is still there and has a deadline; undefined when none has. */
+/** Describes the first remaining key that has a TTL. Undefined if there is none. */
 export function endlessKey(machines: readonly Machine[]): string | undefined {
   for (const machine of machines) {
     const keys = ask(machine, 'KEYS', '*');
@@ -15,10 +15,10 @@ export function endlessKey(machines: readonly Machine[]): string | undefined {
     const key = (keys as string[]).find((each) => Number(ask(machine, 'PEXPIRETIME', each)) > 0);
     if (key !== undefined) {
       const leftMs = Number(ask(machine, 'PTTL', key));
-      return `Liveness: key ${key} does not end at replica ${machine.place}, it has ${leftMs} ms left`;
+      return `Liveness: key ${key} has not expired on replica ${machine.place}: it has ${leftMs} ms left`;
     }
     const hash = (keys as string[]).find((each) => hasFieldDeadline(machine, each));
-    if (hash !== undefined) return `Liveness: a field of ${hash} does not end at replica ${machine.place}`;
+    if (hash !== undefined) return `Liveness: a field of ${hash} has not expired on replica ${machine.place}`;
   }
   return undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * `npm run simulate`: many seeds on all processors, or one with its trace. The last line of a failure is the
- * seed.
+ * `npm run simulate` runs many seeds on all processors, or a single seed with its trace. After a failure, the
+ * last line of output names the seed.
  */
 import { availableParallelism } from 'node:os';
 import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../src/cli/command-line.ts';
@@ -18,18 +18,18 @@ const SPECS: readonly OptionSpec[] = [
   ...HELP_OPTIONS,
 ];
 
-/** Bounds every loop: at about ten seeds a second a million takes a day. */
+/** At about ten seeds per second, a million seeds take a day. */
 const SEEDS_MAX = 1_000_000;
 const THREADS_MAX = 256;
 const SEED_MAX = 2 ** 48;
 
 interface Options extends SeedRange {
-  /** One seed alone, with its trace. */
+  /** True to run a single seed and print its trace. */
   readonly one: boolean;
   readonly quiet: boolean;
 }
 
-/** Throws `InvalidInput`; answers with a text when one is asked for. */
+/** Throws `InvalidInput`. Returns a string if the help or the version was requested. */
 function parse(argv: readonly string[]): Options | string {
   refuseOptionsOfNpm('simulate', SPECS, process.env);
   const line = new CommandLine(SPECS, argv);
@@ -86,7 +86,7 @@ async function runMany(options: Options): Promise<number> {
 
 function fail(seed: number, text: string): number {
   console.log(text);
-  console.log(`failed: seed ${seed}. Repeat it: npm run simulate -- --seed ${seed}`);
+  console.log(`failed: seed ${seed}. To replay it: npm run simulate -- --seed ${seed}`);
   return 1;
 }
 

@@ -1,22 +1,22 @@
 /**
- * Chance, from a seed. Every part of the world draws from a stream of its own, named by a path below
- * the seed (`42/network`): a draw added in one place leaves all other streams as they were, so a
- * recorded seed keeps most of its meaning while the simulator changes.
+ * A seeded random number generator. Each part of the simulation draws from its own stream, which is named by
+ * a path below the seed (`42/network`). Adding a draw in one place leaves all other streams unchanged, so a
+ * recorded seed keeps most of its behavior as the simulator evolves.
  *
- * The generator is sfc32 (Chris Doty-Humphrey's "Small Fast Counting" family): 128 bits of state,
- * 32-bit operations only, which is what JavaScript computes fastest.
+ * The generator is sfc32 (Chris Doty-Humphrey's "Small Fast Counting" family). It has 128 bits of state and
+ * uses only 32-bit operations, which are the fastest in JavaScript.
  */
 import assert from 'node:assert/strict';
 
 export class Random {
-  /** Where this stream hangs: the seed and the labels of the forks that led here. */
+  /** The seed and the labels of the forks that led to this stream. */
   readonly path: string;
   #a: number;
   #b: number;
   #c: number;
   #counter = 1;
 
-  /** The same seed gives the same stream, for ever. */
+  /** The same seed must always produce the same stream. */
   constructor(seed: number | string) {
     this.path = String(seed);
     this.#a = hash(this.path, 0x9e3779b9);
@@ -26,7 +26,10 @@ export class Random {
     for (let step = 0; step < 12; step += 1) this.bits();
   }
 
-  /** A stream of its own, the same for the same label however much has been drawn from this one. */
+  /**
+   * Returns an independent stream. It depends only on the label, not on how much has been drawn from this
+   * stream.
+   */
   fork(label: string | number): Random {
     return new Random(`${this.path}/${label}`);
   }
@@ -57,7 +60,10 @@ export class Random {
     return min + this.next() * (max - min);
   }
 
-  /** True with the given probability. Draws even when the answer is certain: the stream keeps its pace. */
+  /**
+   * True with the given probability. It draws even for 0 and 1, so that later draws do not depend on the
+   * probability.
+   */
   chance(probability: number): boolean {
     return this.next() < probability;
   }
@@ -67,7 +73,7 @@ export class Random {
     return choices[this.integer(0, choices.length - 1)] as T;
   }
 
-  /** Exponentially distributed: the time between events that know nothing of each other. */
+  /** Exponentially distributed, like the time between independent events. */
   exponential(mean: number): number {
     return -mean * Math.log(1 - this.next());
   }

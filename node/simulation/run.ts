@@ -1,4 +1,4 @@
-/** One seed, one run: the seed decides the cluster, the faults and the load. */
+/** Runs one simulation. The seed determines the cluster, the faults and the workload. */
 import { UPLOAD_IDLE_MS_MAX } from '../src/kv/limits.ts';
 import { Cluster } from './cluster/cluster.ts';
 import type { CopyCounts } from './faults/copied-directories.ts';
@@ -28,12 +28,12 @@ import { Client, drawWorkloadOptions, readingOnly } from './clients/workload.ts'
 import { Violation } from './checkers/violation.ts';
 
 /**
- * Clients that only read, in runs with leases: clients that write to an isolated leader wait for its answer,
- * and could not detect a stale read.
+ * Runs with leases have clients that only read. A client that writes to an isolated leader waits for the
+ * reply, and so could not detect a stale read.
  */
 const LEASE_READERS = 3;
 
-/** How many replicas found the cluster, and how many machines there are to go on with. */
+/** The number of initial members, and the total number of machines. */
 const SIZES = [
   [1, 3],
   [1, 5],
@@ -43,30 +43,33 @@ const SIZES = [
   [3, 5],
   [5, 6],
 ] as const;
-/** When the faults end, in virtual time; the load goes on a little longer. */
+/** When the faults end, in virtual time. The workload continues a little longer. */
 const CALM_MS = 30_000;
 const LOAD_END_MS = CALM_MS + 3_000;
-/** A run whose faults left little room goes on in the calm until so many operations are answered. */
+/**
+ * If the faults allowed little progress, the workload continues in the calm phase until this many operations
+ * have completed.
+ */
 export const ANSWERS_MIN = 300;
-/** After the faults have ended the cluster needs a few seconds; longer means that it does not recover. */
+/**
+ * The cluster needs a few seconds to recover after the faults end. Taking this long means that it does not
+ * recover.
+ */
 const LOAD_LONGER_MS_MAX = 60_000;
 /**
- * So much later everything must have recovered: several election timeouts, and every deadline. The longest is
+ * The time allowed for recovery, which covers several elections and every timeout. The longest is
  * that of an upload whose sender has died, behind which others wait.
  */
 const RECOVERY_MS_MAX = UPLOAD_IDLE_MS_MAX + 5_000;
-/** And it must stay stable: for as long as a hidden conflict between candidates takes to show. */
+/** The cluster must then stay stable for long enough to reveal a latent conflict between candidates. */
 const STEADY_MS = 3_000;
-/**
- * A key that expires at the end of it is expired at the leader first; the others hear of it with the next
- * heartbeat.
- */
+/** A key expires on the leader first, and the followers learn of it with the next heartbeat. */
 const SPREAD_MS_MAX = 300;
-/** What a write takes then at most: many round trips of the worst network that is drawn. */
+/** The time limit for the final writes, which allows many round trips on the slowest network. */
 const LAST_WRITES_MS_MAX = 5_000;
-/** No client gives a key longer than 3 s, by a clock that may be slow; an election may come in between. */
+/** No client sets a TTL above 3 s, but clocks may be slow and an election may intervene. */
 const DEADLINES_MS_MAX = 6_000;
-/** Time in which a watcher gets all changes, without faults. */
+/** The time in which a watcher must receive all changes once the faults have ended. */
 const LEVEL_MS_MAX = 5_000;
 /** A cluster that is not formed by then never will be. */
 const FORMED_MS_MAX = 20_000;
@@ -74,21 +77,21 @@ const FORMED_MS_MAX = 20_000;
 export interface RunResult {
   readonly seed: number;
   readonly hash: string;
-  /** Those that found the cluster. */
+  /** The number of initial members. */
   readonly replicas: number;
   readonly machines: number;
   readonly lease: boolean;
   readonly faults: FaultCounts;
   readonly operator: OperatorCounts;
   readonly copies: CopyCounts;
-  /** Replicas that ended for good: removed, or refused. */
+  /** Replicas that exited permanently because they were removed or refused. */
   readonly retirements: number;
   readonly network: NetworkCounts;
   readonly leaderChanges: number;
-  /** Processes that ended by themselves, as they must after a disk error. */
+  /** Processes that exited on their own, as they must after a disk error. */
   readonly deaths: number;
   readonly snapshotsTaken: number;
-  /** Of a peer, by a replica that lagged behind. */
+  /** Snapshots that lagging replicas installed from a peer. */
   readonly snapshotsInstalled: number;
   readonly operations: number;
   readonly answered: number;
@@ -101,7 +104,7 @@ export interface RunResult {
   readonly checked: number;
   readonly evictions: number;
   readonly watched: WatchCounts;
-  /** Messages, counted for each subscriber. */
+  /** Pub/sub messages, counted once for each subscriber. */
   readonly deliveries: number;
   readonly slots: number;
   readonly virtualMs: number;
@@ -115,7 +118,7 @@ function form(cluster: Cluster, time: Time): void {
   }
 }
 
-/** Throws what a checker or an assertion found wrong. `readable` gets the trace, line by line. */
+/** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runSeed(seed: number, readable?: (line: string) => void): RunResult {
   const random = new Random(seed);
   const shape = random.fork('shape');
@@ -207,7 +210,7 @@ function runLoad(time: Time, history: History, endMs: number): void {
   time.runUntil(endMs);
   while (history.answered < ANSWERS_MIN) {
     if (time.now > endMs + LOAD_LONGER_MS_MAX) {
-      throw new Violation(`Liveness: only ${history.answered} operations are answered`);
+      throw new Violation(`Liveness: only ${history.answered} operations have completed`);
     }
     time.runUntil(time.now + 100);
   }
@@ -247,7 +250,7 @@ function startOperator(
   return operator;
 }
 
-/** Time passes until there is no fault any more, which must be so in the end. */
+/** Advances time until `fault` reports nothing, and fails if that takes longer than `limitMs`. */
 function within(time: Time, limitMs: number, stepMs: number, fault: () => string | undefined): void {
   const untilMs = time.now + limitMs;
   while (time.now < untilMs && fault() !== undefined) time.runUntil(time.now + stepMs);
@@ -275,7 +278,10 @@ function startClients(
   }
 }
 
-/** After the faults: one leader, all replicas caught up, no request waits. Otherwise what is missing. */
+/**
+ * After the faults, there must be one leader, all replicas must be caught up, and no request may be pending.
+ * Returns a description of the first unmet condition.
+ */
 function notRecovered(cluster: Cluster, history: History): string | undefined {
   if (cluster.leader === undefined) return 'Liveness: no leader after the faults have ended';
   const { last } = cluster.chosen;
@@ -287,7 +293,7 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
   // The budget does not rise while a member is absent, because that member may be small.
   const hasLostMember = cluster.members.length < (cluster.chosen.configurations.newest?.members.length ?? 0);
   for (const { place, replica } of cluster.members) {
-    if (replica === undefined) return `Liveness: replica ${place} does not run after the faults have ended`;
+    if (replica === undefined) return `Liveness: replica ${place} is not running after the faults have ended`;
     const { applied, ready, unreadyReasons, data, scriptMemory } = replica.clients.status();
     if (applied !== last) return `Liveness: replica ${place} has applied ${applied} of ${last} slots`;
     if (!ready) return `Liveness: replica ${place} is not ready: ${unreadyReasons.join(', ')}`;
@@ -310,11 +316,12 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
   const [lingering] = cluster.lingering;
   if (lingering !== undefined)
     return `Liveness: replica ${lingering.place} was removed, and its process still runs`;
-  if (history.acknowledged > last) return 'AcknowledgedIsKept: the log is shorter';
+  if (history.acknowledged > last)
+    return 'AcknowledgedIsKept: the log ends before the last acknowledged slot';
   const late = history.operations.findLast(
     (operation) => operation.outcome === undefined && isAlive(cluster, operation.process),
   );
-  return late === undefined ? undefined : `Liveness: a request of client ${late.client} was never answered`;
+  return late === undefined ? undefined : `Liveness: a request of client ${late.client} never got a reply`;
 }
 
 function isAlive(cluster: Cluster, process: number): boolean {

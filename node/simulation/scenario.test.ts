@@ -1,7 +1,7 @@
 /**
- * Golden scenarios: each file in `scenarios/` holds commands for the consensus core and what followed from
- * them. `node --test --test-update-snapshots node/simulation/scenario.test.ts` writes the outcomes anew;
- * commit such a change only if you understand what caused it and want it.
+ * Golden tests: each file in `scenarios/` holds commands for the consensus core and their recorded output.
+ * `node --test --test-update-snapshots node/simulation/scenario.test.ts` records the output again. Commit
+ * such a change only if it is intended and you understand its cause.
  */
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -20,7 +20,7 @@ for (const name of globSync('*.txt', { cwd: folder }).toSorted()) {
   });
 }
 
-/** Runs every block of commands and writes the file again, with what actually happened. */
+/** Runs every block of commands, and returns the file's text with the actual output. */
 function replay(text: string, run: (block: string) => string): string {
   const blocks = text.trimEnd().split(/\n\n+/);
   const told = blocks.map((block) => {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { RunResult } from './run.ts';
 import { runSeeds } from './seed-pool.ts';
 
-/** A thread whose runs only seem to run: `failing` is the condition, in JavaScript, for a seed to fail. */
+/** A fake worker. `failing` is a JavaScript condition that determines which seeds fail. */
 function threadThat(failing: string): URL {
   const code = `
     import { parentPort } from 'node:worker_threads';

@@ -1,14 +1,14 @@
 /**
- * Runs consecutive seeds on several threads. A run is one thread's work and touches nothing but its own
- * memory, so its result is the same wherever it runs. Results come in the order of the seeds, and the
- * failure that is reported is the one of the lowest seed, as if one thread had run them all.
+ * Runs consecutive seeds on several threads. A run uses one thread and shares no state, so its result is the
+ * same on any thread. Results are reported in seed order, and the reported failure is that of the lowest
+ * seed, as if one thread had run them all.
  */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { RunResult } from './run.ts';
 import type { SeedOutcome } from './seed-worker.ts';
 
-/** What a run takes at most; a hundred times the usual. Beyond it, the code under test loops for ever. */
+/** The time limit of a run, a hundred times its typical duration. Exceeding it indicates an infinite loop. */
 const SEED_MS_MAX = 120_000;
 
 export interface SeedRange {
@@ -21,11 +21,11 @@ export interface SeedRange {
 
 export interface SeedFailure {
   readonly seed: number;
-  /** The error's text, its stack behind the first line. */
+  /** The error message, followed by its stack trace. */
   readonly text: string;
 }
 
-/** Runs the seeds until one fails. `onResult` gets the clean ones below it, in order. */
+/** Runs the seeds until one fails. `onResult` receives the results of all lower seeds, in order. */
 export async function runSeeds(
   range: SeedRange,
   onResult: (result: RunResult) => void,
@@ -39,7 +39,7 @@ export async function runSeeds(
 class SeedRun {
   readonly #range: SeedRange;
   readonly #onResult: (result: RunResult) => void;
-  /** Out of order: done, while a lower seed is still running. */
+  /** Results that finished while a lower seed was still running. */
   readonly #early = new Map<number, RunResult>();
   #next: number;
   #reported: number;
@@ -52,7 +52,7 @@ class SeedRun {
     this.#reported = range.first;
   }
 
-  /** One thread's share: takes the next seed until there is none, or one has failed. */
+  /** The loop of one thread, which takes seeds until none is left or one has failed. */
   async work(): Promise<void> {
     const worker = await loaded(this.#range.worker ?? new URL('seed-worker.ts', import.meta.url));
     while (this.failure === undefined && this.#next < this.#range.first + this.#range.count) {
@@ -81,7 +81,7 @@ class SeedRun {
   }
 }
 
-/** Rejects when the thread's code does not even load. */
+/** Rejects if the worker's code fails to load. */
 async function loaded(file: URL): Promise<Worker> {
   const worker = new Worker(file);
   // Its first message says that it is ready; an error before that rejects.
@@ -89,7 +89,7 @@ async function loaded(file: URL): Promise<Worker> {
   return worker;
 }
 
-/** An error of the thread itself, or its silence, is the seed's failure too. */
+/** A crash or timeout of the thread also counts as a failure of the seed. */
 function outcomeOf(worker: Worker, seed: number): Promise<SeedOutcome> {
   return new Promise((resolve) => {
     const finish = (outcome: SeedOutcome): void => {

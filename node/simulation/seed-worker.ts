@@ -1,9 +1,9 @@
-/** A thread that runs seeds, one for each number that it is sent. `seed-pool.ts` feeds it. */
+/** A worker thread that runs each seed that `seed-pool.ts` sends to it. */
 import assert from 'node:assert/strict';
 import { parentPort } from 'node:worker_threads';
 import { runSeed, type RunResult } from './run.ts';
 
-/** What became of one seed. `failure` is the error's text, its stack behind the first line. */
+/** The outcome of one seed. `failure` is the error message, followed by its stack trace. */
 export type SeedOutcome =
   | { readonly seed: number; readonly result: RunResult; readonly failure?: undefined }
   | { readonly seed: number; readonly failure: string };

@@ -1,6 +1,6 @@
 /**
- * The simulator's share of `npm test`: some runs, each of which must be long and hard enough to mean
- * something.
+ * The simulator runs that are part of `npm test`. Each must be long enough and have enough faults to be
+ * meaningful.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

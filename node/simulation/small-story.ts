@@ -1,4 +1,6 @@
-/** Three replicas of the present version on a calm network, for tests that tell a story of their own. */
+/**
+ * Three replicas of the current version on a network without faults, for tests that script their own events.
+ */
 import assert from 'node:assert/strict';
 import { commandByName } from '../src/kv/execution/registry.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
@@ -12,7 +14,7 @@ import type { Random } from './random.ts';
 import { Time } from './cluster/time.ts';
 import { Trace } from './trace.ts';
 
-/** What no run needs, by far, to elect a leader and have it settled. */
+/** Far more time than any run needs to elect a stable leader. */
 const SETTLED_MS = 10_000;
 
 export class SmallStory {
@@ -27,7 +29,7 @@ export class SmallStory {
     this.network = network;
     const own = random.fork('cluster');
     this.cluster = new Cluster(3, 3, this.time, own, network, drawDiskOptions(random), trace);
-    // All agree at the beginning.
+    // All wall clocks agree at the start.
     for (const { clock } of this.cluster.machines) clock.jump(WALL_EPOCH_MS - clock.wallMs());
     this.cluster.begin();
     this.pass(SETTLED_MS);
@@ -42,7 +44,7 @@ export class SmallStory {
     return this.cluster.leader ?? assert.fail('Liveness: no leader');
   }
 
-  /** Asks one replica, through the log or linearizably, and waits for the answer. */
+  /** Sends a write or a linearizable read to one replica, and waits for the reply. */
   ask({ replica }: Machine, name: string, ...args: string[]): Outcome {
     const command = commandByName(name) ?? assert.fail(name);
     const answers: Outcome[] = [];
@@ -50,7 +52,7 @@ export class SmallStory {
     replica?.clients[command.access](command.code, args, sink, 1);
     for (let waited = 0; answers.length === 0 && waited < 500; waited += 1) this.pass(10);
     const [answer] = answers;
-    assert.ok(answer !== undefined, `${name} is not answered`);
+    assert.ok(answer !== undefined, `${name} got no reply`);
     return answer;
   }
 }

@@ -1,4 +1,4 @@
-/** What happened in many runs together: each kind of fault, and how long it all was. */
+/** Totals over many runs: the count of each kind of fault, and the overall duration. */
 import type { RunResult } from './run.ts';
 
 export class Totals {
@@ -12,9 +12,9 @@ export class Totals {
       ...faults,
       ...operator,
       ...result.copies,
-      'replica ended for good': result.retirements,
+      'replica exited permanently': result.retirements,
       'run with leases': result.lease ? 1 : 0,
-      'process ended by a disk error': result.deaths,
+      'process exited after a disk error': result.deaths,
       'snapshot taken': result.snapshotsTaken,
       'snapshot installed': result.snapshotsInstalled,
       'frame lost': network.lost,
@@ -46,7 +46,7 @@ export class Totals {
     }
   }
 
-  /** What should happen and never did. */
+  /** The events that are expected but never occurred. */
   get missing(): string[] {
     return [...this.#counts].filter(([, count]) => count === 0).map(([kind]) => kind);
   }

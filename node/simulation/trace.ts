@@ -1,7 +1,6 @@
 /**
- * What a run did, in 64 bits: everything that matters is noted as it happens, so two runs of one seed
- * that differ anywhere end with different hashes. The readable lines are made only when somebody
- * replays a seed; the hash does not know whether anybody reads.
+ * A 64-bit hash of everything significant that happens in a run, so two runs that differ anywhere end with
+ * different hashes. Readable lines are produced only when a seed is replayed, and do not affect the hash.
  */
 import type { Time } from './cluster/time.ts';
 
@@ -13,7 +12,7 @@ export class Trace {
   #double = new Float64Array(1);
   #words = new Uint32Array(this.#double.buffer);
 
-  /** `readable` receives each line, its virtual time in front, as it happens. */
+  /** `readable` receives each line as it is produced, prefixed with its virtual time. */
   constructor(time: Time, readable?: (line: string) => void) {
     this.#time = time;
     this.#readable = readable;
@@ -33,7 +32,7 @@ export class Trace {
   }
 
   /**
-   * Notes that something happened now. Its text is part of the hash: nothing of this machine belongs in it.
+   * Records an event. Its text is part of the hash, so it must contain nothing specific to the host machine.
    */
   event(text: string): void {
     this.number(this.#time.now);
@@ -41,7 +40,7 @@ export class Trace {
     this.#readable?.(`${stamp(this.#time.now)} ${text}`);
   }
 
-  /** A line for a reader only, made only if there is one. */
+  /** Adds a line to the readable trace only. `make` is called only if there is a reader. */
   line(make: () => string): void {
     this.#readable?.(`${stamp(this.#time.now)} ${make()}`);
   }
@@ -63,7 +62,7 @@ function hex(word: number): string {
   return (word >>> 0).toString(16).padStart(8, '0');
 }
 
-/** Seconds with milliseconds, of one width up to a quarter of an hour, so that lines align. */
+/** Formats seconds and milliseconds with a fixed width (up to a quarter of an hour), so that lines align. */
 function stamp(nowMs: number): string {
   return (nowMs / 1000).toFixed(3).padStart(8);
 }

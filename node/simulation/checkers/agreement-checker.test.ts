@@ -20,7 +20,7 @@ test('Agreement: another value at a slot, or a slot before its turn', () => {
   chosen.note(0, entry(1, 'a'));
   assert.throws(
     () => chosen.note(1, entry(1, 'b')),
-    /^Violation: Agreement: replica 1 applied another value/,
+    /^Violation: Agreement: replica 1 applied a different value/,
   );
   assert.throws(
     () => chosen.note(1, entry(3, 'c')),

@@ -1,6 +1,6 @@
 /**
- * One value per slot, for ever: every slot that any replica applies, in any of its lives, is compared
- * with what was applied there before.
+ * Checks that each slot has only one value. Every slot that any replica applies, before or after a restart,
+ * is compared with what was applied at that slot earlier.
  */
 import type { Entry } from '../../src/paxos/entry.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
@@ -23,15 +23,12 @@ export class ChosenLog {
     return this.#values[slot - 1];
   }
 
-  /** The same, only if it is a batch of commands. */
+  /** Like `value`, but undefined unless the slot holds a batch of commands. */
   batch(slot: Slot): Uint8Array | undefined {
     return this.#batches.has(slot) ? this.value(slot) : undefined;
   }
 
-  /**
-   * The state after this slot, as a replica that had applied nothing behind it has shown; undefined if there
-   * was none.
-   */
+  /** The digest of the state after this slot. Undefined if no replica was observed at exactly this slot. */
   digest(slot: Slot): string | undefined {
     return this.#digests.get(slot);
   }
@@ -46,7 +43,7 @@ export class ChosenLog {
           `Agreement: replica ${place} applied slot ${entry.slot} before slot ${this.last + 1}`,
         );
       }
-      // A copy, which nothing can change later.
+      // Store a copy, so that later changes to the buffer do not affect it.
       this.#values.push(new Uint8Array(bytes));
       if (entry.value.kind === 'commands') this.#batches.add(entry.slot);
       else if (entry.value.kind === 'configuration') {
@@ -55,7 +52,7 @@ export class ChosenLog {
       return true;
     }
     if (Buffer.compare(known, bytes) !== 0) {
-      throw new Violation(`Agreement: replica ${place} applied another value at slot ${entry.slot}`);
+      throw new Violation(`Agreement: replica ${place} applied a different value at slot ${entry.slot}`);
     }
     return false;
   }
@@ -66,7 +63,7 @@ export class ChosenLog {
     if (known === undefined) this.#digests.set(slot, digest);
     else if (known !== digest) {
       throw new Violation(
-        `SameState: replica ${place} has digest ${digest} at slot ${slot}, another has ${known}`,
+        `SameState: replica ${place} has digest ${digest} at slot ${slot}, but another replica has ${known}`,
       );
     }
   }
@@ -77,13 +74,16 @@ export class ChosenLog {
     if (known === undefined) this.#contents.set(slot, digest);
     else if (known !== digest) {
       throw new Violation(
-        `SameContents: replica ${place} has content digest ${digest} at slot ${slot}, another has ${known}`,
+        `SameContents: replica ${place} has content digest ${digest} at slot ${slot}, but another replica has ${known}`,
       );
     }
   }
 }
 
-/** A value as the checkers compare it: a batch's bytes, a configuration as JSON, of a no-op its kind. */
+/**
+ * A value in the form that the checkers compare: the bytes of a batch, the JSON of a configuration, or the
+ * kind of a no-op.
+ */
 export function valueOf({ value }: Entry): Uint8Array {
   if (value.kind === 'commands') return value.bytes;
   return Buffer.from(value.kind === 'noop' ? value.kind : JSON.stringify(value.configuration));

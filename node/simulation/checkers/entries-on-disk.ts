@@ -1,5 +1,6 @@
 /**
- * What a replica's log holds for some slots, read from its simulated disk: for each the entry written last.
+ * Reads a range of slots from the log on a replica's simulated disk. For each slot, the last written entry
+ * counts.
  */
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';

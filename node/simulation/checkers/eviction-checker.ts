@@ -97,7 +97,7 @@ export class EvictionChecker {
     if (!eviction.allows(database, this.#model.evict(database, key)))
       throw new Violation(`EvictionIsChosen: ${name} was evicted under ${eviction.policyOf(database)}`);
     if (!crowded.includes(database))
-      throw new Violation(`EvictionIsNeeded: ${name} was evicted although there was room`);
+      throw new Violation(`EvictionIsNeeded: ${name} was evicted although no limit was exceeded`);
     this.evictions += 1;
     this.#futileOffers = 0;
   }

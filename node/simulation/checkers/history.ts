@@ -1,38 +1,38 @@
-/** What clients did and saw, in virtual time: the evidence that the checkers judge. */
+/** Records the requests and replies of all clients in virtual time, for the checkers to verify. */
 import type { Outcome } from '../../src/replica/replica-api.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 
 export interface Operation {
   readonly client: number;
-  /** By the log, as a read beside it, or as one of whatever the replica held. */
+  /** Whether the request goes through the log, is a linearizable read, or is a stale read. */
   readonly path: 'log' | 'read' | 'stale';
   readonly code: number;
   readonly args: readonly string[];
-  /** Which request of which process it is; only for those that go by the log. */
+  /** The process and the request number. They are set only for requests that go through the log. */
   readonly process: number;
   readonly request: number;
   readonly calledAtMs: number;
-  /** The highest slot that anybody had an answer from when this was called. */
+  /** The highest slot that any client had seen in a reply when this request was sent. */
   readonly slotAtCall: Slot;
-  /** Undefined while it is open, and for ever when the replica died before it answered. */
+  /** Undefined while the request is pending, and permanently if the replica crashed before it replied. */
   outcome: Outcome | undefined;
-  /** What the replica had applied when it answered. */
+  /** The last slot that the replica had applied when it replied. */
   slotAtReturn: Slot;
-  /** That of its store, which may hold some commands of the next slot. */
+  /** The revision of the replica's store, which may include some commands of the next slot. */
   revisionAtReturn?: number | undefined;
 }
 
 export class History {
   readonly operations: Operation[] = [];
-  /** The highest slot that an answer to anybody speaks for. */
+  /** The highest slot that any client has seen in a reply. */
   #acknowledged: Slot = 0;
   answered = 0;
   notDone = 0;
   unknown = 0;
   stale = 0;
-  /** Answers to requests in sessions that had been done before. */
+  /** The number of stored replies that sessions returned for repeated requests. */
   replayed = 0;
-  /** Requests in sessions that were not there any more. */
+  /** The number of requests whose session no longer existed. */
   sessionsGone = 0;
 
   get acknowledged(): Slot {

@@ -1,4 +1,4 @@
-/** The last word on liveness: once everything has recovered, a write through each replica is answered. */
+/** The final liveness check: once the cluster has recovered, a write through each replica must succeed. */
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { OK } from '../../src/redis/reply.ts';
 import { Failure, type Outcome, type ReplySink } from '../../src/replica/replica-api.ts';
@@ -6,7 +6,7 @@ import type { History, Operation } from './history.ts';
 import type { Machine } from '../cluster/machine.ts';
 import type { Time } from '../cluster/time.ts';
 
-/** No client of the load has this number. */
+/** No client of the workload has this number. */
 const CLIENT = 0;
 
 export class LivenessChecker implements ReplySink {
@@ -14,7 +14,10 @@ export class LivenessChecker implements ReplySink {
   readonly #machines: readonly Machine[];
   readonly #history: History;
 
-  /** `requestCounts`: requests by the log of each process so far. `mayGrow`: no quota could refuse them. */
+  /**
+   * `requestCounts` has the number of requests that each process has sent through the log. `mayGrow` is true
+   * if no quota can reject the writes.
+   */
   constructor(
     machines: readonly Machine[],
     time: Time,
@@ -27,7 +30,7 @@ export class LivenessChecker implements ReplySink {
     const code = commandByName(mayGrow ? 'SET' : 'DEL')?.code;
     if (code === undefined) throw new Error('no such command');
     for (const [index, { place, incarnation: process, replica }] of machines.entries()) {
-      if (replica === undefined) throw new Error(`replica ${place} does not run`);
+      if (replica === undefined) throw new Error(`replica ${place} is not running`);
       const args = mayGrow ? [`last ${place}`, 'written'] : [`last ${place}`];
       const request = (requestCounts.get(process) ?? 0) + 1;
       // A client may still be in the middle of an upload, whose next request needs another number.
@@ -48,12 +51,12 @@ export class LivenessChecker implements ReplySink {
     this.#history.acknowledge(operation.slotAtReturn);
   }
 
-  /** What is wrong with the first write that is not done; undefined once all are. */
+  /** Describes the first write that has not succeeded. Undefined once all have. */
   get fault(): string | undefined {
     const index = this.#operations.findIndex(({ outcome }) => outcome !== OK && outcome !== 0);
     if (index < 0) return undefined;
     const outcome = this.#operations[index]?.outcome;
     const text = outcome instanceof Failure ? `refused: ${outcome.reason}` : JSON.stringify(outcome);
-    return `Liveness: the last write through replica ${this.#machines[index]?.place} gives ${text}`;
+    return `Liveness: the last write through replica ${this.#machines[index]?.place} returned ${text}`;
   }
 }

@@ -1,4 +1,4 @@
-/** The checker of sessions sees a request that was done twice, and one that was answered in two ways. */
+/** The session checker must detect a request that was executed twice or got two different replies. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -39,8 +39,11 @@ test('one execution and the same answer again are right, errors beside them too'
 });
 
 test('two executions, or two answers, are a violation (OnceInSession)', () => {
-  assert.throws(() => checkOnce(answered([0, 5], [0, 5])), /OnceInSession: request s\/1 .* was done twice/);
-  assert.throws(() => checkOnce(answered([0, 5], [1, 6])), /OnceInSession: .* answered 5, then 6/);
+  assert.throws(
+    () => checkOnce(answered([0, 5], [0, 5])),
+    /OnceInSession: request s\/1 .* was executed twice/,
+  );
+  assert.throws(() => checkOnce(answered([0, 5], [1, 6])), /OnceInSession: .* returned 5, then 6/);
 });
 
 test('the naive sessions and the real ones answer alike, whatever is evicted', () => {

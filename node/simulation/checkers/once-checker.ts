@@ -1,6 +1,6 @@
 /**
- * Exactly once, from what clients saw alone: of all answers to one request of a session at most one says that
- * it was done just then, and all of them give the same reply.
+ * Checks exactly-once execution using only what clients observed. All replies to one request of a session
+ * must be equal, and at most one of them may report a first execution.
  */
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { Violation } from './violation.ts';
@@ -19,9 +19,9 @@ export function checkOnce(history: History): void {
     const known = done.get(request) ?? { fresh: 0, reply: text };
     done.set(request, known);
     if (known.reply !== text) {
-      throw new Violation(`OnceInSession: request ${request} was answered ${known.reply}, then ${text}`);
+      throw new Violation(`OnceInSession: request ${request} returned ${known.reply}, then ${text}`);
     }
     if (replayed === 0) known.fresh += 1;
-    if (known.fresh > 1) throw new Violation(`OnceInSession: request ${request} was done twice`);
+    if (known.fresh > 1) throw new Violation(`OnceInSession: request ${request} was executed twice`);
   }
 }

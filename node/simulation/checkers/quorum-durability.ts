@@ -1,8 +1,10 @@
 /**
- * What any replica has applied is held by a quorum from then on: of the configuration of the last applied
- * slot, because a replica that voted for it holds all slots before. Checked whenever a replica has started:
- * others must hold what it has lost with its power. Replicas that are down count as holders, and a lost disk
- * counts for what had been chosen or voted for before the loss, so this checker reports no false alarm.
+ * Checks that a quorum holds every slot that any replica has applied. The quorum is that of the configuration
+ * of the last applied slot, because a replica that voted for that slot also holds all earlier ones.
+ *
+ * The check runs whenever a replica starts, because the others must hold whatever it lost in a power failure.
+ * To avoid false alarms, replicas that are down count as holders, and a lost disk counts for the slots that
+ * were chosen or voted for before the loss.
  */
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
@@ -10,9 +12,9 @@ import { type ChosenLog, valueOf } from './agreement-checker.ts';
 import { isMajority } from '../cluster/configurations.ts';
 import { Violation } from './violation.ts';
 
-/** A machine, as far as this checker looks at it. */
+/** The parts of a machine that this checker needs. */
 export interface Holder {
-  /** The identity of its disk, as far as it is known. */
+  /** The replica id on its disk, if known. */
   readonly id: ReplicaId | undefined;
   /** Undefined while it is down. */
   readonly replica:
@@ -25,7 +27,7 @@ export interface Holder {
     | undefined;
 }
 
-/** `lostAt`: of the replicas whose disk was lost, the last slot that they may have held. */
+/** `lostAt` has, for each replica whose disk was lost, the last slot that it may have held. */
 export function checkHeldByQuorum(
   machines: readonly Holder[],
   lostAt: ReadonlyMap<ReplicaId, Slot>,
@@ -45,7 +47,7 @@ export function checkHeldByQuorum(
     const voters = configuration.members.filter(({ voter }) => voter);
     const held = voters.filter(({ id }) => holders.has(id)).length;
     throw new Violation(
-      `ChosenIsHeld: slot ${slot} is chosen, and ${held} of ${voters.length} voters hold its value`,
+      `ChosenIsHeld: slot ${slot} is chosen, but only ${held} of ${voters.length} voters hold its value`,
     );
   }
 }

@@ -1,4 +1,4 @@
-/** The checker sees each kind of wrong history; a checker that can't fail proves nothing. */
+/** The checker must detect each kind of invalid history. A checker that cannot fail proves nothing. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeBatch, BundleWriter } from '../../src/codec/command-batch.ts';
@@ -24,7 +24,7 @@ function codeOf(name: string): number {
   return commandByName(name)?.code ?? assert.fail(name);
 }
 
-/** A log and what clients saw of it, made by hand. */
+/** A manually constructed log, with the replies that clients saw. */
 class Story {
   readonly history = new History();
   readonly chosen = new ChosenLog();
@@ -57,7 +57,7 @@ class Story {
     });
   }
 
-  /** Chooses the next slot: one request, or nothing but what the batch itself does. */
+  /** Chooses the next slot, which holds either one request or an empty batch. */
   choose(
     request: number,
     call: Call | undefined,
@@ -119,7 +119,7 @@ test('Replies: a read may not see the whole of a slot that its replica has not a
   story.write(setA);
   story.choose(1, setA);
   story.choose(2, undefined);
-  violates(story, /^Replies: .* answered "1", the naive store null/);
+  violates(story, /^Replies: .* returned "1", but the naive store returned null/);
 });
 
 test('Replies: a write or a read that was answered otherwise than the naive store would', () => {
@@ -127,12 +127,12 @@ test('Replies: a write or a read that was answered otherwise than the naive stor
   const increased = wrongWrite.write({ name: 'INCRBY', args: ['n', '2'] });
   wrongWrite.choose(1, { name: 'INCRBY', args: ['n', '2'] });
   wrongWrite.answer(increased, 3);
-  violates(wrongWrite, /^Replies: .* answered 3, the naive store 2/);
+  violates(wrongWrite, /^Replies: .* returned 3, but the naive store returned 2/);
 
   const wrongRead = new Story();
   wrongRead.choose(1, undefined);
   wrongRead.answer(wrongRead.read(getA), 'x');
-  violates(wrongRead, /^Replies: .* answered "x", the naive store null/);
+  violates(wrongRead, /^Replies: .* returned "x", but the naive store returned null/);
 });
 
 test('Replies: a key that the log has let expire and that a reader still sees', () => {
@@ -182,7 +182,7 @@ test('NotDoneMeansNotDone: a request that was refused and is in the log', () => 
   story.choose(1, setA);
   violates(story, /^NotDoneMeansNotDone/);
 
-  // Its number was given again: what it asked for tells them apart.
+  // The request number was reused, so only the arguments distinguish the two requests.
   const renumbered = new Story();
   renumbered.answer(renumbered.write(setA, 1), new Failure('notDone', 'no leader'));
   renumbered.write({ name: 'SET', args: ['a', '2'] }, 1);
@@ -238,5 +238,5 @@ test('a stale read may see a past state, but the whole of one', () => {
   violates(story, /^ReadAfterRound: /);
   read.outcome = undefined;
   stale.outcome = '2';
-  violates(story, /^Replies: .* at slot 1 answered "2"/);
+  violates(story, /^Replies: .* at slot 1 returned "2"/);
 });

@@ -1,7 +1,7 @@
 /**
- * Replays the chosen commands in slot order through the naive store and holds every reply that a client
- * saw against it; and each operation's place in that order against real time. Together: the history is
- * linearizable, nothing acknowledged is lost, and nothing is executed twice.
+ * Replays the chosen commands in slot order on the naive store, and compares every reply that a client saw
+ * with the result. It also checks that this order is consistent with real time. Together, these checks show
+ * that the history is linearizable, that no acknowledged write is lost, and that nothing is executed twice.
  */
 import { BatchReader } from '../../src/codec/command-batch.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
@@ -23,7 +23,7 @@ interface Command {
   readonly args: readonly string[];
 }
 
-/** Of how batches apply. */
+/** The limits that affect how batches are applied. */
 interface Limits {
   readonly sessionLimits?: SessionLimits;
   readonly expireKeysMax?: number;
@@ -35,13 +35,16 @@ export class ReplyChecker {
   readonly #limits: Limits;
   /** Defined in runs whose clients have changed a setting of eviction. */
   readonly eviction: EvictionChecker | undefined;
-  /** By process and number of the request. Those refused before they got a number for good are apart. */
+  /**
+   * Keyed by process and request number. Requests that were rejected before their number was final are kept
+   * separately.
+   */
   readonly #byRequest = new Map<string, Operation>();
   readonly #refused = new Map<string, Operation[]>();
   readonly #readsAt = new Map<Slot, Operation[]>();
   /**
-   * Reads that did not see the end of their slot: they must have been done between two commands or expired
-   * keys of the next.
+   * Reads whose result does not match the end of their slot. They must match a state between two commands or
+   * key expirations of the next slot.
    */
   readonly #unexplained = new Map<Operation, Violation>();
   readonly #executed = new Set<string>();
@@ -49,7 +52,7 @@ export class ReplyChecker {
   #batchNumber = 0;
   #stampMs = 0;
   checked = 0;
-  /** By slot: the revision once it is applied. */
+  /** The revision after each slot. */
   readonly #revisions: number[] = [0];
 
   constructor(chosen: ChosenLog, history: History, limits: Limits = {}) {
@@ -92,12 +95,12 @@ export class ReplyChecker {
     for (const [request, operation] of this.#byRequest) this.#checkFate(request, operation);
   }
 
-  /** Once checked: all that watchers should have heard of. */
+  /** All changes that watchers should have received. Available after the check. */
   get changes(): readonly NaiveChange[] {
     return this.#store.changes;
   }
 
-  /** Once checked. */
+  /** Available after the check. */
   revisionAt(slot: Slot): number {
     return this.#revisions[slot] ?? 0;
   }
@@ -124,7 +127,7 @@ export class ReplyChecker {
         if (!isAgreedOn(code, args, this.#store.agreedVersion))
           throw new Violation(`VersionIsAgreed: slot ${slot} holds command ${code} of a later version`);
         const reply = this.#store.execute(code, args, this.#stampMs);
-        // What a leader has agreed on is nobody's request.
+        // Commands that the leader generates itself belong to no client request.
         if (process !== 0) this.#checkReply(slot, `${process}/${request}`, { code, args }, reply);
         position += 1;
         this.eviction?.afterCommand(position, code, () => this.#explainReads());
@@ -144,7 +147,7 @@ export class ReplyChecker {
     if (operation.outcome === undefined || operation.outcome instanceof Failure) return;
     if (operation.slotAtCall >= slot) {
       throw new Violation(
-        `RealTime: ${describe(operation)} got slot ${slot}, but slot ${operation.slotAtCall} was answered before it was sent`,
+        `RealTime: ${describe(operation)} got slot ${slot}, but slot ${operation.slotAtCall} was acknowledged before the request was sent`,
       );
     }
     this.checked += 1;
@@ -156,10 +159,10 @@ export class ReplyChecker {
   }
 
   #checkRead(slot: Slot, operation: Operation): void {
-    // A stale read may see any past state, but one state.
+    // A stale read may see any past state, but it must be a single consistent state.
     if (operation.path !== 'stale' && operation.slotAtCall > slot) {
       throw new Violation(
-        `ReadAfterRound: ${describe(operation)} read slot ${slot}, but slot ${operation.slotAtCall} was answered before it was sent`,
+        `ReadAfterRound: ${describe(operation)} read slot ${slot}, but slot ${operation.slotAtCall} was acknowledged before the request was sent`,
       );
     }
     this.checked += 1;
@@ -199,7 +202,7 @@ function difference(slot: Slot, operation: Operation, reply: unknown): Violation
   const expected = text(reply);
   if (seen === expected) return undefined;
   return new Violation(
-    `Replies: ${describe(operation)} at slot ${slot} answered ${seen}, the naive store ${expected}`,
+    `Replies: ${describe(operation)} at slot ${slot} returned ${seen}, but the naive store returned ${expected}`,
   );
 }
 

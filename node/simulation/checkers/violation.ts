@@ -1,4 +1,4 @@
-/** What a checker throws: a rule was broken, by name. */
+/** Thrown by a checker. The message begins with the name of the violated invariant. */
 export class Violation extends Error {
   override readonly name = 'Violation';
 }

@@ -1,4 +1,4 @@
-/** What replicas tell one another binds them. */
+/** Replicas must honor the promises and votes that they have sent. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeMessage, type PeerMessage } from '../../src/codec/message.ts';
@@ -40,7 +40,7 @@ function heard(
   return voteChecker;
 }
 
-/** What a log has chosen so far: a configuration of these voters, as slot 1. */
+/** A log in which only slot 1 is chosen, with a configuration of these voters. */
 function logOf(...voters: readonly number[]): ChosenLog {
   const chosen = new ChosenLog();
   const value = { kind: 'configuration', configuration: configuration(voters, 4) } as const;
@@ -157,13 +157,13 @@ test('ChosenIsHeld: a quorum holds the chosen value; who is down or has lost its
   const other = entry(2, high, 'other');
   assert.throws(
     () => checkHeldByQuorum([holder(A, 2), holder(B, 1, other), holder(C, 1)], new Map(), 2, chosen),
-    /^Violation: ChosenIsHeld: slot 2 is chosen, and 1 of 3 voters hold its value/,
+    /^Violation: ChosenIsHeld: slot 2 is chosen, but only 1 of 3 voters hold its value/,
   );
   assert.throws(
     () => checkHeldByQuorum([holder(A, 2), holder(B, 1), holder(C, 2)], new Map([[C, 1]]), 2, chosen),
     /ChosenIsHeld: slot 2/,
   );
-  // A replica that votes on nothing holds nothing that counts.
+  // The acceptances of a non-voting replica do not count.
   assert.throws(
     () => checkHeldByQuorum([holder(A, 2), holder(B, 1), holder(99, 2)], new Map(), 2, chosen),
     /ChosenIsHeld: slot 2/,

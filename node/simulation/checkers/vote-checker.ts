@@ -24,7 +24,7 @@ import { isMajority, votersOf } from '../cluster/configurations.ts';
 import { Violation } from './violation.ts';
 import { sentKind } from '../faults/crash-points.ts';
 
-/** What an acceptor knows, as far as this checker asks. */
+/** The parts of an acceptor's state that this checker needs. */
 export interface Memory {
   readonly promised: Ballot;
   readonly chosen: Slot;
@@ -35,23 +35,21 @@ interface Told {
   promised: Ballot;
   /** By ballot: the highest mark that was reported in it. */
   readonly marks: Map<string, Slot>;
-  /**
-   * By slot: the ballot in which the replica has reported to have accepted it, when it was not chosen yet.
-   */
+  /** For each slot, the ballot in which the replica reported accepting it before it was chosen. */
   readonly accepted: Map<Slot, Ballot>;
 }
 
 export class VoteChecker {
   readonly #chosen: ChosenLog;
   readonly #told = new Map<ReplicaId, Told>();
-  /** By ballot: the replicas that have reported to have promised it. */
+  /** For each ballot, the replicas that have reported promising it. */
   readonly #promises = new Map<string, Set<ReplicaId>>();
 
   constructor(chosen: ChosenLog) {
     this.#chosen = chosen;
   }
 
-  /** A frame of `from` leaves. */
+  /** Records a frame that `from` sends. */
   hear(from: ReplicaId, frame: Uint8Array): void {
     const kind = sentKind(frame);
     if (kind !== 'prepare' && kind !== 'promise' && kind !== 'accepted' && kind !== 'heartbeatReply') return;
@@ -70,7 +68,7 @@ export class VoteChecker {
     }
   }
 
-  /** A replica has started, with what its core remembers. */
+  /** Checks the state that a replica has recovered at startup. */
   checkMemory(id: ReplicaId, memory: Memory): void {
     const { promised, accepted } = this.#toldBy(id);
     if (compareBallots(memory.promised, promised) < 0) {
@@ -89,7 +87,7 @@ export class VoteChecker {
     }
   }
 
-  /** Its disk is another one, or an older one: earlier reports no longer bind it. */
+  /** The replica's disk was replaced or rolled back, so its earlier reports no longer bind it. */
   forget(id: ReplicaId): void {
     this.#told.delete(id);
   }
@@ -110,17 +108,17 @@ export class VoteChecker {
     this.#toldBy(id).accepted.clear();
   }
 
-  /** The last slot that `id` has reported to have accepted, in any ballot. */
+  /** The last slot that `id` has reported accepting, in any ballot. */
   lastAccepted(id: ReplicaId): Slot {
     return Math.max(0, ...this.#toldBy(id).marks.values());
   }
 
   /**
-   * `chosen` is the mark of the new leader. It needs the promises of a quorum of every configuration that
-   * rules a slot above it, as far as any was chosen: it must have found those that it did not know of.
+   * `chosen` is the chosen mark of the new leader. The leader needs promises from a quorum of every chosen
+   * configuration that applies above that mark, including those that it had to discover in phase 1.
    */
   checkLeads(ballot: Ballot, chosen: Slot): void {
-    // It does not send its own promise when there are no other voters.
+    // A leader does not send its own promise when there are no other voters.
     const promised = new Set(this.#promises.get(ballotText(ballot))).add(ballot.replica);
     for (const configuration of this.#chosen.configurations.from(chosen + 1)) {
       if (isMajority(configuration, promised)) continue;
@@ -132,7 +130,7 @@ export class VoteChecker {
     }
   }
 
-  /** `entry` is applied for the first time anywhere. */
+  /** Called when `entry` is applied for the first time on any replica. */
   checkChosen(entry: Entry): void {
     const { slot } = entry;
     const owner = entry.ballot.replica;
@@ -145,7 +143,7 @@ export class VoteChecker {
       if (id !== owner && (marks.get(ballot) ?? 0) >= slot) votes.add(id);
     }
     if (isMajority(configuration, votes)) return;
-    // The leader's own vote, which it does not send, was needed, and binds it like any other.
+    // The leader does not send its own vote, but the quorum needed it, so it is binding like any other.
     this.#toldBy(owner).accepted.set(slot, entry.ballot);
     if (isMajority(configuration, votes.add(owner))) return;
     const voters = votersOf(configuration);
@@ -155,8 +153,8 @@ export class VoteChecker {
   }
 
   /**
-   * In `ballot` it has everything up to `mark`. Slots that are already chosen do not count: other replicas
-   * hold them.
+   * The replica has accepted everything up to `mark` in `ballot`. Slots that are already chosen are ignored,
+   * because other replicas hold them.
    */
   #noteMark(id: ReplicaId, ballot: Ballot, mark: Slot): void {
     const told = this.#toldBy(id);

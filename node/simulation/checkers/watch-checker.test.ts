@@ -1,4 +1,4 @@
-/** The checker is checked: each way to break a word is noticed, and an honest story passes. */
+/** The checker must detect a violation of each watch guarantee, and accept a correct history. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ChangeEvent } from '../../src/watch/change-event.ts';
@@ -6,7 +6,10 @@ import type { NaiveChange } from '../model/naive-store.ts';
 import { WatchChecker } from './watch-checker.ts';
 import type { Heard, Story } from '../clients/watchers.ts';
 
-/** Revision 1 and 3: one key; 2: two keys, in a transaction; 4: another key. */
+/**
+ * Revisions 1 and 3 change one key, revision 2 changes two keys in a transaction, and revision 4 changes
+ * another key.
+ */
 const KEYS: readonly (readonly [number, string])[] = [
   [1, 'a'],
   [2, 'b'],

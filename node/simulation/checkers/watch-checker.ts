@@ -1,6 +1,6 @@
 /**
- * Holds what watchers heard against all that the chosen commands changed, as the naive store has it: etcd's
- * six words, one after the other, over every replica that a watcher went to.
+ * Compares the events that watchers received with the changes that the chosen commands made in the naive
+ * store. It checks each of etcd's six watch guarantees, across all replicas that a watcher connected to.
  */
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { ChangeEvent } from '../../src/watch/change-event.ts';
@@ -8,13 +8,13 @@ import { Violation } from './violation.ts';
 import type { NaiveChange } from '../model/naive-store.ts';
 import type { Story } from '../clients/watchers.ts';
 
-/** What really happened. */
+/** The changes that actually happened. */
 export interface Truth {
   readonly changes: readonly NaiveChange[];
   revisionAt(slot: Slot): number;
 }
 
-/** What one revision did to what a watcher watches, each event as a text. */
+/** The events, as text, that one revision produced for the keys of a watcher. */
 interface Wanted {
   readonly revision: number;
   readonly events: readonly string[];

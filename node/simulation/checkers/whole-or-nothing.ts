@@ -33,7 +33,7 @@ export function checkWholeOrNothing(operation: Operation): void {
   const cut = Array.isArray(outcome) ? (outcome as unknown[]).find(isCausedByLimit) : undefined;
   if (cut !== undefined)
     throw new Violation(
-      `WholeOrNothing: a transaction of client ${operation.client} ran in part: ${cut.message}`,
+      `WholeOrNothing: a transaction of client ${operation.client} was partly applied: ${cut.message}`,
     );
 }
 

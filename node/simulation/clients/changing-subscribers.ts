@@ -19,7 +19,7 @@ import type { Random } from '../random.ts';
 type Topic = readonly [kind: TopicKind, name: string];
 
 const THINK_MEAN_MS = 150;
-/** The script of the load publishes on the channel that is named like its key. */
+/** The workload's script publishes on the channel that is named like its key. */
 const CHANNELS = ['k1', 'k2', 'k3'];
 const TOPICS: readonly Topic[] = [
   ...CHANNELS.flatMap((name): Topic[] => [
@@ -29,7 +29,7 @@ const TOPICS: readonly Topic[] = [
   ['pattern', 'k*'],
   ['pattern', 'k2*'],
 ];
-/** No client of the load has this number. */
+/** No client of the workload has this number. */
 const CLIENT = 0;
 
 /** `Listeners` checks the delivery of messages. */
@@ -98,7 +98,7 @@ export class ChangingSubscribers {
 
   #runScript(machine: Machine, channel: string, history: History, requestCounts: Map<number, number>): void {
     const { replica, incarnation: process } = machine;
-    if (replica === undefined) throw new Error(`replica ${machine.place} does not run`);
+    if (replica === undefined) throw new Error(`replica ${machine.place} is not running`);
     const request = (requestCounts.get(process) ?? 0) + 1;
     requestCounts.set(process, request);
     const code = SCRIPT_CODES.eval;

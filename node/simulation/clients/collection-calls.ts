@@ -8,7 +8,7 @@ import { PLACES } from '../model/naive-collections.ts';
 import { SET_PAYLOADS, STRING_PAYLOADS } from '../model/naive-payloads.ts';
 import type { Random } from '../random.ts';
 
-/** The long one makes a collection large. */
+/** The long member makes a collection switch to its large representation. */
 const MEMBERS = ['a', 'b', 'c', 'long'.repeat(17)];
 export const FIELDS = ['f1', 'f2', 'f3'];
 const POLICIES = ['KEEPREF', 'DELREF', 'ACKED'];

@@ -1,7 +1,8 @@
 /**
- * Clients that get pushes: one for each process. It subscribes to the channel on which the load publishes
- * through the log, publishes beside the log, and caches keys. What the subscriptions have heard is compared
- * at the end; caches are compared with their replica all the time.
+ * Clients that receive push messages, one for each process. Each subscribes to the channel on which the
+ * workload publishes through the log, publishes its own messages outside the log, and caches keys. The
+ * received messages are compared at the end of the run, and each cache is continuously compared with its
+ * replica.
  */
 import type { ChannelMessage } from '../../src/kv/keyspace/channel-message.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
@@ -17,13 +18,13 @@ import { Violation } from '../checkers/violation.ts';
 
 export const CHANNEL = 'news';
 const THINK_MEAN_MS = 60;
-/** Of the keys of the load. */
+/** A subset of the workload's keys. */
 const CACHED_KEYS = ['k1', 'k2', 'nk1', 'ak1', 'lk1', 'hk1'];
 
 class Listener implements Subscriber {
-  /** In order. */
+  /** The received messages, in order. */
   readonly heard = new Set<string>();
-  /** Its own messages, in order. */
+  /** The outcomes of the messages that this client published, in order. */
   readonly outcomes = new Map<string, Outcome | undefined>();
   readonly replica: AssembledReplica;
   /** Replies of `kv.get`. */
@@ -48,7 +49,7 @@ class Listener implements Subscriber {
     const present = this.replica.clients.readStale(INTERNAL.get, [key]);
     if (present instanceof Failure) return;
     const cached = this.#cache.get(key);
-    // A key is absent from its deadline on, as is a hash from that of its last field. Both are invalidated
+    // A key is absent once it expires, and so is a hash once its last field expires. Both are invalidated
     // when they are deleted.
     const hasEnded =
       present === null &&
@@ -77,7 +78,10 @@ class Listener implements Subscriber {
     for (const key of keys ?? CACHED_KEYS) this.#cache.delete(key);
   }
 
-  /** It stays, as a client would that subscribes again at once: the order must hold across a gap, too. */
+  /**
+   * The client stays subscribed, as if it had resubscribed immediately, because the order must also hold
+   * across a gap.
+   */
   missedMessages(): void {}
 }
 
@@ -109,7 +113,7 @@ export class Listeners {
     });
   }
 
-  /** Without faults, a message of each replica must reach all. */
+  /** Once the faults have stopped, a message from each replica must reach all subscribers. */
   publishLast(): void {
     this.#last = this.#running()
       .filter(({ replica }) => replica.core.configurations.version >= SINCE.messages)
@@ -122,7 +126,7 @@ export class Listeners {
       if (this.#last.some((payload) => !heard.has(payload)))
         return 'Liveness: a message has not reached every replica';
       if (outcomes.values().some((outcome) => outcome === undefined))
-        return 'Liveness: a PUBLISH was never answered';
+        return 'Liveness: a PUBLISH never got a reply';
       const count = replica.clients.broker.subscriptions.count('channel', CHANNEL);
       if (this.#last.length > 0 && count !== running.length)
         return `Liveness: a replica counts ${count} of ${running.length} subscribers`;

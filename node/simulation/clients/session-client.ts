@@ -1,6 +1,6 @@
 /**
- * What one client does in its session: it numbers its requests, and sends one whose answer it has not got
- * once more, until it has. Now and then it also does what a client should not.
+ * The behavior of a client in a session: it numbers its requests, and retries a request until it gets a
+ * reply. Occasionally it misuses the session on purpose.
  */
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { encodeOnce } from '../../src/kv/wrappers/session-command.ts';
@@ -14,11 +14,11 @@ export interface Call {
   readonly args: readonly string[];
 }
 
-/** Share of answers that get lost behind the server, so that the client asks again. */
+/** The fraction of replies that are lost on the way to the client, so that it retries. */
 const LOST_ANSWER_SHARE = 0.1;
-/** Share of requests with a number that is too low, or that was used for another request. */
+/** The fraction of requests with a sequence number that is too low or was used for another request. */
 const WRONG_SHARE = 0.06;
-/** Of what was refused for want of room: sent again as it is. */
+/** The fraction of requests that are resent unchanged after being rejected for lack of space. */
 const INSIST_SHARE = 0.5;
 const END_SHARE = 0.02;
 
@@ -27,16 +27,16 @@ export class SessionClient {
   #id: string | undefined;
   #sequence = 0;
   #requests = 0;
-  /** Sent, and not known to be done. */
+  /** The request that was sent and is not yet known to be executed. */
   #open: Call | undefined;
-  /** The newest that is known to be done. */
+  /** The latest request that is known to be executed. */
   #done: Call | undefined;
 
   constructor(random: Random) {
     this.#random = random;
   }
 
-  /** The next call; `drawWrite` draws what is asked for in it. */
+  /** Returns the next call. `drawWrite` generates the write that it wraps. */
   draw(drawWrite: () => Call): Call {
     if (this.#open !== undefined) return this.#open;
     const id = this.#id;
@@ -56,7 +56,7 @@ export class SessionClient {
     return this.#open;
   }
 
-  /** A call has its outcome. One that has none for ever is never told. */
+  /** Records the outcome of a call. It is not called for a call that never gets one. */
   settled({ code, args }: Call, outcome: Outcome): void {
     if (outcome instanceof Failure) return;
     if (code === INTERNAL.openSession && outcome === OK) {
@@ -80,7 +80,7 @@ export class SessionClient {
     this.#done = undefined;
   }
 
-  /** Each request has a fingerprint of its own: here nobody needs to compute one. */
+  /** Each request gets a unique fingerprint, so the simulator does not need to compute a hash. */
   #inSession(session: string, sequence: number, { code, args }: Call): Call {
     this.#requests += 1;
     return { code: INTERNAL.once, args: encodeOnce({ session, sequence }, `f${this.#requests}`, code, args) };

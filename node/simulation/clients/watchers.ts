@@ -1,8 +1,8 @@
 /**
- * Watchers of a run: each watches a key or a prefix at one replica, takes what comes as fast as it feels
- * like, asks for bookmarks, and when its replica dies or it has had enough, resumes at another one behind
- * what it has heard. What it heard is written down, as one story for as long as nothing may be missing from
- * it.
+ * The watchers of a run. Each watches a key or a prefix on one replica, consumes events at a random pace, and
+ * requests bookmarks. When its replica crashes, or at random, it resumes on another replica after the last
+ * event that it received. The received events are recorded as a `Story`, which covers a period that must have
+ * no gaps.
  */
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
@@ -17,7 +17,7 @@ import type { Random } from '../random.ts';
 import type { Time } from '../cluster/time.ts';
 import type { Trace } from '../trace.ts';
 
-/** What came, in order. A bookmark is also the word with which a watch ends: "resume behind this". */
+/** An item that a watcher received. A closing watch also sends a bookmark, which says where to resume. */
 export type Heard =
   | { readonly kind: 'change'; readonly revision: number; readonly events: readonly ChangeEvent[] }
   | { readonly kind: 'bookmark'; readonly revision: number }
@@ -28,9 +28,12 @@ export interface Story {
   readonly database: number;
   readonly key: string;
   readonly isPrefix: boolean;
-  /** Everything from this revision on must be heard. */
+  /** The watcher must receive every change from this revision on. */
   readonly from: number;
-  /** The highest slot that anybody had an answer from when "from now on" was asked for. */
+  /**
+   * The highest slot that any client had seen in a reply when the watcher asked to start at the current
+   * revision.
+   */
   readonly slotAtCall: Slot;
   readonly heard: Heard[];
 }
@@ -45,11 +48,11 @@ export interface WatchCounts {
 
 const WATCHERS_MAX = 4;
 const THINK_MEAN_MS = 60;
-/** What a watcher does when it thinks; the rest of the time it takes what comes. */
+/** The probabilities of a watcher's occasional actions. Otherwise, it just consumes events. */
 const LEAVE_SHARE = 0.03;
 const PROGRESS_SHARE = 0.4;
 const ROOM_SHARE = 0.4;
-/** How many changes it takes before it pauses. */
+/** The number of changes that a watcher consumes before it pauses. */
 const ROOM_CHOICES = [0, 1, 3, Infinity, Infinity];
 
 export class Watchers {
@@ -69,19 +72,19 @@ export class Watchers {
     for (const watcher of this.#watchers) watcher.start();
   }
 
-  /** From now on everybody takes all that comes, and stays where it is. */
+  /** From now on, all watchers consume every event and stay on their replicas. */
   calmDown(): void {
     for (const watcher of this.#watchers) watcher.calmDown();
   }
 
-  /** Who has not heard of everything yet; undefined when all have. */
+  /** Describes a watcher that has not received all changes yet. Undefined when all have. */
   get fault(): string | undefined {
     return this.#watchers.map((watcher) => watcher.fault).find((fault) => fault !== undefined);
   }
 }
 
 interface World {
-  /** Members that run: where a client would be sent to. */
+  /** The running members, to which a client can connect. */
   readonly servers: () => readonly Machine[];
   readonly time: Time;
   readonly history: History;
@@ -100,7 +103,7 @@ class Watcher implements Subscriber, ReplySink {
   #hub: WatchHub | undefined;
   #watch: Watch | undefined;
   #story: Story | undefined;
-  /** Counts the questions what "now" is: only the answer to the last one is of interest. */
+  /** Counts the requests for the current revision. Only the reply to the last one matters. */
   #asked = 0;
   #slotAtCall: Slot = 0;
   #room = Infinity;
@@ -173,7 +176,7 @@ class Watcher implements Subscriber, ReplySink {
     });
   }
 
-  /** The connection is gone when the process is. */
+  /** The connection ends with the process. */
   get #isConnected(): boolean {
     return this.#hub !== undefined && this.#machine?.hub === this.#hub;
   }
@@ -226,7 +229,7 @@ class Watcher implements Subscriber, ReplySink {
     this.#hear({ kind: 'resumed', from, place: machine.place });
   }
 
-  /** Only what is compacted may break a story off: all else would be a gap. */
+  /** Only compaction may end a story. Any other interruption would be a gap. */
   #losePlace(): void {
     this.#all.counts.compacted += 1;
     this.#story = undefined;
@@ -237,7 +240,7 @@ class Watcher implements Subscriber, ReplySink {
     machine.replica?.clients.read(INTERNAL.watch, [this.#key], this, this.#asked);
   }
 
-  /** "Now" is what a linearizable read says; the watch begins in the same turn. */
+  /** A linearizable read determines the current revision, and the watch begins in the same turn. */
   settle(token: number, outcome: Outcome): void {
     if (token !== this.#asked || outcome instanceof Failure || !this.#isConnected) return;
     const hub = this.#hub;
@@ -277,7 +280,7 @@ class Watcher implements Subscriber, ReplySink {
   }
 }
 
-/** Where a client goes on: behind the last that it has heard. */
+/** The revision at which a client resumes, which follows the last one that it received. */
 function nextOf(story: Story): number {
   const last = story.heard.findLast(({ kind }) => kind !== 'resumed');
   return last === undefined || last.kind === 'resumed' ? story.from : last.revision + 1;

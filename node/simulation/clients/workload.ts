@@ -1,6 +1,6 @@
 /**
- * Clients of a run: each speaks to one replica at a time, as over a connection, waits for its answers
- * (some pipeline), and goes to another replica when its own is gone.
+ * The clients of a run. Each is connected to one replica at a time, waits for its replies (some clients
+ * pipeline), and moves to another replica when its own is gone.
  */
 import { SCRIPT_SUBCOMMANDS } from '../../src/kv/commands/scripting/scripts.ts';
 import { isAgreedOn, versionNeeded } from '../../src/kv/execution/version-needed.ts';
@@ -37,20 +37,20 @@ export interface WorkloadOptions {
   readonly databases: readonly number[];
   /** Share of the writes that change a setting of eviction. */
   readonly settingShare: number;
-  /** Mean pause of a client between its answers and its next calls. */
+  /** The mean think time between a client's replies and its next calls. */
   readonly thinkMeanMs: number;
-  /** Calls that a client makes at once, at most. */
+  /** The maximum number of calls that a client pipelines. */
   readonly pipelineMax: number;
   readonly readShare: number;
-  /** Share of the reads that take whatever the replica holds. */
+  /** The fraction of reads that are stale reads. */
   readonly staleShare: number;
-  /** Share of the writes that go in a session. */
+  /** The fraction of writes that are sent in a session. */
   readonly sessionShare: number;
-  /** Share of values that are long. */
+  /** The fraction of values that are long. */
   readonly largeShare: number;
   /** Share of a client's turns in which it sends one write in pieces. */
   readonly uploadShare: number;
-  /** No new calls after this time, once so many operations are answered. */
+  /** Clients stop sending after this time, provided that enough operations have completed. */
   readonly endMs: number;
   readonly answersMin: number;
 }
@@ -73,7 +73,7 @@ export function drawWorkloadOptions(random: Random, endMs: number, answersMin: n
   };
 }
 
-/** The same load for a client that changes nothing, and waits for nothing but its reads. */
+/** The same workload for a client that only reads, and therefore never waits for a write. */
 export function readingOnly(options: WorkloadOptions): WorkloadOptions {
   return { ...options, readShare: 1, staleShare: 0, uploadShare: 0, thinkMeanMs: 20, pipelineMax: 1 };
 }
@@ -106,7 +106,7 @@ const CODES = {
   hmget: codeOf('HMGET'),
 };
 
-/** Share of clients that go elsewhere after an answer, and after an error. */
+/** The probability that a client moves to another replica after a reply, and after an error. */
 const LEAVE_SHARE = 0.01;
 const LEAVE_SHARE_FAILED = 0.3;
 
@@ -120,13 +120,16 @@ export class Client implements ReplySink {
   readonly #time: Time;
   readonly #servers: () => readonly Machine[];
   readonly #history: History;
-  /** Requests by the log of each process so far: their numbers, as the process counts them. */
+  /**
+   * The number of requests that each process has sent through the log, which mirrors the process's own
+   * numbering.
+   */
   readonly #requestCounts: Map<number, number>;
   #machine: Machine | undefined;
   #process = 0;
-  /** It goes to another replica before it calls again. */
+  /** True if the client moves to another replica before its next call. */
   #leaves = false;
-  /** It is making its calls: some may be answered at once. */
+  /** True while the client is sending its calls, some of which may complete synchronously. */
   #acts = false;
   #open = new Map<number, Operation>();
   /** Receives the outcomes of the steps of an upload, by token. */
@@ -135,7 +138,7 @@ export class Client implements ReplySink {
   #values = 0;
   readonly #session: SessionClient;
   readonly #databases: DatabaseCalls;
-  /** From the last read of revisions: what a transaction may compare with. */
+  /** The result of the last read of revisions, which a transaction can use as its watched keys. */
   #watched: { key: string; revision: number; database: number; storeRevision: number } | undefined;
 
   constructor(
@@ -186,7 +189,7 @@ export class Client implements ReplySink {
     if (this.#open.size === 0 && !this.#acts) this.#think();
   }
 
-  /** What never left the process gives its number back, and those behind it do so too. */
+  /** A request that never left the process releases its number, and so do the requests after it. */
   #noteRefused({ path, process, request }: Operation): void {
     this.#history.notDone += 1;
     const count = this.#requestCounts.get(process) ?? 0;
@@ -200,7 +203,7 @@ export class Client implements ReplySink {
     });
   }
 
-  /** The connection is gone when its process is: nobody will answer what is open. */
+  /** The connection ends with the process, and its pending requests never get a reply. */
   get #isConnected(): boolean {
     return this.#machine?.isUp === true && this.#machine.incarnation === this.#process;
   }
@@ -228,7 +231,7 @@ export class Client implements ReplySink {
     for (let index = 0; index < calls; index += 1) {
       const reads = this.#random.chance(this.#options.readShare);
       const call = reads ? this.#drawRead(wrote) : this.#drawChange();
-      // As at the servers: a read behind a write of its connection goes by the log.
+      // As in the real servers, a read that follows a write on the same connection goes through the log.
       const path = reads && !wrote ? 'read' : 'log';
       if (path === 'log') wrote = true;
       if (path === 'read' && this.#mayBeStale(call)) this.#readStale(call);
@@ -255,7 +258,7 @@ export class Client implements ReplySink {
   #endActing(): void {
     this.#acts = false;
     if (this.#open.size === 0) return this.#think();
-    // A client whose replica dies finds out sooner or later.
+    // A client eventually notices that its replica has died.
     this.#watchConnection(this.#process);
   }
 
@@ -269,7 +272,7 @@ export class Client implements ReplySink {
     });
   }
 
-  /** What will be compared at EXEC is never read like this. */
+  /** Revisions that `EXEC` will compare are never obtained by a stale read. */
   #mayBeStale({ code, args }: Call): boolean {
     return (
       withoutDatabase(code, args).code !== INTERNAL.watch && this.#random.chance(this.#options.staleShare)
@@ -311,7 +314,7 @@ export class Client implements ReplySink {
     const token = this.#token;
     this.#open.set(token, operation);
     if (path === 'read') return replica.clients.read(call.code, call.args, this, token);
-    // The replica would hold it back and number it later, which the history can't follow.
+    // The replica would hold the request back and number it later, which the history cannot track.
     if (
       !isAgreedOn(call.code, call.args, replica.core.configurations.version) &&
       !replica.versionUpgrade.hasMemberBelow(versionNeeded(call.code, call.args))
@@ -319,7 +322,7 @@ export class Client implements ReplySink {
       return this.settle(token, new Failure('notDone', 'not sent before the version is agreed on'));
     }
     replica.clients.write(call.code, call.args, this, token);
-    // Refused at the server, because nothing may grow: it never had its number.
+    // The server rejected the request because the data may not grow, so it never got a number.
     if (!this.#open.has(token) && operation.outcome instanceof ErrorReply) {
       operation.outcome = new Failure('notDone', operation.outcome.message);
       this.#history.answered -= 1;
@@ -470,7 +473,7 @@ export class Client implements ReplySink {
     return `k${this.#random.integer(1, this.#options.keys)}`;
   }
 
-  /** Never written twice, so that a reply tells which write it saw. */
+  /** Each value is unique, so a reply identifies the write that it observed. */
   #value(): string {
     this.#values += 1;
     const value = `c${this.#number}.${this.#values};`;

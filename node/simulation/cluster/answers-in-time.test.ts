@@ -1,6 +1,6 @@
 /**
- * Usual clients give up after 2 s, and some send a write again then: by that time each has its answer,
- * whatever is wrong.
+ * Typical clients give up after 2 s, and some then resend the write. Every request must therefore get a reply
+ * within that time, whatever has failed.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -14,7 +14,7 @@ import { SmallStory } from '../small-story.ts';
 
 const SEEDS = 40;
 const CLIENT_MS = 2_000;
-/** The clocks of machines in the simulator are slower by up to a tenth, those of clients are not. */
+/** The clocks of simulated machines run up to 10% slow, but those of clients do not. */
 const SLOWEST = 1.1;
 
 interface Answer {
@@ -22,7 +22,7 @@ interface Answer {
   readonly outcome: Outcome;
 }
 
-/** Sends a write or a read every 50 ms, and notes what comes of each. */
+/** Sends a write or a read every 50 ms, and records each outcome. */
 function askAllTheTime(story: SmallStory, machines: readonly Machine[], durationMs: number): Answer[] {
   const answers: Answer[] = [];
   let asked = 0;
@@ -64,7 +64,7 @@ test('without a quorum every request is answered before usual clients give up', 
     for (const { place } of machines) if (place !== left.place) story.cluster.crash(place, 'kill');
     const answers = askAllTheTime(story, [left], 5_000);
     for (const { tookMs } of answers) assert.ok(tookMs < CLIENT_MS * SLOWEST, `${tookMs} ms`);
-    // As long as it has a lease the leader that is left answers reads.
+    // The isolated leader serves reads for as long as its lease lasts.
     const failures = answers.filter(({ outcome }) => outcome instanceof Failure);
     assert.ok(failures.length > 0.9 * answers.length);
   });
@@ -82,6 +82,6 @@ test('when a leader falls silent the others elect one before the console reports
       answered += 1;
     }
   });
-  // Two candidates now and then prevent each other.
+  // Two candidates occasionally block each other.
   assert.ok(failures < answered / 20, `${failures} of ${answered} requests failed`);
 });

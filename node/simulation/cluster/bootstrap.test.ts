@@ -1,6 +1,6 @@
 /**
- * Replicas with lists of peers on virtual time: whatever the lists look like, no replica is taken into two
- * clusters.
+ * Bootstraps replicas from peer lists in virtual time. Whatever the lists contain, no replica may end up in
+ * two clusters.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -15,9 +15,12 @@ import { Time } from './time.ts';
 
 const RUNS = 150;
 const PEER_PORT = 7_379;
-/** Every start, wait for a word that binds, and quarrel is over by then. */
+/**
+ * By this time, all replicas have started, all binding announcements have expired, and all conflicts are
+ * resolved.
+ */
 const SETTLED_MS = 30_000;
-/** As long as a link may take for a handshake. */
+/** The handshake timeout of a real link. */
 const PROBE_MS_MAX = 2_000;
 
 interface Cluster {
@@ -59,7 +62,7 @@ class Node {
       clock: { nowMs: () => time.now, clockMs: () => time.now },
       after: (delayMs, run) => void time.schedule(delayMs, run),
     });
-    // An older one waits for the first of its list.
+    // A replica of an older release waits for the first replica in its list.
     if (!isOld) this.bootstrap.begin();
   }
 
@@ -72,7 +75,7 @@ class Node {
     return { purpose: 'probe', ...who, ...disk, ...rest, intent, addresses: addressesOf(this.place) };
   }
 
-  /** Its disk is gone with it. */
+  /** Stops the replica and discards its disk. */
   end(): void {
     this.isUp = false;
     if (this.#world.nodes[this.place] === this) this.#world.nodes[this.place] = undefined;
@@ -91,7 +94,7 @@ class World {
     this.#lossShare = lossShare ?? this.random.pick([0, 0.02, 0.1]);
   }
 
-  /** A question and its answer take their time, and either may be lost. */
+  /** A probe and its response are both delayed, and either may be lost. */
   probe(from: Hello, host: string, done: (error: Error | undefined, hello: Hello | undefined) => void): void {
     const place = placeOf(host);
     const slow = this.random.chance(0.1) ? PROBE_MS_MAX / 2 : 20;
@@ -105,7 +108,7 @@ class World {
     });
   }
 
-  /** Its links take in whoever is still empty and listed. */
+  /** The links of the new cluster bring in every listed member that is still empty. */
   bootstrapped(cluster: Cluster): void {
     this.clusters.push(cluster);
     cluster.by.cluster = cluster.name;
@@ -117,7 +120,7 @@ class World {
     }
   }
 
-  /** Each place starts at its own time. */
+  /** Each replica starts at a different time. */
   start(lists: readonly (readonly PeerAddress[])[]): void {
     for (const [place, peers] of lists.entries()) {
       const delayMs = this.random.chance(0.3) ? this.random.between(0, 10_000) : this.random.between(0, 50);
@@ -125,7 +128,7 @@ class World {
     }
   }
 
-  /** One process at a place. */
+  /** Starts one process at a place. */
   run(place: number, peers: readonly PeerAddress[], isOld = false): void {
     this.nodes[place] ??= new Node(this, place, peers, isOld);
   }
@@ -150,8 +153,8 @@ function placeOf(host: string): number {
 }
 
 /**
- * A list as somebody else would write it: in another order, by other names, this replica left out or named
- * twice.
+ * The same list as another administrator might write it: reordered, with other host names, and with this
+ * replica omitted or listed twice.
  */
 function rewritten(places: readonly number[], own: number, random: Random): PeerAddress[] {
   const spelt = places.map((place) => `${random.pick(NAMES)}${place}`);

@@ -1,28 +1,30 @@
 /**
- * The clocks of one machine, both wrong. The monotonic one runs up to 5 % fast or slow and never goes
- * back; the wall clock is also off by seconds, sometimes by minutes, and jumps when the nemesis says so.
- * Clocks belong to the machine: they go on while its process is down or paused.
+ * The two clocks of a machine, both inaccurate. The monotonic clock runs up to 5% fast or slow and never goes
+ * back. The wall clock is also off by seconds or sometimes minutes, and the nemesis can make it jump. The
+ * clocks keep running while the machine's process is down or paused.
  */
 import type { Random } from '../random.ts';
 import type { Time } from './time.ts';
 
-/** Far above what crystals do (0.01 %), but what smeared or throttled virtual machines have shown. */
+/**
+ * Far above the drift of a crystal (0.01%), but realistic for throttled virtual machines and smeared clocks.
+ */
 const DRIFT_MAX = 0.05;
-/** Nearly what a lease bears: rates that differ by a fifth. */
+/** Close to the limit that leases tolerate, which is rates that differ by a fifth. */
 const DRIFT_EXTREME = 0.09;
 
-/** Where the wall clocks of all runs begin: 2026-01-01T00:00:00Z. */
+/** The initial wall-clock time of every run: 2026-01-01T00:00:00Z. */
 export const WALL_EPOCH_MS = 1_767_225_600_000;
 
 export class Clock {
   #time: Time;
   /** Local milliseconds per millisecond of virtual time. */
   readonly rate: number;
-  /** What the monotonic clock showed when the run began: no two machines agree on it. */
+  /** The monotonic time at the start of the run, which differs between machines. */
   #monotonicStartMs: number;
   #wallOffsetMs: number;
 
-  /** `extreme`: as fast or as slow as a lease bears, for what must hold between any two clocks. */
+  /** With `extreme`, the clock runs as fast or as slow as leases tolerate. */
   constructor(time: Time, random: Random, extreme = false) {
     this.#time = time;
     this.rate = extreme
@@ -37,12 +39,15 @@ export class Clock {
     return this.#monotonicStartMs + this.#time.now * this.rate;
   }
 
-  /** Milliseconds since 1970, as this machine believes; a whole number, as `Date.now` gives. */
+  /** The machine's wall-clock time in whole milliseconds since 1970, like `Date.now`. */
   wallMs(): number {
     return Math.floor(WALL_EPOCH_MS + this.#wallOffsetMs + this.#time.now * this.rate);
   }
 
-  /** How much virtual time passes while this machine's clock counts `localMs`: the delay of its timers. */
+  /**
+   * The virtual time that passes while this machine's clock advances by `localMs`. It is used for timer
+   * delays.
+   */
   worldMs(localMs: number): number {
     return localMs / this.rate;
   }
@@ -53,7 +58,7 @@ export class Clock {
   }
 }
 
-/** Mostly within 2 s of the truth, in one of eight cases within 10 min: also the size of a jump. */
+/** A clock offset or jump: usually up to 2 s, and in one case out of eight up to 10 min. */
 export function drawOffset(random: Random): number {
   const widthMs = random.chance(1 / 8) ? 600_000 : 2_000;
   return Math.round(random.between(-widthMs, widthMs));

@@ -1,4 +1,4 @@
-/** The time of the log, while the clocks of the machines are set to something else. */
+/** Tests the log time while the machines' wall clocks are changed. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
@@ -8,7 +8,7 @@ import { SmallStory } from '../small-story.ts';
 const SEEDS = 12;
 const HOUR_MS = 3_600_000;
 const LIFETIME_MS = 10_000;
-/** Rates that differ by a tenth, and a round trip or two. */
+/** Allows for clock rates that differ by a tenth, plus a round trip or two. */
 const TOLERANCE_MS = 1_500;
 
 function assertLeft(story: SmallStory, lifetimeMs: number): void {

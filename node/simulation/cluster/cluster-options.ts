@@ -1,6 +1,6 @@
 /**
- * What a cluster of a run is like: limits far smaller than real ones, so that a run of seconds comes to all
- * of them.
+ * The parameters of a simulated cluster. Its limits are far smaller than real ones, so that a run of a few
+ * seconds reaches all of them.
  */
 import { SESSION_BYTES, SESSION_LIMITS, type SessionLimits } from '../../src/kv/state/session-limits.ts';
 import { type Timing, TIMING } from '../../src/paxos/timing.ts';
@@ -10,48 +10,50 @@ import { WATCH_LIMITS, type WatchLimits } from '../../src/watch/limits.ts';
 import type { Random } from '../random.ts';
 
 /**
- * A cluster of an older release, of any version there was, is upgraded when the last of its programs is
- * replaced.
+ * A cluster may start at any earlier version, and is upgraded when its last replica runs the current release.
  */
 const VERSION_CHOICES = [VERSION_OLDEST, 2, 3, VERSION, VERSION, VERSION, VERSION, VERSION];
-/** Small, so that a run hits the window's end now and then. */
+/** Small, so that a run occasionally reaches the end of the window. */
 const ALPHA_CHOICES = [2, 4, 16, 256];
-/** From "always" to what a real replica has, which the load of a run never reaches: one batch at a time. */
+/**
+ * From "always send immediately" to the production value. The workload never reaches that value, so only one
+ * batch is then in flight.
+ */
 const BATCH_EAGER_BYTES_CHOICES = [1, 1, 200, 64 * 1024];
 /**
- * Changes that a hub remembers, and lets wait: from so few that watchers come too late all the time to what a
- * real one has.
+ * The number of changes in a hub's history and queues: from so few that watchers constantly fall behind, up
+ * to the production value.
  */
 const HISTORY_EVENTS_CHOICES = [10, 50, WATCH_LIMITS.historyEventsMax];
 const HISTORY_BYTES = 1024 * 1024;
 /**
- * Keys and values of one revision that a history takes: so few that some transactions are over it, or as in
- * production.
+ * The bytes of one revision that the watch history keeps: either so few that some transactions exceed them,
+ * or the production value.
  */
 const REVISION_BYTES_CHOICES = [50, WATCH_LIMITS.revisionBytesMax, WATCH_LIMITS.revisionBytesMax];
 const QUEUE_EVENTS_CHOICES = [3, 20, WATCH_LIMITS.queueEventsMax];
 /**
- * From "one at a time", so that keys that end together are there long after, to what the load of a run never
- * reaches.
+ * From one key per batch, so that expired keys stay stored for a long time, to more than the workload ever
+ * needs.
  */
 const EXPIRE_KEYS_CHOICES = [1, 2, 2_500];
-/** From "one command in each turn" to what the load of a run never reaches. */
+/** From one command per turn to more than the workload ever needs. */
 const APPLY_WORK_CHOICES = [1, 2, 2_500];
-/** From a slot or two to what the load of a run never reaches. */
+/** From a slot or two to more than the workload ever needs. */
 const UNWRITTEN_BYTES_CHOICES = [300, 5_000, 64 * 1024 * 1024];
-/** None, or so little that a handful of keys use it up. */
+/** No quota, or one so small that a handful of keys use it up. */
 const DATA_QUOTA_CHOICES = [undefined, undefined, undefined, 2_000, 3_000];
-/** Small, so that a run of seconds crosses many borders of segments, and some batches are larger than one. */
+/** Small, so that a short run crosses many segment boundaries, and some batches are larger than a segment. */
 const SEGMENT_BYTES_CHOICES = [4 * 1024, 4 * 1024, 8 * 1024, 32 * 1024];
-/** From nothing, so that a replica that is behind must fetch, to what a real replica has. */
+/** From zero, so that a lagging replica must fetch entries, to the production value. */
 const WINDOW_BYTES_CHOICES = [0, 0, 2_000, 16 * 1024 * 1024];
-/** From one snapshot every few slots, all replicas busy with them, to a handful in a run. */
+/** From a snapshot every few slots, which keeps all replicas busy, to a handful per run. */
 const SNAPSHOT_EVERY_CHOICES = [500, 2_000, 8_000, 32_000];
 /** From none, so that a replica that is behind needs a snapshot, to more than a run writes. */
 const LOG_RETAINED_CHOICES = [0, 0, 0, 8_000, 1_000_000];
-/** A snapshot of a run has a few kilobytes: a piece, or many. */
+/** A simulated snapshot is a few kilobytes long, so it takes either one piece or many. */
 const SNAPSHOT_PIECE_CHOICES = [200, 1_000, 100_000];
-/** Small, so that sessions in use are evicted, by number or by size, and replies are too long to be kept. */
+/** Small, so that active sessions are evicted by count or by size, and some replies are too long to store. */
 const SESSION_LIMITS_CHOICES: readonly SessionLimits[] = [
   SESSION_LIMITS,
   { ...SESSION_LIMITS, sessionsMax: 3 },
@@ -59,11 +61,11 @@ const SESSION_LIMITS_CHOICES: readonly SessionLimits[] = [
   { sessionsMax: 100, bytesMax: 4 * SESSION_BYTES, replyBytesMax: 2 * SESSION_BYTES },
 ];
 
-/** Share of runs in which leaders answer reads by a lease. */
+/** The fraction of runs in which leaders serve reads under a lease. */
 const LEASE_SHARE = 0.35;
 /**
- * What a real replica has, and one whose lease outlasts everything else: others would lead at once, and the
- * old leader would not step down for long, so that only the lease stands between the two.
+ * A lease that outlasts all other timeouts. Other replicas would campaign immediately and the old leader
+ * would not step down for a long time, so only the lease prevents a stale read.
  */
 const LONG_LEASE: Timing = {
   heartbeatMs: 50,
@@ -74,31 +76,31 @@ const LONG_LEASE: Timing = {
   quickRoundsMin: 0,
 };
 const LEASE_TIMINGS: readonly Timing[] = [TIMING, LONG_LEASE, LONG_LEASE];
-/** Simulated rounds are seldom quick, so some leaders defer proposals whatever their pace. */
+/** Simulated rounds are seldom fast, so some leaders defer proposals regardless of the round time. */
 const TIMINGS: readonly Timing[] = [TIMING, TIMING, { ...TIMING, quickRoundsMin: 0 }];
 
 export interface ClusterOptions {
-  /** The version that its founders know. */
+  /** The newest version that the initial members support. */
   readonly version: number;
   readonly alpha: number;
   readonly segmentBytes: number;
   readonly timing: Timing;
-  /** Leaders answer reads by a lease. */
+  /** Whether leaders serve reads under a lease. */
   readonly lease: boolean;
-  /** Of what size a batch must be to leave while another is in flight. */
+  /** The size at which a batch is sent while another one is in flight. */
   readonly batchEagerBytes: number;
   readonly watchLimits: WatchLimits;
-  /** Of most machines: see `drawSnapshotSizes`. */
+  /** The sizes that most machines use. See `drawSnapshotSizes`. */
   readonly snapshotSizes: SnapshotSizes;
   /** How much of the applied log a replica keeps in memory. */
   readonly windowBytes: number;
-  /** How many sessions there may be, small as a rule. */
+  /** The limits of the session table, which are typically small. */
   readonly sessionLimits: SessionLimits;
-  /** How many keys that have ended a batch deletes. */
+  /** The maximum number of expired keys that a batch deletes. */
   readonly expireKeysMax: number;
-  /** How much is applied in one turn. */
+  /** The maximum work that is applied in one turn. */
   readonly applyWorkMax: number;
-  /** What may wait for a disk: little as a rule, since what is written here is. */
+  /** The bytes that may wait for the disk. This is typically small, because the workload writes little. */
   readonly unwrittenBytesMax: number;
   readonly dataQuotaBytes: number | undefined;
 }
@@ -115,7 +117,7 @@ export function drawClusterOptions(random: Random): ClusterOptions {
     watchLimits: {
       ...WATCH_LIMITS,
       historyEventsMax: random.pick(HISTORY_EVENTS_CHOICES),
-      // Small chunks: a run has hundreds of hubs, one for each life of each replica.
+      // The history is small, because a run creates hundreds of hubs: one for each process of each replica.
       historyBytesMax: HISTORY_BYTES,
       queueEventsMax: random.pick(QUEUE_EVENTS_CHOICES),
       revisionBytesMax: random.pick(REVISION_BYTES_CHOICES),
@@ -135,8 +137,8 @@ export function drawClusterOptions(random: Random): ClusterOptions {
 }
 
 /**
- * Of one machine. Some differ from the others: whoever keeps much of its log, and lagged behind those that
- * keep nothing, has entries that were never chosen.
+ * Draws the sizes for one machine. Some machines differ from the rest, because a replica that retains much of
+ * its log and has lagged behind replicas that retain nothing holds entries that were never chosen.
  */
 export function drawSnapshotSizes(random: Random, { snapshotSizes }: ClusterOptions): SnapshotSizes {
   if (random.chance(0.5)) return snapshotSizes;

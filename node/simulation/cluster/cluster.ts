@@ -1,5 +1,6 @@
 /**
- * The machines of a run as one cluster: who is a member, what each has applied, and what the nemesis may do.
+ * Combines the machines of a run into a cluster. It tracks the members and what each has applied, and gives
+ * the nemesis its targets.
  */
 import assert, { AssertionError } from 'node:assert/strict';
 import { Corruption } from '../../src/errors.ts';
@@ -34,7 +35,10 @@ import type { Time } from './time.ts';
 import type { Trace } from '../trace.ts';
 import { planUpgrades } from '../faults/upgrades.ts';
 
-/** After the loss of a disk no members are changed for so long: its replica may still count as caught up. */
+/**
+ * After a disk is lost, the membership is not changed for this long, because its replica may still count as
+ * caught up.
+ */
 const MOURNING_MS = 6_000;
 /** A content digest costs as much as many slots do, so only the multiples of this slot number get one. */
 const CONTENTS_EVERY_SLOTS = 32;
@@ -47,7 +51,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   readonly #random: Random;
   readonly #trace: Trace;
   readonly placement = new Placement();
-  /** The operator has asked for a change, and does not know what became of it. */
+  /** True while the operator has requested a change and does not know its outcome. */
   changeIsOpen = false;
   readonly #founders: number;
   readonly #losses: DiskLosses;
@@ -57,7 +61,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   deaths = 0;
   readonly #clusterId: string;
   readonly options: ClusterOptions;
-  /** By place. */
+  /** Indexed by place. */
   readonly #snapshotSizes: SnapshotSizes[] = [];
   snapshotsTaken = 0;
   snapshotsInstalled = 0;
@@ -113,7 +117,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     this.#losses.begin(this.#random.fork('copies'));
   }
 
-  /** True once every initial member has the cluster on disk: from here on faults may come. */
+  /** True once every initial member has the cluster on disk. Faults may begin from then on. */
   get isFormed(): boolean {
     return this.machines.slice(0, this.#founders).every((machine) => {
       const status = machine.replica?.clients.status();
@@ -121,7 +125,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     });
   }
 
-  /** Of those that lead, or think so, the one with the highest ballot. */
+  /** The replica with the highest ballot among those that believe they lead. */
   get leader(): Machine | undefined {
     return newestLeader(this.machines);
   }
@@ -130,7 +134,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     return this.leader?.place;
   }
 
-  /** The members by what was chosen last, those whose disk is lost left out. */
+  /** The members of the last chosen configuration, except those whose disk is lost. */
   get members(): Machine[] {
     const members = this.chosen.configurations.newest?.members ?? [];
     const places = members
@@ -140,7 +144,8 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   }
 
   /**
-   * Members that run, which clients can use. A removed one does not count, even if no peer can tell it so.
+   * The running members, which clients can use. A removed replica does not count, even if no peer has been
+   * able to inform it.
    */
   get servers(): Machine[] {
     const { removed } = this;
@@ -150,14 +155,17 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     );
   }
 
-  /** Whose removal is complete: a slot is chosen that only they could propose who knew that it rules. */
+  /**
+   * The replicas whose removal is complete: a slot has been chosen that could only be proposed by a leader
+   * that knew the new configuration applies.
+   */
   get removed(): readonly ReplicaId[] {
     const { configurations, last } = this.chosen;
     const alpha = configurations.newest?.alpha ?? 0;
     return configurations.at(Math.max(1, last - alpha) + 1)?.removed ?? [];
   }
 
-  /** Removed replicas that still run, although they can reach a member that would tell them. */
+  /** Removed replicas that are still running, although they can reach a member that would inform them. */
   get lingering(): Machine[] {
     const { removed } = this;
     const left = this.machines.filter(({ id }) => id !== undefined && removed.includes(id));
@@ -214,14 +222,15 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     const status = replica.clients.status();
     this.#trace.event(`replica ${machine.place} runs, applied ${status.applied}`);
     this.#appliedBy.set(machine.place, status.applied);
-    // Whoever had applied these may have ended before it could be seen: the log of this one proves that they
-    // are chosen.
+    // The replica that applied these slots may have crashed before it was observed. This replica's log proves
+    // that they are chosen.
     for (const entry of entriesOnDisk(machine.disk, this.chosen.last + 1, status.applied)) {
       this.chosen.note(machine.place, entry);
     }
     if (status.applied > 0) this.chosen.noteDigest(machine.place, status.applied, status.digest.value);
     this.placement.settled(machine.place, id);
-    // An older copy of the disk has lost reports: the question is whether a peer detects it.
+    // An older copy of a disk is expected to have forgotten votes. What matters then is whether a peer
+    // detects it.
     if (!this.placement.lost.has(id) && !this.copies.hasForgotten(id))
       this.#voteChecker.checkMemory(id, replica.core);
     this.checkHeld(status.applied + 1);
@@ -231,7 +240,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     });
   }
 
-  /** Every slot from `from` on that anybody has applied is held by a quorum. */
+  /** Checks that a quorum holds every slot from `from` on that any replica has applied. */
   checkHeld(from: Slot): void {
     const holders = this.machines.map(({ place, replica }) => {
       const id = this.placement.idAt(place);
@@ -246,7 +255,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   }
 
   /**
-   * What the handshake of real links decides: a replica that knows the other dials it, and both check the
+   * Mirrors the handshake of real links: a replica that knows the other one dials it, and both check each
    * other's hello.
    */
   mayLink(machine: Machine, peer: ReplicaId): boolean {
@@ -261,7 +270,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     return objection === undefined && (machine.knows(peer) || other.knows(id));
   }
 
-  /** A member that was removed has had its time to hear of it: its link is cut. */
+  /** Cuts the link to a removed member after it has had time to learn of its removal. */
   part(machine: Machine, peer: ReplicaId): void {
     const other = this.#machineOf(peer);
     machine.unlink(peer);
@@ -296,7 +305,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   }
 
   died(machine: Machine, error: Error): void {
-    // A replica that refuses its directory, though no bit of it was flipped, has a bug.
+    // A replica that rejects its directory although the disk was not corrupted has a bug.
     if (error instanceof Corruption || error instanceof AssertionError) throw error;
     this.#trace.event(`replica ${machine.place} ends: ${error.message}`);
     this.deaths += 1;
@@ -307,9 +316,9 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   #retired(machine: Machine, why: RetirementKind): void {
     const { removed } = this;
     this.placement.retire(machine.place, why, removed.includes(machine.id ?? 0));
-    this.#trace.event(`replica ${machine.place} ends for good: ${why}`);
+    this.#trace.event(`replica ${machine.place} exits permanently: ${why}`);
     const { process } = machine;
-    // Its turn runs to its end, and its clients are answered.
+    // Let the current turn finish, so that the replica's clients get their replies.
     this.#time.schedule(0, () => {
       if (machine.process === process) machine.crash('kill');
     });
@@ -353,12 +362,12 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
 
   #noteApplied(machine: Machine, through: Slot): void {
     const replica = machine.replica;
-    if (replica === undefined) throw new Violation('a replica applied before it ran');
+    if (replica === undefined) throw new Violation('a replica applied a slot before it had started');
     for (let slot = (this.#appliedBy.get(machine.place) ?? 0) + 1; slot <= through; slot += 1) {
       const entry = replica.core.window.get(slot);
-      assert(entry !== undefined, 'what was just applied is held in memory');
+      assert(entry !== undefined, 'the entry that was just applied must be in memory');
       const isFirst = this.chosen.note(machine.place, entry);
-      // The first configuration is given, not agreed on.
+      // The first configuration comes from the bootstrap, not from a vote.
       if (isFirst && entry.ballot.round > 0) this.#voteChecker.checkChosen(entry);
       const busyMs = this.#slowSlots.drawMs(slot, this.#time.now);
       if (busyMs > 0) machine.liveness?.block(busyMs, true);
@@ -366,10 +375,10 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     this.#noteState(machine, through);
   }
 
-  /** It has the state of that slot, whether it has applied it or taken over a snapshot of it. */
+  /** The replica has the state of that slot, either by applying it or by installing a snapshot. */
   #noteState(machine: Machine, through: Slot): void {
     const { replica } = machine;
-    if (replica === undefined) throw new Violation('a replica had a state before it ran');
+    if (replica === undefined) throw new Violation('a replica reported a state before it had started');
     this.#appliedBy.set(machine.place, through);
     const { digest } = replica.clients.status();
     this.chosen.noteDigest(machine.place, through, digest.value);
@@ -400,7 +409,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
 
   crash(place: number, kind: CrashKind): void {
     this.#losses.giveUpOlderDisks();
-    // It may just have been given up.
+    // The machine may just have been shut down.
     if (this.isUp(place)) this.#machine(place).crash(kind);
   }
 
@@ -409,7 +418,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     const { process, replica } = machine;
     if (process === undefined || replica === undefined) return false;
     return stopCleanly(process, replica, patience, () => {
-      // The turn that answered its clients runs to its end.
+      // Let the turn that replied to the replica's clients finish.
       this.#time.schedule(0, () => {
         if (machine.process !== process) return;
         this.crash(place, 'kill');

@@ -1,4 +1,4 @@
-/** What the checkers make of the configurations that were chosen. */
+/** Tests how the checkers interpret the chosen configurations. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { configuration } from '../../src/paxos/testing/members.ts';

@@ -1,9 +1,9 @@
 /**
- * Which configuration rules which slot, by what was chosen: worked out anew from the chosen entries, so that
- * checkers do not believe the core's own account. And what must be true of every change of the members:
+ * Determines which configuration applies to each slot. This is derived independently from the chosen entries,
+ * so that the checkers do not rely on the code under test. It also checks every membership change:
  *
- * - OneChange: a change is chosen only when the one before it rules, and moves one voter at most;
- * - IdsAreUsedOnce: who was removed is remembered, and is never a member again;
+ * - OneChange: a change is chosen only once the previous one applies, and it affects at most one voter.
+ * - IdsAreUsedOnce: a removed id is remembered and never becomes a member again.
  * - AlphaFixed: alpha never changes.
  */
 import { type ReplicaId, replicaText, type Slot } from '../../src/paxos/ballot.ts';
@@ -12,7 +12,7 @@ import { Violation } from '../checkers/violation.ts';
 
 export interface ChosenConfiguration {
   readonly slot: Slot;
-  /** The first slot that it rules. */
+  /** The first slot to which the configuration applies. */
   readonly from: Slot;
   readonly configuration: Configuration;
 }
@@ -21,7 +21,10 @@ export class Configurations {
   readonly #chosen: ChosenConfiguration[] = [];
   readonly #everRemoved = new Set<ReplicaId>();
 
-  /** The first is given and rules from the next slot, a later one from its own + alpha. In slot order. */
+  /**
+   * Must be called in slot order. The first configuration applies from the next slot, and each later one from
+   * its slot + alpha.
+   */
   note(slot: Slot, configuration: Configuration): void {
     const last = this.#chosen.at(-1);
     if (last === undefined) {
@@ -36,7 +39,7 @@ export class Configurations {
     return this.#chosen.at(-1)?.configuration;
   }
 
-  /** How many were chosen, the first included. */
+  /** The number of chosen configurations, including the first. */
   get count(): number {
     return this.#chosen.length;
   }
@@ -45,12 +48,12 @@ export class Configurations {
     return this.#chosen.findLast(({ from }) => from <= slot)?.configuration;
   }
 
-  /** The newest in the slots up to this one, whether it rules yet or not. */
+  /** The newest configuration that was chosen up to this slot, whether or not it applies yet. */
   chosenBy(slot: Slot): Configuration | undefined {
     return this.#chosen.findLast((chosen) => chosen.slot <= slot)?.configuration;
   }
 
-  /** Those that apply to a slot from `slot` on. */
+  /** The configurations that apply to `slot` or to any later slot. */
   from(slot: Slot): Configuration[] {
     const active = this.at(slot);
     const later = this.#chosen.filter(({ from }) => from > slot).map(({ configuration }) => configuration);

@@ -1,6 +1,7 @@
 /**
- * One machine of a run: a disk, clocks, and the replica that a supervisor starts on it again and again.
- * Everything inside the process is the real code: driver, core, log, state machine, codecs.
+ * A simulated machine: a disk, clocks, and a replica that a supervisor keeps restarting. Everything inside
+ * the process is production code, including the main loop, consensus, the log, the state machine and the
+ * codecs.
  */
 import assert from 'node:assert/strict';
 import type { Links } from '../../src/link/links.ts';
@@ -31,10 +32,10 @@ import type { Time } from './time.ts';
 
 const REPLICA_ID_MAX = 2 ** 48 - 1;
 
-/** Each life of a machine may have another size. The large script of the load needs one of the upper two. */
+/** Each process may have a different size. The workload's large script needs one of the upper two. */
 const AFFORDABLE_SCRIPT_MIB_CHOICES = [16, 32, 64, 64, 64, 1024, 1024, 1024];
 
-/** As long as real links are kept: see `LinkTiming`. */
+/** How long a real replica keeps its link to a removed member. See `LinkTiming`. */
 const FAREWELL_MS = 2_000;
 
 /** What a process can hold, as a multiple of the configured quota. */
@@ -47,28 +48,32 @@ export interface MachineOwner {
   snapshotSizesOf(machine: Machine): SnapshotSizes;
   /** Given if the machine's directory is marked as a copy. */
   copied(machine: Machine): CopiedDirectory | undefined;
-  /** The replica has recovered and runs. */
+  /** The replica has recovered and is running. */
   started(machine: Machine): void;
-  /** May these two speak? What the handshake of real links checks. */
+  /** Whether the handshake of real links would let these two replicas connect. */
   mayLink(machine: Machine, peer: ReplicaId): boolean;
-  /** The newest version that a peer's program knows, as its hello would say. */
+  /** The newest version that a peer supports, as its hello would report. */
   supports(peer: ReplicaId): number;
   /** The memory that a peer can afford for scripts, as its hello would say. */
   memoryFigures(peer: ReplicaId): MemoryFigures;
-  /** The cluster that a peer belongs to, as its hello would say. */
+  /** The cluster that a peer belongs to, as its hello would report. */
   clusterOf(peer: ReplicaId): string | undefined;
   /** A removed member's link to this machine has been kept long enough. */
   part(machine: Machine, peer: ReplicaId): void;
-  /** A frame of this replica leaves. */
+  /** The replica is sending a frame. */
   sends(replica: ReplicaId, frame: Uint8Array): void;
-  /** The process ended by itself: a disk error, a refused directory. */
+  /**
+   * The process has exited on its own, for example after a disk error or because it rejected its directory.
+   */
   died(machine: Machine, error: Error): void;
   observe(machine: Machine): Observer;
 }
 
 export class Machine {
   readonly place: number;
-  /** The newest version that its program knows: this one's, or an older release's. */
+  /**
+   * The newest version that the machine's release supports. It may run the current release or an older one.
+   */
   supports = VERSION;
   affordableScriptBytes = 0;
   /** The data size that the current process can hold. */
@@ -86,9 +91,9 @@ export class Machine {
   #attached = false;
   #trigger: Trigger | undefined;
   #mute = false;
-  /** Lives of this machine so far; each has streams of chance of its own. */
+  /** The number of processes that have run on this machine. Each has its own random streams. */
   #lives = 0;
-  /** Drawn for each life: what tells its requests from those of an earlier one. */
+  /** A random number that distinguishes the requests of this process from those of earlier ones. */
   incarnation = 0;
 
   constructor(
@@ -133,12 +138,12 @@ export class Machine {
     return this.#started === undefined ? undefined : this.#liveness;
   }
 
-  /** Undefined while it is down or still recovers. */
+  /** Undefined while the replica is down or still recovering. */
   get replica(): AssembledReplica | undefined {
     return this.#started?.replica;
   }
 
-  /** Of this life: who watches here is told by it. Undefined as the replica is. */
+  /** The watch hub of the current process. Undefined whenever `replica` is. */
   get hub(): WatchHub | undefined {
     return this.#started === undefined ? undefined : this.#hub;
   }
@@ -231,10 +236,13 @@ export class Machine {
     if (this.supports >= SINCE.pulses) this.#network.sendPulse(this.place, leader);
   };
 
-  /** The links as the replica gets them: its owner hears what it sends, and a crash may cut it short. */
+  /**
+   * Wraps the replica's links, so that the owner sees every frame and a crash can suppress the rest of a
+   * turn's frames.
+   */
   #overheard(self: ReplicaId, links: Links): Links {
     const send = (frame: Uint8Array, pass: () => boolean): boolean => {
-      // It has crashed in the middle of this turn, though the turn still runs to its end.
+      // The process crashed in the middle of this turn, although the turn still runs to its end.
       if (this.#mute) return true;
       if (!pass()) return false;
       this.#owner.sends(self, frame);
@@ -253,7 +261,7 @@ export class Machine {
     };
   }
 
-  /** Calls `crash` at that moment of this life; nothing that comes behind it in the same turn leaves. */
+  /** Calls `crash` when the current process reaches that moment. No later frame of the same turn is sent. */
   crashAt(moment: Moment, crash: () => void): void {
     if (moment.kind === 'written' || moment.kind === 'synced') {
       this.disk.trigger = new Trigger(moment, crash);
@@ -271,10 +279,10 @@ export class Machine {
   }
 
   readonly #linked = new Set<ReplicaId>();
-  /** Links that came up before the replica existed, or before the handshake would let them. */
+  /** Links that came up before the replica existed, or before the handshake would accept them. */
   readonly #waiting = new Set<ReplicaId>();
 
-  /** Whom this replica dials. */
+  /** The peers that this replica dials. */
   #neighbours: ReadonlySet<ReplicaId> = new Set();
 
   #hosts: ReadonlySet<string> = new Set();
@@ -283,12 +291,12 @@ export class Machine {
     return this.#neighbours.has(peer);
   }
 
-  /** It dials this address, whoever lives there by now. */
+  /** Whether the replica dials this address, regardless of which replica runs there now. */
   dials(host: string): boolean {
     return this.#hosts.has(host);
   }
 
-  /** The replica has other neighbours now; who was removed keeps its link for a while. */
+  /** Updates the replica's neighbours. A removed member keeps its link for a while. */
   meet({ members, removed }: Neighbours): void {
     this.#neighbours = new Set(members.map(({ id }) => id));
     this.#hosts = new Set(members.map(({ addresses }) => addresses.host));
@@ -304,20 +312,20 @@ export class Machine {
 
   readonly #parting = new Set<ReplicaId>();
 
-  /** The link is cut by one end; the network would let them link again. */
+  /** One end closes the link, although the network would let the two reconnect. */
   unlink(peer: ReplicaId): void {
     if (!this.#linked.delete(peer)) return;
     this.#waiting.add(peer);
     this.#process?.run(() => this.replica?.router.linkDown(peer));
   }
 
-  /** A peer has refused this process: it must end. */
+  /** A peer has refused this process, which must exit. */
   told(retirement: PermanentExit): void {
     const { replica } = this;
     this.#process?.run(() => replica?.loop.retire(retirement));
   }
 
-  /** Looks again at links that the handshake refused: memberships change. */
+  /** Reconsiders the links that the handshake refused, because the membership may have changed. */
   reviewLinks(): void {
     const waiting = [...this.#waiting];
     this.#waiting.clear();
@@ -365,9 +373,9 @@ export class Machine {
     });
   }
 
-  /** Nothing of this life is heard of again but what is on disk and on the wire. */
+  /** Kills the process. Only what is on disk or already sent survives. */
   crash(kind: CrashKind): void {
-    assert(this.#process !== undefined, 'only a process that runs can crash');
+    assert(this.#process !== undefined, 'only a running process can crash');
     this.#process.end();
     this.#process = undefined;
     this.#started = undefined;
@@ -384,7 +392,7 @@ export class Machine {
   }
 }
 
-/** Of those that lead, or think so, the one with the highest ballot. */
+/** The replica with the highest ballot among those that believe they lead. */
 export function newestLeader(machines: readonly Machine[]): Machine | undefined {
   const leaders = machines.filter((machine) => machine.replica?.core.role === 'leader');
   return leaders.toSorted((one, other) => compareBallots(ballotOf(other), ballotOf(one)))[0];
@@ -394,7 +402,7 @@ function ballotOf({ replica }: Machine): Ballot {
   return replica?.core.promised ?? BALLOT_NONE;
 }
 
-/** Turns that pile up would run one after the other, and keep a real event loop from its sockets. */
+/** Queued turns would run back to back, and keep a real event loop from reading its sockets. */
 function deferOnce(process: Process): (turn: () => void) => void {
   const queued = new Set<() => void>();
   return (turn) => {

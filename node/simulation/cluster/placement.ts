@@ -1,6 +1,7 @@
 /**
- * Who lives where, whose disk is lost, and who took its leave. A disk that is lost counts until its replica
- * is removed: never more than a minority of the voters at a time, or nobody could promise anything any more.
+ * Tracks which replica runs at each place, which disks are lost, and which replicas have exited permanently.
+ * A lost disk counts until its replica is removed. At most a minority of the voters may be lost at a time, or
+ * no leader could be elected.
  */
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
@@ -12,12 +13,12 @@ export type RetirementKind = 'removed' | 'forgot' | 'superseded' | 'outdated';
 export class Placement {
   /** The last identity seen at each place. */
   readonly #idOf = new Map<number, ReplicaId>();
-  /** Of the replicas whose disk was lost, the last slot that was chosen by then, or had their vote. */
+  /** For each replica whose disk was lost, the last slot that was chosen by then or that it had voted for. */
   readonly lost = new Map<ReplicaId, Slot>();
-  /** Places where an older copy of the disk was put, until its replica has been refused. */
+  /** The places whose disk was replaced with an older copy, until peers have refused that replica. */
   readonly rolledBack = new Set<number>();
   readonly #retired = new Map<number, RetirementKind>();
-  /** Those of them that were started once more, on the same disk. */
+  /** The places whose retired replica has been started once more on the same disk. */
   readonly #startedAgain = new Set<number>();
   retirements = 0;
 
@@ -34,12 +35,12 @@ export class Placement {
     return undefined;
   }
 
-  /** True when its disk is gone, whichever replica runs at its place now. */
+  /** True if the replica's disk is gone, regardless of which replica runs at its place now. */
   isLost(id: ReplicaId): boolean {
     return this.lost.has(id) || this.placeOf(id) === undefined;
   }
 
-  /** Whether the disk at `place` may be lost without the loss of a quorum of any of `configurations`. */
+  /** Whether every one of `configurations` would keep a quorum if the disk at `place` were lost. */
   mayLose(place: number, configurations: readonly Configuration[]): boolean {
     const id = this.idAt(place);
     if (id === undefined || this.lost.has(id) || this.#retired.has(place)) return false;
@@ -51,24 +52,25 @@ export class Placement {
     });
   }
 
-  /** A replica has ended for good, rightly or not. */
+  /** Records that a replica has exited permanently, and checks that it had a reason. */
   retire(place: number, why: RetirementKind, isRemoved: boolean): void {
-    // A disk that went back in time may also show in the number of its starts.
+    // A rolled-back disk may also be detected by its start number.
     const rightly = why === 'removed' ? isRemoved : this.lost.has(this.idAt(place) ?? 0);
-    if (!rightly) throw new Violation(`EndsOnlyWithReason: replica ${place} ends as ${why}`);
+    if (!rightly)
+      throw new Violation(`EndsOnlyWithReason: replica ${place} exited as "${why}" without cause`);
     this.retirements += 1;
     this.#retired.set(place, why);
     this.rolledBack.delete(place);
   }
 
   /**
-   * What a supervisor finds who starts it again: of one that was removed the same disk once more, which must
-   * end in the same way, and then an empty one. True when the disk must be made empty.
+   * Returns true if the disk must be wiped before the next start. A removed replica is first restarted once
+   * on the same disk, where it must exit in the same way again.
    */
   wipesBeforeStart(place: number): boolean {
     const why = this.#retired.get(place);
     if (why === undefined) return false;
-    // Who remembers what such a disk has forgotten may be gone by the next time.
+    // The peers that remember what such a disk has forgotten may be gone by the next start.
     if (why === 'removed' && !this.#startedAgain.has(place)) {
       this.#startedAgain.add(place);
       return false;

@@ -37,13 +37,13 @@ export class Process {
     return this.#isBlocked;
   }
 
-  /** Calls now, when it is paused later, when it has ended never. */
+  /** Runs `call` immediately, or later if the process is paused, or never if it has exited. */
   run(call: Run): void {
     if (this.paused) this.#waiting.push(call);
     else if (!this.#isEnded) call();
   }
 
-  /** A timer of this process: `call` comes `delayMs` of virtual time from now, or later, or never. */
+  /** Sets a timer for `delayMs` of virtual time. A pause delays the call, and an exit cancels it. */
   after(delayMs: number, call: Run): Scheduled {
     return this.#time.schedule(delayMs, () => {
       if (this.paused) this.#timersWaiting.push(call);
@@ -60,8 +60,8 @@ export class Process {
   }
 
   /**
-   * Goes on with everything that has waited, in order and all at once: first what came from outside, then its
-   * timers, as a process does that was stopped while it waited for its sockets.
+   * Runs all deferred calls in order: first external events, then timers. A real process behaves this way
+   * when it was stopped while waiting for its sockets.
    */
   resume(): void {
     if (!this.#isFrozen) return;
@@ -79,7 +79,7 @@ export class Process {
     if (this.paused) return;
     this.#waiting = [];
     this.#timersWaiting = [];
-    // A call may pause or end the process: the rest then waits again, or is forgotten.
+    // A call may pause or terminate the process. The remaining calls are then deferred again or dropped.
     for (const call of calls) this.run(call);
   }
 

@@ -11,9 +11,9 @@ import { Time } from './time.ts';
 import { Trace } from '../trace.ts';
 
 const SEEDS = 400;
-/** What no run needs, by far, to elect a leader and have it settled. */
+/** Far more time than any run needs to elect a stable leader. */
 const SETTLED_MS = 20_000;
-/** Heartbeats of the leader come and are answered; then it is heard no more. */
+/** For this long, the leader's heartbeats arrive and are acknowledged. Then the leader is cut off. */
 const HEARD_MS = 30;
 
 interface Story {
@@ -22,7 +22,7 @@ interface Story {
   readonly cluster: Cluster;
 }
 
-/** Three replicas with a leader that reads by a lease; undefined when the seed draws something else. */
+/** Three replicas whose leader serves reads under a lease. Undefined if the seed produces another setup. */
 function settled(seed: number): Story | undefined {
   const random = new Random(seed);
   const time = new Time();
@@ -31,7 +31,7 @@ function settled(seed: number): Story | undefined {
   network.calm();
   const cluster = new Cluster(3, 3, time, random.fork('cluster'), network, drawDiskOptions(random), trace);
   const { lease, timing, version } = cluster.options;
-  // A release of version 1 asks for no lease.
+  // A release of version 1 does not request leases.
   if (!lease || timing.leaseMs === TIMING.leaseMs || version < SINCE.leases) return undefined;
   cluster.begin();
   time.runUntil(SETTLED_MS);
@@ -55,7 +55,7 @@ test('replicas that stood still for longer than a lease keep the one that they g
     stories += 1;
     for (const place of others) network.cut(leader, place);
     for (const place of others) network.cut(place, leader);
-    // By the fastest of clocks: see `Clock`.
+    // Allow for the fastest clock. See `Clock`.
     const boundUntilMs = time.now + 0.9 * leaseMs - HEARD_MS;
     while (time.now < boundUntilMs) {
       time.runUntil(time.now + 10);

@@ -27,7 +27,7 @@ test('a cancelled event does not run, and cancelling it again or late has no eff
   time.cancel(second);
   time.cancel(second);
   time.runUntil(5);
-  // The slots of both are used again: the old handles must not reach the new events.
+  // The slots of both events are reused, and the old handles must not affect the new events.
   time.schedule(1, () => ran.push('third'));
   time.schedule(1, () => ran.push('fourth'));
   time.cancel(first);

@@ -10,10 +10,15 @@ import assert from 'node:assert/strict';
 
 export type Run = () => void;
 
-/** What `schedule` returns and `cancel` takes. Never 0, so that 0 can stand for "nothing scheduled". */
+/**
+ * The handle that `schedule` returns and `cancel` takes. It is never 0, so 0 can mean "nothing scheduled".
+ */
 export type Scheduled = number;
 
-/** Events pending at once. A run that reaches it leaks events; it also lets a handle be one number. */
+/**
+ * The maximum number of pending events. A run that reaches it is leaking events. The limit also lets a handle
+ * fit into one number.
+ */
 const PENDING_MAX = 2 ** 20;
 
 export class Time {
@@ -22,7 +27,10 @@ export class Time {
   #size = 0;
   /** Slots of pending events, as a binary heap by time, then by handle. */
   #heap = new Int32Array(1024);
-  /** By slot. A handle is its sequence number × PENDING_MAX + its slot, so handles grow with time asked. */
+  /**
+   * Indexed by slot. A handle is its sequence number × PENDING_MAX + its slot, so later events have higher
+   * handles.
+   */
   #times = new Float64Array(1024);
   #handles = new Float64Array(1024);
   #runs: (Run | undefined)[] = [];
@@ -33,14 +41,14 @@ export class Time {
     return this.#nowMs;
   }
 
-  /** Events waiting, cancelled ones included until their time has come. */
+  /** The number of pending events. Cancelled events count until their time has passed. */
   get pending(): number {
     return this.#size;
   }
 
   /** Runs `run` once, `delayMs` from now, never before this call has returned. */
   schedule(delayMs: number, run: Run): Scheduled {
-    assert.ok(delayMs >= 0 && delayMs < Infinity, `a delay of ${delayMs} ms`);
+    assert.ok(delayMs >= 0 && delayMs < Infinity, `invalid delay of ${delayMs} ms`);
     const slot = this.#free.pop() ?? this.#runs.length;
     if (slot >= this.#heap.length) this.#grow();
     this.#sequence += 1;
@@ -53,7 +61,7 @@ export class Time {
     return handle;
   }
 
-  /** Forgets an event; does nothing when it has run, was cancelled before, or the handle is 0. */
+  /** Cancels an event. Does nothing if the event has run or was already cancelled, or if the handle is 0. */
   cancel(scheduled: Scheduled): void {
     const slot = scheduled % PENDING_MAX;
     if (scheduled !== 0 && this.#handles[slot] === scheduled) this.#runs[slot] = undefined;
@@ -64,7 +72,7 @@ export class Time {
     return this.#step(Infinity);
   }
 
-  /** Runs every event up to and including `timeMs`, then stands at `timeMs`. */
+  /** Runs every event up to and including `timeMs`, then sets the time to `timeMs`. */
   runUntil(timeMs: number): void {
     while (this.#step(timeMs)) {
       // Each step is one event.

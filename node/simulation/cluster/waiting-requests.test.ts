@@ -1,4 +1,4 @@
-/** A request that waits behind other work gets its reply: it neither times out nor waits for ever. */
+/** A request that waits behind other work gets its reply: it neither times out nor waits forever. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeMessage } from '../../src/codec/message.ts';

@@ -1,7 +1,7 @@
 /**
- * The directory of a simulated disk: names now, names on disk, and the changes between the two. A loss
- * of power keeps some first part of the changes that no sync of the directory has covered: a journal
- * keeps their order, and promises nothing about how far it got.
+ * The directory of a simulated disk: the current names, the durable names, and the changes between the two. A
+ * power failure keeps a random prefix of the unsynced changes, because a file system journal preserves their
+ * order but does not guarantee how many are durable.
  */
 import type { Inode } from './inode.ts';
 import type { Random } from '../random.ts';
@@ -14,9 +14,9 @@ export type Change =
 export class Directory {
   #names = new Map<string, Inode>();
   #durableNames = new Map<string, Inode>();
-  /** Done, not yet synced, oldest first. */
+  /** Completed but unsynced changes, oldest first. */
   #unsynced: Change[] = [];
-  /** Asked for, not yet done, oldest first. */
+  /** Changes in progress, oldest first. */
   #underWay: Change[] = [];
 
   get names(): ReadonlyMap<string, Inode> {
@@ -27,7 +27,7 @@ export class Directory {
     this.#underWay.push(change);
   }
 
-  /** Performs a change that began; the error's code when it can't be. */
+  /** Completes a change in progress. Returns the error code if it fails. */
   finish(change: Change): 'EEXIST' | 'ENOENT' | undefined {
     this.#underWay.splice(this.#underWay.indexOf(change), 1);
     const error = perform(change, this.#names);
@@ -35,7 +35,7 @@ export class Directory {
     return error;
   }
 
-  /** What a sync that begins now will cover; `endSync` takes it. */
+  /** Returns the changes that a sync beginning now will cover. Pass them to `endSync`. */
   beginSync(): readonly Change[] {
     return [...this.#unsynced];
   }
@@ -49,7 +49,7 @@ export class Directory {
     }
   }
 
-  /** The process is gone, the kernel is not: what was under way happens, or it does not. */
+  /** The process has died but the kernel has not, so each change in progress may or may not take effect. */
   loseProcess(random: Random): void {
     for (const change of this.#underWay) {
       const happens = random.chance(0.5);

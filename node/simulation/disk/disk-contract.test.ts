@@ -1,4 +1,7 @@
-/** The simulated disk without faults keeps the contract of every disk. Real time only pumps virtual time. */
+/**
+ * Without faults, the simulated disk must satisfy the same contract as a real one. Real time only drives
+ * virtual time here.
+ */
 import type { TestContext } from 'node:test';
 import type { Files } from '../../src/storage/files/files.ts';
 import { testFiles } from '../../src/storage/files/files.contract.ts';
@@ -12,7 +15,7 @@ function makeFiles(context: TestContext): Files {
   const random = new Random(context.name);
   const pump = (): void => {
     while (time.step()) {
-      // Whatever the test waits for comes out of one of these events.
+      // One of these events produces whatever the test is waiting for.
     }
     next = setImmediate(pump);
   };

@@ -1,6 +1,6 @@
 /**
- * What may happen to the disk and to the clock of one machine, process or not. Each answers whether it
- * happened.
+ * Faults of a machine's disk and clock, which can occur whether or not a process is running. Each method
+ * returns whether the fault was injected.
  */
 import assert from 'node:assert/strict';
 import { drawOffset } from '../cluster/clock.ts';
@@ -9,13 +9,13 @@ import type { FaultKind } from '../faults/fault-options.ts';
 import type { World } from '../faults/fault-targets.ts';
 import type { Random } from '../random.ts';
 
-/** Share of the jumps that every clock makes together, and how far. */
+/** The fraction of jumps that affect all clocks together, and their size. */
 const ALL_CLOCKS_SHARE = 0.3;
 const ALL_CLOCKS_MS = 2 * 60 * 60 * 1_000;
 
 interface Nemesis {
   count(kind: FaultKind, what: string): void;
-  /** Ends a fault after its duration, unless the calm has ended all of them by then. */
+  /** Ends a fault after its duration, unless the calm phase has already ended all faults. */
   later(end: () => void): void;
 }
 
@@ -49,8 +49,8 @@ export class DiskFaults {
     this.#nemesis.count('fullDisk', `of ${place}`);
     const leftBytes = this.#random.integer(0, 4_096);
     disk.capacityBytes = usedBytes + leftBytes;
-    // Every second disk copies on write. No further draw: every seed that was ever recorded would go another
-    // way.
+    // Every second disk is copy-on-write. This uses no further random draw, which would change the run of
+    // every recorded seed.
     disk.overwritesTakeSpace = ([undefined, 'write', undefined, 'sync'] as const)[leftBytes % 4];
     this.#nemesis.later(() => {
       this.#full.delete(place);
@@ -60,7 +60,7 @@ export class DiskFaults {
     return true;
   }
 
-  /** The next write or sync fails, of a process that runs there. */
+  /** Makes the next write or sync of the process at that place fail. */
   diskError(place: number | undefined): boolean {
     if (place === undefined) return false;
     this.#disk(place).failNext = this.#random.pick(['write', 'sync']);
@@ -71,7 +71,7 @@ export class DiskFaults {
   clockJump(place: number): boolean {
     const { clocks } = this.#world;
     if (this.#random.chance(ALL_CLOCKS_SHARE)) {
-      // As a wrong server of time does it.
+      // This imitates a faulty time server.
       const byMs = this.#random.pick([-ALL_CLOCKS_MS, -ALL_CLOCKS_MS, ALL_CLOCKS_MS]);
       this.#nemesis.count('clockJump', `of all by ${byMs} ms`);
       for (const clock of clocks) clock.jump(byMs);

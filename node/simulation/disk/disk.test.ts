@@ -55,7 +55,7 @@ class Machine {
     this.wait<void>((done) => this.files.syncDirectory(done));
   }
 
-  /** Ends the process one way or the other and starts the next one. */
+  /** Crashes the process in the given way and starts the next one. */
   crash(kind: CrashKind): void {
     this.process.end();
     this.disk.crash(kind);
@@ -78,7 +78,7 @@ const filled = (count: number, byte: number): Uint8Array => new Uint8Array(count
 
 const refuse = (): void => assert.fail('a completion after the crash');
 
-/** What each sector of a file holds: its byte, or -1 when a sector holds more than one. */
+/** The byte that fills each sector of a file, or -1 for a sector with mixed bytes. */
 function sectors(bytes: Uint8Array): number[] {
   const found: number[] = [];
   for (let start = 0; start < bytes.length; start += SECTOR_BYTES) {
@@ -116,7 +116,7 @@ test('a loss of power leaves each sector that was not synced old or new, indepen
     assert.equal(found[3], 1);
     assert.ok(found.every((byte) => byte === 1 || byte === 2));
     seen.add(found.join());
-    // What came out of the crash is durable now.
+    // Whatever survived the crash is durable now.
     machine.crash('power');
     assert.deepEqual(sectors(machine.contents('a')), found);
   }
@@ -314,7 +314,7 @@ test('completions of a paused process wait, and its disk goes on', () => {
   assert.equal(completed, 2);
 });
 
-/** Writes, crashes, and tells all that chance decided. */
+/** Writes, crashes, and returns a description of all random outcomes. */
 function course(seed: number): string {
   const machine = new Machine(seed, { ...OPTIONS, stallProbability: 0.1 });
   const times: number[] = [];

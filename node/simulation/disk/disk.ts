@@ -1,10 +1,10 @@
 /**
- * A machine's disk on virtual time, behind the same `Files` as a real one. It survives the processes that
- * mount it, remembers exactly what was synced, and at a crash loses of the rest whatever chance decides.
+ * A simulated disk in virtual time, with the same `Files` interface as a real one. It outlives the processes
+ * that mount it and tracks exactly what was synced. A crash loses a random part of the rest.
  *
- * Two crashes: a killed process leaves what it wrote in the kernel's cache, readable but still not
- * durable; a loss of power then (or at once) decides sector by sector. A log that trusts what it reads
- * after a restart, without a sync of its own, is caught by the one following the other.
+ * There are two kinds of crash. A killed process leaves its writes in the page cache, where they are readable
+ * but not durable. A power failure keeps or loses each unsynced sector independently. A kill followed by a
+ * power failure exposes a log that trusts what it reads after a restart without syncing it first.
  */
 import assert from 'node:assert/strict';
 import { bytesOf } from '../../src/codec/bytes.ts';
@@ -20,18 +20,17 @@ import type { Trace } from '../trace.ts';
 
 export interface DiskOptions {
   /**
-   * Every operation takes at least this long; on top comes an exponential share with the mean of its kind.
+   * The minimum latency of every operation. An exponentially distributed delay, with the mean for its kind,
+   * is added.
    */
   readonly latencyMinMs: number;
   readonly accessMeanMs: number;
   readonly syncMeanMs: number;
-  /** Share of operations that stall, and for how long at most. */
+  /** The fraction of operations that stall, and the maximum duration of a stall. */
   readonly stallProbability: number;
   readonly stallMaxMs: number;
   readonly capacityBytes: number;
-  /**
-   * A sync of a snapshot's file takes so many times as long: it has far more to write than one of the log's.
-   */
+  /** How many times longer a sync takes for a snapshot than for the log, because it has far more to write. */
   readonly snapshotSlowness: number;
 }
 
@@ -48,7 +47,7 @@ export function drawDiskOptions(random: Random): DiskOptions {
   };
 }
 
-/** What the copying of a large write or read costs: 200 MB/s. */
+/** The throughput of large reads and writes: 200 MB/s. */
 const BYTES_PER_MS = 200_000;
 
 export type CrashKind = 'kill' | 'power';
@@ -60,19 +59,19 @@ export class Disk {
   readonly #trace: Trace | undefined;
   #directory = new Directory();
   #mount: Mount | undefined;
-  /** Every latency is multiplied by it: a slow neighbour, a volume that is being rebuilt. */
+  /** Multiplies every latency, to imitate a noisy neighbour or a volume that is being rebuilt. */
   slowness = 1;
   /** Writes that would grow the files beyond it fail with ENOSPC. */
   capacityBytes: number;
   /**
-   * Overwriting takes new space, as on btrfs and ZFS, and a want of it shows at the write, after a part of
-   * it, or only at the sync. Undefined: it takes none.
+   * If set, overwriting allocates new space, as on btrfs and ZFS. A lack of space is then reported either
+   * after a partial write or only at the sync.
    */
   overwritesTakeSpace: 'write' | 'sync' | undefined;
   #stalls = true;
   /** The next operation of that kind fails with EIO; the process must not survive that. */
   failNext: 'write' | 'sync' | undefined;
-  /** Hears of each write and sync that has been done, before the process does. */
+  /** Notified of each completed write and sync before the process is. */
   trigger: Trigger | undefined;
   readonly counts = { writes: 0, syncs: 0, stalls: 0, failures: 0, crashes: 0 };
 
@@ -91,7 +90,9 @@ export class Disk {
     return this.#mount;
   }
 
-  /** The process that mounted it is gone, or the whole machine's power. No completion comes after this. */
+  /**
+   * Kills the process that mounted the disk, or cuts the machine's power. No operation completes after this.
+   */
   crash(kind: CrashKind): void {
     this.counts.crashes += 1;
     this.failNext = undefined;
@@ -102,24 +103,24 @@ export class Disk {
     else this.#directory.losePower(this.#random);
   }
 
-  /** An empty disk in its place: the volume is lost. */
+  /** Replaces the disk with an empty one, as if the volume were lost. */
   wipe(): void {
-    assert.ok(this.#mount === undefined, 'a disk is lost while nobody uses it');
+    assert.ok(this.#mount === undefined, 'a disk must be unmounted before it is wiped');
     this.#directory = new Directory();
   }
 
-  /** A copy of the volume as it is now, to be put in its place later. */
+  /** Returns a copy of the volume, which `rollBack` can restore later. */
   copy(): Directory {
     return this.#directory.durableCopy();
   }
 
-  /** The volume goes back in time: `copy` is in its place. */
+  /** Replaces the volume with an older copy. */
   rollBack(copy: Directory): void {
-    assert.ok(this.#mount === undefined, 'a disk is exchanged while nobody uses it');
+    assert.ok(this.#mount === undefined, 'a disk must be unmounted before it is rolled back');
     this.#directory = copy.durableCopy();
   }
 
-  /** No faults from here on but the latency that was drawn. */
+  /** Stops all faults. Only the base latency remains. */
   calm(): void {
     this.slowness = 1;
     this.capacityBytes = this.#options.capacityBytes;
@@ -129,8 +130,8 @@ export class Disk {
   }
 
   /**
-   * Flips one bit in a synced sector of a file that `accepts` allows. Returns where, or undefined when it
-   * found nothing synced.
+   * Flips one bit in a synced sector of a file that `accepts` allows. Returns the location, or undefined if
+   * nothing is synced.
    */
   corrupt(accepts: (name: string) => boolean = () => true): { name: string; offset: number } | undefined {
     const names = [...this.#directory.names.keys()].filter(accepts).toSorted();
@@ -172,7 +173,7 @@ export class Disk {
     this.#time.schedule(delayMs, run);
   }
 
-  /** A write reaches its inode. The operating system's error when it does not. */
+  /** Applies a write to its inode. Returns the operating system's error if it fails. */
   write(inode: Inode, offset: number, chunks: readonly Uint8Array[]): Error | undefined {
     if (this.#fails('write')) return failure('EIO', 'write');
     const growth = offset + bytesOf(chunks) - inode.size;
@@ -180,7 +181,7 @@ export class Disk {
     this.counts.writes += 1;
     const leftBytes = this.capacityBytes - this.usedBytes;
     if (this.overwritesTakeSpace === 'write' && bytesOf(chunks) > leftBytes) {
-      // Space is reserved by blocks: a write that runs out of it ends with one.
+      // Space is allocated in blocks, so a write that runs out of space ends at a block boundary.
       const end = Math.floor((offset + leftBytes) / SECTOR_BYTES) * SECTOR_BYTES;
       inode.write(offset, chunks, Math.max(0, end - offset));
       return failure('ENOSPC', 'write');
@@ -211,19 +212,22 @@ export class Disk {
     return true;
   }
 
-  /** The write under way is in the cache as far as the process got: to a sector's end, or all of it. */
+  /**
+   * Applies as much of the write in progress as the process completed: up to a sector boundary, or all of it.
+   */
   #tear(file: SimulatedFile, kind: CrashKind): void {
     const write = file.writeUnderWay;
     if (write === undefined) return;
     const sectors = Math.ceil(bytesOf(write.chunks) / SECTOR_BYTES) + 1;
     const tornBytes = this.#random.integer(0, sectors) * SECTOR_BYTES - (write.offset % SECTOR_BYTES);
-    // With the power everything may have got as far as the disk: its sectors are then decided one by one.
+    // In a power failure, the whole write may have reached the disk. Each sector then survives or not
+    // independently.
     const bytes = kind === 'power' || this.#random.chance(0.5) ? Infinity : Math.max(0, tornBytes);
     file.inode.write(write.offset, write.chunks, bytes);
   }
 }
 
-/** What one process does with the disk. */
+/** The disk as mounted by one process. */
 export class Mount implements Files {
   readonly #disk: Disk;
   readonly #process: Process;

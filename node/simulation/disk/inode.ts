@@ -1,7 +1,7 @@
 /**
- * The contents of one simulated file: what a reader sees now, and what a loss of power would leave. A
- * sector (512 bytes) is the unit that a disk writes whole or not at all; of each sector that was written
- * since the last sync the old content is remembered, for the crash that may bring it back.
+ * The contents of a simulated file: what a reader sees now, and what would survive a power failure. A disk
+ * writes each sector (512 bytes) atomically. For each sector that was written since the last sync, the old
+ * content is kept, because a crash may restore it.
  */
 import { bytesOf } from '../../src/codec/bytes.ts';
 import type { Random } from '../random.ts';
@@ -13,11 +13,11 @@ export class Inode {
   #data = new Uint8Array(SECTOR_BYTES);
   #size = 0;
   #durableSize = 0;
-  /** Durable content by sector number; undefined where nothing durable was: zeros. */
+  /** The durable content of each unsynced sector. Undefined means zeros. */
   #unsynced = new Map<number, Uint8Array | undefined>();
   /**
-   * What was dirty when a sync failed. The kernel takes those pages for clean from then on: readers see them,
-   * later syncs succeed without writing them, and only who writes them again can make them durable.
+   * The sectors that were dirty when a sync failed. The kernel then marks those pages as clean: readers see
+   * them, later syncs succeed without writing them, and they become durable only if they are written again.
    */
   #forgotten = new Map<number, Uint8Array | undefined>();
 
@@ -38,7 +38,7 @@ export class Inode {
     const end = offset + Math.min(bytesMax, bytesOf(chunks));
     if (end === offset) return;
     this.#reserve(end);
-    // Bytes that a write skips are part of the file from then on, though nobody wrote them.
+    // Bytes that a write skips become part of the file too.
     const first = Math.floor(Math.min(offset, this.#size) / SECTOR_BYTES);
     for (let sector = first; sector * SECTOR_BYTES < end; sector += 1) this.#remember(sector);
     let at = offset;
@@ -60,7 +60,7 @@ export class Inode {
     this.#unsynced.clear();
   }
 
-  /** The power is gone: each sector that was not synced has reached the disk, or it has not. */
+  /** Simulates a power failure, in which each unsynced sector may or may not have reached the disk. */
   losePower(random: Random): void {
     const keepProbability = random.pick([0, 0.5, 1, random.next()]);
     const written = this.#size;
@@ -71,7 +71,7 @@ export class Inode {
       else if (old === undefined) this.#data.fill(0, start, start + SECTOR_BYTES);
       else this.#data.set(old, start);
     }
-    // Some file systems write the new length before the data: zeros then stand for what was lost.
+    // Some file systems write the new length before the data, so the lost data reads as zeros.
     if (random.chance(0.5)) end = written;
     this.#data.fill(0, end, written);
     this.#size = end;
@@ -80,7 +80,7 @@ export class Inode {
     this.#forgotten.clear();
   }
 
-  /** What a copy of the volume made now would hold: only what is on disk for certain. */
+  /** Returns a copy with only the content that is certain to be on disk. */
   durableCopy(): Inode {
     const copy = new Inode();
     copy.write(0, [this.#data.subarray(0, this.#durableSize)], Infinity);

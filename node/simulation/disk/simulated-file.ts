@@ -1,7 +1,4 @@
-/**
- * An open file of a simulated disk: its operations complete in their order, each after the latency that was
- * drawn for it.
- */
+/** An open file on a simulated disk. Its operations complete in order, each after a random latency. */
 import assert from 'node:assert/strict';
 import { bytesOf } from '../../src/codec/bytes.ts';
 import { isZero } from '../../src/storage/segments/zeros.ts';
@@ -15,14 +12,14 @@ interface Operation {
   readonly bytes: number;
   readonly moment?: DiskMoment;
   readonly write?: { readonly offset: number; readonly chunks: readonly Uint8Array[] };
-  /** Does it, and returns the call that completes it. */
+  /** Performs the operation, and returns the function that reports its completion. */
   readonly effect: () => () => void;
 }
 
-/** A real file overwrites so much with zeros. */
+/** A real file may overwrite this many following bytes with zeros. */
 const PADDING_BYTES_MAX = 4096;
 
-/** A queue of operations, of which the first one is under way. */
+/** A queue of operations, of which the first is in progress. */
 export class SimulatedFile implements File {
   readonly name: string;
   readonly inode: Inode;
@@ -69,7 +66,7 @@ export class SimulatedFile implements File {
 
   append(offset: number, chunks: readonly Uint8Array[], done: Done): void {
     const behind = this.inode.read(offset + bytesOf(chunks), PADDING_BYTES_MAX);
-    assert(isZero(behind, 0, behind.length), `${this.name} holds data behind what is appended at ${offset}`);
+    assert(isZero(behind, 0, behind.length), `${this.name} holds data after the bytes appended at ${offset}`);
     this.write(offset, chunks, done);
   }
 

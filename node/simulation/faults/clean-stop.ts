@@ -1,13 +1,13 @@
-/** The end of a process that was asked to end, step by step as `Shutdown` takes them, in virtual time. */
+/** Simulates a graceful shutdown in virtual time, with the same steps as `Shutdown`. */
 import { TICK_MS } from '../../src/replica/limits.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import type { Process } from '../cluster/process.ts';
 import type { Random } from '../random.ts';
 
-/** How long it waits, from "not at all" to what a real replica does. */
+/** The timeouts of a shutdown, which range from zero to the production values. */
 export interface RequestTimeouts {
   readonly drainMs: number;
-  /** For what is in flight. */
+  /** How long to wait for requests in flight. */
   readonly finishMs: number;
 }
 
@@ -15,7 +15,7 @@ export function drawPatience(random: Random): RequestTimeouts {
   return { drainMs: random.pick([0, 0, 200, 1_500]), finishMs: random.pick([0, 0, 50, 2_000]) };
 }
 
-/** `ended` comes when the process may end. False when the replica is leaving already. */
+/** Calls `ended` when the process may exit. Returns false if the replica is already shutting down. */
 export function stopCleanly(
   process: Process,
   replica: AssembledReplica,

@@ -1,11 +1,11 @@
 /**
- * The moments between the parts of a step: a frame has just left that speaks for what is on disk, or
- * should be; a write is in the cache and not synced; a sync has ended and nobody was told. A process
- * that ends at one of them shows whether the parts have the right order.
+ * Crash points between the parts of a step: just after sending a frame that claims something is on disk,
+ * after a write that is not yet synced, and after a sync whose completion has not been reported. Crashing at
+ * these points shows whether the parts are in the right order.
  */
 import type { Random } from '../random.ts';
 
-/** How frames begin, by the number of their kind on the wire. */
+/** Maps the first byte of a frame to its kind. */
 const FRAMES = new Map([
   [3, 'prepare'],
   [4, 'promise'],
@@ -21,11 +21,14 @@ export type MomentKind = SentKind | DiskMoment;
 
 export interface Moment {
   readonly kind: MomentKind;
-  /** How many of the kind are let pass first. */
+  /** The number of events of this kind to skip first. */
   readonly after: number;
 }
 
-/** Rare frames at once, frequent ones some time later, so that each has its turn. */
+/**
+ * Triggers on the first of the rare frames but skips some of the frequent ones, so that all of them are
+ * covered.
+ */
 export function drawMoment(random: Random): Moment {
   const kind = random.pick([
     'prepare',
@@ -42,12 +45,12 @@ export function drawMoment(random: Random): Moment {
   return { kind, after: rare ? 0 : random.integer(0, random.pick([0, 5, 50])) };
 }
 
-/** Undefined for kinds that speak for nothing. */
+/** Undefined for frames that claim nothing about the disk. */
 export function sentKind(frame: Uint8Array): SentKind | undefined {
   return FRAMES.get(frame[0] as 3);
 }
 
-/** Waits for a moment, and calls once. */
+/** Waits for a moment, and then calls its callback once. */
 export class Trigger {
   readonly #kind: MomentKind;
   readonly #call: () => void;
@@ -59,7 +62,7 @@ export class Trigger {
     this.#call = call;
   }
 
-  /** Something of the kind has happened. True when this was the moment. */
+  /** Records an event of this kind. Returns true if it was the awaited moment. */
   note(kind: MomentKind): boolean {
     if (kind !== this.#kind || this.#left < 0) return false;
     this.#left -= 1;

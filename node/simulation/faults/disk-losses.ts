@@ -1,5 +1,6 @@
 /**
- * Disks that are lost, or go back in time: who may lose one, and what was told by it that nobody may forget.
+ * Loses or rolls back disks. It decides which replicas may lose a disk, and tracks the votes from that disk
+ * that must not be forgotten.
  */
 import assert from 'node:assert/strict';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
@@ -19,7 +20,7 @@ export class DiskLosses {
   readonly #voteChecker: VoteChecker;
   readonly #time: Time;
   #copies: VolumeCopies | undefined;
-  /** When the last one happened. */
+  /** The time of the last disk loss. */
   lastAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -36,7 +37,7 @@ export class DiskLosses {
     this.#time = time;
   }
 
-  /** The machines run: from now on copies of their disks are made. */
+  /** Starts taking copies of the disks. Call it once the machines are running. */
   begin(random: Random): void {
     this.#copies = new VolumeCopies(this.#machines, this.#time, random);
   }
@@ -55,7 +56,7 @@ export class DiskLosses {
     this.#machine(place).disk.wipe();
   }
 
-  /** Only when every other replica of the cluster runs, and would notice. */
+  /** A rollback is allowed only if all other replicas are running and would detect it. */
   mayRollBack(place: number): boolean {
     const id = this.#placement.idAt(place);
     return this.#placement.rolledBack.size === 0 && this.#copies?.wouldBeNoticed(place, id) === true;
@@ -67,7 +68,10 @@ export class DiskLosses {
     this.#copies?.rollBack(place);
   }
 
-  /** Whoever ends now might have been the one to notice: such a disk is then wholly lost instead. */
+  /**
+   * The replica that is stopping might be the only one that could detect a rolled-back disk, so such disks
+   * are wiped instead.
+   */
   giveUpOlderDisks(): void {
     for (const place of this.#placement.rolledBack) {
       const machine = this.#machine(place);

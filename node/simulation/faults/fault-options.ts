@@ -1,15 +1,16 @@
-/** Which faults one run has, how often and for how long: drawn once, from its seed. */
+/** The kinds, frequency and duration of a run's faults, which are drawn once from its seed. */
 import type { Random } from '../random.ts';
 
-/** No fault lasts longer, so that faults end while there is still something to see. */
+/** The maximum duration of a fault, so that the run can also observe the recovery. */
 export const DURATION_MAX_MS = 6_000;
 
 /** How long the old leader of a relay waits for a new one: three election timeouts. */
 export const RELAY_MAX_MS = 3_600;
 
 /**
- * A leader is deposed: what some heartbeats were answered may be held for so long; what is held arrives; then
- * it is cut off for so long. Any of it may outlast a lease, within which the others may start again.
+ * The phases of an isolated leader: for a few heartbeats, the replies to it may be held back. The held
+ * replies then arrive, and the leader is cut off. Each phase may outlast a lease, and the other replicas may
+ * restart meanwhile.
  */
 export const SOME_HEARTBEATS_MS = 150;
 export const HELD_ANSWERS_MS_MAX = 1_800;
@@ -17,11 +18,12 @@ export const ARRIVAL_MS = 50;
 export const DEPOSAL_MS = [1_500, 4_000] as const;
 export const RESTARTS_MS_MAX = 500;
 
-/** More often than any other kind: a lease can be misjudged only when its leader is deposed. */
+/** Higher than any other weight, because a lease bug shows only when the leader is deposed. */
 const ISOLATED_LEADER_WEIGHT = 15;
 
 /**
- * How long a long downtime lasts: by then the logs of the others may begin behind this replica's last slot.
+ * The range of a long downtime. By its end, the other replicas may have trimmed their logs past this
+ * replica's last slot.
  */
 export const ABSENCE_MS = [3_000, 9_000] as const;
 
@@ -29,19 +31,20 @@ export const ABSENCE_MS = [3_000, 9_000] as const;
 export const HANG_DURATION_MS = [7_000, 14_000] as const;
 
 export interface FaultOptions {
-  /** When the calm begins, in the run's time. The guaranteed faults need 10,000 ms before it. */
+  /** When the calm phase begins, in virtual time. The guaranteed faults need 10,000 ms before it. */
   readonly calmMs: number;
   readonly gapMeanMs: number;
-  /** Mean duration of whatever ends again: downtime, pause, partition, clog, slowness. */
+  /** The mean duration of temporary faults: downtime, pauses, partitions, clogs and slowness. */
   readonly durationMeanMs: number;
   readonly crashesMin: number;
   readonly partitionsMin: number;
-  /** Share of the faults that look for the leader. */
+  /** The fraction of faults that target the leader. */
   readonly leaderShare: number;
-  /** Share of restarts that are followed by another crash, at a moment between the parts of a step. */
+  /** The fraction of restarts that are followed by another crash between the parts of a step. */
   readonly crashAgainShare: number;
   /**
-   * Disks lost, or gone back in time, in the whole run; never more than a minority of the voters at a time.
+   * The maximum number of lost or rolled-back disks in a run. At most a minority of the voters is affected at
+   * a time.
    */
   readonly wipesMax: number;
   /** Relative frequency of each kind; 0 for those that this run does not have. */
@@ -71,7 +74,10 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
 
 export type FaultCounts = Record<FaultKind | 'restart' | 'wipe' | 'rollBack', number>;
 
-/** `replicaCount` counts the machines, spare ones too; `lease`: leaders answer reads by a lease. */
+/**
+ * `replicaCount` is the number of machines, including spares. `lease` is true if leaders serve reads under a
+ * lease.
+ */
 export function drawFaultOptions(
   random: Random,
   calmMs: number,
@@ -85,7 +91,7 @@ export function drawFaultOptions(
     FaultKind,
     number
   >;
-  // All at once, and errors that end a process, are for spice: most of a run should make progress.
+  // Crashes of all replicas and fatal errors are kept rare, because most of a run should make progress.
   weights.crashOfAll = Math.min(weights.crashOfAll, 1);
   weights.relay = Math.min(weights.relay, 2);
   weights.longDowntime = Math.min(weights.longDowntime, 2);
@@ -102,13 +108,13 @@ export function drawFaultOptions(
     partitionsMin: replicaCount === 1 ? 0 : Math.max(2, Math.floor(calmMs / 15_000)),
     leaderShare: random.pick([0, 0.3, 0.7]),
     crashAgainShare: random.pick([0, 0.1, 0.4]),
-    // A replica that is lost is replaced, so more may be lost in time than at a time.
+    // A lost replica is replaced, so the total may exceed the number that can be lost at once.
     wipesMax: random.chance(0.5) ? Math.max(0, replicaCount - 2) : 0,
     weights,
   };
 }
 
-/** One of the kinds that the run has, by their weights; undefined when it has none. */
+/** Draws a fault kind according to the weights. Undefined if all weights are 0. */
 export function drawKind(random: Random, weights: FaultOptions['weights']): FaultKind | undefined {
   let left = random.next() * FAULT_KINDS.reduce((sum, kind) => sum + weights[kind], 0);
   for (const kind of FAULT_KINDS) {

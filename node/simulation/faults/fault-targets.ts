@@ -1,4 +1,4 @@
-/** What the nemesis acts on: the replicas of a run, and the world around them. */
+/** The targets of the nemesis: the replicas of a run and their environment. */
 import type { Clock } from '../cluster/clock.ts';
 import type { CrashKind, Disk } from '../disk/disk.ts';
 import type { Moment } from './crash-points.ts';
@@ -10,22 +10,20 @@ import type { Trace } from '../trace.ts';
 /** What the cluster lets the nemesis do to its replicas, by place. */
 export interface FaultTargets {
   readonly replicaCount: number;
-  /** Where the newest leader is, as far as there is one. */
+  /** The place of the newest leader, if there is one. */
   readonly leaderPlace: number | undefined;
-  /**
-   * False while there is no process, whatever ended it: the nemesis, a disk error, an assertion of its own.
-   */
+  /** False while there is no process, whether the nemesis, a disk error or an assertion terminated it. */
   isUp(place: number): boolean;
-  /** Ends the process, its links and its mount. Only for one that is up, paused or not. */
+  /** Kills the process, with its links and its mount. The process must be up, but may be paused. */
   crash(place: number, kind: CrashKind): void;
-  /** Calls `crash` when that moment comes in this life of the process. Only for one that is up. */
+  /** Calls `crash` when the current process reaches that moment. The process must be up. */
   crashAt(place: number, moment: Moment, crash: () => void): void;
   /**
-   * Asks the process to end: it transfers leadership, drains, finishes its requests and ends. Calls `ended`
-   * then, unless something else ends it earlier.
+   * Shuts the process down gracefully: it transfers leadership, drains and finishes its requests. Then calls
+   * `ended`, unless something else terminates the process first.
    */
   stop(place: number, patience: RequestTimeouts, ended: () => void): boolean;
-  /** Starts a new process on the same disk. Only for one that is down. */
+  /** Starts a new process on the same disk. The replica must be down. */
   restart(place: number): void;
   pause(place: number): void;
   resume(place: number): void;
@@ -33,13 +31,16 @@ export interface FaultTargets {
   slowDownNextSlot(durationMs: number, untilMs: number): void;
   /** Blocks the main thread, without progress. */
   hang(place: number, durationMs: number): void;
-  /** May this disk be lost now? The cluster says no while a change of its members is under way. */
+  /** Whether this disk may be lost now. It may not while a membership change is in progress. */
   mayWipe(place: number): boolean;
-  /** May this disk be replaced by an older copy now, so that a peer is sure to detect it? */
+  /** Whether a peer would be sure to detect it if this disk were replaced with an older copy now. */
   mayRollBack(place: number): boolean;
-  /** Its disk goes back in time: it must be refused, and end. Only for one that is down. */
+  /**
+   * Replaces the disk with an older copy, after which the replica must be refused and exit. The replica must
+   * be down.
+   */
   rollBack(place: number): void;
-  /** Its disk is lost: the next start finds an empty one and is unjoined. Only for one that is down. */
+  /** Wipes the disk, so that the replica next starts as an unjoined one. The replica must be down. */
   wipe(place: number): void;
 }
 

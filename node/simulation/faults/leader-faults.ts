@@ -1,6 +1,6 @@
 /**
- * What happens to the leader while its clients still reach it. Each answers whether it found one to happen
- * to.
+ * Faults that isolate the leader while its clients can still reach it. Each method returns whether there was
+ * a leader to target.
  */
 import {
   ARRIVAL_MS,
@@ -17,7 +17,7 @@ import type { Random } from '../random.ts';
 interface Nemesis {
   isCalm(): boolean;
   count(kind: FaultKind, what: string): void;
-  /** It crashes, and is started again later. */
+  /** Crashes the replica, which is restarted later. */
   crash(place: number): void;
 }
 
@@ -35,8 +35,8 @@ export class LeaderFaults {
   }
 
   /**
-   * The leader is cut off, with what it has proposed; when another one leads, that one crashes, and the
-   * old one is back. So the next election finds values of several ballots for the same slots.
+   * Cuts the leader off with its pending proposals. Once another replica leads, that replica crashes and the
+   * old leader is reconnected. The next election then finds values from several ballots for the same slots.
    */
   relay(): boolean {
     const old = this.#targets.leaderPlace;
@@ -64,9 +64,9 @@ export class LeaderFaults {
   }
 
   /**
-   * Nobody hears the leader for longer than its lease, and what they had answered before comes late, or not
-   * at all: it must not believe in a lease that the others count from when they heard it last. Perhaps the
-   * others start again meanwhile, and do not know what they have granted.
+   * Cuts the leader off for longer than its lease, and delays or drops the earlier replies to it. The leader
+   * must not rely on a lease that has expired for the others, who count from the last heartbeat that they
+   * received. The others may also restart meanwhile and forget what they have granted.
    */
   isolatedLeader(): boolean {
     const leader = this.#targets.leaderPlace;
@@ -90,7 +90,7 @@ export class LeaderFaults {
           for (const other of others) at(this.#random.between(0, RESTARTS_MS_MAX), () => this.#crash(other));
         }
         at(endsMs, () => {
-          this.#world.trace.event(`${leader} is isolated no more`);
+          this.#world.trace.event(`${leader} is no longer isolated`);
           this.#mend(leader, others);
         });
       });
@@ -98,7 +98,7 @@ export class LeaderFaults {
     return true;
   }
 
-  /** In both directions. */
+  /** Restores the paths in both directions. */
   #mend(place: number, others: readonly number[]): void {
     const { network } = this.#world;
     for (const other of others) network.mend(place, other);

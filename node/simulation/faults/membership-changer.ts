@@ -1,7 +1,7 @@
 /**
- * An operator at work: adds and removes replicas, promotes learners, replaces lost voters and transfers
- * leadership, at random. It asks as a program would, through the admin API: any replica answers, perhaps
- * late, sometimes twice, and some requests must be refused.
+ * Simulates an operator that randomly adds and removes replicas, promotes learners, replaces lost voters and
+ * transfers leadership. It uses the admin API like a real program: any replica may respond, responses may be
+ * late or duplicated, and some requests must be refused.
  */
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Configuration, Member } from '../../src/paxos/configuration.ts';
@@ -11,21 +11,21 @@ import type { Time } from '../cluster/time.ts';
 import type { Trace } from '../trace.ts';
 import { Violation } from '../checkers/violation.ts';
 
-/** How many voters it wants: drawn anew now and then. */
+/** The desired number of voters, which is redrawn occasionally. */
 const VOTERS_CHOICES = [1, 2, 3, 3, 4, 5];
-/** Longer than the replica's own deadline: then its process was gone. */
+/** Longer than the replica's own timeout, so a missing response means that its process has died. */
 const PATIENCE_MS = 8_000;
 
 export type OperatorAct = 'learner added' | 'learner promoted' | 'member removed' | 'leadership transferred';
 export type OperatorCounts = Record<OperatorAct | 'change refused' | 'change unknown', number>;
 
-/** What it sees of the cluster. */
+/** The operator's view of the cluster. */
 export interface Surroundings {
-  /** A machine to ask: the leader mostly, if there is one. */
+  /** Picks a machine to send a request to, usually the leader if there is one. */
   ask(): { readonly place: number; readonly admin: ReplicaAdmin; readonly known: Configuration } | undefined;
-  /** Fresh replicas that run, by what they would be as members. */
+  /** The running unjoined replicas, described as members. */
   strangers(): readonly Member[];
-  /** True when this member's disk is lost, or another replica lives on it by now. */
+  /** True if this member's disk is lost, or now belongs to another replica. */
   isLost(id: ReplicaId): boolean;
   nameOf(id: ReplicaId): string;
   /** A change was requested, and its outcome is unknown. */
@@ -36,7 +36,7 @@ interface Plan {
   readonly act: OperatorAct;
   readonly text: string;
   readonly ask: (admin: ReplicaAdmin, done: (answer: AdminAnswer) => void) => void;
-  /** It must not be granted. */
+  /** True if the cluster must refuse the request. */
   readonly forbidden?: boolean;
 }
 
@@ -56,7 +56,7 @@ export class MembershipChanger {
   readonly #endMs: number;
   readonly #pauseMeanMs: number;
   #wanted: number;
-  /** The request under way; a later answer to an earlier one is of no interest. */
+  /** Identifies the request in progress, so that late responses to earlier ones are ignored. */
   #asked = 0;
 
   constructor(random: Random, surroundings: Surroundings, time: Time, trace: Trace, endMs: number) {
@@ -118,7 +118,7 @@ export class MembershipChanger {
     const lost = known.members.find(({ id }) => this.#surroundings.isLost(id));
     const voters = known.members.filter(({ voter }) => voter);
     const learners = known.members.filter(({ voter, id }) => !voter && !this.#surroundings.isLost(id));
-    // Who is lost goes last where a quorum depends on it, and first where it does not: both happen.
+    // A lost member is sometimes removed first and sometimes last, so that both orders are tested.
     if (lost !== undefined && this.#random.chance(0.5)) return this.#remove(lost.id);
     if (voters.length > this.#wanted || whim < 0.2) return this.#remove(this.#random.pick(voters).id);
     const [learner] = this.#random.shuffle(learners);
@@ -141,7 +141,7 @@ export class MembershipChanger {
     };
   }
 
-  /** Takes back who was removed. */
+  /** Plans to add a removed replica again, which must be refused. */
   #impossible({ removed, members }: Configuration): Plan | undefined {
     const addresses = members[0]?.addresses;
     if (removed.length === 0 || addresses === undefined) return undefined;

@@ -19,7 +19,7 @@ const CALM_MS = 30_000;
 
 const nobody = (): void => undefined;
 
-/** Replicas that only live and die, and check that the nemesis keeps the rules. */
+/** Stub replicas that only start and stop, and check that the nemesis follows the rules. */
 class Targets implements FaultTargets {
   readonly replicaCount: number;
   readonly world: World;
@@ -51,7 +51,7 @@ class Targets implements FaultTargets {
     this.world.disks[place]?.crash(kind);
   }
 
-  /** Whoever is up with the lowest place leads. */
+  /** The running replica with the lowest place is the leader. */
   get leaderPlace(): number | undefined {
     const place = this.processes.findIndex((process) => process !== undefined);
     return place < 0 ? undefined : place;
@@ -78,7 +78,7 @@ class Targets implements FaultTargets {
     this.#nextId += 1;
     this.world.network.attach(process, place, this.#nextId, { up: nobody, down: nobody, frame: nobody });
     const files = this.world.disks[place]?.mount(process);
-    // It dies of the first disk error, as a real one does.
+    // Like a real replica, it exits at the first disk error.
     const die = (error: Error | undefined): void => {
       if (error) this.crash(place, 'kill');
     };

@@ -1,10 +1,10 @@
 /**
- * The nemesis of a run: it crashes, pauses, cuts and fills, all from the seed, until the calm at the end in
- * which everything must recover.
+ * The nemesis injects the faults of a run, such as crashes, pauses, partitions and full disks, as determined
+ * by the seed. The run ends with a calm phase without faults, in which the cluster must recover.
  *
- * Which faults a run has at all is drawn first ("swarm testing": a run without clogs finds bugs that
- * clogs would hide), then they come at random times. A minimum of crashes and partitions comes at times of
- * its own, so that no run passes by having been lucky.
+ * The kinds of faults for a run are drawn first. This is swarm testing: a run without clogs finds bugs that
+ * clogs would hide. The faults then occur at random times. A minimum number of crashes and partitions is
+ * scheduled separately, so that no run passes just by luck.
  */
 import assert from 'node:assert/strict';
 import { drawPatience } from './clean-stop.ts';
@@ -19,13 +19,15 @@ import type { Notice } from '../network/network.ts';
 import { drawPartition } from '../network/partition.ts';
 import type { Random } from '../random.ts';
 
-/** In the calm a replica that ended is started again within this time, as a supervisor would. */
+/** In the calm phase, a replica that has exited is restarted within this time, as by a supervisor. */
 const WATCH_MS = 250;
 
-/** Share of restarts that find an older copy of the disk, where one exists that a peer would detect. */
+/**
+ * The fraction of restarts that find an older copy of the disk, if there is a copy that a peer would detect.
+ */
 const ROLL_BACK_PROBABILITY = 0.5;
 
-/** Share of restarts that find the disk lost, until `wipesMax` is reached: rare, as lost volumes are. */
+/** The fraction of restarts that find the disk lost, until `wipesMax` is reached. */
 const WIPE_PROBABILITY = 0.2;
 
 export class Nemesis {
@@ -66,17 +68,17 @@ export class Nemesis {
     return this.#isCalm;
   }
 
-  /** Schedules everything, the calm included; all replicas should have been started. */
+  /** Schedules all faults and the calm phase. All replicas should already be started. */
   start(): void {
     const { crashesMin, partitionsMin } = this.#options;
-    assert.ok(this.#leftMs >= 10_000, 'too short a run for the guaranteed faults');
+    assert.ok(this.#leftMs >= 10_000, 'the run is too short for the guaranteed faults');
     this.#spread(crashesMin, () => this.#crash());
     this.#spread(partitionsMin, () => this.#partition());
     this.#next();
     this.#world.time.schedule(this.#leftMs, () => this.calm());
   }
 
-  /** All faults end: the network is whole, every replica runs, no disk is slow or full. */
+  /** Ends all faults: the network is restored, every replica runs, and no disk is slow or full. */
   calm(): void {
     if (this.#isCalm) return;
     this.#isCalm = true;
@@ -88,7 +90,7 @@ export class Nemesis {
     this.#restartAll();
   }
 
-  /** Goes on in the calm: a disk error from before it may come to light only now. */
+  /** This continues in the calm phase, because an earlier disk error may surface only then. */
   #restartAll(): void {
     for (const place of this.#places()) this.#restart(place);
     this.#world.time.schedule(WATCH_MS, () => this.#restartAll());
@@ -99,8 +101,8 @@ export class Nemesis {
   }
 
   /**
-   * One guaranteed fault in each of `count` equal parts of the first 85 % of the time, however often it
-   * takes.
+   * Injects one fault in each of `count` equal parts of the first 85% of the run, retrying until it finds a
+   * target.
    */
   #spread(count: number, fault: () => boolean): void {
     const partMs = (this.#leftMs * 0.85) / count;
@@ -161,19 +163,20 @@ export class Nemesis {
     }
   }
 
-  // Replicas. Each fault answers whether it found somebody to happen to.
+  // Faults of replicas. Each returns whether it found a target.
 
   #crash(): boolean {
     const place = this.#pickUp();
     if (place === undefined) return false;
-    // Most restarts find some of the others down, who could not notice: this one finds all of them.
+    // A rollback needs all other replicas to be up, so that they detect it. That is more likely now than at
+    // the restart.
     const isOlder = this.#mayLoseDisk(place) && this.#targets.mayRollBack(place);
     this.#crashNow(place);
     if (isOlder && this.#random.chance(ROLL_BACK_PROBABILITY)) this.#rollBack(place);
     return true;
   }
 
-  /** One is away for long, one at a time: a quorum is left if nothing else happens. */
+  /** Keeps one replica at a time down for long, so a quorum remains unless another fault occurs. */
   #longDowntime(): boolean {
     const place = this.#pickUp();
     if (place === undefined || this.#isOneAbsent) return false;
@@ -189,7 +192,7 @@ export class Nemesis {
     return true;
   }
 
-  /** It is asked to end, and takes its time, in which anything may happen to it. */
+  /** A graceful shutdown takes time, during which other faults can hit the replica. */
   #stop(): boolean {
     const place = this.#pickUp();
     if (place === undefined) return false;
@@ -204,7 +207,7 @@ export class Nemesis {
     return isAsked;
   }
 
-  /** It dies between the parts of a step, when the moment comes: soon, or at the next election. */
+  /** Crashes the replica between the parts of a step, which may be soon or at the next election. */
   #crashMidStep(place: number | undefined): boolean {
     if (place === undefined) return false;
     const moment = drawMoment(this.#random);
@@ -245,12 +248,12 @@ export class Nemesis {
     const restart = (): void => {
       if (!this.#isCalm) this.#restart(place);
     };
-    // Some supervisors wait, some start it at once, before anybody has noticed.
+    // Some supervisors wait, while others restart the process before any peer has noticed.
     if (this.#random.chance(0.3)) this.#world.time.schedule(this.#random.between(0, 20), restart);
     else this.#later(restart);
   }
 
-  /** A replica that ended by itself, as it must after a disk error, also comes back some time. */
+  /** Restarts replicas that have exited on their own, as they must after a disk error. */
   #reviveTheDead(): void {
     for (const place of this.#places()) {
       if (!this.#targets.isUp(place) && !this.#restartDue.has(place)) this.#restartLater(place);
@@ -266,10 +269,7 @@ export class Nemesis {
     if (!this.#isCalm && this.#random.chance(this.#options.crashAgainShare)) this.#crashMidStep(place);
   }
 
-  /**
-   * Perhaps, if the run has such losses and this one can be borne: all of the disk, or what was last written
-   * to it.
-   */
+  /** Possibly wipes or rolls back the disk, if the run allows it and the cluster can tolerate it. */
   #loseDisk(place: number): void {
     if (!this.#mayLoseDisk(place)) return;
     if (this.#targets.mayRollBack(place) && this.#random.chance(ROLL_BACK_PROBABILITY)) {
@@ -319,7 +319,7 @@ export class Nemesis {
     return true;
   }
 
-  // Links.
+  // Faults of links.
 
   #partition(): boolean {
     const { network } = this.#world;
@@ -335,7 +335,7 @@ export class Nemesis {
     return true;
   }
 
-  /** One path, or everything that one replica sends, or everything that is sent to it. */
+  /** Clogs one path, all paths from one replica, or all paths to it. */
   #clog(): boolean {
     const { network } = this.#world;
     const place = this.#random.pick(this.#places());
@@ -359,7 +359,7 @@ export class Nemesis {
     return this.#random.pick(['soon', 'late', 'never']);
   }
 
-  // Chance and time.
+  // Random choices and scheduling.
 
   #places(): number[] {
     return Array.from({ length: this.#targets.replicaCount }, (_, place) => place);
@@ -380,7 +380,7 @@ export class Nemesis {
     return Math.min(DURATION_MAX_MS, this.#random.exponential(this.#options.durationMeanMs));
   }
 
-  /** Ends a fault after its duration, unless the calm has ended all of them by then. */
+  /** Ends a fault after its duration, unless the calm phase has already ended all faults. */
   #later(end: () => void): void {
     this.#world.time.schedule(this.#durationMs(), () => {
       if (!this.#isCalm) end();

@@ -1,4 +1,6 @@
-/** A cluster of an older release: each machine gets the present program at some moment, and starts again. */
+/**
+ * Upgrades a cluster of an older release: each machine restarts with the current release at a random time.
+ */
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import type { CrashKind } from '../disk/disk.ts';
 import type { Machine } from '../cluster/machine.ts';
@@ -6,7 +8,7 @@ import type { Random } from '../random.ts';
 import type { Time } from '../cluster/time.ts';
 
 const UPGRADE_MS_MAX = 20_000;
-/** A cluster that is not formed yet is left alone for so long. */
+/** How long an upgrade is postponed if the cluster has not formed yet. */
 const PATIENCE_MS = 1_000;
 
 interface Upgradable {
@@ -16,7 +18,7 @@ interface Upgradable {
   restart(place: number): void;
 }
 
-/** `version`: the newest that the older release knows. */
+/** `version` is the newest version that the older release supports. */
 export function planUpgrades(cluster: Upgradable, version: number, random: Random, time: Time): void {
   for (const machine of cluster.machines) {
     machine.supports = version;

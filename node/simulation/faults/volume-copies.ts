@@ -1,4 +1,4 @@
-/** Copies of volumes, made now and then: one of them may be put in the place of a newer disk. */
+/** Occasionally copies volumes, so that a disk can later be replaced with an older copy. */
 import assert from 'node:assert/strict';
 import type { Ballot, ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Directory } from '../disk/directory.ts';
@@ -6,13 +6,13 @@ import type { Machine } from '../cluster/machine.ts';
 import type { Random } from '../random.ts';
 import type { Time } from '../cluster/time.ts';
 
-/** How often a volume is copied, in the mean. */
+/** The mean interval between copies of a volume. */
 const COPY_MEAN_MS = 1_500;
 
 interface VolumeCopy {
   readonly id: ReplicaId;
   readonly directory: Directory;
-  /** No less than what the disk held then. */
+  /** An upper bound on the promise that the disk held when it was copied. */
   readonly promised: Ballot;
   readonly held: Slot;
 }
@@ -31,8 +31,8 @@ export class VolumeCopies {
   }
 
   /**
-   * True when there is a copy of the disk of `id` at `place` of which every other replica that runs knows
-   * better.
+   * True if there must be a copy of the disk of `id` at `place` that every other running replica would
+   * recognize as outdated.
    */
   wouldBeNoticed(place: number, id: ReplicaId | undefined): boolean {
     const copy = this.#copies.get(place);
@@ -52,13 +52,13 @@ export class VolumeCopies {
 
   rollBack(place: number): void {
     const copy = this.#copies.get(place);
-    assert(copy !== undefined, `there is a copy of the disk of ${place}`);
+    assert(copy !== undefined, `there must be a copy of the disk of ${place}`);
     this.#machines[place]?.disk.rollBack(copy.directory);
   }
 
   #copyNow(): void {
     const { replica, id, place, disk } = this.#random.pick(this.#machines);
-    // The one there is grows older, and tells more of what was forgotten.
+    // Sometimes keep the existing copy, because an older copy has forgotten more.
     const keeps = this.#copies.get(place)?.id === id && this.#random.chance(0.5);
     if (replica !== undefined && id !== undefined && !keeps) {
       const { promised, window } = replica.core;

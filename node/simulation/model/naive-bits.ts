@@ -17,12 +17,11 @@ export const BIT_COMMANDS: ReadonlyMap<number, string> = new Map([
 /** A value has at most 256 MiB, where Redis allows 512. */
 export const BITS_MAX = 2 ** 31;
 
-/** Of a sparse HyperLogLog without a cached count. */
+/** The header of a sparse HyperLogLog without a cached count. */
 const HEADER = `HYLL\u0001${'\0'.repeat(10)}\u0080`;
 
 /**
- * `args` are without the key, and `value` is empty for an absent one. Returns the reply and the value
- * afterwards.
+ * `args` excludes the key, and `value` is empty if the key is absent. Returns the reply and the new value.
  */
 export function executeOnBits(name: string, args: readonly string[], value: string): [Reply, string] {
   if (name === 'SETRANGE') {
@@ -79,7 +78,7 @@ function binary(value: number, width: number): string {
   return value.toString(2).padStart(width, '0');
 }
 
-/** Takes digits, and returns bytes. */
+/** Takes strings of binary digits, and returns bytes. */
 function overwrite(bits: string, offset: number, part: string): string {
   const all = bits.slice(0, offset).padEnd(offset, '0') + part + bits.slice(offset + part.length);
   return all.replaceAll(/.{1,8}/g, (byte) => String.fromCharCode(Number(`0b${byte.padEnd(8, '0')}`)));

@@ -1,17 +1,20 @@
 /**
- * Sets, sorted sets, geo indexes and streams of the naive store, for the commands that the workload sends.
+ * Sets, sorted sets, geospatial indexes and streams of the naive store, for the commands that the workload
+ * sends.
  */
 import assert from 'node:assert/strict';
 import type { Reply } from '../../src/redis/reply.ts';
 
-/** A member with its score, which is 0 in a set; or the id of an entry with the value of its only field. */
+/**
+ * Either a member and its score (0 in a set), or the id of a stream entry and the value of its only field.
+ */
 export type Element = readonly [name: string, value: string];
 
 export interface NaiveCollection {
   readonly elements: readonly Element[];
-  /** It was once too long for the packed form. */
+  /** True if the collection has ever been too large for the packed representation. */
   readonly isLarge: boolean;
-  /** What it counts for in the quota. */
+  /** Its size for the quota. */
   readonly bytes: number;
   /** Of a stream in `naive-groups.ts`: its pending IDs, and how many entries were added and read. */
   readonly group?: { readonly pending: readonly string[]; readonly added: number; readonly read: number };
@@ -31,7 +34,8 @@ export const COLLECTION_COMMANDS: ReadonlyMap<number, string> = new Map([
 ]);
 
 /**
- * Longitude and latitude, with the score that Redis gives them. A search around one does not reach the other.
+ * Longitudes and latitudes, with the scores that Redis gives them. A search around one position does not
+ * reach the other.
  */
 export const PLACES = [
   { position: ['13.361389', '38.115556'], score: '3479099956230698' },
@@ -40,7 +44,7 @@ export const PLACES = [
 
 const EMPTY: NaiveCollection = { elements: [], isLarge: false, bytes: 0 };
 
-/** `args` are without the key. Returns the reply, and the collection if it has changed. */
+/** `args` excludes the key. Returns the reply, and the collection if it has changed. */
 export function executeOnCollection(
   name: string,
   args: readonly string[],
@@ -101,7 +105,7 @@ function inOrder(elements: readonly Element[]): string[] {
     .map(([member]) => member);
 }
 
-/** Packed, a score from 3 to 9 takes two bytes, and that of a place eight. */
+/** In the packed representation, a score from 3 to 9 takes two bytes, and a geospatial score takes eight. */
 function members(command: string, elements: readonly Element[], isLarge: boolean): NaiveCollection {
   const count = elements.length;
   const text = elements.map(([member]) => member).join('').length;
@@ -142,7 +146,7 @@ function inRoomyPages(bytes: number): number {
   return Math.floor((bytes * 6) / 5);
 }
 
-/** What the elements of a large list or stream count as. */
+/** The size, for the quota, of the elements of a large list or stream. */
 export function inFullPages(bytes: number, count: number): number {
   return Math.floor((bytes * 12) / 11) - 6 * count;
 }

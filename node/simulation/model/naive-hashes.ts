@@ -1,17 +1,17 @@
-/** Small hashes of the naive store, with deadlines of fields. */
+/** Small hashes of the naive store, with field expiry. */
 import type { Reply } from '../../src/redis/reply.ts';
 
 interface Field {
   readonly name: string;
   readonly value: string;
-  /** Infinite for a field that stays. */
+  /** Infinite for a field without a TTL. */
   readonly deadlineMs: number;
 }
 
 export interface NaiveHash {
-  /** The earliest deadline first; expired fields are among them until the hash changes. */
+  /** Sorted by expiry time. Expired fields remain until the hash changes. */
   readonly fields: readonly Field[];
-  /** The room for deadlines counts in the quota, and outlasts the fields that expire. */
+  /** The space for expiry times counts towards the quota, and remains after those fields have expired. */
   readonly hasDeadlines: boolean;
 }
 
@@ -87,14 +87,14 @@ function withDeadline(hash: NaiveHash, field: Field, deadlineMs: number): NaiveH
   return { fields, hasDeadlines: fields.some((each) => each.deadlineMs !== Infinity) };
 }
 
-/** Only the removal of the first field can free the room for deadlines. */
+/** Only the removal of the first field can free the space for expiry times. */
 function without(hash: NaiveHash, field: Field): NaiveHash {
   const fields = hash.fields.filter((each) => each !== field);
   if (hash.fields[0] !== field) return { ...hash, fields };
   return { fields, hasDeadlines: fields.some((each) => each.deadlineMs !== Infinity) };
 }
 
-/** What it counts for in the quota. */
+/** The size of the hash for the quota. */
 export function hashBytes({ fields, hasDeadlines }: NaiveHash): number {
   let bytes = hasDeadlines ? 19 + fields.length : 1;
   for (const { name, value, deadlineMs } of fields)

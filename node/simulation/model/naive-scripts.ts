@@ -1,4 +1,4 @@
-/** The one script of the simulator's load, and what it must do, written down a second time without Lua. */
+/** The workload's only script, and an independent implementation of its behavior without Lua. */
 import { hash } from 'node:crypto';
 import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
 import { NaiveSubscribers } from './naive-subscribers.ts';
@@ -61,7 +61,7 @@ export class NaiveScripts {
     return OK;
   }
 
-  /** With the arguments of `EVAL` or `EVALSHA`. */
+  /** Takes the arguments of `EVAL` or `EVALSHA`. */
   run(
     [script, , key = '', value = '', ending]: readonly string[],
     { version, nowMs }: { version: number; nowMs: number },

@@ -1,6 +1,6 @@
 /**
- * What a client may expect of sessions, written down as dumbly as possible and apart from the real table: a
- * list, the least recently named session first, searched from end to end.
+ * A model of sessions that is as simple as possible and independent of the real table. It is a list with the
+ * least recently used session first, and is searched linearly.
  */
 import { isGrowthRefusal } from '../../src/kv/error-replies.ts';
 import { ErrorReply, KeyedReply, type Reply, Status } from '../../src/redis/reply.ts';
@@ -11,11 +11,14 @@ interface Session {
   sequence: number;
   fingerprint: string;
   reply: Reply;
-  /** Undefined while there is no reply, or none that is kept. */
+  /** Undefined if there is no reply yet, or if the reply was not stored. */
   replyBytes: number | undefined;
 }
 
-/** Of a session beside its reply: written down a second time, since it decides who is evicted. */
+/**
+ * The size of a session without its reply. It is duplicated here because it determines which session is
+ * evicted.
+ */
 const SESSION_BYTES = 256;
 
 export class NaiveSessions {
@@ -53,7 +56,7 @@ export class NaiveSessions {
       return session.replyBytes === undefined ? this.#notKept : [1, session.reply];
     }
     const reply = execute();
-    // Nothing was done: the number may be used again.
+    // Nothing was executed, so the sequence number may be reused.
     if (isGrowthRefusal(reply)) return reply;
     const bytes = textBytes(reply);
     Object.assign(session, { sequence, fingerprint, reply });
@@ -83,7 +86,10 @@ const OTHER_REQUEST = new ErrorReply(
   'OTHERREQUEST this sequence number was used for another request: nothing was done now',
 );
 
-/** As long as the text that the real table keeps: a sign for the kind, then what it holds and its marks. */
+/**
+ * The length of the text that the real table stores: one character for the type, then the content and its
+ * delimiters.
+ */
 function textBytes(reply: Reply): number {
   if (reply === null) return 1;
   if (typeof reply === 'number' || typeof reply === 'bigint') return 2 + String(reply).length;
@@ -94,7 +100,7 @@ function textBytes(reply: Reply): number {
     return reply.entries
       .flat()
       .reduce<number>((sum, each) => sum + textBytes(each), 2 + String(reply.entries.length).length);
-  if (!isArray(reply)) throw new Error('no command of the load gives it');
+  if (!isArray(reply)) throw new Error('no command of the workload returns this kind of reply');
   return reply.reduce<number>((sum, each) => sum + textBytes(each), 2 + String(reply.length).length);
 }
 

@@ -76,14 +76,14 @@ test('a transaction takes one revision, and none of it happens when a watched ke
   assert.deepEqual(store.transaction([{ key: 'a', revision: 1 }], 1, commands, 0), [2, '2', OK]);
   assert.equal(store.revision, 2);
   assert.equal(store.transaction([{ key: 'a', revision: 1 }], 1, commands, 0), null);
-  // It was absent when it was watched, and is absent again: it was there meanwhile.
+  // The key was absent when it was watched and is absent again, but it existed in between.
   perform(0, 'SET', 'gone', '1');
   perform(0, 'DEL', 'gone');
   assert.equal(store.transaction([{ key: 'gone', revision: 0 }], 1, commands, 0), null);
   assert.equal(store.revision, 4);
 });
 
-// Against the real store: two people read the same rules.
+// Comparison with the real store, which implements the same rules independently.
 
 const NOW_START_MS = 1_767_225_600_000;
 const key = fc.constantFrom('a', 'b', 'c');

@@ -1,11 +1,11 @@
 /**
- * What a client may expect, written down as dumbly as possible and apart from the real store: plain maps, no
- * index, nothing clever. The checker replays the chosen commands through it in slot order, and whatever a
- * client saw must be what this says.
+ * A model of the store that is as simple as possible and independent of the real one, with plain maps and no
+ * indexes. The checker replays the chosen commands on it in slot order, and every reply that a client saw
+ * must match.
  *
- * It knows a handful of commands, well formed in number of arguments; a workload that uses another one is a
- * bug of the simulator. Strings hold bytes, one per character, and an error is an `ErrorReply` with Redis's
- * text.
+ * It supports only the commands that the workload sends, and assumes that they have the right number of
+ * arguments. Any other command is a bug in the simulator. Strings hold bytes, one per character, and an error
+ * is an `ErrorReply` with Redis's text.
  */
 import assert from 'node:assert/strict';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../../src/kv/error-replies.ts';
@@ -32,14 +32,17 @@ import {
 interface Entry {
   /** Empty for a collection. */
   value: string;
-  /** Of a list. */
+  /** The elements of a list. */
   elements?: readonly string[];
-  /** The list was longer than small lists may be: it is kept otherwise from then on. */
+  /**
+   * True if the list has ever exceeded the size of a small list, after which it keeps the large
+   * representation.
+   */
   isLarge?: boolean;
   hash?: NaiveHash;
-  /** Of a set, a sorted set or a stream. */
+  /** The contents of a set, a sorted set or a stream. */
   collection?: NaiveCollection;
-  /** Milliseconds since 1970; undefined for a key that stays. */
+  /** The expiry time in milliseconds since 1970. Undefined for a key without a TTL. */
   deadlineMs: number | undefined;
 }
 
@@ -60,7 +63,7 @@ class NaiveDatabase {
 }
 
 export interface NaiveCommand {
-  /** Upper case, as Redis calls it; `kv.watch` and `kv.nop` as our servers do. */
+  /** Upper case for Redis commands. Internal commands such as `kv.watch` and `kv.nop` are lower case. */
   readonly name: string;
   readonly args: readonly string[];
 }
@@ -85,7 +88,10 @@ const NOT_AN_INTEGER = 'ERR value is not an integer or out of range';
 const OVERFLOW = 'ERR increment or decrement would overflow';
 const SYNTAX = 'ERR syntax error';
 
-/** The codes in the log, written down a second time: they stand in data directories and never change. */
+/**
+ * The command codes. They are duplicated here on purpose, because they are stored in data directories and
+ * must never change.
+ */
 const NAMES = new Map([
   [1, 'GET'],
   [2, 'SET'],
@@ -139,19 +145,19 @@ const IN_DATABASE_CODES = [240, 241];
 const DATABASES = 16;
 const DATABASE_COMMANDS = ['kv.select', 'FLUSHDB', 'SWAPDB', 'MOVE', 'COPY'];
 
-/** What may make the data larger, and is refused while nothing may. */
+/** The commands that can increase the data size, and are rejected while the data may not grow. */
 const GROWING = new Set(
   'SET MSETEX APPEND INCRBY HINCRBY HPEXPIRE HSETEX HGETEX RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD BITOP RESTORE COPY'.split(
     ' ',
   ),
 );
-/** What each key counts for besides its name and value. */
+/** The overhead of each key in addition to its name and value. */
 const KEY_BYTES = 112;
-/** The same below version 3. */
+/** The same overhead below version 3. */
 const OLDER_KEY_BYTES = 240;
-/** What the elements of a small list may take. */
+/** The maximum total size of the elements of a small list. */
 const SMALL_LIST_BYTES_MAX = 1024;
-/** What the value of a large list and each of its elements count for besides. */
+/** The overhead of a large list and of each of its elements. */
 const LARGE_LIST_BYTES = 17;
 const LARGE_ELEMENT_BYTES = 8;
 
@@ -164,7 +170,7 @@ export class NaiveStore {
   readonly uploads = new NaiveUploads();
   readonly eviction = new NaiveEviction();
   readonly #sessions: NaiveSessions;
-  /** Everything that ever changed, in order. */
+  /** All changes, in order. */
   readonly changes: NaiveChange[] = [];
   /**
    * Below version 2, a lack of space refuses a transaction as a whole or not at all. Below version 3, a key
@@ -172,7 +178,7 @@ export class NaiveStore {
    */
   agreedVersion = VERSION;
   #revision = 0;
-  /** The log's time. */
+  /** The log time. */
   nowMs = 0;
   #quotaBytes = 0;
   #safeQuotaBytes = Infinity;
@@ -181,7 +187,7 @@ export class NaiveStore {
   #mayGrow = false;
   /** The databases that were full when the present transaction began. */
   #fullAtStart: readonly number[] | undefined;
-  /** Whether the present command has changed anything, and so taken a revision. */
+  /** Whether the current command has changed anything, and has therefore taken a revision. */
   #changed = false;
 
   constructor(sessionLimits: SessionLimits = SESSION_LIMITS) {
@@ -205,7 +211,7 @@ export class NaiveStore {
   }
 
   /**
-   * Every key of database 0 with its value, deadline (undefined for none) and the revision of its last
+   * Every key of database 0 with its value, expiry time (undefined for none) and the revision of its last
    * change, in key order.
    */
   contents(): { key: string; value: string; deadlineMs: number | undefined; revision: number }[] {
@@ -217,7 +223,7 @@ export class NaiveStore {
     }));
   }
 
-  /** A command as the log holds it, one about sessions or a transaction too. */
+  /** Executes a command as it appears in the log, including session commands and transactions. */
   execute(code: number, args: readonly string[], nowMs: number): Reply {
     const [session = '', sequence, fingerprint = '', inner, ...own] = args;
     if (IN_DATABASE_CODES.includes(code))
@@ -314,7 +320,7 @@ export class NaiveStore {
     return bytes;
   }
 
-  /** Returns whether the key had a deadline. It must exist, and the eviction takes a revision of its own. */
+  /** Returns whether the key had a TTL. It must exist, and the eviction takes a revision of its own. */
   evict(database: number, key: string): boolean {
     this.#changed = false;
     return this.#within(database, () => {
@@ -324,7 +330,7 @@ export class NaiveStore {
     });
   }
 
-  /** What the quota is compared with. */
+  /** The data size that is compared with the quota. */
   get bytes(): number {
     const definitionBytes = this.scripts.bytes + this.eviction.bytes;
     return this.#databases.reduce((sum, database) => sum + this.#bytesOf(database), definitionBytes);
@@ -337,16 +343,18 @@ export class NaiveStore {
     return bytes;
   }
 
-  /** A command of the log with its batch's stamp, or a read; changes take one revision. */
+  /**
+   * Executes a read, or a logged command with the timestamp of its batch. All its changes share one revision.
+   */
   perform(command: NaiveCommand, nowMs: number): Reply {
     this.#changed = false;
     return this.#execute(command, nowMs);
   }
 
   /**
-   * A transaction: nil when a watched key was changed or deleted since, else the replies in order.
-   * `storeRevision` is the store's when the first key was watched, `revision` of a watch the key's own then,
-   * 0 if it was absent.
+   * Executes a transaction. Returns nil if a watched key has been changed or deleted, and otherwise the
+   * replies in order. `storeRevision` is the store's revision when the first key was watched. The `revision`
+   * of a watch is the key's revision when it was watched, or 0 if it was absent.
    */
   transaction(
     watches: readonly { readonly key: string; readonly revision: number; readonly database?: number }[],
@@ -367,7 +375,7 @@ export class NaiveStore {
 
   #isUnchanged(key: string, revision: number, storeRevision: number): boolean {
     if (this.#revisionOf(key) !== revision) return false;
-    // A flush ends the history of deletions: nobody knows any longer which absent keys were there.
+    // A flush clears the deletion history, so it is no longer known which absent keys existed.
     const { cameAt, replacedAt } = this.#database;
     return this.#find(key) !== undefined || Math.max(cameAt.get(key) ?? 0, replacedAt) <= storeRevision;
   }
@@ -414,8 +422,8 @@ export class NaiveStore {
   }
 
   /**
-   * Deletes what is due at the stamp, earliest deadline first, then by database and key; each takes a
-   * revision. Returns how many.
+   * Deletes the keys that have expired by the timestamp, ordered by expiry time, then by database and key;
+   * each takes a revision. Returns how many.
    */
   expireDue(stampMs: number, keysMax = Infinity, afterEach?: () => void): number {
     const due = this.#databases.flatMap(({ entries }, database) =>
@@ -592,7 +600,7 @@ export class NaiveStore {
 
   // Reading.
 
-  /** A key past its deadline is absent, whether it is deleted or not. */
+  /** An expired key is absent, whether or not it has been deleted yet. */
   #find(key: string): Entry | undefined {
     const entry = this.#database.entries.get(key);
     return this.agreedVersion >= 3 && entry !== undefined && endMs(entry) <= this.nowMs ? undefined : entry;
@@ -627,7 +635,7 @@ export class NaiveStore {
     return deadlineMs === undefined ? -1 : Math.max(0, deadlineMs - nowMs);
   }
 
-  // Changing.
+  // Writing.
 
   #takeRevision(): void {
     if (!this.#changed) this.#revision += 1;
@@ -643,7 +651,7 @@ export class NaiveStore {
     this.#putEntry(key, { value, deadlineMs });
   }
 
-  /** Watchers get no value of a collection. */
+  /** Watchers do not receive the value of a collection. */
   #putEntry(key: string, entry: Entry): void {
     const present = this.#find(key);
     if (present === undefined) this.#drop(key, 'expire');
@@ -699,7 +707,7 @@ export class NaiveStore {
     return this.#find(key) !== undefined && this.#drop(key, 'delete');
   }
 
-  /** Takes a key away that is there, or has ended. */
+  /** Removes a key, whether it is live or expired. */
   #drop(key: string, kind: 'delete' | 'expire' | 'evict'): boolean {
     const entry = this.#database.entries.get(key);
     const previous = entry === undefined || isCollection(entry) ? undefined : entry.value;
@@ -812,7 +820,7 @@ function isCollection({ elements, hash, collection }: Entry): boolean {
   return elements !== undefined || hash !== undefined || collection !== undefined;
 }
 
-/** What the value counts for in the quota. */
+/** The size of the value for the quota. */
 function valueBytes(entry: Entry): number {
   const { value, elements, isLarge = false, hash } = entry;
   if (hash !== undefined) return hashBytes(hash);
@@ -824,7 +832,10 @@ function valueBytes(entry: Entry): number {
   );
 }
 
-/** Texts one behind the other, each with its length in front: in one byte up to 127, in two up to 16,383. */
+/**
+ * The size of the concatenated texts, each with a length prefix of one byte up to 127 and two bytes up to
+ * 16,383.
+ */
 function packedBytes(texts: readonly string[]): number {
   return texts.reduce((sum, { length }) => sum + length + (length < 128 ? 1 : 2), 0);
 }
@@ -846,7 +857,7 @@ interface SetOptions {
   unitMs: bigint;
 }
 
-/** Undefined for words that Redis does not know or does not allow together. */
+/** Undefined for options that Redis does not know or does not allow together. */
 function setOptions(words: readonly string[]): SetOptions | undefined {
   const upper = words.map((word) => word.toUpperCase());
   const lifetimeAt = upper.findIndex((word) => word === 'PX' || word === 'EX');
@@ -865,7 +876,7 @@ function setOptions(words: readonly string[]): SetOptions | undefined {
   return options;
 }
 
-/** A signed integer of 64 bits in Redis's strict spelling, or undefined. */
+/** Parses a signed 64-bit integer with Redis's strict syntax. Undefined if it is invalid. */
 function integer(text: string): bigint | undefined {
   if (!/^(?:0|-?[1-9][0-9]{0,18})$/.test(text)) return undefined;
   const value = BigInt(text);

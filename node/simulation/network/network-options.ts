@@ -1,31 +1,38 @@
-/** How the links of one run behave, drawn once from its seed, and what happened on them. */
+/** The behavior of a run's links, which is drawn once from its seed, and their statistics. */
 import type { Random } from '../random.ts';
 
 export interface NetworkOptions {
-  /** One-way delay: the minimum, and the mean of what comes on top (exponential). */
+  /** The one-way delay is this minimum plus an exponentially distributed delay with the following mean. */
   readonly delayMinMs: number;
   readonly delayMeanMs: number;
   /**
-   * Share of frames that vanish while the link stays up. No connection does that; consensus must not care.
+   * The fraction of frames that are lost while the link stays up. Real connections never do this, but
+   * consensus must tolerate it.
    */
   readonly lossProbability: number;
-  /** Share of frames that arrive twice, the second at a time of its own. */
+  /** The fraction of frames that arrive twice. The duplicate has its own delay. */
   readonly duplicateProbability: number;
-  /** Where frames overtake each other: how much later than any other frame the second comes, on average. */
+  /** If frames are reordered, the mean additional delay of a duplicate. */
   readonly duplicateLateMeanMs: number;
-  /** Frames overtake each other. False: each direction keeps its order, as `ws` does. */
+  /** Whether frames can overtake each other. If false, each direction keeps its order, like a WebSocket. */
   readonly reorders: boolean;
-  /** A cut path drops frames. False: it holds them until it mends or the link breaks, as TCP does. */
+  /**
+   * Whether a cut path drops frames. If false, it holds them until it is restored or the link breaks, like
+   * TCP.
+   */
   readonly cutLoses: boolean;
-  /** Frames under way on one path before `send` refuses: the queue limit of a real link, in small. */
+  /**
+   * The number of frames in flight on a path at which `send` refuses more. It imitates the queue limit of a
+   * real link.
+   */
   readonly capacityFrames: number;
-  /** Bulk frames wait for one another at this speed. */
+  /** The bandwidth that bulk frames share. */
   readonly bulkBytesPerMs: number;
   /** Mean time until a broken link between two reachable replicas is up again. */
   readonly reconnectMeanMs: number;
 }
 
-/** Half of the runs behave as connections do; the other half does what no connection would. */
+/** Half of the runs behave like real connections. The other half also lose, duplicate or reorder frames. */
 export function drawNetworkOptions(random: Random): NetworkOptions {
   const connection = random.chance(0.5);
   return {
@@ -42,14 +49,14 @@ export function drawNetworkOptions(random: Random): NetworkOptions {
   };
 }
 
-/** Frames, by what became of them; a duplicate that arrives counts as delivered too. */
+/** Frame counts by outcome. A duplicate that arrives also counts as delivered. */
 export interface NetworkCounts {
   sent: number;
   delivered: number;
   refused: number;
   lost: number;
   duplicated: number;
-  /** Arrived behind a frame that was sent after it. */
+  /** Frames that arrived after a frame that was sent later. */
   overtaken: number;
   /** Held up by a clog or a cut, once per frame and clog. */
   held: number;

@@ -21,7 +21,7 @@ const CONNECTION: NetworkOptions = {
   reconnectMeanMs: 10,
 };
 
-/** Whoever lives at place p has the id 100 + p, unless a test says otherwise. */
+/** The replica at place p has the id 100 + p, unless a test says otherwise. */
 class Peer {
   readonly process: Process;
   readonly links: Links;
@@ -117,7 +117,7 @@ test('send() says false to strangers, to itself and when too much is under way',
   );
   lab.pass(1_000);
   assert.equal(lab.peer(0).send(101, 5), true);
-  // A paused receiver takes nothing, so the path stays full.
+  // A paused receiver reads nothing, so the path stays full.
   lab.peer(1).process.pause();
   lab.pass(1_000);
   assert.deepEqual(
@@ -255,7 +255,7 @@ test('bulk frames queue for their bandwidth and delay no other frames', () => {
   assert.ok(lastMs >= 300, `300 kB at 1 kB/ms in ${lastMs} ms`);
 });
 
-/** Everything at once for two seconds, then calm: what a run of one seed leaves behind. */
+/** Injects all faults for two seconds, ends them, and returns a summary of the run. */
 function turmoil(seed: number): string {
   const random = new Random(seed);
   const lab = new Lab(seed, 4, drawNetworkOptions(random));

@@ -6,7 +6,7 @@
  *   Link (a pair of places)   generation: which connection it is; a new one is a new generation
  *     View (one side of it)   what this side believes: up or not, and of which generation
  *   Path (one direction)      cuts, clogs
- *     Lane (ordinary, bulk)   frames under way, order, what is held
+ *     Lane (ordinary, bulk)   frames in flight, order, what is held
  * ```
  *
  * A link may be broken long before a side hears of it: what that side sends meanwhile is lost, though
@@ -23,14 +23,17 @@ import type { Random } from '../random.ts';
 import type { Scheduled, Time } from '../cluster/time.ts';
 import type { Trace } from '../trace.ts';
 
-/** How soon a side learns that its link broke: a reset is heard in milliseconds, silence only by waiting. */
+/**
+ * How soon a side learns that its link has broken. A reset is noticed within milliseconds, but silence only
+ * after a timeout.
+ */
 export type Notice = 'soon' | 'late' | 'never';
 
 interface View {
   readonly peer: ReplicaId;
   readonly generation: number;
   up: boolean;
-  /** The notice on its way to this side, that the link is up or down; 0 for none. */
+  /** The scheduled notification that the link is up or down, or 0 for none. */
   notice: Scheduled;
 }
 
@@ -39,12 +42,12 @@ interface Endpoint {
   readonly id: ReplicaId;
   readonly process: Process;
   readonly listener: LinkListener;
-  /** By place of the peer. */
+  /** Indexed by the place of the peer. */
   readonly views: (View | undefined)[];
   readonly placeOf: Map<ReplicaId, number>;
 }
 
-/** Late notices: after the keepalive of a real link, a few missed pings. */
+/** A late notice takes as long as the keepalive of a real link, which is a few missed pings. */
 const LATE_NOTICE_MIN_MS = 1_000;
 const LATE_NOTICE_MAX_MS = 5_000;
 
@@ -80,7 +83,7 @@ export class Network {
     return this.#options;
   }
 
-  /** A replica starts at a place; links to all others come up by and by. Ends with `detach`. */
+  /** Attaches a replica to a place until `detach`. Its links to all others come up gradually. */
   attach(process: Process, place: number, id: ReplicaId, listener: LinkListener): Links {
     assert.ok(this.#endpoints[place] === undefined, `place ${place} is taken`);
     const views = Array.from<View | undefined>({ length: this.placeCount });
@@ -100,10 +103,12 @@ export class Network {
     };
   }
 
-  /** The process at a place is gone: killed ('soon': the kernel resets its links) or without power. */
+  /**
+   * Detaches a process that was killed (with 'soon', because the kernel resets its links) or has lost power.
+   */
   detach(place: number, notice: Notice): void {
     const endpoint = this.#endpoints[place];
-    assert.ok(endpoint, `nobody at place ${place}`);
+    assert.ok(endpoint, `no replica at place ${place}`);
     this.#endpoints[place] = undefined;
     for (const view of endpoint.views) {
       if (view !== undefined) this.#time.cancel(view.notice);
@@ -111,7 +116,7 @@ export class Network {
     for (let other = 0; other < this.placeCount; other += 1) this.#break(place, other, notice);
   }
 
-  /** Nothing passes from one place to the other until `mend`, called as often as `cut`. Nobody is told. */
+  /** Blocks one direction until `mend` has been called as often as `cut`. Neither side is notified. */
   cut(from: number, to: number): void {
     this.#path(from, to).cuts += 1;
   }
@@ -128,7 +133,7 @@ export class Network {
     return this.#path(from, to).cuts > 0;
   }
 
-  /** Everything from one place to the other waits for `durationMs`, then comes all at once. */
+  /** Holds all frames in one direction for `durationMs`, and then delivers them at once. */
   clog(from: number, to: number, durationMs: number): void {
     const path = this.#path(from, to);
     path.clogs += 1;
@@ -140,12 +145,12 @@ export class Network {
     });
   }
 
-  /** Breaks the link of two places: what is under way is lost, each side hears of it in its time. */
+  /** Breaks the link between two places. Frames in flight are lost, and each side is notified separately. */
   reset(a: number, b: number, notice: Notice): void {
     this.#break(a, b, notice);
   }
 
-  /** All faults end for good: cuts and clogs, loss, duplicates, overtaking. Delays stay as drawn. */
+  /** Permanently ends all cuts, clogs, loss, duplication and reordering. The delays stay the same. */
   calm(): void {
     this.#options = { ...this.#options, lossProbability: 0, duplicateProbability: 0, reorders: false };
     for (const path of this.#paths) {
@@ -260,7 +265,8 @@ export class Network {
       this.counts.lost += 1;
       return;
     }
-    // The sender heard first that the link is up; its frame must not come before our own notice.
+    // The sender learned first that the link is up. Its frame must not arrive before the receiver's own
+    // notice.
     if (!view.up && path.link.connected) this.#noticeUp(receiver, path.from, view);
     const { process, listener } = receiver;
     process.run(() => {
@@ -286,7 +292,7 @@ export class Network {
     const delayMs = this.#random.exponential(this.#options.reconnectMeanMs) + 2 * this.#delayMs();
     link.connecting = this.#time.schedule(delayMs, () => {
       link.connecting = 0;
-      // A handshake needs both directions and both processes; whatever mends next will try again.
+      // A handshake needs both directions and both processes. It is retried when one of them is restored.
       if (!this.#reachable(a, b)) return;
       const first = this.#endpoints[a] as Endpoint;
       const second = this.#endpoints[b] as Endpoint;
@@ -313,7 +319,7 @@ export class Network {
 
   #open(endpoint: Endpoint, peer: Endpoint, generation: number): void {
     const old = endpoint.views[peer.place];
-    // A new connection is also the news that the old one is gone.
+    // A new connection also implies that the old one is gone.
     if (old !== undefined) this.#noticeDown(endpoint, peer.place, old);
     const view: View = { peer: peer.id, generation, up: false, notice: 0 };
     endpoint.views[peer.place] = view;
@@ -332,13 +338,13 @@ export class Network {
     this.#tryConnect(a, b);
   }
 
-  /** Schedules the bad news for the side at `place`. */
+  /** Schedules the notification to `place` that its link is down. */
   #tell(place: number, other: number, notice: Notice): void {
     const endpoint = this.#endpoints[place];
     const view = endpoint?.views[other];
     if (endpoint === undefined || view === undefined) return;
     if (!view.up) {
-      // It never heard of this connection, so there is nothing to take back.
+      // This side never learned of the connection, so there is nothing to retract.
       this.#noticeDown(endpoint, other, view);
     } else if (notice !== 'never') {
       const late = this.#random.between(LATE_NOTICE_MIN_MS, LATE_NOTICE_MAX_MS);
@@ -371,7 +377,7 @@ export class Network {
   }
 }
 
-/** The frame that arrives. */
+/** Concatenates the parts of a frame. */
 export function joined(parts: readonly Uint8Array[]): Uint8Array {
   return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts);
 }

@@ -1,4 +1,4 @@
-/** The shapes that a network falls apart in. Each is a list of one-way paths to cut. */
+/** The shapes of network partitions. Each is a list of one-way paths to cut. */
 import type { Random } from '../random.ts';
 
 export const PARTITION_SHAPES = ['halves', 'isolated', 'deaf', 'mute', 'chain', 'oneWay'] as const;
@@ -9,7 +9,7 @@ export interface Partition {
   readonly cuts: readonly (readonly [from: number, to: number])[];
 }
 
-/** `hit` is the place that it happens to, if it matters. */
+/** `hit` is the place to target, for shapes that have one. */
 export function drawPartition(random: Random, placeCount: number, hit?: number): Partition {
   const places = random.shuffle(Array.from({ length: placeCount }, (_, place) => place));
   if (hit !== undefined) places.unshift(...places.splice(places.indexOf(hit), 1));
@@ -26,7 +26,7 @@ export function drawPartition(random: Random, placeCount: number, hit?: number):
       return { shape, cuts: places.slice(1).map((place) => [place, first]) };
     case 'mute': // Hears and is not heard: must not believe that it leads.
       return { shape, cuts: places.slice(1).map((place) => [first, place]) };
-    case 'chain': // One pair can't talk, both reach the others: must not fight for the lead for ever.
+    case 'chain': // Two replicas reach all others but not each other. They must not compete forever.
       return { shape, cuts: bothWays([first], [second]) };
     case 'oneWay':
       return { shape, cuts: [[first, second]] };

@@ -1,6 +1,6 @@
 /**
- * What lies between two places of the simulated network: a link, its two directions, and in each of them
- * a lane for ordinary frames and one for bulk. Only `network.ts` changes any of it.
+ * The state between two places of the simulated network: a link has two directions, and each direction has
+ * one lane for ordinary frames and one for bulk frames. Only `network.ts` modifies this state.
  */
 import type { Scheduled } from '../cluster/time.ts';
 
@@ -15,23 +15,23 @@ export interface Frame {
   readonly path: Path;
   readonly lane: Lane;
   readonly generation: number;
-  /** Counts the frames of its lane, to see overtaking. */
+  /** The sequence number within its lane, which is used to detect reordering. */
   readonly number: number;
   readonly bytes: Uint8Array;
 }
 
 export interface Lane {
   readonly bulk: boolean;
-  /** Under way and not yet taken by the receiver, of the present generation. */
+  /** The frames of the current generation that the receiver has not read yet. */
   inFlight: number;
   sentNumber: number;
   takenNumber: number;
-  /** No frame arrives before this when order is kept. */
+  /** If order is preserved, no frame arrives before this time. */
   lastArrivalMs: number;
-  /** Bulk: when the bandwidth is free again. */
+  /** For the bulk lane, the time at which the bandwidth is available again. */
   freeMs: number;
   held: Frame[];
-  /** The held frames are about to be let go: arrivals queue behind them. */
+  /** True while the held frames are about to be released, so that new arrivals queue behind them. */
   releasing: boolean;
 }
 
@@ -57,7 +57,7 @@ export function newLane(bulk: boolean): Lane {
   };
 }
 
-/** A new connection starts with empty queues. Returns the number of frames that are lost by it. */
+/** A new connection starts with empty queues. Returns the number of frames that are discarded. */
 export function resetLane(lane: Lane): number {
   const lost = lane.held.length;
   lane.inFlight = 0;

@@ -1,6 +1,4 @@
-/**
- * What a replica of a scenario has on its disk: the writes of the core, as the real log would remember them.
- */
+/** The disk of a replica in a scenario. It stores the writes of the consensus core as the real log would. */
 import { provenChosen, type Restored } from '../../src/paxos/acceptor.ts';
 import { type Ballot, BALLOT_NONE, type Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
@@ -23,7 +21,7 @@ export class ScenarioDisk {
     return copy;
   }
 
-  /** The last slot that this disk knows to be chosen: as far as others are served from it. */
+  /** The last slot that this disk knows to be chosen. Peers are served entries up to this slot. */
   get chosen(): Slot {
     return this.#chosen;
   }

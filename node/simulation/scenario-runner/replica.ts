@@ -1,6 +1,6 @@
 /**
- * One replica of a scenario: the real core, and a driver that does nothing by itself. Writes wait until
- * the scenario says that they are on disk, and with them what must not be said before.
+ * A replica in a scenario: the real consensus core with a driver that acts only on command. Writes, and the
+ * messages that depend on them, wait until the scenario persists them.
  */
 import assert from 'node:assert/strict';
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
@@ -11,7 +11,7 @@ import { withoutSuperseded } from '../../src/replica/peers/outbox.ts';
 import { ScenarioDisk } from './disk.ts';
 import { ballotName, envelopeLines, writeName, nameOf, valueName } from './transcript.ts';
 
-/** What `step` led to. `news` alone is what a quiet stretch of the story tells. */
+/** The result of `step`. In quiet parts of a scenario, only `news` is printed. */
 export interface RecentEvent {
   readonly lines: readonly string[];
   readonly news: readonly string[];
@@ -42,7 +42,7 @@ export class ScenarioReplica {
     return this.#core !== undefined;
   }
 
-  /** The core of a replica that runs. */
+  /** The consensus core. The replica must be running. */
   get core(): Paxos {
     assert(this.#core !== undefined, `${this.name} does not run`);
     return this.#core;
@@ -54,7 +54,7 @@ export class ScenarioReplica {
 
   start(): void {
     assert(this.#core === undefined, `${this.name} runs already`);
-    // A waits least for a leader, then B, then C: elections go as the story needs them.
+    // A has the shortest election timeout, then B, then C, which makes elections predictable.
     const patience = (this.id - 1) / 4;
     this.#core = new Paxos(
       { self: this.id, timing: TIMING, random: () => patience, lease: false, isCopy: this.disk.isCopy },
@@ -64,7 +64,7 @@ export class ScenarioReplica {
     this.#core.step({ kind: 'tick', nowMs: this.nowMs, clockMs: this.nowMs });
   }
 
-  /** Loses what was not written, and everything that was to be said once it is. */
+  /** Discards the unpersisted writes and the messages that were waiting for them. */
   crash(): void {
     this.#core = undefined;
     this.#unwritten = [];
@@ -90,7 +90,7 @@ export class ScenarioReplica {
     return { lines, news, messages: step.messages };
   }
 
-  /** Everything so far becomes durable; returns what was written and what may be said now. */
+  /** Makes all pending writes durable. Returns them, and the messages that may now be sent. */
   persist(): { readonly written: readonly string[]; readonly envelopes: readonly Envelope[] } {
     const written = this.#unwritten.filter((write) => write.kind !== 'chosen').map(writeName);
     for (const write of this.#unwritten) this.disk.write(write);

@@ -1,4 +1,4 @@
-/** The words of a scenario's output: what a step asks for, as a person would tell it. */
+/** Formats the actions of a step as readable text for a scenario's output. */
 import type { Ballot, ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { Value } from '../../src/paxos/entry.ts';
@@ -41,7 +41,7 @@ export function writeName(write: LogWrite): string {
   }
 }
 
-/** `to B, C: heartbeat …`: one line for what several replicas are told alike. */
+/** Formats identical messages to several replicas as one line, such as `to B, C: heartbeat …`. */
 export function envelopeLines(
   envelopes: readonly Envelope[],
   from: ReplicaId,

@@ -13,9 +13,9 @@ import { nameOf } from './transcript.ts';
 
 /** Time passes in steps: a core that is not ticked for 100 ms assumes that its process was paused. */
 const TICK_STEP_MS = 50;
-/** Entries in one answer to a fetch: few, so that a story shows several. */
+/** The number of entries in one reply to a fetch. It is small, so that a scenario shows several replies. */
 const FETCH_ENTRIES_MAX = 2;
-/** Rounds of delivering and persisting after which a story that does not come to rest is a bug. */
+/** A scenario that has not settled after this many rounds of delivering and persisting has a bug. */
 const SETTLE_ROUNDS_MAX = 1000;
 
 /** The core carries addresses and never looks at them. */
@@ -43,7 +43,7 @@ export class World {
     return lines;
   }
 
-  /** Fresh replicas that know their configuration, which is slot 1, and nothing else. */
+  /** Creates replicas that know only their configuration, which is in slot 1. */
   form(replicaCount: number, alpha: number): void {
     for (let id = 1; id <= replicaCount; id += 1) this.#replicas.push(new ScenarioReplica(id));
     const configuration: Configuration = {
@@ -74,7 +74,7 @@ export class World {
     this.#lines.push(line);
   }
 
-  /** It belongs to no cluster, and learns of one from any peer that contacts it. */
+  /** Adds an unjoined replica, which learns of the cluster from any peer that contacts it. */
   addSpare(id: ReplicaId): void {
     assert(this.#replicas.length === id - 1, `${nameOf(id)} is not the next replica`);
     const spare = new ScenarioReplica(id);
@@ -91,7 +91,7 @@ export class World {
     }
   }
 
-  /** Lets the replica's own clock run until it wants to lead. */
+  /** Advances the replica's own clock until it starts an election. */
   campaign(replica: ScenarioReplica): void {
     for (let passedMs = 0; passedMs < 2_000; passedMs += TICK_STEP_MS) {
       const step = this.#tickOnce(replica, TICK_STEP_MS);
@@ -100,7 +100,7 @@ export class World {
     assert.fail(`${replica.name} does not campaign`);
   }
 
-  /** Time passes and everything else happens at once: only the news is told. */
+  /** Advances time while messages and writes complete immediately. Only notable events are printed. */
   pass(durationMs: number): void {
     this.#isQuiet = true;
     this.#settle();
@@ -127,7 +127,7 @@ export class World {
     }
   }
 
-  /** The connection is made anew, and both ends are told. */
+  /** Reestablishes the connection and notifies both ends. */
   mend(one: ReplicaId, other: ReplicaId): void {
     this.#cuts.delete(linkName(one, other));
     this.#cuts.delete(linkName(other, one));
@@ -163,7 +163,7 @@ export class World {
     }
   }
 
-  /** Delivers what is in transit now and what is sent meanwhile, until nothing is. */
+  /** Delivers messages, including those sent in response, until none is in transit. */
   deliverAll(): void {
     for (let round = 0; round < SETTLE_ROUNDS_MAX; round += 1) {
       const links = this.#replicas.flatMap((from) => this.#replicas.map((to) => [from.id, to.id] as const));
@@ -174,7 +174,7 @@ export class World {
     assert.fail('the messages do not come to an end');
   }
 
-  /** What the driver of the real replica does: it reads what is chosen from its log. */
+  /** Serves chosen entries from the log, as the driver of a real replica does. */
   #serve(replica: ScenarioReplica, to: ReplicaId, from: number, head: string): void {
     const entries = replica.disk.entries(from, Math.min(replica.disk.chosen, from + FETCH_ENTRIES_MAX - 1));
     const message: Message = { kind: 'chosen', entries };
@@ -190,7 +190,10 @@ export class World {
 
   // --- Processes and disks --------------------------------------------------------------------
 
-  /** Everything gathered becomes durable; then leaves what speaks for it, to the replica itself too. */
+  /**
+   * Makes all pending writes durable, and then sends the messages that were waiting for them, including those
+   * to the replica itself.
+   */
   persist(replica: ScenarioReplica): void {
     const { written, envelopes } = replica.persist();
     if (!this.#isQuiet) this.say(`${replica.name} has written ${written.join('; ') || 'nothing new'}`);
@@ -210,7 +213,7 @@ export class World {
     }
   }
 
-  /** No peer is told, as when power fails. What the replica has sent is still under way. */
+  /** No peer is notified, as in a power failure. Messages that the replica has sent remain in transit. */
   crash(replica: ScenarioReplica): void {
     replica.crash();
     for (const peer of this.#replicas) this.#transit.delete(linkName(peer.id, replica.id));

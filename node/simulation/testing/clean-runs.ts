@@ -1,6 +1,4 @@
-/**
- * Runs of the simulator that a test expects to find nothing; a seed that fails is told with how to replay it.
- */
+/** Runs seeds that a test expects to pass. A failure includes the command that replays its seed. */
 import assert from 'node:assert/strict';
 import type { RunResult } from '../run.ts';
 import { runSeeds } from '../seed-pool.ts';
