@@ -92,7 +92,7 @@ export class NaiveScripts {
     if (ending !== 'takes long' && !(ending === 'is large' && steps === STEPS_MIN)) return undefined;
     this.#throttled = { untilMs, steps: Math.max(STEPS_MIN, steps / 8) };
     return isThrottled
-      ? 'BUSY a script ran out of its budget a moment ago, which leaves too little for this one for now: it has changed nothing, try again later'
+      ? 'BUSY another script recently ran out of its budget, so too little work budget is left for this script: it has changed nothing, try again later'
       : overBudget(`${STEPS} steps`, ' or raise work-budget with CONFIG SET');
   }
 
