@@ -100,7 +100,7 @@ export class LogFollower {
   async flush(): Promise<void> {
     const [span, before] = [this.#span, this.#written];
     if (span === undefined || !this.#hasNews) return;
-    // While reading fails, no more files are added that nobody could restore from.
+    // Do not add files while reading back fails, because they could not be restored.
     await this.#readBack();
     const bytes = await this.archive.writeLog(span, this.#records);
     this.#written = span;

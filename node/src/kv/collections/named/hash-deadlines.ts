@@ -2,7 +2,7 @@
  * A summary of the field expiry times of a hash, stored in the value of its record. The store reads it when
  * the record is due. A hash without field expiry times has no summary.
  *
- *     first 6 · last 6 · what the expiry times take in sequences 6
+ *     first 6 · last 6 · size of the expiry times in sequences 6
  *
  * In a small hash, the summary precedes the elements, and the value has the tag of a sorted one. In a large
  * hash, it follows the sequences.
