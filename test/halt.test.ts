@@ -284,7 +284,7 @@ test('commands exhaust the heap: the replica finds the first, and recover drops 
   );
   assert.deepEqual([halt.command, halt.error], ['INCR', 'ProcessDied']);
   const step = `slot ${halt.slot}, command ${halt.position} (INCR)`;
-  assert.ok(cluster.lines(0).some((line) => line.includes(`previous process ended while applying ${step}`)));
+  assert.ok(cluster.lines(0).some((line) => line.includes(`previous process died while applying ${step}`)));
   await stop(cluster, 0);
 
   const directory = cluster.directoryOf(0);

@@ -93,7 +93,7 @@ function moved(text: string, distance: number): string {
   });
 }
 
-for (const name of ['paxosctl', 'operations']) {
+for (const name of ['reference/paxosctl', 'operate/operations']) {
   test(`the examples of docs/${name}.md print what they show`, async (t) => {
     const reader = new Reader(t);
     await reader.start();

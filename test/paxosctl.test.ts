@@ -327,7 +327,7 @@ test('paxosctl names the endpoint and what to try when something else listens th
   const port = (silent.address() as AddressInfo).port;
   const late = await paxosctl(['status', '--endpoints', `127.0.0.1:${port}`, '--timeout', '200ms']);
   assert.equal(late.code, 3);
-  assert.match(late.error, /no answer within 200 ms[^]*--timeout/);
+  assert.match(late.error, /no response within 200 ms[^]*--timeout/);
 });
 
 test(

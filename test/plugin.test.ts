@@ -202,7 +202,7 @@ test('with a password and TLS', async (t) => {
 
   await t.test('a certificate from another authority is refused', async () => {
     kubectl.secret('certificate', 'ca.crt', new Authority(t, 'other').pem.toString());
-    assertFails(await kubectl.run('cli demo PING'), 3, /demo-0 does not answer: .*certificate/);
+    assertFails(await kubectl.run('cli demo PING'), 3, /demo-0 is not responding: .*certificate/);
   });
 });
 
@@ -281,7 +281,7 @@ test('logs prints each line once and in order, across time zones, restarts and n
 test('restore replaces neither a cluster nor retained volumes', async (t) => {
   const kubectl = new StandInKubectl(t);
   kubectl.answer(GET_DEMO, demo({ backup: { destination: { volume: { claimName: 'archive' } } } }));
-  assertFails(await kubectl.run('restore demo --from demo'), 4, /PaxosCluster demo exists/);
+  assertFails(await kubectl.run('restore demo --from demo'), 4, /PaxosCluster demo already exists/);
   kubectl.answer('get paxosclusters.paxoskv.dev copy', '');
   kubectl.answer('get persistentvolumeclaims', [{}]);
   assertFails(await kubectl.run('restore copy --from demo'), 4, /volumes of an earlier cluster/);
@@ -293,7 +293,7 @@ test('restore warns that the end of a failing archive may be old', async (t) => 
   const conditions = [{ type: 'BackupsReady', status: 'False', message: 'the disk is full' }];
   kubectl.answer(GET_DEMO, { ...origin, status: { conditions } });
   const { error } = succeeded(await kubectl.run('restore copy --from demo --dry-run'));
-  assert.match(error, /may lack its last writes: the disk is full/);
+  assert.match(error, /may be missing the latest writes: the disk is full/);
   const named = succeeded(await kubectl.run('restore copy --from demo --backup monday --dry-run'));
   assert.partialDeepStrictEqual(JSON.parse(named.out), {
     spec: { bootstrap: { recovery: { backup: 'monday' } } },
@@ -315,6 +315,6 @@ test('a request that no operator carries out ends after --timeout', async (t) =>
   assertFails(
     await kubectl.run('hibernate on demo --timeout 1ms'),
     5,
-    /stays in force: waiting for the operator/,
+    /remains in effect: waiting for the operator/,
   );
 });

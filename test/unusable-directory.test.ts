@@ -38,7 +38,7 @@ test('a replica that may not write its directory ends with code 1: it starts whe
   const user = isRoot ? { uid: 65_534 } : {};
   assert.match(
     refusal(path.join(parent, 'data'), user),
-    /^1: .*data can't be used: EACCES: .*give the user of this process write permission, then restart/,
+    /^1: .*data cannot be used: EACCES: .*give the user of this process write permission, then restart/,
   );
 });
 

@@ -1,4 +1,4 @@
-/** Reads the answers of S3, in which no element contains another of its name. */
+/** Reads S3 responses, in which no element contains another of its name. */
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
 

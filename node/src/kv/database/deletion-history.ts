@@ -7,7 +7,7 @@
  * The history is a table of fixed size, so it costs the same for ever. A bucket holds the hash and the
  * revision of the last deleted key that fell into it, and the newest revision of any other key that did. It
  * never forgets one; it may take another key's for this one's, when two other keys of the same bucket came
- * and went while the watch lasted (one in 10^8 for ten of them). `EXEC` then answers nil without need, as it
+ * and went while the watch lasted (one in 10^8 for ten of them). `EXEC` then returns nil unnecessarily, as it
  * may: clients try again.
  *
  * One table serves all databases, because the hashes are those of qualified keys.
