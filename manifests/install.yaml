@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 5037fc29ade8b8045e1ea740baad5baea0a06ac956668d60d0a30a999f1ab4ce
+# sha256 of the chart's files: 6a8d0e6479ce4eef69eac076da66fa05985c40e8dbe54bb5f16dc5868f4c1326
 ---
 apiVersion: v1
 kind: Namespace
@@ -2409,7 +2409,7 @@ spec:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                     certManager:
-                      description: Has cert-manager issue the certificate into the Secret <name>-tls.
+                      description: Uses cert-manager to issue the certificate into the Secret <name>-tls.
                       type: object
                       required:
                         - issuerRef

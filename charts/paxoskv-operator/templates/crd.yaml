@@ -2342,7 +2342,7 @@ spec:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                     certManager:
-                      description: Has cert-manager issue the certificate into the Secret <name>-tls.
+                      description: Uses cert-manager to issue the certificate into the Secret <name>-tls.
                       type: object
                       required:
                         - issuerRef

@@ -19,7 +19,8 @@ const NOTE_BYTES_MAX = 1_024;
 const REASON_BYTES_MAX = 128;
 const INSTANCE_BYTES_MAX = 128;
 /**
- * The limit for the object's name within the Event's name. With a dot and 16 digits, the total stays below 253.
+ * The limit for the object's name within the Event's name. With a dot and 16 digits, the total stays
+ * below 253.
  */
 const NAME_CHARACTERS_MAX = 200;
 /**

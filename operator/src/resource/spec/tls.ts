@@ -28,7 +28,7 @@ export const TLS = record(
       ),
     ),
     certManager: optional(
-      record('Has cert-manager issue the certificate into the Secret <name>-tls.', {
+      record('Uses cert-manager to issue the certificate into the Secret <name>-tls.', {
         issuerRef: required(
           record('The issuer of the certificate. It must provide ca.crt.', {
             name: required(objectName('Its name.')),
