@@ -29,7 +29,7 @@ story('the console shows all clusters and each of them, also while a replica is 
       const text = await fleet.text('body');
       return expected.test(text) ? { done: true } : { yet: text };
     });
-  await fleetSays(/The cluster is healthy\.[^]*demo[^]*3\/3 ready, demo-\d leads/);
+  await fleetSays(/The cluster is healthy\.[^]*demo[^]*3\/3 ready, leader: demo-\d/);
   const link = await fleet.page.$eval('.cluster a', (found) => found.href);
   const shown = await OpenPage.open(browser, link);
   const leader = await cluster.leader();

@@ -3,7 +3,7 @@
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-/** The maximum number of arguments in one request. */
+/** The maximum number of arguments in one request. Redis 7 allows 2^31 - 1. */
 export const ARGUMENTS_MAX = 1024 * KIB;
 
 /**

@@ -226,7 +226,7 @@ test('the Sentinel port is off by default, and its other options need it', () =>
   ]);
   for (const given of ['kv,', 'kv:0', '0.0.0.0'])
     refuses([...on, `--sentinel-addresses=${given}`], /--sentinel-addresses/);
-  refuses(['--dir=d', '--sentinel-password-file=f'], /--sentinel-port.*must be given/);
+  refuses(['--dir=d', '--sentinel-password-file=f'], /--sentinel-port is required/);
   refuses(['--dir=d', '--sentinel-port=6379'], /must differ from --redis-port/);
   refuses([...on, '--sentinel-master-name=a b'], /--sentinel-master-name/);
 });
