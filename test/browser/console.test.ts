@@ -264,7 +264,7 @@ suite('the console', { skip: withoutBrowser }, () => {
     );
     assert.match(
       await opened.text('#verdict .advice'),
-      /^First find out whether and why it has ended: .*OOMKilled.* Otherwise start it again/,
+      /^First find out whether and why it has stopped: .*OOMKilled.* Otherwise start it again/,
     );
     assert.match(await opened.text('#verdict .document'), /docs\/operate\/operations\.md#a-replica-is-down$/);
     assert.equal(await opened.attribute('.finding', 'data-level'), 'warning');
@@ -285,7 +285,7 @@ suite('the console', { skip: withoutBrowser }, () => {
     assert.equal(await opened.attribute('.finding', 'data-level'), 'critical');
     assert.match(
       await opened.text('#verdict .advice'),
-      /^First look at the console of another replica .* find out whether and why they have ended/,
+      /^First look at the console of another replica .* find out whether and why they have stopped/,
     );
     assert.match(await opened.text('#members tbody'), /a diagnosis/);
     for (const scheme of ['light', 'dark'] as const) {
