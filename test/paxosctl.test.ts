@@ -105,7 +105,7 @@ test('paxosctl get, put and del move bytes, and say by their exit code what was 
   assert.deepEqual(await asJson(['get', 'a']), [1, { key: 'a', value: null, revision: null }]);
   assert.deepEqual(await asJson(['put', 'a', 'x', '--if-revision', '9']), [
     1,
-    { key: 'a', changed: false, reason: 'If-Match does not hold: the key does not exist' },
+    { key: 'a', changed: false, reason: 'the If-Match condition failed: the key does not exist' },
   ]);
   assert.deepEqual(await asJson(['del', 'a']), [
     1,

@@ -37,7 +37,8 @@ export const OBJECT_COMMANDS: readonly Command[] = [
       {
         syntax: 'IDLETIME key',
         summary: 'Return the time since the last access',
-        difference: 'Always 0 without an LRU policy, and in transactions and scripts that may write',
+        difference:
+          'Fails under an LFU policy, as in Redis. Always 0 under other policies except LRU, and in transactions and scripts that may write',
         keys: [keyAt(2, 'RO')],
       },
       {
