@@ -46,7 +46,7 @@ story('the operator reports a lost quorum, and recovers it only on order', async
     const events = await world.namespace.events('QuorumLost');
     return events.length > 0 ? { done: events } : { yet: 'no event yet' };
   });
-  assert.match(event?.message ?? '', /docs\/kubernetes\.md#when-the-quorum-is-lost/);
+  assert.match(event?.message ?? '', /docs\/kubernetes\/operator\.md#when-the-quorum-is-lost/);
   assert.equal(event?.type, 'Warning');
 
   await pause(LEFT_ALONE_MS);

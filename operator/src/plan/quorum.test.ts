@@ -42,7 +42,7 @@ const recorded = (observed: Observed, changes: Partial<RecordedStatus>): Observe
 suite('QuorumAvailable', () => {
   test('links to the manual in its message and in its event', () => {
     const observed = { ...lost, documentation: 'https://example.com/docs' };
-    const link = /see https:\/\/example\.com\/docs\/kubernetes\.md#when-the-quorum-is-lost$/;
+    const link = /see https:\/\/example\.com\/docs\/kubernetes\/operator\.md#when-the-quorum-is-lost$/;
     assert.match(condition(observed, 'QuorumAvailable').message, link);
     assert.match(decide(observed).events[0]?.message ?? '', link);
   });
@@ -102,7 +102,7 @@ suite('QuorumAvailable', () => {
     );
     assert.match(
       events[0]?.message ?? '',
-      /demo-1 has lost its volume; demo-2 is not running \(CrashLoopBackOff\).*docs\/kubernetes\.md#/,
+      /demo-1 has lost its volume; demo-2 is not running \(CrashLoopBackOff\).*docs\/kubernetes\/operator\.md#/,
     );
     assert.deepEqual(decide({ ...lost, status }).events, []);
   });

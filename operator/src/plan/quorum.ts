@@ -18,7 +18,7 @@ export type QuorumFinding =
 
 /** The manual's section about a lost quorum, for messages. */
 export function quorumRunbook({ documentation }: Pick<Observed, 'documentation'>): string {
-  return `${documentation}/kubernetes.md#when-the-quorum-is-lost`;
+  return `${documentation}/kubernetes/operator.md#when-the-quorum-is-lost`;
 }
 
 export function findQuorum(
