@@ -2,7 +2,7 @@
  * Converts the sources to JavaScript, for the package and the images. Types are replaced with spaces and
  * `.ts` becomes `.js`, so the lines and columns in a stack trace match the sources.
  *
- * ↵    node scripts/strip-types.ts FROM TO      copies and converts a directory
+ *     node scripts/strip-types.ts FROM TO      copies and converts a directory
  */
 import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';

@@ -92,7 +92,7 @@ export class LiveChannel {
     }
   }
 
-  /** ↵@param {boolean} forGood wait until `hurry` is called */
+  /** @param {boolean} forGood wait until `hurry` is called */
   async #pause(forGood) {
     await new Promise((resolve) => {
       this.#wake = () => resolve(undefined);

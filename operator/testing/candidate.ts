@@ -3,7 +3,7 @@
  * processes. It prints `leading` when it becomes the leader, and exits when it loses leadership or receives a
  * signal.
  *
- * ↵    node candidate.ts NAMESPACE IDENTITY LEASE_MS
+ *     node candidate.ts NAMESPACE IDENTITY LEASE_MS
  */
 import { apiServerFromEnvironment } from '../src/kube/kubeconfig.ts';
 import { HttpTransport } from '../src/kube/http-transport.ts';
