@@ -1,6 +1,6 @@
 /**
- * A whole cluster behind passwords, a cluster secret and TLS: it works, it lets nobody else in, and all three
- * can be replaced.
+ * A cluster with passwords, a cluster secret and TLS: it works, it rejects everyone without credentials, and
+ * all three kinds of credentials can be rotated.
  */
 import assert from 'node:assert/strict';
 import { execFile, spawnSync } from 'node:child_process';
@@ -23,7 +23,7 @@ const REPLICA = path.join(import.meta.dirname, '../node/src/main.ts');
 const LOCAL = path.join(import.meta.dirname, '../node/local/main.ts');
 const run = promisify(execFile);
 
-/** A file that is replaced as a whole, like an editor's. */
+/** A file that is replaced atomically, as an editor does it. */
 class Replaceable {
   readonly name: string;
 
@@ -44,7 +44,7 @@ function directoryOf(t: TestContext): string {
   return directory;
 }
 
-/** How often each replica has said something. */
+/** The number of matching log lines of each replica. */
 function said(cluster: RealCluster, pattern: RegExp): number[] {
   return cluster.indexes.map((index) => cluster.lines(index).filter((line) => pattern.test(line)).length);
 }
@@ -76,7 +76,7 @@ test('passwords and the cluster secret of a running cluster can be replaced, and
   assert.equal((await fetch(`http://${HOST}:${adminPort}/v1/status`)).status, 401);
   assert.equal((await fetch(`http://${HOST}:${adminPort}/readyz`)).status, 200);
 
-  // A file in a bad state changes nothing.
+  // An invalid file has no effect.
   passwords.replace('');
   await allSay(cluster, /--password-file not reloaded: .*still using 1 password of/);
   assert.equal(await (await http('hush-old-password')).text(), '1');
@@ -101,7 +101,7 @@ test('passwords and the cluster secret of a running cluster can be replaced, and
     (await next.ask('INCR', 'a'))?.startsWith(':') ? true : undefined,
   );
 
-  // Who comes back, comes back with the new secret.
+  // A replica that restarts uses the new secret.
   await cluster.kill(2);
   cluster.restart(2);
   await cluster.allReady();
@@ -130,7 +130,7 @@ test(
     assert.equal(await redis.set('a', '1'), 'OK');
     const shards = new Cluster([{ host: HOST, port: clusterPort }], {
       redisOptions: options,
-      // Its names for the replicas are addresses, which the certificate is for.
+      // The client knows the replicas by IP address, and the certificate is valid for these addresses.
       dnsLookup: (address, done) => done(null, address),
     });
     t.after(() => shards.disconnect());
@@ -149,7 +149,7 @@ test(
       /using TLS: the certificate for DNS:localhost, IP Address:127\.0\.0\.1, valid until/,
     );
 
-    // While they come up two of them may dial each other at once, and one of the two links goes.
+    // During startup, two replicas may dial each other at the same time, and one of the two links is closed.
     const downBefore = said(cluster, /lost the connection to replica/);
     const next = authority.issue('DNS:renewed,IP:127.0.0.1');
     for (const [from, to] of [
@@ -225,7 +225,7 @@ test(
   },
 );
 
-/** Files that are bad are told in a line of the log, arguments to whoever typed them. */
+/** An invalid file is reported in a log line, and an invalid argument in a plain message. */
 function sentenceOf(stderr: string): string {
   if (!stderr.startsWith('{')) return stderr;
   const { event, message } = JSON.parse(stderr) as { event: string; message: string };

@@ -1,4 +1,4 @@
-/** Real replicas with lists of peers, as people write them. */
+/** Bootstraps real replicas with the kinds of peer lists that users write. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../node/src/testing/eventually.ts';
@@ -25,7 +25,7 @@ test('three replicas whose lists differ in order and spelling bootstrap one clus
   const [a, b, c] = replicas.map(({ peerPort }) => peerPort);
   one.start(`--peers=127.0.0.1:${a},127.0.0.1:${b},127.0.0.1:${c}`);
   two.start(`--peers=LOCALHOST:${b},localhost:${c},127.0.0.1:${a}`);
-  // Without itself, and one of the others twice.
+  // This list omits the replica itself and names one peer twice.
   three.start(`--peers=127.0.0.1:${b},localhost:${b},127.0.0.1:${a}`);
   await oneCluster(replicas);
   const bootstraps = replicas.flatMap(({ lines }) =>

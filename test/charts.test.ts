@@ -1,6 +1,6 @@
 /**
- * The charts: their values are explained, bounded and of this release; what they make has the rights that the
- * operator needs, and no others.
+ * The Helm charts: their values are documented, validated and match this release, and the generated objects
+ * grant exactly the permissions that the operator needs.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -29,7 +29,7 @@ interface JsonSchema {
   readonly properties?: Readonly<Record<string, JsonSchema>>;
 }
 
-/** Paths that a schema knows, down to where anything goes. */
+/** The paths that a schema defines, down to the level at which any value is allowed. */
 function schemaLeaves({ properties }: JsonSchema, at: readonly string[] = []): string[] {
   if (properties === undefined) return [at.join('.')];
   return Object.entries(properties).flatMap(([name, schema]) => schemaLeaves(schema, [...at, name]));
@@ -73,18 +73,18 @@ function rolesOf(objects: readonly Manifest[]): (Manifest & { readonly rules: re
   return objects.filter(({ kind }) => RIGHTS.includes(kind)) as never;
 }
 
-/** An annotation of the definition of PaxosCluster. */
+/** An annotation of the PaxosCluster CRD. */
 function onDefinition(name: string, values: object): unknown {
   return rendered('paxoskv-operator', values).find(({ kind }) => kind === 'CustomResourceDefinition')
     ?.metadata.annotations?.[name];
 }
 
-/** No other ConfigMap comes with the operator. */
+/** The dashboards are the only ConfigMaps in the operator's chart. */
 function dashboardsOf(values: object): Manifest[] {
   return rendered('paxoskv-operator', values).filter(({ kind }) => kind === 'ConfigMap');
 }
 
-/** The roles that are for people are told by the label by which Kubernetes adds them to its own. */
+/** Roles for users are recognized by the label that aggregates them into Kubernetes' built-in roles. */
 function isForPeople({ metadata }: Manifest): boolean {
   return Object.keys(metadata.labels ?? {}).some((name) => name.includes('/aggregate-to-'));
 }
@@ -199,7 +199,7 @@ describe('the charts, made by Helm', { skip: helmMissing() ?? false }, () => {
           ? rule
           : {
               ...rule,
-              // Its own severity stays.
+              // The rule keeps its own severity.
               labels: { team: 'storage', ...rule.labels },
               annotations: {
                 ...rule.annotations,
@@ -229,13 +229,13 @@ describe('the charts, made by Helm', { skip: helmMissing() ?? false }, () => {
   });
 });
 
-/** Of the pod that `helm test` starts. */
+/** The pod that `helm test` starts. */
 function podOf(values: object): string {
   const pod = rendered('paxoskv-cluster', values).find(({ kind }) => kind === 'Pod');
   return JSON.stringify(pod?.['spec']);
 }
 
-/** With all defaults. */
+/** The spec with all defaults filled in. */
 function parsedSpec(spec: unknown): unknown {
   const metadata = { name: 'here', namespace: 'there', uid: 'u', resourceVersion: '1' };
   const parsed = parsePaxosCluster({ metadata, spec });

@@ -1,4 +1,4 @@
-/** Clients that nobody here wrote, unmodified, against a running cluster. */
+/** Unmodified third-party clients against a running cluster. */
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { RealCluster } from './testing/real-cluster.ts';
 const HOST = '127.0.0.1';
 const REDIS_CLI = '/usr/bin/redis-cli';
 const REDIS_BENCHMARK = '/usr/bin/redis-benchmark';
-/** Only ends a test that has failed. */
+/** Only a failing test reaches this timeout. */
 const TIMEOUT_MS = 60_000;
 const LIFETIME_SECONDS = 1_000;
 
@@ -20,7 +20,7 @@ const run = promisify(execFile);
 
 test('third-party clients', async (t) => {
   const cluster = await RealCluster.start(t);
-  // A follower, so that what must be forwarded or redirected is.
+  // Connect to a follower, so that forwarding and redirection are exercised.
   const follower = ((await cluster.leader()) + 1) % 3;
   const { redisPort, clusterPort } = cluster.address(follower);
 
@@ -133,7 +133,7 @@ async function nodeRedis(t: TestContext, port: number): Promise<void> {
 
 async function nodeRedisCluster(t: TestContext, port: number): Promise<void> {
   const redis = createCluster({ rootNodes: [{ url: `redis://${HOST}:${port}` }] });
-  // Its errors of one node are told by the commands that they concern.
+  // Errors of a single node are reported by the affected commands.
   redis.on('error', () => undefined);
   t.after(() => redis.destroy());
   await redis.connect();
@@ -182,7 +182,7 @@ async function benchmark(port: number): Promise<void> {
   }
 }
 
-/** With `--cluster` it wants two masters or more, whoever serves; ours has one, the leader. */
+/** With `--cluster`, redis-benchmark requires at least two masters. PaxosKV has only one, the leader. */
 async function benchmarkCluster(port: number): Promise<void> {
   await assert.rejects(
     run(REDIS_BENCHMARK, ['-h', HOST, '-p', `${port}`, '-n', '1', '-q', '--cluster'], {
@@ -228,7 +228,7 @@ async function failover(t: TestContext, cluster: RealCluster): Promise<void> {
     };
     await eventually(() => `${name} goes on: ${errors.slice(-3).join('; ')}`, served);
     assert.equal(await client.get(`fo:${name}`), 'before');
-    // From here on it knows the new leader.
+    // From here on, the client knows the new leader.
     for (let count = 0; count < 20; count += 1) assert.notEqual(await served(), undefined, errors.at(-1));
     t.diagnostic(`${name}: ${errors.length} errors while the leader changed`);
   }

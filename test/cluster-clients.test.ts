@@ -5,7 +5,7 @@ import { eventually } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { type ReplyValue, RespConnection, valueOf } from './testing/resp-connection.ts';
 
-/** With the longest names, so many clients need several pages. */
+/** With the longest names, this many clients need several pages. */
 const MANY = 400;
 
 interface Named {

@@ -1,7 +1,6 @@
 /**
- * What the consoles of real replicas say of faults that are made here, and that they say it no more
- * afterwards. Faults that alerts are about, too, are made in test/alerts, where the consoles are asked as
- * well.
+ * The consoles of real replicas report injected faults, and stop reporting them afterwards. Faults that also
+ * raise alerts are injected in test/alerts, which checks the consoles as well.
  */
 import { test } from 'node:test';
 import { OTHER_SECRET, SECRET, secretsOf } from '../node/src/auth/testing/secret-files.ts';
@@ -12,12 +11,12 @@ import { RealCluster } from './testing/real-cluster.ts';
 import { SteadyLoad } from './testing/steady-load.ts';
 
 const program = FAULTY_REPLICA;
-/** A promise, and with it an election, takes longer than two frames of a console are apart. */
+/** Makes a promise, and therefore an election, take longer than the interval between two console frames. */
 const SLOW_VOTE_MS = 3_000;
-/** A change takes some twenty of it, and so longer than two frames are apart. */
+/** A membership change takes about twenty of these delays, which is longer than the frame interval. */
 const SLOW_CHANGE_MS = 250;
 
-/** Nothing gets through between the replica and its peers; the rest of its ports can be reached. */
+/** Blocks all traffic between the replica and its peers. Its other ports stay reachable. */
 function cutOff(cluster: RealCluster, index: number): void {
   const others = cluster.indexes.filter((other) => other !== index);
   const peerPort = (of: number): number => cluster.address(of).peerPort;
@@ -29,7 +28,7 @@ function mend(cluster: RealCluster): void {
   for (const index of cluster.indexes) setFaults(cluster, index);
 }
 
-/** A leader, and one of those that follow it. */
+/** The leader and one of its followers. */
 async function rolesOf(cluster: RealCluster): Promise<{ leader: number; follower: number }> {
   const leader = await cluster.leader();
   return { leader, follower: (leader + 1) % cluster.indexes.length };
@@ -80,7 +79,7 @@ test('the console reports a replica that is shutting down as not ready', async (
   await cluster.kill(follower);
   cluster.restart(follower);
   await consoleSaysHealthy(cluster, leader);
-  // Nobody waits for three to take their time.
+  // Kill the replicas instead of waiting for three slow shutdowns.
   await cluster.kill(...cluster.indexes);
 });
 

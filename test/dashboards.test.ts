@@ -1,7 +1,7 @@
 /**
- * The dashboards against a real Prometheus that scrapes live replicas and the operator, with the labels that
- * the monitors attach: every query of every panel is answered, for every choice of the variables, also with a
- * replica down and with another leader; and what is shown changes when a fault is made.
+ * Tests the dashboards against a real Prometheus that scrapes live replicas and the operator, with the labels
+ * that the monitors attach. Every query of every panel must return data for every choice of the variables,
+ * also with a replica down and after a leader change. Injected faults must change what the panels show.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -36,7 +36,7 @@ const OPERATOR_CHOICES: readonly Choices[] = [
   { namespace: [OPERATOR_NAMESPACE], pod: [OPERATOR_POD] },
 ];
 
-/** All of everything, and one of everything. */
+/** Two selections: "All" for every variable, and a single value for every variable. */
 function choicesOfCluster(pods: readonly string[]): Choices[] {
   return [{}, ONE_CLUSTER, ...pods.map((pod) => ({ ...ONE_CLUSTER, pod: [pod] }))];
 }
@@ -106,7 +106,7 @@ async function withAReplicaDown(scene: DashboardScene): Promise<void> {
   const choices = [...choicesOfCluster(PODS.filter((each) => each !== pod)), ofTheLost];
   assert.deepEqual(await scene.faults(CLUSTER, choices, mayBeEmpty), []);
   assert.deepEqual(await scene.faults(FLEET, FLEET_CHOICES), []);
-  // Of the lost one itself it is said that it is lost.
+  // The lost replica itself is shown as lost.
   await scene.shows(CLUSTER, 'Replicas', (state) => state === 0, ofTheLost);
   demo.restart(lost);
   await demo.allReady();
@@ -140,7 +140,7 @@ async function namesTheLeader(scene: DashboardScene): Promise<void> {
 async function whenAClientGoesTooFar(scene: DashboardScene): Promise<void> {
   const { redisPort } = scene.demo.address(0);
   const deaf = connect({ port: redisPort, host: '127.0.0.1' });
-  // What is closed by the other side is the point.
+  // The replica is expected to close the connection.
   deaf.on('error', () => undefined);
   deaf.write('SUBSCRIBE news\r\n');
   await once(deaf, 'data');

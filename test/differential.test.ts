@@ -1,6 +1,6 @@
 /**
- * The same random requests to us and to a real Redis, where one is installed: the replies must be the
- * same bytes. Where we differ on purpose, the table below says so, and both sides are held to it.
+ * Sends the same random requests to PaxosKV and to a real Redis, if one is installed. The replies must match
+ * byte for byte. The table below lists the intentional differences, which are checked on both servers.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -19,8 +19,8 @@ import { isSameApartFromOrderAndClock } from './testing/same-reply.ts';
 
 const REDIS_SERVER = '/usr/bin/redis-server';
 /**
- * The requests are new each time only if a number of runs is given, so that a rare difference does not fail
- * another change.
+ * The seed is fixed unless a number of runs is given, so that a rare difference does not fail an unrelated
+ * change.
  */
 const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
 const RUNS = runsGiven === undefined ? { numRuns: 250, seed: 1 } : { numRuns: Number(runsGiven) };
@@ -33,7 +33,7 @@ interface Difference {
   readonly redis: string;
 }
 
-/** Every case in which we answer differently on purpose. */
+/** All cases in which PaxosKV replies differently on purpose. */
 const DIFFERENCES: readonly Difference[] = [
   {
     why: 'encodings are derived from the value, for we keep all alike',
@@ -75,7 +75,7 @@ const DIFFERENCES: readonly Difference[] = [
   },
 ];
 
-/** What random requests must not hold, for it leads to one of the differences above. */
+/** Excludes random requests that would hit one of the differences above. */
 function isExcluded(words: Words): boolean {
   const [name, ...args] = words.map((word) => word.toUpperCase());
   if (name === 'NONSENSE') return args.some((word) => word.includes('\0'));
@@ -83,7 +83,7 @@ function isExcluded(words: Words): boolean {
 }
 
 interface Step {
-  /** Which of two connections sends it. */
+  /** Which of the two connections sends the request. */
   readonly connection: 0 | 1;
   readonly words: Words;
 }
@@ -96,7 +96,7 @@ const historyArbitrary = fc.array(
   { minLength: 1, maxLength: 60 },
 );
 
-/** Two connections to one server, and everything on it forgotten between histories. */
+/** Two connections to one server, whose state is reset between histories. */
 class Peer {
   readonly #connections: readonly RespConnection[];
 
@@ -116,7 +116,7 @@ class Peer {
     }
   }
 
-  /** Steps of one connection in a row go out together; the other connection waits for them. */
+  /** Consecutive steps of one connection are pipelined, and the other connection waits for their replies. */
   async run(steps: readonly Step[]): Promise<RawReply[]> {
     const replies: RawReply[] = [];
     for (let start = 0; start < steps.length;) {
@@ -156,7 +156,7 @@ test('where we differ from Redis on purpose, both do what the table says', { ski
     const steps = [...before, request].map((words) => ({ connection: 0 as const, words }));
     assert.equal((await ours.run(steps)).at(-1), expected.ours, why);
     assert.equal((await redis.run(steps)).at(-1), expected.redis, why);
-    // SELECT would outlive the case.
+    // Otherwise a SELECT would affect the next case.
     await redis.run([{ connection: 0, words: ['SELECT', '0'] }]);
   }
 });
@@ -172,7 +172,7 @@ async function openBoth(t: TestContext): Promise<[Peer, Peer]> {
   return [await Peer.open(t, cluster.address(0).redisPort), await Peer.open(t, redisPort)];
 }
 
-/** Starts a Redis that keeps nothing, and answers with its port. */
+/** Starts a Redis without persistence, and returns its port. */
 async function startRedis(t: TestContext): Promise<number> {
   const port = await freePortBase(1);
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-redis-'));

@@ -1,7 +1,4 @@
-/**
- * Clients in sessions, while replicas die: whatever they ask for is done exactly once, over RESP and over
- * HTTP.
- */
+/** Requests in sessions are executed exactly once, over RESP and over HTTP, while replicas are killed. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Random commands about each type of value, to a store and to a real Redis, where one is installed: both
- * protocol versions of each reply must be the same bytes.
+ * Sends random commands for each data type to a store and to a real Redis, if one is installed. The replies
+ * must match byte for byte in both protocol versions.
  */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
@@ -16,13 +16,13 @@ import { FAMILIES } from './testing/families/all-families.ts';
 import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 
 /**
- * With a number of runs given the requests are new each time; without, always the same, so that a rare
- * difference does not fail another change.
+ * The seed is fixed unless a number of runs is given, so that a rare difference does not fail an unrelated
+ * change.
  */
 const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
 const RUNS = runsGiven === undefined ? { numRuns: 150, seed: 1 } : { numRuns: Number(runsGiven) };
 
-/** What any family meets: other types, keys that go, are copied or renamed. */
+/** Commands that are mixed into every family: they create other types, and delete, copy or rename keys. */
 const GENERAL: fc.Arbitrary<Words> = fc.oneof(
   words('SET', keyArbitrary, 'text'),
   words('GET', keyArbitrary),
@@ -30,7 +30,7 @@ const GENERAL: fc.Arbitrary<Words> = fc.oneof(
   words(one('RENAME', 'COPY'), keyArbitrary, keyArbitrary),
 );
 
-/** A store that answers as a server would, without the log. */
+/** A store that replies as a server would, without the log. */
 class StoreUnderTest {
   readonly #store = new Store();
 
@@ -42,10 +42,7 @@ class StoreUnderTest {
   }
 }
 
-/**
- * The elements of a reply in one order. Of a map or pairs each field stays with its value, being next to it
- * in both.
- */
+/** Sorts the elements of a reply. In maps and pairs, each field stays next to its value. */
 function sorted(reply: string): string {
   return reply.split('\r\n').toSorted().join('\r\n');
 }
@@ -60,7 +57,7 @@ describe('types of values', { skip: existsSync(REDIS) ? false : `${REDIS} is not
         {
           minLength: 1,
           maxLength: 80,
-          // By default most arrays are short, whatever their longest length.
+          // By default, fast-check generates mostly short arrays, whatever their maximum length.
           size: 'max',
         },
       );

@@ -1,6 +1,6 @@
 /**
- * A disk that is full to the last block: nobody dies, nothing is lost, what frees memory goes on, and it ends
- * by itself.
+ * On a completely full disk, no replica exits, no data is lost, commands that free memory still work, and the
+ * cluster recovers by itself.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -24,9 +24,9 @@ import { RealCluster } from './testing/real-cluster.ts';
 import { allAccept, allRefuse } from './testing/refused-writes.ts';
 import { RespConnection } from './testing/resp-connection.ts';
 
-/** Three replicas hold two segments each, of 32 MiB; then there is room for a few more. */
+/** Three replicas hold two segments of 32 MiB each, which leaves room for a few more. */
 const DISK_MIB = 300;
-/** Removed when the disk shall have room again. */
+/** The size of a file that is removed to free space again. */
 const BALLAST_MIB = 70;
 const VALUE_BYTES = 64 * 1024;
 /** Far more than the disk holds. */
@@ -34,8 +34,8 @@ const WRITES_MAX = (DISK_MIB * 1024 * 1024) / VALUE_BYTES;
 const OTHER = 'other';
 
 /**
- * Two snapshots of these keys, and 130 MiB of segments: by far no room for as much log as there is data,
- * which is when one is due.
+ * The disk holds two snapshots of these keys and 130 MiB of segments. A snapshot is normally due when the log
+ * is as large as the data, but there is far too little room for that.
  */
 const TIGHT_KEYS = 90;
 const TIGHT_DISK_MIB = 330;
@@ -43,7 +43,7 @@ const TIGHT_WRITES = 400;
 
 const isRoot = process.getuid?.() === 0;
 
-/** A file system of its own; undefined where nobody may mount one. */
+/** Mounts a separate file system. Returns undefined if mounting is not permitted. */
 function smallDisk(t: TestContext, mebibytes: number): string | undefined {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-disk-'));
   const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${mebibytes}m`, 'tmpfs', directory]);
@@ -58,7 +58,7 @@ function smallDisk(t: TestContext, mebibytes: number): string | undefined {
   return directory;
 }
 
-/** The same with btrfs, where even overwriting takes space, in a file that a loop device makes a disk of. */
+/** Like `smallDisk`, but with btrfs on a loop device. On btrfs, even overwriting takes space. */
 function copyingDisk(t: TestContext, mebibytes: number): string | undefined {
   const parent = mkdtempSync(path.join(tmpdir(), 'paxoskv-btrfs-'));
   t.after(() => {
@@ -75,7 +75,7 @@ function copyingDisk(t: TestContext, mebibytes: number): string | undefined {
   return directory;
 }
 
-/** Somebody else takes all that is left of a disk. */
+/** Fills the rest of a disk, as another program might. */
 function fillWith(ballast: string): void {
   const descriptor = openSync(ballast, 'w');
   for (const bytes of [1024 * 1024, 4096]) {
@@ -93,7 +93,7 @@ async function open(cluster: RealCluster, index: number): Promise<RespConnection
   return await RespConnection.open(cluster.address(index).redisPort);
 }
 
-/** Writes until one is refused, and answers how many were taken. */
+/** Writes until a write is refused, and returns the number of accepted writes. */
 async function fill(connection: RespConnection): Promise<number> {
   const value = 'v'.repeat(VALUE_BYTES);
   for (let count = 0; count < WRITES_MAX; count += 1) {
@@ -121,7 +121,7 @@ test(
     assert.equal(await first.ask('SET', OTHER, 'kept'), '+OK\r\n');
     t.diagnostic(`${await fill(first)} writes of 64 KiB filled the disk`);
     for (const client of clients) {
-      // An election may be under way: whoever leads then has no room either.
+      // An election may be in progress, but the next leader has no disk space either.
       await eventually('everybody refuses what grows', async () =>
         (await client.ask('SET', 'new', 'x'))?.startsWith('-MISCONF ') === true ? true : undefined,
       );
@@ -201,15 +201,14 @@ test(
     t.diagnostic(`after ${acknowledged} writes of 64 KiB: ${[...refusals].join()}`);
     assert.match([...refusals].join(), /^-(?:MISCONF|CLUSTERDOWN|UNKNOWNOUTCOME) /);
     await allRefuse(cluster, 'disk', /the disk of 127\.0\.0\.1:\d+ \(.* used\) has no room/);
-    // A leader that can't even write what it has begun steps down: what the replica holds can be read all the
-    // same.
+    // A leader that cannot finish its pending writes steps down. The replica's data is still readable.
     const reader = await open(cluster, 0);
     assert.equal(await reader.ask('READONLY'), '+OK\r\n');
     assert.equal(await reader.ask('GET', OTHER), '$4\r\nkept\r\n');
     reader.close();
     assert.equal(cluster.pid(0), pid, 'nobody died');
     rmSync(ballast);
-    // By itself btrfs gives back what was removed with its next transaction, up to 30 seconds later.
+    // Without a sync, btrfs frees the space only with its next transaction, up to 30 seconds later.
     assert.equal(spawnSync('sync', ['--file-system', disk]).status, 0);
     await eventually('writing goes on', async () =>
       (await client.ask('SET', 'new', 'x')) === '+OK\r\n' ? true : undefined,

@@ -1,6 +1,6 @@
 /**
- * Whatever bytes come in at a client's port: the process lives, its memory stays, and those who make sense
- * are served.
+ * Whatever bytes arrive at a client port, the process survives, its memory stays bounded, and well-behaved
+ * clients are served.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -11,14 +11,14 @@ import { eventually } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { RespConnection } from './testing/resp-connection.ts';
 
-/** More for a longer run by hand. */
+/** Raise this for a longer manual run. */
 const FUZZ_MS = Number(process.env['PAXOSKV_TEST_FUZZ_MS'] ?? 4_000);
 const SEED = Number(process.env['PAXOSKV_TEST_FUZZ_SEED'] ?? Date.now() % 1_000_000);
 const CONNECTIONS = 24;
-/** Nothing that is sent is worth keeping for long. */
+/** None of the input needs to be kept in memory for long. */
 const RESIDENT_MIB_MAX = 1_200;
 
-/** Mulberry32: small, seeded, good enough to be silly with. */
+/** Mulberry32: a small seeded generator that is good enough for fuzzing. */
 function generator(seed: number): () => number {
   let state = seed | 0;
   return () => {
@@ -115,7 +115,7 @@ function mutated(chance: Chance, text: string): string {
   return result;
 }
 
-/** Connects, sends nonsense for a while, goes away in one way or another, and begins again. */
+/** Repeatedly connects, sends garbage for a while, and disconnects in one of several ways. */
 async function pester(
   chance: Chance,
   port: number,
@@ -157,7 +157,7 @@ test('random bytes and broken requests at the Redis and HTTP ports do not distur
   const counts = Promise.all(pests);
   while (performance.now() < endMs) {
     await eventually('a client that makes sense is answered', async () => {
-      // CLIENT KILL is among what they send.
+      // The fuzzers also send CLIENT KILL.
       const client = await RespConnection.open(redisPort);
       const reply = await client.ask('GET', 'sense');
       client.close();

@@ -1,4 +1,4 @@
-/** What the two Dockerfiles say of the release, of the user and of process 1. */
+/** Checks the release, the user and process 1 in both Dockerfiles. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * Random commands to our server and to a real Redis, where one is installed: both must publish the same
+ * Sends random commands to PaxosKV and to a real Redis, if one is installed. Both must publish the same
  * keyspace notifications.
  */
 import assert from 'node:assert/strict';
@@ -47,7 +47,7 @@ function* inRounds(requests: readonly Words[], prepare: Family['prepare']): Gene
   }
 }
 
-/** In a transaction, where no command waits. */
+/** Runs the command in a transaction, where it cannot block. */
 async function eventsOf(
   [writer, client]: readonly [PushClient, PushClient],
   words: Words,
@@ -55,8 +55,8 @@ async function eventsOf(
   await writer.connection.pipeline([['MULTI'], words, ['EXEC']]);
   await client.ask('PING');
   const events = client.pushes.splice(0).map((push) => push.slice('pmessage * __keyevent@0__:'.length));
-  // Here all new keys of a command come first, an overwritten key is not new, and a key that is named twice
-  // has one event.
+  // In PaxosKV, the events for a command's new keys come first, an overwritten key does not count as new, and
+  // a key that is named twice has one event.
   const mayOverwrite = /^(rename|copy|sort)$/i.test(words[0] ?? '');
   return [...new Set(events)]
     .filter((event) => !(mayOverwrite && event.startsWith('new ')))
@@ -64,7 +64,8 @@ async function eventsOf(
 }
 
 /**
- * Here an event follows a change: `LTRIM` may make none, and a `BITFIELD` that fails may lengthen its string.
+ * PaxosKV publishes an event only for a change: `LTRIM` may change nothing, and a failed `BITFIELD` may still
+ * lengthen its string.
  */
 function mayDiffer(words: Words, ours: readonly string[]): boolean {
   return words[0] === 'LTRIM' ? ours.length === 0 : words[0] === 'BITFIELD' && words.includes('FAIL');

@@ -1,5 +1,5 @@
 /**
- * Real processes are killed with -9 under load: what was acknowledged is there, and nothing was done twice.
+ * Kills real processes with SIGKILL under load. No acknowledged write is lost, and none is executed twice.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -9,7 +9,7 @@ import { RealCluster } from './testing/real-cluster.ts';
 import { RespConnection } from './testing/resp-connection.ts';
 
 const CLIENTS = 8;
-/** More for a longer run by hand. */
+/** Raise this for a longer manual run. */
 const KILLS = Number(process.env['PAXOSKV_TEST_KILLS'] ?? 6);
 /** Requests between two events: a fraction of a second of this load. */
 const SOME_REQUESTS = 150;
@@ -20,7 +20,7 @@ test('replicas killed with -9 under load lose nothing that was acknowledged and 
   for (let kill = 0; kill < KILLS; kill += 1) {
     await load.progress(SOME_REQUESTS);
     const leader = await cluster.leader();
-    // The leader every other time, a follower, and once in a while both of them: then nobody can decide.
+    // Kill the leader every other time, otherwise a follower, and sometimes both, which leaves no quorum.
     const follower = (leader + 1 + (kill % 2)) % 3;
     const victims = kill % 6 === 4 ? [leader, follower] : kill % 2 === 0 ? [leader] : [follower];
     await cluster.kill(...victims);
@@ -47,7 +47,7 @@ test('a leader stopped for seconds answers nothing stale when it goes on, and lo
   cluster.signal(stopped, 'SIGSTOP');
   await eventually('the others have a leader of their own', async () => (await cluster.leader()) !== stopped);
   assert.equal(await throughOther.ask('SET', 'stale', 'new'), '+OK\r\n');
-  // It lies in the stopped process's socket, and was sent after the acknowledgement above.
+  // The read waits in the stopped process's socket, and was sent after the acknowledgement above.
   const read = throughStopped.ask('GET', 'stale');
   await load.progress(SOME_REQUESTS);
   cluster.signal(stopped, 'SIGCONT');

@@ -1,4 +1,4 @@
-/** The lead moves on purpose, and replicas end one after the other, under load: no client's write fails. */
+/** Under load, no write fails while leadership is transferred or replicas shut down one after the other. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually, inTime } from '../node/src/testing/eventually.ts';
@@ -50,7 +50,7 @@ test('a rolling restart of all replicas under load leaves no write with an unkno
 });
 
 test('a leader that drains is not ready and does not lead, serves on, and ends when it is asked again', async (t) => {
-  // Nobody waits so long: each is asked twice.
+  // The test does not wait this long: it sends each replica a second signal.
   const cluster = await RealCluster.start(t, 3, { drainTime: '10m' });
   const index = await cluster.leader();
   const { redisPort, httpPort } = cluster.address(index);
@@ -63,7 +63,7 @@ test('a leader that drains is not ready and does not lead, serves on, and ends w
     (await cluster.status(index))?.role === 'follower' ? true : undefined,
   );
   assert.notEqual(await cluster.leader(), index);
-  // Both who was there and who comes are served, by way of the new leader.
+  // Both existing and new connections are served, through the new leader.
   assert.equal(await before.ask('SET', 'a', '1'), '+OK\r\n');
   const after = await RespConnection.open(redisPort);
   assert.equal(await after.ask('GET', 'a'), '$1\r\n1\r\n');
@@ -82,7 +82,7 @@ test('a leader that drains is not ready and does not lead, serves on, and ends w
   }
 });
 
-/** Returns when the replica says so. */
+/** Returns when the replica reports that it is shutting down. */
 async function askToEnd(cluster: RealCluster, index: number): Promise<void> {
   cluster.signal(index, 'SIGTERM');
   const readiness = await eventually('it is not ready', async () => {

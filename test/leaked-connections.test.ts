@@ -1,4 +1,4 @@
-/** Clients that open connections and never close them, at a replica that may have few files open. */
+/** Clients that never close their connections, against a replica with a low limit of open files. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -37,7 +37,7 @@ function temporaryDirectory(t: TestContext): string {
   return directory;
 }
 
-/** Opens connections and leaves them, until one is refused; answers with what that one was told. */
+/** Opens connections and leaves them open until one is refused. Returns the refusal. */
 async function leak(port: number, open: Socket[]): Promise<string> {
   for (;;) {
     assert.ok(open.length < FILES_MAX, 'nobody is refused');
@@ -69,7 +69,7 @@ test('leaked connections are refused as by Redis; the log, the admin port and ol
       if ((await connection.ask('SET', 'a', '1')) === '+OK\r\n') return connection;
       connection.close();
     } catch {
-      // It does not listen yet.
+      // The replica is not listening yet.
     }
     return undefined;
   });
@@ -85,7 +85,7 @@ test('leaked connections are refused as by Redis; the log, the admin port and ol
   assert.equal(await leak(addresses.clusterPort, open), '-ERR max number of clients reached\r\n');
   const refused = await fetch(`http://${HOST}:${addresses.httpPort}/v1/kv/a`);
   assert.equal(refused.status, 503);
-  // More than a segment, so that the log needs files.
+  // Write more than a segment, so that the log must open new files.
   const value = 'v'.repeat(1024 * 1024);
   for (let count = 0; count < 40; count += 1) assert.equal(await older.ask('SET', 'b', value), '+OK\r\n');
   assert.equal((await fetch(`http://${HOST}:${addresses.adminPort}/readyz`)).status, 200);

@@ -1,4 +1,4 @@
-/** What real replicas write to their logs: lines that programs can read, few, and never a secret. */
+/** The log output of real replicas is machine-readable and sparse, and never contains a secret. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -15,12 +15,12 @@ import { RespConnection } from './testing/resp-connection.ts';
 const HOST = '127.0.0.1';
 /** As in a pod. */
 const FOR_PROGRAMS = { PAXOSKV_LOG_FORMAT: 'json' };
-/** How long a cluster that nobody uses must say nothing: several elections would fit in. */
+/** How long an idle cluster must log nothing. This is long enough for several elections. */
 const REST_MS = 4_000;
 
 type LogRecord = Readonly<Record<string, unknown>>;
 
-/** What a replica has written, without what the test's own supervisor notes beside it. */
+/** A replica's log records, without the lines that the test's supervisor adds. */
 function recordsOf(cluster: RealCluster, index: number): LogRecord[] {
   return cluster
     .lines(index)
@@ -65,7 +65,7 @@ test('replicas tell their life in records that say who writes, and say nothing a
   await eventually('the cluster has rested', async () => {
     const [now, nowMs] = [events(), await uptimeMs()];
     const said = now.flatMap((each, index) => each.slice(before[index]?.length));
-    // A machine that stands still makes them elect another leader: then they begin to rest anew.
+    // If the machine stalls, the replicas elect another leader, and the quiet period starts over.
     assert.ok(
       said.every((event) => /^(?:leader-|link-|peer-unreachable|peer-reached)/.test(String(event))),
       cluster.story(),
@@ -95,7 +95,7 @@ test('the level is changed while replicas run: by paxosctl, by a request and by 
   await tells(cluster, 1, 'client-closed');
   assert.ok(!eventsOf(cluster, 0).includes('client-opened'));
 
-  // To debug, and from there back to what the options said.
+  // Switch to the debug level, and then back to the configured level.
   for (const index of [0, 1]) process.kill(cluster.pid(index), 'SIGUSR2');
   await tells(cluster, 0, 'log-level');
   await tells(cluster, 1, 'log-level', 2);
@@ -118,7 +118,7 @@ test('a replica that cannot begin says so in its last record', async (t) => {
   assert.deepEqual([last?.['event'], last?.['level']], ['refused-directory', 'error']);
 });
 
-/** In everything that must stay unsaid; the rest of it is random. */
+/** A marker in every text that must not be logged. The rest of each text is random. */
 const MARK = 'hush';
 const unsaid = fc.string({ unit: 'grapheme-ascii', maxLength: 12 }).map((text) => `${MARK}${text}${MARK}`);
 
@@ -126,7 +126,7 @@ function resp(...words: readonly string[]): string {
   return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
 }
 
-/** What a client might send to one of the ports, good and bad, in pieces of bytes. */
+/** Valid and invalid input that a client might send to one of the ports, in chunks. */
 const speech = fc.tuple(unsaid, unsaid, unsaid).chain(([a, b, c]) => {
   const login = resp('AUTH', PASSWORD);
   const header = `Host: x\r\nAuthorization: Bearer ${PASSWORD}\r\nConnection: close\r\n`;
@@ -187,7 +187,7 @@ test('whatever clients send, no password, secret, key or value gets into the log
       const socket = connect({ host: HOST, port: ports[port] ?? 0 });
       socket.on('error', () => undefined);
       socket.resume().end(Buffer.from(text, 'latin1'));
-      // A reset is an end too, at which `once` of node:events would reject.
+      // A reset also closes the socket, but would make `once` of node:events reject.
       const closed = new Promise((resolve) => socket.once('close', resolve));
       await inTime(`the ${port} port ends a connection`, closed);
     }),
@@ -197,7 +197,7 @@ test('whatever clients send, no password, secret, key or value gets into the log
   assert.equal(await client.ask('AUTH', PASSWORD), '+OK\r\n');
   assert.equal(await client.ask('SET', MARK, MARK), '+OK\r\n');
   client.close();
-  // Files that change are told of, too.
+  // Changes to files are logged, too.
   writeFileSync(password, `${PASSWORD}-2\n${PASSWORD}-3\n${PASSWORD}-4`);
   writeFileSync(clusterSecret, MARK);
   await tells(cluster, 0, 'file-refused', 2);

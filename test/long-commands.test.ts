@@ -1,4 +1,4 @@
-/** Commands that work in steps, through real replicas and beside a real Redis. */
+/** Runs commands that execute in steps on real replicas, and compares them with a real Redis. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';

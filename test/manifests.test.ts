@@ -1,4 +1,4 @@
-/** What is made below `manifests/` and `charts/` is as new as its sources, and small enough to be kept. */
+/** The generated files in `manifests/` and `charts/` are up to date and within Kubernetes' size limits. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ import { leaseRules, rulesOf } from '../scripts/operator-chart.ts';
 import { helmMissing, objectsIn } from './testing/helm.ts';
 
 const root = path.join(import.meta.dirname, '..');
-/** What `kubectl apply` keeps in an annotation may have so many bytes. */
+/** The size limit of the annotation in which `kubectl apply` stores an object. */
 const ANNOTATION_BYTES_MAX = 256 * 1024;
 
 for (const file of manifestFiles()) {

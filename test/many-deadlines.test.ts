@@ -1,6 +1,6 @@
 /**
- * Very many keys that end in one moment: nobody sees any of them any more, however many are left to be
- * deleted.
+ * When very many keys expire at the same moment, none of them is visible afterwards, however many still have
+ * to be deleted.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -8,7 +8,7 @@ import { eventually } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { RespConnection } from './testing/resp-connection.ts';
 
-/** Eight batches delete them. */
+/** Deleting this many keys takes eight batches. */
 const KEYS = 20_000;
 const PIPELINE = 1_000;
 
@@ -26,7 +26,7 @@ test('when many keys end in one moment, all of them are absent as soon as the fi
   await redis.ask('SET', 'a lock', 'mine');
   const soonMs = String(Date.now() + 3_000);
   await inPieces((name) => ['PEXPIREAT', name, soonMs]);
-  // The first of them by its name, and so the first to be deleted.
+  // This key sorts first, so it is deleted first.
   await redis.ask('PEXPIREAT', 'a lock', soonMs);
   await eventually('the lock is free', async () => {
     return (await redis.ask('SET', 'a lock', 'yours', 'NX')) === '+OK\r\n' ? true : undefined;

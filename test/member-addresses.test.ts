@@ -1,11 +1,13 @@
-/** Members come back with other ports, one of them or all at once, and clients are sent where they are. */
+/**
+ * Members restart with other ports, singly or all at once, and clients are redirected to the new addresses.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { RespConnection } from './testing/resp-connection.ts';
 import { SingleReplica } from './testing/single-replica.ts';
 
-/** Waits until `asked` sends its clients to these replicas, and to no other port. */
+/** Waits until `asked` redirects its clients to exactly these replicas. */
 async function sendsTo(asked: SingleReplica, replicas: readonly SingleReplica[]): Promise<void> {
   const ports = replicas.map(({ addresses }) => addresses.clusterPort).toSorted((one, other) => one - other);
   await eventually(

@@ -1,6 +1,6 @@
 /**
- * Real processes come and go under load: from one replica to five and back, and nothing that was acknowledged
- * is lost.
+ * Grows a cluster of real processes from one replica to five and back under load, without losing an
+ * acknowledged write.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -14,7 +14,7 @@ const CLIENTS = 6;
 /** Requests between two changes: a fraction of a second of this load. */
 const SOME_REQUESTS = 100;
 
-/** Until a leader has seen the link end, it makes the changes that it should refuse. */
+/** Until the leader has noticed that a link is down, it accepts changes that it should refuse. */
 async function missedBy(operator: RealOperator, indexes: readonly number[], id: string): Promise<void> {
   for (const index of indexes) {
     await eventually(`replica ${index} sees that ${id} is gone`, async () => {
@@ -34,7 +34,7 @@ test('a cluster grows from one replica to five and shrinks to another one under 
     await operator.add(index);
   }
   await cluster.allReady();
-  // The founder goes, and whoever leads then: once as it is, once after it has handed over.
+  // Remove the first replica, then the current leader: once directly, and once after a leadership transfer.
   await load.progress(SOME_REQUESTS);
   await operator.remove(0);
   await load.progress(SOME_REQUESTS);
@@ -71,7 +71,7 @@ test('requests to change members say why they are refused, and may be repeated',
   await operator.add(1);
   await operator.add(1);
   await cluster.ready(0, 1);
-  // An id of nobody: should the one who is asked lead by then, it does no harm.
+  // An unknown id, so that the request is harmless if this replica has become the leader.
   const refused = await eventually('a follower names the leader', async () => {
     const follower = (await operator.leader()) === 0 ? 1 : 0;
     const answer = await operator.ask(follower, 'DELETE', `/v1/members/${'f'.repeat(12)}`);
@@ -82,7 +82,7 @@ test('requests to change members say why they are refused, and may be repeated',
     refused.follower === 0 ? one.id : zero.id,
   );
 
-  // With one of two voters down the other can do nothing; with a dead learner it can do everything.
+  // With one of two voters down, the other is blocked. A dead learner blocks nothing.
   await operator.tell('POST', '/v1/members', { id: two.id, ...cluster.address(2) });
   await cluster.kill(2);
   await missedBy(operator, [0, 1], two.id);
@@ -99,7 +99,7 @@ test('requests to change members say why they are refused, and may be repeated',
   await operator.insist('DELETE', `/v1/members/${two.id}`);
   const again = await operator.tell('DELETE', `/v1/members/${two.id}`);
   assert.deepEqual([again.status, again.body['already']], [200, true]);
-  // It comes back, and is told.
+  // The replica restarts and learns of its removal.
   cluster.restart(2);
   assert.equal(await cluster.ended(2), 'exit code 4');
   assert.ok(cluster.lines(2).some((line) => /was removed from the cluster/.test(line)));

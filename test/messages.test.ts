@@ -1,4 +1,4 @@
-/** Messages between clients and client-side caching, at three replicas that are stopped and killed. */
+/** Pub/sub and client-side caching on three replicas that are stopped and killed. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { createClient } from 'redis';
@@ -7,19 +7,19 @@ import { PushClient } from './testing/push-client.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { valueOf } from './testing/resp-connection.ts';
 
-/** Commands work in steps on so many elements. */
+/** Enough elements for commands to execute in steps. */
 const MANY = Array.from({ length: 30_000 }, (_, index) => `e${index}`).join(' ');
 
 type Three = [PushClient, PushClient, PushClient];
 
-/** One for each replica, which has sent these requests. */
+/** Connects one client to each replica, and sends these requests on each. */
 async function clientsOf(t: TestContext, cluster: RealCluster, ...requests: string[]): Promise<Three> {
   const clients = await Promise.all(cluster.addresses.map(({ redisPort }) => PushClient.open(t, redisPort)));
   for (const client of clients) await client.ask(...requests, 'PING');
   return clients as Three;
 }
 
-/** In turn alone, in a transaction, and behind a write. */
+/** Publishes alternately alone, in a transaction, and after a write. */
 async function publishNumbers(client: PushClient, name: number, from: number, end: number): Promise<void> {
   for (let number = from; number < end; number += 4) {
     const publish = (offset: number): string => `PUBLISH news ${name}:${number + offset}`;
@@ -48,7 +48,7 @@ test('messages at three replicas', async (suite) => {
       }
       assert.equal(await first.ask('SPUBLISH c0 last'), 1);
       assert.equal((await second.through('smessage c0 last')).length, 51);
-      // An election takes a few.
+      // An election uses a few slots.
       assert.ok(((await cluster.status(0))?.chosen ?? 0) < before + 10);
     },
   );

@@ -1,6 +1,7 @@
 /**
- * The same random requests to us and to `ioredis-mock`, an independent Redis in memory. It forgives what
- * Redis refuses, so it gets only what we have accepted, less what it does otherwise than Redis.
+ * Sends the same random requests to PaxosKV and to `ioredis-mock`, an independent in-memory Redis. The mock
+ * accepts requests that Redis rejects, so it receives only those that PaxosKV has accepted, except where it
+ * is known to differ from Redis.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -12,13 +13,13 @@ import { type ReplyValue, RespConnection, valueOf } from './testing/resp-connect
 import { isSameApartFromOrderAndClock } from './testing/same-reply.ts';
 
 /**
- * The requests are new each time only if a number of runs is given, so that a rare difference does not fail
- * another change.
+ * The seed is fixed unless a number of runs is given, so that a rare difference does not fail an unrelated
+ * change.
  */
 const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
 const RUNS = runsGiven === undefined ? { numRuns: 250, seed: 1 } : { numRuns: Number(runsGiven) };
 
-/** What the mock does otherwise than Redis, and the requests that it is spared for that. */
+/** Where the mock differs from Redis, and which requests are excluded for that reason. */
 const MOCK_DIFFERENCES: readonly { readonly why: string; readonly excludes: (words: Words) => boolean }[] = [
   { why: 'it has no COPY and no TOUCH', excludes: isOne('COPY', 'TOUCH') },
   {
@@ -74,8 +75,7 @@ test('random requests are answered as by ioredis-mock', async (t) => {
         if (ours instanceof Error) continue;
         const method = (mock as unknown as Record<string, Method>)[nameOf(words).toLowerCase()];
         const theirs = await method?.call(mock, ...words.slice(1));
-        // The mock keeps a deadline that has passed until the key is read, and would apply it to the next
-        // value.
+        // The mock keeps a past expiry time until the key is read, and would apply it to the next value.
         await mock.exists(words[1] ?? '');
         assert.ok(
           JSON.stringify(ours) === JSON.stringify(theirs) ||

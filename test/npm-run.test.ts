@@ -1,4 +1,4 @@
-/** Options that npm has kept to itself never change in silence what a program does. */
+/** Options that npm consumes itself never silently change what a program does. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** One process per directory, whatever else is on the machine. */
+/** Only one process can use a data directory, whatever else runs on the machine. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
@@ -8,7 +8,7 @@ import { REPLICA_PROGRAM } from '../node/local/supervisor.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { RespConnection } from './testing/resp-connection.ts';
 
-/** Only ends a test that has failed. */
+/** Only a failing test reaches this timeout. */
 const TIMEOUT_MS = 30_000;
 
 test('a second process on the same directory is refused with exit code 3, and the first one goes on', async (t) => {

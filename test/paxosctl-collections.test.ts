@@ -86,7 +86,7 @@ test('import adds each element once although the leader is killed', async (t) =>
   await eventually('the import has begun', async () => (await cluster.status(leader))?.keys === 1);
   await cluster.kill(leader);
   succeeded(await importing);
-  // The import may have ended before the kill.
+  // The import may have finished before the kill.
   await cluster.leader();
   assert.equal(
     succeeded(await paxosctlAt(cluster, cluster.indexes, ['get', 'list'])).out,

@@ -12,7 +12,8 @@ import { RealCluster } from './testing/real-cluster.ts';
 const root = path.join(import.meta.dirname, '..');
 
 /**
- * A reader at a terminal: a folder with the data of a cluster that runs, and another process now and then.
+ * Simulates a reader at a terminal: a folder with the data of a running cluster, and sometimes another
+ * process.
  */
 class Reader {
   readonly #t: TestContext;
@@ -41,7 +42,7 @@ class Reader {
     return cluster;
   }
 
-  /** Ports of the documents are those of `npm start`: here they are this cluster's. */
+  /** The documents use the ports of `npm start`, which are mapped to this cluster's ports. */
   readonly run = async (args: readonly string[]) => {
     const base = this.#cluster.address(0).redisPort - 6_379;
     const real = args.map((arg) => moved(arg, base));
@@ -65,7 +66,7 @@ class Reader {
         await UnjoinedReplica.start(this.#t, cluster.address(0), 3);
         return;
       case 'begin': {
-        // The directories that a command has made become a cluster.
+        // Start a cluster on the directories that a command has created.
         const [name = '', replicas = '1'] = words;
         const portBase = cluster.address(0).redisPort;
         await cluster.end();
@@ -79,10 +80,7 @@ class Reader {
   };
 }
 
-/**
- * A port of `npm start` (the thousands may be 5 to 9) becomes the one that is `distance` further, and the
- * other way round.
- */
+/** Shifts each port of `npm start` (whose first digit is 5 to 9) by `distance`, in either direction. */
 function moved(text: string, distance: number): string {
   return text.replaceAll(/(?<=\s|:|^)\d{4,5}(?=\s|,|$)/gm, (digits) => {
     const [from, to] = [Number(digits), Number(digits) + distance];

@@ -1,4 +1,4 @@
-/** What `paxosctl` writes of a cluster and takes back: exports, and backups by way of files and pipes. */
+/** Exports, imports, backups and restores with `paxosctl`, through files and pipes. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -22,7 +22,7 @@ test('paxosctl import restores an export: bytes, deadlines and keys of any name;
   await put('key=', 'no name');
   await put('key=%FF', new Uint8Array([0, 255, 10]));
   await put('key=session&ttl=1000', 'ends');
-  // As Redis clients can set it, and no ttl can say.
+  // An expiry time that Redis clients can set, but that is too distant for a TTL.
   await put(`key=century&expiresAtMs=${CENTURY_MS}`, 'ends late');
   const listing = async (): Promise<unknown[]> => {
     const { items } = (await (await fetch(`${base}values=true&deadlines=true`)).json()) as {
@@ -71,7 +71,7 @@ test('paxosctl backup replaces an interrupted one, waits for no other writer, an
   const file = path.join(directory, 'monday');
   writeFileSync(`${file}.part`, 'x'.repeat(100_000));
   if (spawnSync('flock', ['--version']).error === undefined) {
-    // Another one that writes it holds the lock.
+    // Another process that is writing the file holds the lock.
     const other = spawn('flock', [`${file}.part`, 'sh', '-c', 'echo held; cat'], {
       stdio: ['pipe', 'pipe', 'ignore'],
     });

@@ -1,4 +1,4 @@
-/** `paxosctl` changes who belongs to a cluster, and watches keys, with real processes. */
+/** `paxosctl` changes the members of a cluster and watches keys, with real processes. */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -84,7 +84,7 @@ test('paxosctl status and verify show a voter whose disk was lost, and what to d
   const verified = await paxosctlAt(cluster, [0], ['verify']);
   assert.equal(verified.code, 5);
   assert.match(verified.out, new RegExp(`${lost.id} +unknown`));
-  // What it advises is what helps.
+  // The commands that the message suggests must work.
   const [, add = '', remove = '', promote = ''] =
     /: paxosctl (member add .*); when that has caught up, paxosctl (.*) and paxosctl (.*)$/.exec(
       lost.reasons[0] ?? '',

@@ -1,5 +1,5 @@
 /**
- * `paxosctl import --from` with a real Redis. PAXOSKV_TEST_REDIS names another release of it,
+ * `paxosctl import --from` with a real Redis. PAXOSKV_TEST_REDIS selects another Redis release, and
  * PAXOSKV_TEST_SEED another load.
  */
 import assert from 'node:assert/strict';
@@ -44,7 +44,7 @@ interface Following {
   says(pattern: RegExp): Promise<void>;
 }
 
-/** Another way to a Redis, on which connections can be held up. */
+/** A proxy in front of Redis that can hold back connections. */
 interface Gate {
   readonly port: number;
   /** Breaks all connections. Resolves when a new one waits. */
@@ -145,7 +145,7 @@ class Migration {
     assert.equal(await Promise.race([call(this.redis, 'WAIT', '1', '0'), ended]), 1);
   }
 
-  /** Afterwards Redis can continue from no earlier position. */
+  /** Afterwards, Redis cannot resume replication from any earlier position. */
   async switchBehindBacklog(): Promise<void> {
     const replication = async (field: string): Promise<number> =>
       Number(new RegExp(`^${field}:(\\d+)`, 'm').exec((await call(this.redis, 'INFO')) as string)?.[1]);
@@ -443,7 +443,7 @@ const STORIES: Readonly<Record<string, Story>> = {
 
     const begun = await copy.read();
     assert.equal(begun?.isSwitching, true);
-    // The last step of the other paxosctl.
+    // Simulate the last step of the other paxosctl.
     assert.equal(await call(ours, 'DEL', 'paxosctl-import:state'), 1);
     await copy.finish(begun, [0], t.signal);
     await assertSameContents(ours, migration.redis);
@@ -455,7 +455,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     const gate = await gateTo(t, migration.port);
     const arrived = gate.shut();
     const late = migration.beginAt(gate.port, '--timeout', '5m');
-    // It has read the position of the copy by then.
+    // By then, paxosctl has read the position of the copy.
     await Promise.race([arrived, late.ended]);
     await migration.switchBehindBacklog();
     gate.open();
@@ -577,7 +577,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     await eventually('paxosctl waits for its snapshot', async () =>
       ((await call(redis, 'INFO', 'replication')) as string).includes('wait_bgsave'),
     );
-    // It gets no writes from its new master.
+    // Redis receives no writes from its new master.
     await redis.ask(
       'REPLICAOF',
       '127.0.0.1',

@@ -1,4 +1,7 @@
-/** `paxosctl` on directories of replicas that were killed with -9: restore, recover, and what is damaged. */
+/**
+ * `paxosctl` on the directories of replicas that were killed with SIGKILL: restore, recovery and damaged
+ * files.
+ */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import {
@@ -52,7 +55,7 @@ async function assertKeys(cluster: RealCluster, count: number): Promise<void> {
   }
 }
 
-/** One of each type, in pages. */
+/** One collection of each type, large enough to be stored in pages. */
 const COLLECTIONS = ['HSET hash field', 'RPUSH list', 'SADD set', 'ZADD zset 1', 'XADD stream * field'].map(
   (line) => [...line.split(' '), 'long'.repeat(500)],
 );
@@ -74,8 +77,8 @@ async function dumpCollections(cluster: RealCluster, writes: readonly string[][]
 }
 
 /**
- * What clients of the old cluster remember: a tag of a value that is lost, and a place to watch on from,
- * below or above.
+ * Clients of the old cluster may remember the entity tag of a lost value, or a revision at which to resume a
+ * watch. That revision may be below or above the restored one.
  */
 async function assertNoRevisionComesAgain(cluster: RealCluster, revision: number): Promise<void> {
   const { httpPort } = cluster.address(0);
@@ -100,7 +103,7 @@ test('a backup, restored, is a new cluster with the same data, in which every re
   const collections = await dumpCollections(cluster, COLLECTION_WRITES);
   const file = path.join(directory, 'backup');
   succeeded(await paxosctlAt(cluster, [0], ['backup', file]));
-  // After the backup: this is not in it.
+  // This write comes after the backup, so it is not in it.
   succeeded(await paxosctlAt(cluster, [0], ['put', 'late', 'x']));
   const old = await Promise.all(cluster.indexes.map((index) => cluster.status(index)));
   await cluster.kill(0, 1, 2);
@@ -256,7 +259,7 @@ test('verify, log, diff and recover tell of a damaged record, and none of them c
   const records = (await paxosctl(['log', '--dir', damaged, '--kind', 'entry', '--output', 'json'])).out
     .trim()
     .split('\n');
-  // Not of the first write: whoever came late got several entries with that.
+  // Avoid the first write, with which a replica that started late may have received several entries.
   const last = JSON.parse(records.at(-1) ?? '') as { file: string; offset: number };
   flipBit(path.join(damaged, last.file), last.offset + 20);
 
@@ -289,8 +292,7 @@ test('verify checks snapshots, and takes a torn end for what it is', async (t) =
   await cluster.kill(0);
   const sound = succeeded(await paxosctl(['verify', '--dir', directory]));
   assert.match(sound.out, /snapshot-\d{12} +ok +slot \d+, 4 keys/);
-  // What a write leaves that the power failed under: some of its sectors, behind the last one that was
-  // synced.
+  // Simulate a torn write: only some of its sectors follow the last synced one.
   const segment = path.join(directory, 'log-000000000001');
   flipBit(segment, readFileSync(segment).length - 700);
   const torn = succeeded(await paxosctl(['verify', '--dir', directory]));
@@ -336,7 +338,7 @@ test('recover reads the intact part of the last survivor, reports the damage, an
   await assertKeys(recovered, 3);
   await recovered.kill(0);
 
-  // Nothing of it can be read: another directory still can be, and alone it is no reason to give it up.
+  // With an unreadable directory, recovery uses another one if given, and otherwise advises keeping it.
   const [header] = readdirSync(left)
     .filter((name) => name.startsWith('log-'))
     .toSorted();

@@ -1,4 +1,4 @@
-/** `paxosctl prepare`: what the pods of a cluster do to their directories by the operator's orders. */
+/** `paxosctl prepare`: how the pods of a cluster change their directories to follow the operator's orders. */
 import assert from 'node:assert/strict';
 import {
   cpSync,
@@ -23,7 +23,7 @@ import { RealCluster } from './testing/real-cluster.ts';
 
 const NOTHING = { removedReplicas: [], retiredClusters: [], recovery: undefined };
 const NEW_CLUSTER = 'e'.repeat(32);
-/** Pods are called as they are reached. */
+/** The pods are named after their addresses. */
 const [SEED, SURVIVOR] = ['127.0.0.1', '127.0.0.2'] as const;
 
 function temporaryDirectory(t: TestContext): string {
@@ -69,7 +69,7 @@ test('startupActionOf() attributes a damaged directory without a readable owner 
   const recovery = { fromCluster: 'a', toCluster: 'b', seedPod: 'demo-0', survivors: ['demo-0', 'demo-1'] };
   const orders = { ...NOTHING, recovery };
   const damaged = { replica: undefined, cluster: undefined, isDamaged: true };
-  // It may be the new cluster's, made by that very order.
+  // The directory may belong to the new cluster and have been created by this very order.
   assert.deepEqual(startupActionOf(damaged, orders, 'demo-0'), { kind: 'proceed' });
   assert.deepEqual(startupActionOf({ ...damaged, cluster: 'b' }, orders, 'demo-0'), { kind: 'proceed' });
   assert.deepEqual(startupActionOf({ ...damaged, cluster: 'a' }, orders, 'demo-0'), {
@@ -138,7 +138,7 @@ test('prepare leaves a directory as it is, or sets it aside, and puts the next o
   assert.match(unreadable.error, /must hold removedReplicas/);
 });
 
-/** `harm` is done to the volumes of the seed and of the survivor before. */
+/** `harm` first damages the volumes of the seed and of the survivor. */
 async function recovered(t: TestContext, harm: (seed: string, survivor: string) => Promise<void> | void) {
   const cluster = await RealCluster.start(t, 5);
   for (let key = 0; key < 5; key += 1) {
@@ -171,7 +171,7 @@ async function recovered(t: TestContext, harm: (seed: string, survivor: string) 
       `--listen-host=${pod}`,
       `--cluster-secret-file=${secretFile}`,
     ]);
-  // The seed is there first, and asks until the other one answers.
+  // The seed starts first, and retries until the survivor responds.
   const seed = prepare(directories[0], SEED);
   const survivor = prepare(directories[1], SURVIVOR);
   const said = await seed;
@@ -183,7 +183,7 @@ async function recovered(t: TestContext, harm: (seed: string, survivor: string) 
     ['orders.json', 'replica-0', 'secret'],
   );
 
-  // As a whole: the survivor reads it at any moment.
+  // Replace the file atomically, because the survivor may read it at any moment.
   writeFileSync(`${file}.next`, JSON.stringify({ ...NOTHING, retiredClusters: [fromCluster] }));
   renameSync(`${file}.next`, file);
   succeeded(await survivor);
@@ -193,7 +193,7 @@ async function recovered(t: TestContext, harm: (seed: string, survivor: string) 
     return read.out === 'value:4';
   });
   assert.equal((await next.status(0))?.cluster, NEW_CLUSTER);
-  // Before the earlier hook removes its volume.
+  // Stop the cluster before the hook registered earlier removes its volume.
   await next.end();
   return {
     said: said.error,
@@ -225,7 +225,7 @@ test('prepare recovers where one of the volumes tells nothing any more, not even
     flipBit(path.join(survivor, 'log-000000000001'), 20),
   );
   assert.match(said, /is not used because it is damaged/);
-  // Nobody knows whose it was, so nobody sets it aside.
+  // The directory's owner is unknown, so it is not set aside.
   assert.deepEqual(left, ['replica-0']);
 });
 
@@ -241,7 +241,7 @@ test('prepare makes nothing by an order that is withdrawn while it waits for a s
   const fromCluster = status?.cluster ?? '';
   const recovery = { fromCluster, toCluster: NEW_CLUSTER, seedPod: SEED, survivors: [SEED, SURVIVOR] };
   writeFileSync(file, JSON.stringify({ ...NOTHING, recovery }));
-  // It does not hold still yet; and when it is asked, the old quorum is back.
+  // The survivor is not ready at first, and by the time it is asked, the old quorum is back.
   const survivor = http.createServer((_request, response) => {
     writeFileSync(file, JSON.stringify(NOTHING));
     response.writeHead(503).end();

@@ -1,4 +1,4 @@
-/** Files between PaxosKV and a real Redis: commands and RDB. */
+/** Exchanges command files and RDB files between PaxosKV and a real Redis. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

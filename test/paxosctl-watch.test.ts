@@ -14,7 +14,7 @@ import { RealCluster } from './testing/real-cluster.ts';
 const PROGRAM = path.join(import.meta.dirname, '../node/ctl/main.ts');
 
 interface Running {
-  /** What it has printed so far. */
+  /** The output so far. */
   readonly out: () => string;
   readonly error: () => string;
   readonly code: () => number | null;
@@ -42,7 +42,7 @@ function start(
 
 test('paxosctl watch survives a frozen replica, a restart of all replicas, and a quiet key', async (t) => {
   const cluster = await RealCluster.start(t);
-  // So short that it looks elsewhere all the time: nothing may be lost or doubled by that.
+  // The timeout is so short that the watch keeps switching replicas, which must not lose or repeat a change.
   const watch = start(t, cluster, ['watch', 'k', '--from', '1', '--silence', '100ms', '--timeout', '1s']);
   const expected: string[] = [];
   const put = async (value: string, indexes: readonly number[]): Promise<void> => {
@@ -54,7 +54,7 @@ test('paxosctl watch survives a frozen replica, a restart of all replicas, and a
     );
   };
   await put('one', [0]);
-  // The one that it asks first.
+  // Freeze the replica that the watch connects to first.
   const frozen = await cluster.leader();
   cluster.signal(frozen, 'SIGSTOP');
   await put(
@@ -100,7 +100,7 @@ test('paxosctl watch says which changes no replica knows any more, and goes on b
   cluster.signal(0, 'SIGCONT');
   await put('2');
   await told('"value":"2"');
-  // A new cluster at the same address knows nothing of that revision.
+  // A new cluster at the same address does not know that revision.
   await cluster.kill(0);
   rmSync(cluster.directoryOf(0), { recursive: true });
   cluster.restart(0);
@@ -125,7 +125,7 @@ test('paxosctl watch continues after a proxy was without a backend', async (t) =
     void fetch(`http://127.0.0.1:${cluster.address(0).adminPort}${request.url}`)
       .then((answer) => answer.text())
       .then((text) => response.end(text))
-      // After the test the cluster ends first, while the watch still asks.
+      // After the test, the cluster stops first, while the watch is still sending requests.
       .catch(() => response.writeHead(502).end());
   });
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
@@ -134,7 +134,7 @@ test('paxosctl watch continues after a proxy was without a backend', async (t) =
     proxy.close();
   });
   const endpoint = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-  // It asks for the replicas anew all the time.
+  // With this timeout, the watch keeps rediscovering the replicas.
   const watch = start(t, cluster, ['watch', 'k', '--from', '1', '--silence', '100ms'], endpoint);
   const told = async (value: string): Promise<void> => {
     await succeeds(() => paxosctlAt(cluster, [0], ['put', 'k', value]));

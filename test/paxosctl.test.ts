@@ -1,4 +1,6 @@
-/** The commands of `paxosctl` that ask running replicas, against real processes, with what goes wrong. */
+/**
+ * The `paxosctl` commands that talk to running replicas, including their failures, against real processes.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { createServer } from 'node:http';
@@ -182,7 +184,7 @@ test('paxosctl load counts what it did, through RESP and HTTP, and finds every a
     assert.deepEqual(summary.errors, {});
     assert.deepEqual(summary.lost, []);
   }
-  // Nothing of it is left, and the replicas agree.
+  // The load leaves no keys behind, and the replicas agree.
   await cluster.assertSameState();
   assert.equal((await cluster.status(0))?.keys, 0);
 

@@ -1,7 +1,4 @@
-/**
- * `kubectl paxoskv` with real replicas behind a stand-in for kubectl. The story `plugin` has the real
- * Kubernetes.
- */
+/** `kubectl paxoskv` with real replicas behind a fake kubectl. The story `plugin` uses a real Kubernetes. */
 import assert from 'node:assert/strict';
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';

@@ -1,6 +1,6 @@
 /**
- * Clients that behave badly, many at once: the memory of a replica stays bounded, and a client that behaves
- * is served.
+ * With many misbehaving clients at once, a replica's memory stays bounded and a well-behaved client is still
+ * served.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -14,15 +14,15 @@ import { RealCluster } from './testing/real-cluster.ts';
 import { RespConnection } from './testing/resp-connection.ts';
 
 const MIB = 1024 * 1024;
-/** Generous: what the limits add up to, and as much again for what the garbage collector has not come to. */
+/** Twice the sum of the limits, to allow for garbage that has not been collected yet. */
 const RESIDENT_BYTES_MAX = 2_500 * MIB;
 /** Longer than the test. */
 const NEVER_MS = 10 ** 9;
-/** More than a follower that is well is ever behind, of a megabyte each. */
+/** More slots than a healthy follower ever lags behind. Each slot holds a megabyte. */
 const HUNG_SLOTS = 100;
 const CONNECTIONS = Number(process.env['PAXOSKV_TEST_CONNECTIONS'] ?? 1_500);
 
-/** The most that the process has ever had in memory. */
+/** The peak resident memory of the process. */
 function residentBytesMax(pid: number): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   return Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1]) * 1024;
@@ -56,7 +56,7 @@ async function oneReplica(t: TestContext): Promise<{ cluster: RealCluster; good:
   return { cluster, good };
 }
 
-/** On a machine that has too much to do even a cluster of one may lose its leader for a while. */
+/** On an overloaded machine, even a single-replica cluster may lose its leader for a while. */
 const LEADERLESS = /^-(?:CLUSTERDOWN|UNKNOWNOUTCOME) /;
 
 async function answered(expected: string, ask: () => Promise<string | undefined>): Promise<void> {
@@ -67,7 +67,7 @@ async function answered(expected: string, ask: () => Promise<string | undefined>
   assert.ok(reply.text?.endsWith(`${expected}\r\n`), `${reply.text?.slice(0, 100)} instead of ${expected}`);
 }
 
-/** The good client is answered, time and again, while `others` do their worst. */
+/** Checks that the well-behaved client keeps getting replies while `others` misbehave. */
 async function servedDuring(good: RespConnection, others: Promise<unknown>): Promise<void> {
   const state = { done: false };
   const finished = others.finally(() => (state.done = true));
@@ -85,7 +85,7 @@ test('clients that ask for large values and read none cost no more than the limi
   const greedy = await Promise.all(Array.from({ length: 20 }, () => deaf(t, redisPort)));
   const closed = greedy.map((socket) => new Promise((resolve) => socket.once('close', resolve)));
   for (const socket of greedy) {
-    // Each is answered with gigabytes.
+    // The replies to each client add up to gigabytes.
     socket.write(request('GET', 'large').repeat(200));
     socket.resume();
     socket.pause();
@@ -105,7 +105,7 @@ test('pipelines of writes with unread replies cost no more than the limit', asyn
   const { cluster, good } = await oneReplica(t);
   const flood = await Promise.all(Array.from({ length: 20 }, () => deaf(t, cluster.address(0).redisPort)));
   const megabyte = request('SET', 'flood', 'x'.repeat(100)).repeat(8_000);
-  // An answer has five bytes: it takes many until the kernel's buffers are full of them.
+  // A reply has only five bytes, so it takes many of them to fill the kernel's buffers.
   for (const socket of flood) for (let count = 0; count < 8; count += 1) socket.write(megabyte);
   await servedDuring(good, Promise.resolve());
   assert.ok(residentBytesMax(cluster.pid(0)) < RESIDENT_BYTES_MAX, String(residentBytesMax(cluster.pid(0))));
@@ -116,7 +116,7 @@ test('values of the maximum size from many clients at once are all taken, some a
   const { redisPort } = cluster.address(0);
   const clients = await Promise.all(Array.from({ length: 32 }, () => RespConnection.open(redisPort)));
   const value = 'v'.repeat(8 * MIB);
-  // Keys are few, so that what is kept is little: it is what arrives that counts.
+  // Few keys are used, so that little is stored: the test is about the incoming data.
   await servedDuring(
     good,
     Promise.all(
@@ -155,7 +155,7 @@ test('connections that are idle, half open or trickle take nothing from those th
   }
   for (const [index, socket] of sockets.entries()) {
     if (index % 3 === 0) socket.write('*2\r\n$3\r\nGET\r\n$100');
-    // Half open: it has no more to say, and nothing to hear.
+    // Half-close the connection.
     if (index % 3 === 1) socket.end();
   }
   const trickling = await Promise.all(Array.from({ length: 50 }, () => deaf(t, httpPort)));

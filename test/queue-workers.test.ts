@@ -1,6 +1,6 @@
 /**
- * A queue as its users write it: each worker moves a job to a list of its own before it works on it, and
- * looks there first.
+ * A typical reliable queue: each worker moves a job to its own list before working on it, and checks that
+ * list before it takes another job.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -10,10 +10,10 @@ import { type ReplyValue, RespConnection, valueOf } from './testing/resp-connect
 
 const WORKERS = 4;
 const JOBS_MIN = 200;
-/** More for a longer run by hand. */
+/** Raise this for a longer manual run. */
 const KILLS = Number(process.env['PAXOSKV_TEST_KILLS'] ?? 2);
 
-/** Asks whichever replica answers. */
+/** Sends requests to any replica that responds. */
 class QueueClient {
   readonly #cluster: RealCluster;
   #index: number;
@@ -32,7 +32,7 @@ class QueueClient {
       const value = reply === undefined ? undefined : valueOf(reply);
       if (value !== undefined && !(value instanceof Error)) return value;
     } catch {
-      // It does not listen: the next one may.
+      // This replica is not listening, so try the next one.
     }
     this.#connection?.close();
     this.#connection = undefined;

@@ -1,4 +1,4 @@
-/** What tools ask a Redis: the descriptions of commands, settings, and redis-cli's reports. */
+/** The requests that Redis tools send: command descriptions, settings, and the reports of redis-cli. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -20,7 +20,7 @@ async function cli(port: number, words: string): Promise<string> {
 
 type Info = [string, number, string[], number, number, number, string[], string[], object[], Info[]];
 
-/** By name: the arity, whether it writes, and where its keys are. */
+/** The arity, write flag and key positions of each command, by name. */
 async function descriptions(port: number): Promise<Map<string, string>> {
   const commands = JSON.parse(await cli(port, '--json command')) as Info[];
   return new Map(
@@ -126,7 +126,7 @@ test('MONITOR shows a command once, when it begins to wait, and CLIENT UNBLOCK e
   for (const client of [monitor, waiter, other]) client.close();
 });
 
-/** As RedisInsight's server sends them to connect, browse, edit and analyse. */
+/** The requests that RedisInsight's server sends to connect, browse, edit and analyse. */
 const INSIGHT_REQUESTS = `client setname redisinsight-common; sentinel masters; cluster info; module list; FT._LIST; TFUNCTION LIST
 command info json.get ft.info; config get set-max-intset-entries; config get zset-max-ziplist-entries
 config set slowlog-max-len 64; slowlog reset; set t v EX 100 NX; set t w XX; ttl t; type t; strlen t; getrange t 0 499; renamenx t u; persist u

@@ -1,4 +1,4 @@
-/** The status, the log and paxosctl tell when a quota stops writes. `full-disk.test.ts` covers disks. */
+/** The status, the log and paxosctl report when a quota stops writes. `full-disk.test.ts` covers disks. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../node/src/testing/eventually.ts';

@@ -1,4 +1,4 @@
-/** The operator's way to a replica, against replicas: what one says is what the other understands. */
+/** Tests the operator's replica client against real replicas, to check that both sides agree on the API. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -19,7 +19,7 @@ const SOON = [
   'quorum-at-risk',
 ];
 
-/** Asks again while the answer is "not yet", as the operator does with each look. */
+/** Retries while the replica responds "not yet", as the operator does with each reconcile. */
 async function untilDone(ask: () => Promise<void>): Promise<void> {
   await eventually('it is done', async () => {
     try {
@@ -84,7 +84,7 @@ test('ReplicaClient bootstraps a cluster, changes its members and transfers lead
   const left = await client.status(at(leader));
   assert.equal(left?.role, 'leader');
   assert.deepEqual(left.removed, [member(0).id]);
-  // It was answered that the removal is complete, and only who leads knows that.
+  // The removal was reported as complete, which only the leader can know.
   assert.equal(left.changeUnderWay, false);
   assert.equal((await client.status(at(2)))?.changeUnderWay, undefined);
   assert.deepEqual(

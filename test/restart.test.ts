@@ -1,4 +1,4 @@
-/** What a replica remembers when it is killed with -9, and when it says that it is ready again. */
+/** What a replica remembers after SIGKILL, and when it reports that it is ready again. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../node/src/testing/eventually.ts';

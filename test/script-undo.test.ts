@@ -1,6 +1,6 @@
 /**
- * Random commands about all types, called by scripts: what is undone leaves no trace, and a restored replica
- * computes the same.
+ * Scripts call random commands of all data types. A rollback leaves no trace, and a restored replica computes
+ * the same results.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -19,8 +19,8 @@ const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
 const RUNS = runsGiven === undefined ? { numRuns: 8, seed: 1 } : { numRuns: Number(runsGiven) };
 
 /**
- * Its arguments are commands, each behind the number of its words. With a key it runs out of memory at the
- * end.
+ * The arguments are commands, each preceded by its number of words. If a key is given, the script runs out of
+ * memory at the end.
  */
 const SCRIPT = `local at, replies = 1, {}
 while at <= #ARGV do
@@ -32,7 +32,7 @@ return replies`;
 
 const NUMBERS = Array.from({ length: 600 }, (_, index) => String((index * 37) % 600));
 const PAIRS = NUMBERS.flatMap((number) => [number, number.padEnd(70, 'x')]);
-/** So that the key `a` has many pages. */
+/** Commands that make the key `a` span many pages. */
 const FILLINGS: Readonly<Record<string, readonly Words[]>> = {
   hashes: [['HSET', 'a', ...PAIRS]],
   lists: [['RPUSH', 'a', ...PAIRS]],
@@ -64,7 +64,7 @@ function upperCased([name = '', ...args]: Words): Words {
   return [name.toUpperCase(), ...args];
 }
 
-/** One transaction in a batch of its own, and what a replica does between batches. */
+/** Applies one transaction in its own batch, followed by the work that a replica does between batches. */
 function apply(caller: Caller, ...commands: Words[]): { replies: Reply[]; work: number } {
   const { store } = caller;
   caller.nowMs += 3;

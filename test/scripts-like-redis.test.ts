@@ -1,6 +1,6 @@
 /**
- * Scripts and functions, to a server of ours and to a real Redis, where one is installed: the replies must be
- * the same bytes.
+ * Sends scripts and functions to PaxosKV and to a real Redis, if one is installed. The replies must match
+ * byte for byte.
  */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';

@@ -14,7 +14,7 @@ const LIBRARY = `#!lua name=counting
 local calls = 0
 redis.register_function('count', function() calls = calls + 1 return calls end)`;
 
-/** Again after an election, so only for requests that may be repeated. */
+/** Retries after an election, so use this only for requests that are safe to repeat. */
 function ask(cluster: RealCluster, index: number, ...words: string[]): Promise<string> {
   return eventually(`replica ${index} answers ${words[0]}`, async () => {
     const connection = await RespConnection.open(cluster.address(index).redisPort);

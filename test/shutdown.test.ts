@@ -1,4 +1,6 @@
-/** SIGTERM: a replica takes its leave within seconds, and no client is left without an answer or an end. */
+/**
+ * After SIGTERM, a replica shuts down within seconds, and every client gets a reply or a closed connection.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually, inTime } from '../node/src/testing/eventually.ts';

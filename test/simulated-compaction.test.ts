@@ -15,21 +15,21 @@ const CLUSTER = '00112233445566778899aabbccddeeff';
 const SEGMENT_BYTES = 4 * 1024;
 const LIVES = 6;
 
-/** What the log was given and has told to be on disk: what may never be forgotten. */
+/** What the log has reported as durable, and must therefore never forget. */
 interface Told {
   promised: Ballot;
-  /** By slot, what was given last. */
+  /** The latest value that was appended for each slot. */
   readonly accepted: Map<Slot, string>;
 }
 
-/** One replica's directory over several lives, each cut off at some event of its disk. */
+/** One replica's directory over several runs of its process, each interrupted at some disk event. */
 class Story {
   readonly #random: Random;
   readonly #time = new Time();
   readonly #disk: Disk;
   #process = new Process(this.#time);
   readonly #told: Told = { promised: BALLOT_NONE, accepted: new Map() };
-  /** By slot: everything that was ever given for it. */
+  /** All values that were ever appended for each slot. */
   readonly #given = new Map<Slot, Set<string>>();
   #promised: Ballot = BALLOT_NONE;
   #chosen: Slot = 0;
@@ -52,7 +52,7 @@ class Story {
     this.#live(Number.POSITIVE_INFINITY);
   }
 
-  /** Ends after so many events, wherever the log and the snapshots are then. */
+  /** Crashes after the given number of events, whatever state the log and the snapshots are in. */
   #live(events: number): void {
     const files = this.#disk.mount(this.#process);
     const budget = { left: events };
@@ -142,7 +142,7 @@ class Story {
     if (what === 0) {
       this.#promised = { round: this.#promised.round + 1, replica: 7 };
       log.append({ kind: 'promise', ballot: this.#promised });
-      // A new ballot begins behind what is chosen.
+      // A new ballot begins after the last chosen slot.
       this.#last = this.#chosen;
     } else if (what < 4 && this.#chosen < this.#last) {
       this.#chosen = this.#random.integer(this.#chosen, this.#last);

@@ -20,10 +20,10 @@ import {
 } from './examples/small-programs.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 
-/** More for a longer run by hand. */
+/** Raise this for a longer manual run. */
 const KILLS = Number(process.env['PAXOSKV_TEST_KILLS'] ?? 2);
 const KILL_EVERY_MS = 10_000;
-/** Of each client, before and after each kill. */
+/** The minimum number of actions of each client, before and after each kill. */
 const TURNS_MIN = 30;
 /** Players and users: enough for collections to outgrow their packed form. */
 const NAMES = 300;
@@ -31,7 +31,7 @@ const NAMES = 300;
 interface Program {
   /** One action of a client. */
   act(redis: ExactlyOnce, client: number, turn: number): Promise<void>;
-  /** When all clients have ended. */
+  /** Runs when all clients have finished. */
   check?(redis: ExactlyOnce): Promise<void>;
 }
 
@@ -78,8 +78,8 @@ function game(): Program {
 }
 
 /**
- * Each request is judged as a limiter in memory would. Time goes by turns, so that no window runs out during
- * an election.
+ * Each request gets the same verdict as from an in-memory limiter. Time is counted in turns, so that no
+ * window expires during an election.
  */
 function rateLimiter(): Program {
   const allowed = new Map<number, number[]>();
@@ -176,7 +176,7 @@ test('a cart, a leaderboard, a rate limiter, presence and a feed lose nothing an
       await client.program.act(redis, client.index, client.turns);
   });
   const all = [...running, killLeaders(cluster, allGoOn).finally(() => over.abort())];
-  // A client repeats its request for ever, so the cluster must outlive all of them, also when one fails.
+  // A client retries its request forever, so the cluster must outlive all clients, even if one of them fails.
   await Promise.allSettled(all);
   await Promise.all(all);
   for (const program of programs) await program.check?.(connect(0));

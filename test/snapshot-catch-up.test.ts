@@ -1,6 +1,6 @@
 /**
- * A replica that lags behind all logs takes over a snapshot, with real processes: after it was away, while it
- * is killed in the middle of it again and again, and with an empty disk in place of its own.
+ * A real replica that lags behind all logs installs a snapshot: after downtime, while it is repeatedly killed
+ * during the transfer, and after its disk was replaced with an empty one.
  */
 import assert from 'node:assert/strict';
 import { readdirSync, rmSync, statSync } from 'node:fs';
@@ -13,7 +13,10 @@ import { RespConnection } from './testing/resp-connection.ts';
 
 const VALUE_BYTES = 1024 * 1024;
 const KEYS = 48;
-/** Of all keys: more than the log keeps behind a snapshot (64 MiB), and the segment in use (32 MiB). */
+/**
+ * Rounds of writing all keys. Together they exceed the log that is retained behind a snapshot (64 MiB) plus
+ * the current segment (32 MiB).
+ */
 const ROUNDS = 3;
 const KILLS = 4;
 
@@ -30,7 +33,7 @@ async function write(cluster: RealCluster, index: number, round: number): Promis
   const connection = await open(cluster, index);
   for (let number = round - ROUNDS + 1; number <= round; number += 1) {
     for (let key = 0; key < KEYS; key += 1) {
-      // So much writing can stall a disk, and the quorum needs both that are left.
+      // This much writing can stall a disk, and the quorum needs both remaining replicas.
       await eventually(`key ${key} is set`, async () => {
         const reply = await connection.ask('SET', `key ${key}`, valueOf(number, key));
         assert.match(reply ?? '', /^(?:\+OK|-CLUSTERDOWN|-UNKNOWNOUTCOME)/);
@@ -68,7 +71,7 @@ function firstSegment(cluster: RealCluster, index: number): string {
   );
 }
 
-/** What has come of a snapshot, in bytes; undefined when none is coming. */
+/** The bytes of a snapshot received so far, or undefined if no transfer is in progress. */
 function received(cluster: RealCluster, index: number): number | undefined {
   const directory = cluster.directoryOf(index);
   const name = readdirSync(directory).find((each) => each.endsWith('.received'));
@@ -77,7 +80,10 @@ function received(cluster: RealCluster, index: number): number | undefined {
     : statSync(path.join(directory, name), { throwIfNoEntry: false })?.size;
 }
 
-/** The name of the newest that is whole; of one that was killed behind the last piece nothing else tells. */
+/**
+ * The name of the newest complete snapshot. It is the only evidence that a replica was killed after the last
+ * piece.
+ */
 function newestSnapshot(cluster: RealCluster, index: number): string | undefined {
   return names(cluster, index)
     .filter((name) => /^snapshot-\d+$/.test(name))
@@ -127,7 +133,7 @@ test('a replica that was away takes over a snapshot, killed in the middle too, a
   const served = await Promise.all(serving.map((index) => infoField(cluster, index, 'sync_full')));
   assert.ok(Math.max(...served) > 0);
 
-  // In the middle of it, as far as a look at the file can tell, and later in each life.
+  // Kill the replica during the transfer, judging by the file's size, and a little later in each round.
   await cluster.kill(away);
   const goneBefore = firstSegment(cluster, leader);
   const otherBefore = firstSegment(cluster, other);
@@ -148,7 +154,7 @@ test('a replica that was away takes over a snapshot, killed in the middle too, a
   assert.equal(await infoField(cluster, away, 'rdb_last_load_keys_loaded'), KEYS);
   await cluster.assertSameState();
 
-  // An empty disk is another replica: it is added, and the one that was lost is removed.
+  // A replica with an empty disk has a new id, so it is added and the lost one is removed.
   await cluster.kill(away);
   rmSync(cluster.directoryOf(away), { recursive: true });
   cluster.restart(away);

@@ -1,6 +1,6 @@
 /**
- * Stale reads on real processes: answered without a quorum, with an honest age, and never by who was never
- * level.
+ * Stale reads on real processes: they are served without a quorum and with an accurate age, but never by a
+ * replica that has not caught up at least once.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -45,7 +45,7 @@ test('without a quorum a replica answers stale reads and says how old; started a
     try {
       return await stale();
     } catch {
-      // Its port is not open yet.
+      // The replica's port is not open yet.
       return undefined;
     }
   });

@@ -1,4 +1,4 @@
-/** `npm start` as a person meets it: real replicas, a terminal's signals, a directory that stays. */
+/** `npm start` as a user runs it, with real replicas, terminal signals and a persistent directory. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,7 +14,7 @@ import { RespConnection } from './testing/resp-connection.ts';
 const PROGRAM = path.join(import.meta.dirname, '../node/local/main.ts');
 const ROOT = path.join(import.meta.dirname, '..');
 
-/** As somebody types it, npm and the shell in between included; npm has a process group of its own. */
+/** The command as a user types it, including npm and its shell. npm gets its own process group. */
 const NPM: readonly [string, string[]] = ['npm', ['start', '--']];
 
 class Start {
@@ -35,7 +35,7 @@ class Start {
     this.#child = child;
     this.#closed = once(child, 'close');
     createInterface({ input: child.stdout }).on('line', (line) => this.lines.push(line));
-    // Its replicas follow it, whatever ends it.
+    // The replicas exit with their parent, however it is terminated.
     t.after(() => child.kill('SIGKILL'));
   }
 
@@ -44,7 +44,7 @@ class Start {
     return this.#child.pid;
   }
 
-  /** Of the replicas that it has started. */
+  /** The process ids of the replicas that it has started. */
   get pids(): number[] {
     return this.lines.flatMap((line) => {
       const [, pid] = /^replica \d started, pid (\d+)$/.exec(line) ?? [];
@@ -59,7 +59,7 @@ class Start {
     );
   }
 
-  /** Ctrl-C; answers with the exit code. */
+  /** Sends Ctrl-C, and returns the exit code. */
   async interrupt(): Promise<unknown> {
     this.#child.kill('SIGINT');
     const [code] = await inTime('it ends', this.#closed);
@@ -131,7 +131,7 @@ test('npm start says that it may not write where the data should be, without a s
   t.after(() => rmSync(parent, { recursive: true, force: true }));
   chmodSync(parent, 0o555);
   const directory = path.join(parent, 'data');
-  // What root may not write is hard to find.
+  // Run as an unprivileged user, because root may write almost anywhere.
   const user = process.getuid?.() === 0 ? { uid: 65_534 } : {};
   const { status, stderr } = spawnSync(process.execPath, [PROGRAM, '--dir', directory], {
     ...user,

@@ -1,6 +1,6 @@
 /**
- * What `paxosctl recover` makes of the disks that a simulated cluster leaves behind when its power fails in
- * the midst of faults.
+ * Runs `paxosctl recover` on the disks of a simulated cluster that lost power while faults were being
+ * injected.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -33,7 +33,7 @@ const FAULTS_MS = 30_000;
 
 interface Wreck {
   readonly cluster: Cluster;
-  /** By place, what the disk holds. */
+  /** The contents of each disk, indexed by place. */
   readonly images: readonly ReadonlyMap<string, Uint8Array>[];
 }
 
@@ -51,7 +51,7 @@ function wreck(seed: number): Wreck {
   cluster.begin();
   while (!cluster.isFormed) time.runUntil(time.now + 10);
   const { machines } = cluster;
-  // A survivor is a disk that has lost nothing; what is lost on the way is drawn by the tests below.
+  // Surviving disks have lost no data here. The tests below choose at random what is lost.
   const drawn = drawFaultOptions(
     random.fork('fault options'),
     time.now + FAULTS_MS,
@@ -81,14 +81,14 @@ function wreck(seed: number): Wreck {
   return { cluster, images };
 }
 
-/** What a process would find that starts now. */
+/** The files that a process would find if it started now. */
 function imagesOf(disk: Disk): Map<string, Uint8Array> {
   return new Map([...disk.directory.names].map(([name, inode]) => [name, inode.read(0, inode.size)]));
 }
 
 /**
- * What the log holds for a slot that is known chosen, or what the plan takes; undefined when a snapshot
- * stands for it.
+ * The value in the log if the slot is known to be chosen, or else the value that the plan selects. Undefined
+ * if a snapshot covers the slot.
  */
 async function valueAt(
   base: ReplicaDirectory,
@@ -119,7 +119,7 @@ test(`${SEEDS} wrecks: recovery invents nothing, a quorum keeps all, and the new
     }
     const plan = planRecovery(survivors as [ReplicaDirectory, ...ReplicaDirectory[]]);
     guessed += plan.entries.length;
-    // Above the certain slots a quorum, too, knows all that was ever chosen; fewer may not.
+    // A quorum of survivors also holds every chosen value above the certain slots. Fewer survivors may not.
     const isQuorum = left.length >= quorum;
     if (isQuorum) {
       quorums += 1;
@@ -145,8 +145,8 @@ test(`${SEEDS} wrecks: recovery invents nothing, a quorum keeps all, and the new
 });
 
 /**
- * Writes the new replica's directory, and reads it as a replica would. Answers 1 when there was a digest to
- * compare what is certain with, else 0.
+ * Writes the new replica's directory, and reads it as a replica would. Returns 1 if the certain data could be
+ * compared with a digest, and 0 otherwise.
  */
 async function checkSeed(
   cluster: Cluster,
@@ -195,7 +195,7 @@ async function checkSeed(
   return seen === undefined ? 0 : 1;
 }
 
-/** The value, or the elements of a large collection: their pages lie elsewhere in each store. */
+/** The value, or the elements of a large collection, whose pages are at different locations in each store. */
 function contentOf(store: Store, { value }: KeyRecord): unknown {
   const places = elementPlaces(value);
   return places === undefined

@@ -1,6 +1,6 @@
 /**
- * Bursts of traced requests, as a busy replica tells them: exporter and collector are real, the requests are
- * told and not made.
+ * Bursts of traced requests, as a busy replica reports them. The exporter and the collector are real, but the
+ * requests are simulated.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -13,10 +13,10 @@ import { Collector } from './testing/collector.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { freePort } from '../node/src/testing/free-port.ts';
 
-/** As many as are traced at a time: all may be answered in one turn. */
+/** The maximum number of requests that are traced at a time. All of them may complete in one turn. */
 const BURST = 1_000;
 const BURSTS = 4;
-/** The request and the parts of its way. */
+/** One span for the request, and one for each of its phases. */
 const SPANS = 6;
 
 function story(): RequestTrace {
@@ -97,7 +97,7 @@ test('requests that are not traced because too many are at that moment are count
     lost: (text) => lost.push(text),
   });
   const replica = new StoreReplica('later');
-  // It answers none of them.
+  // The replica never replies.
   replica.write = () => undefined;
   const traced = traces.around(replica, 1);
   const sink = { settle: () => undefined };

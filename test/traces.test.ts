@@ -1,6 +1,4 @@
-/**
- * Traces of requests to real replicas, as a collector gets them; and what happens when there is no collector.
- */
+/** The traces that a collector receives from real replicas, and what happens without a collector. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Collector, type Span } from './testing/collector.ts';
@@ -17,7 +15,7 @@ function environment(endpoint: string): Readonly<Record<string, string>> {
   return { OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, OTEL_TRACES_SAMPLER_ARG: '1', PAXOSKV_LOG_FORMAT: 'json' };
 }
 
-/** The first span of a trace of that name, whose parts have come too. */
+/** The root span of a trace with this name, once its child spans have arrived too. */
 async function rootOf(collector: Collector, name: string, parts: number): Promise<Span> {
   return await eventually(
     () => `a trace of ${name}: ${JSON.stringify(collector.spans.map((span) => span.name))}`,
@@ -29,8 +27,8 @@ async function rootOf(collector: Collector, name: string, parts: number): Promis
 }
 
 /**
- * Parts begin and end in their order, within the whole; only the leader's own disk may take longer than the
- * answer.
+ * Child spans begin and end in order, within the root span. Only the leader's own disk write may outlast the
+ * reply.
  */
 function assertStory(collector: Collector, root: Span, names: readonly string[]): void {
   const parts = collector.below(root);
@@ -132,7 +130,7 @@ test('an HTTP request is part of the trace that it names, and traced only if tha
   assert.equal(collector.spans.filter(({ name }) => name === 'kv.put').length, 1);
 });
 
-/** Spans of them would fill what waits for the collector twenty times. */
+/** Enough writes to fill the export queue twenty times. */
 const WRITES = 10_000;
 const BATCH = 500;
 
@@ -156,6 +154,6 @@ test('without a collector nothing is lost or held up, and the lost spans are cou
   );
   cluster.signal(0, 'SIGTERM');
   assert.equal(await cluster.ended(0), 'exit code 0');
-  // Once at the beginning, and the rest at the end.
+  // The first loss is logged at once, and the rest at shutdown.
   assert.ok(losses().length <= 2, losses().join('\n'));
 });

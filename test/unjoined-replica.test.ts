@@ -1,4 +1,4 @@
-/** A replica that has lost its disk is not the voter that it was, and doesn't pretend to be. */
+/** A replica that has lost its disk is no longer the voter that it was, and does not act as that voter. */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
@@ -36,7 +36,8 @@ test('a replica without its directory takes no part, and the other two go on', a
   await cluster.leader();
   assert.equal(await survivor.ask('INCR', 'counter'), ':1\r\n');
 
-  // One of three members and a stranger are no quorum: if the stranger voted, this would be done.
+  // One of three members plus an unjoined replica is not a quorum. If the unjoined replica voted, this write
+  // would succeed.
   const [first = 0, second = 0] = others;
   await cluster.kill(second);
   await eventually('nothing is done without a quorum', async () => {

@@ -1,6 +1,6 @@
 /**
- * A replica that can't begin on its directory says whether starting it again helps, by its exit code, and
- * what to do.
+ * A replica that cannot use its directory says what to do, and its exit code shows whether a restart may
+ * help.
  */
 import assert from 'node:assert/strict';
 import { spawnSync, type SpawnSyncOptions } from 'node:child_process';
@@ -10,7 +10,7 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { REPLICA_PROGRAM } from '../node/local/supervisor.ts';
 
-/** Only ends a test that has failed. */
+/** Only a failing test reaches this timeout. */
 const TIMEOUT_MS = 30_000;
 const isRoot = process.getuid?.() === 0;
 
@@ -34,7 +34,7 @@ function refusal(directory: string, options: SpawnSyncOptions = {}): string {
 test('a replica that may not write its directory ends with code 1: it starts when it may', (t) => {
   const parent = folder(t);
   chmodSync(parent, 0o555);
-  // What root may not write is hard to find.
+  // Run as an unprivileged user, because root may write almost anywhere.
   const user = isRoot ? { uid: 65_534 } : {};
   assert.match(
     refusal(path.join(parent, 'data'), user),

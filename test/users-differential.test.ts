@@ -1,4 +1,4 @@
-/** Random rules allow the same requests as in a real Redis. */
+/** Random ACL rules allow the same requests as in a real Redis. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';

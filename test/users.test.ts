@@ -1,4 +1,4 @@
-/** Users on three real replicas. */
+/** ACL users on three real replicas. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -22,7 +22,7 @@ test('users are the same on all replicas', async (t) => {
     client.send(`${lines}\n`);
     return client;
   };
-  /** The replies on a new connection; asked again only after an election. */
+  /** Returns the replies on a new connection. Retries only after an election. */
   const replies = (index: number, lines: string): Promise<string> =>
     eventually('a leader answers', async () => {
       const client = await send(index, `${lines}\nQUIT`);

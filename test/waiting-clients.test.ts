@@ -1,11 +1,11 @@
-/** Clients that wait for elements of lists, at several replicas, while clients and replicas are killed. */
+/** Clients that block on lists at several replicas, while clients and replicas are killed. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { eventually, inTime } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { type RawReply, RespConnection, valueOf } from './testing/resp-connection.ts';
 
-/** Resolves when so many clients of a replica wait. */
+/** Resolves when `count` clients are blocked at a replica. */
 async function waiting(cluster: RealCluster, index: number, count: number): Promise<void> {
   const connection = await RespConnection.open(cluster.address(index).redisPort);
   await eventually(`${count} clients of replica ${index} wait`, async () => {
@@ -15,7 +15,7 @@ async function waiting(cluster: RealCluster, index: number, count: number): Prom
   connection.close();
 }
 
-/** A new client of a replica that waits already when this resolves, as the `count`th one there. */
+/** Connects a new client, and resolves when it is blocked as the replica's `count`th client. */
 async function waitAt(
   cluster: RealCluster,
   index: number,

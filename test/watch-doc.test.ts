@@ -1,6 +1,4 @@
-/**
- * The examples of docs/develop/watch.md, run as they stand there: only ports and the place of files differ.
- */
+/** Runs the examples of docs/develop/watch.md verbatim, except for ports and file locations. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -30,7 +28,7 @@ function examplesIn(text: string): Example[] {
   });
 }
 
-/** What the command prints; it may end as it likes, as `curl -m` does. */
+/** The command's output. Its exit code is ignored, because `curl -m` fails on its timeout. */
 async function outputOf(command: string, directory: string): Promise<string> {
   const child = spawn('bash', ['-c', command], { cwd: directory, stdio: ['ignore', 'pipe', 'inherit'] });
   const chunks: Buffer[] = [];
@@ -64,7 +62,7 @@ async function hasRedisCli(): Promise<boolean> {
   return (await outputOf('command -v redis-cli', '.')) !== '';
 }
 
-/** Where no redis-cli is installed. */
+/** A fallback for machines without redis-cli. */
 async function sayInRedis(cluster: RealCluster, command: string): Promise<void> {
   const { RespConnection } = await import('./testing/resp-connection.ts');
   const [, , port, ...words] = command.split(' ');

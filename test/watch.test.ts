@@ -11,15 +11,15 @@ import { Load } from './testing/load.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 
 /**
- * Watches everything, resumes at the next replica when its own is gone, and writes down each revision that it
- * hears of.
+ * Watches all keys, resumes at the next replica when its own is gone, and records each revision that it
+ * receives.
  */
 class Watcher {
   readonly revisions: number[] = [];
   readonly ends: string[] = [];
   resumed = 0;
   readonly #cluster: RealCluster;
-  /** Where its stream comes from, or may come from next. */
+  /** The replica that serves the stream, or that is tried next. */
   replica: number;
   #isStopped = false;
 
@@ -49,7 +49,7 @@ class Watcher {
           if (event === 'ended') this.ends.push(String(data?.['code']));
         }
       };
-      // However long that takes: the test itself has the deadlines.
+      // No timeout here, because the test has its own.
       while (!stream.isOver && !this.#isStopped) {
         take();
         await new Promise((resolve) => setTimeout(resolve, 20));
@@ -59,7 +59,7 @@ class Watcher {
     }
   }
 
-  /** Undefined when that replica is down, or does not know all that came since. */
+  /** Returns undefined if the replica is down, or no longer has all changes since the last revision. */
   async #open(): Promise<EventStream | undefined> {
     const last = this.revisions.at(-1) ?? 0;
     const url = `http://127.0.0.1:${this.#cluster.address(this.replica).httpPort}/v1/watch?prefix=`;
@@ -111,7 +111,7 @@ test('watchers hear of every revision once, in order, through failovers, restart
   assert.ok(watchers[0]?.ends.includes('closing'), 'a watcher of the replica that was shut down was told');
 });
 
-/** What came before it is not known as changes after the next start. */
+/** After the next start, changes before the snapshot are no longer available to watches. */
 async function snapshot(cluster: RealCluster, index: number): Promise<void> {
   const { adminPort } = cluster.address(index);
   assert.ok((await fetch(`http://127.0.0.1:${adminPort}/v1/snapshot`, { method: 'POST' })).ok);
@@ -127,7 +127,7 @@ test('a restarted replica says from which revision on it knows what changed', as
   await cluster.kill(0);
   cluster.restart(0);
   await cluster.allReady();
-  // What the log has kept is known.
+  // Changes that are still in the log are available.
   const whole = await EventStream.open(`${base}/v1/watch?key=k&from=1`);
   t.after(() => whole.close());
   assert.deepEqual(
@@ -142,7 +142,7 @@ test('a restarted replica says from which revision on it knows what changed', as
   assert.equal(refused.status, 410);
   const { code, resumeFrom } = (await refused.json()) as { code: string; resumeFrom: number };
   assert.equal(code, 'compacted');
-  // The end of the log is replayed before it listens, or comes again afterwards: both are fine.
+  // The end of the log is either replayed before the replica listens or received again afterwards.
   assert.ok(resumeFrom >= 2 && resumeFrom <= 4, `resume from ${resumeFrom}`);
   const stream = await EventStream.open(`${base}/v1/watch?key=k&from=4`);
   t.after(() => stream.close());

@@ -16,19 +16,19 @@ import { type Watched, watchedCluster } from './testing/watched-cluster.ts';
 const skip = prometheusMissing();
 const MIB = 1024 * 1024;
 const VALUE_BYTES = 16 * 1024;
-/** A third of it is free when three replicas have their first segments. */
+/** A third of the disk is still free when three replicas have created their first segments. */
 const DISK_MIB = 300;
 /** The smallest volume that the operator accepts, and too little data for a snapshot to be due. */
 const SMALLEST_DISK_MIB = 256;
 const SMALL_DATA_MIB = 52;
 /** Fills many MiB with few writes. */
 const LARGE_VALUE_BYTES = 256 * 1024;
-/** Soon filled. */
+/** Small enough to fill quickly. */
 const MEMORY_MIB = 100;
 const MEMORY_SHARES = [0.75, 0.89] as const;
-/** More than a log has whose snapshots go well, of a cluster with little data. */
+/** Larger than the log of a cluster with little data whose snapshots succeed. */
 const LOG_MIB = 450;
-/** Less than Node.js itself takes. */
+/** Less than Node.js itself uses. */
 const LITTLE_MIB = 40;
 
 function smallDisk(t: TestContext, mebibytes = DISK_MIB): string | undefined {
@@ -44,7 +44,7 @@ function smallDisk(t: TestContext, mebibytes = DISK_MIB): string | undefined {
   return directory;
 }
 
-/** Writes keys until that share of the quota is used, or one is refused; answers with the last reply. */
+/** Writes keys until the given share of the quota is used or a write is refused. Returns the last reply. */
 async function fill(
   cluster: RealCluster,
   keys: number,
@@ -136,7 +136,7 @@ test('a disk that fills', { skip }, async (t) => {
   const ballast = path.join(disk, 'ballast');
   writeFileSync(ballast, Buffer.alloc(70 * MIB, 1));
   await prometheus.fires('PaxosKVDiskNearlyFull');
-  // With room for a snapshot the replicas would remove their logs, and go on before the alert fires.
+  // With room for a snapshot, the replicas would trim their logs and recover before the alert fires.
   assert.throws(() => appendFileSync(ballast, Buffer.alloc(DISK_MIB * MIB)), { code: 'ENOSPC' });
   let reply: string | undefined;
   for (let round = 0; round < 100 && reply?.startsWith('-MISCONF') !== true; round += 1) {

@@ -1,6 +1,4 @@
-/**
- * Clients that don't get to know what became of their writes, that are cut by a limit, or that can't follow.
- */
+/** Alerts about writes with an unknown outcome, clients that hit a limit, and watchers that fall behind. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
@@ -13,10 +11,10 @@ import { watchedCluster } from './testing/watched-cluster.ts';
 const skip = prometheusMissing();
 const MIB = 1024 * 1024;
 const WATCHERS = 6;
-/** More than sockets and queues hold of one watcher: 8 MiB wait in the replica, and some in the system. */
+/** More than can be buffered for one watcher: 8 MiB in the replica, plus the kernel's socket buffers. */
 const WATCHED_BYTES = 48 * MIB;
 const VALUE_BYTES = 64 * 1024;
-/** All of them together hold more than the 256 MiB that may arrive at a time. */
+/** Together, these bodies exceed the limit of 256 MiB for incomplete requests. */
 const UNFINISHED_BODIES = 300;
 const BODY_BYTES = MIB;
 
@@ -40,7 +38,7 @@ test('requests that never end, and watchers that do not read', { skip }, async (
   const sockets: Socket[] = [];
   const begin = async (text: string): Promise<Socket> => {
     const socket = connect({ port: httpPort, host: '127.0.0.1' });
-    // What is closed by the other side is the point.
+    // The replica is expected to close the connection.
     socket.on('error', () => undefined);
     sockets.push(socket);
     await once(socket, 'connect');

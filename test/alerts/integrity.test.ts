@@ -20,7 +20,7 @@ test('a digest that differs, and a clock that is ahead', { skip }, async (t) => 
   setFaults(cluster, wrong, { options: ['--debug-falsify-digests'], clockAheadMs: 60_000 });
   cluster.restart(wrong);
   await prometheus.fires('PaxosKVClockSkew');
-  // At rest all replicas are compared at the same slot for good.
+  // Without load, all replicas stay at the same slot, where their digests can be compared.
   await load.stop();
   await prometheus.fires('PaxosKVDigestsDiffer');
   await consoleTells(t, cluster, leader, 'digests-differ');

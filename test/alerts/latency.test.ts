@@ -7,7 +7,7 @@ import { setFaults } from '../testing/machine-faults.ts';
 import { SteadyLoad } from '../testing/steady-load.ts';
 import { watchedCluster } from './testing/watched-cluster.ts';
 
-/** Over both limits, and below what costs a leader the lead. */
+/** Above both alert thresholds, but too short to make a leader step down. */
 const SLOW_DISK_MS = 300;
 const BLOCKED_MS = 250;
 

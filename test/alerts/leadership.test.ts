@@ -1,4 +1,4 @@
-/** Replicas that die, freeze, or have disks that stand still: who is woken, and who is not. */
+/** Which alerts fire, and which do not, when replicas die, freeze or have stalled disks. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -11,12 +11,12 @@ import { watchedCluster } from './testing/watched-cluster.ts';
 
 /** Longer than the test. */
 const NEVER_MS = 10 ** 9;
-/** Several in the quarter of a minute that the alert looks back. */
+/** Allows several transfers within the alert's range of 15 seconds. */
 const BETWEEN_TRANSFERS_MS = 500;
 
 test('a lost quorum, and a frozen replica', { skip: prometheusMissing() }, async (t) => {
   const { cluster, prometheus } = await watchedCluster(t);
-  // There is no operator, which is told of after a while.
+  // No operator is running, which raises an alert after a while.
   assert.deepEqual(
     (await prometheus.firing()).filter(({ name }) => name !== 'PaxosKVOperatorDown'),
     [],
@@ -58,8 +58,8 @@ test('disks that stand still', { skip: prometheusMissing() }, async (t) => {
   for (const index of cluster.indexes) setFaults(cluster, index);
   await prometheus.resolves('PaxosKVWritesStandStill', 'PaxosKVDiskHangs');
 
-  // The others choose without the leader's disk, so that it has something to write when theirs stand still,
-  // too.
+  // The followers can choose values without the leader's disk, so the leader still has pending writes when
+  // their disks stall too.
   const leader = await cluster.leader();
   setFaults(cluster, leader, { slowDiskMs: NEVER_MS });
   await faultsNoticed(cluster, leader);
@@ -82,7 +82,7 @@ test('a leader that is sent around', { skip: prometheusMissing() }, async (t) =>
   const transfers = (async () => {
     while (!seen.signal.aborted) {
       const { adminPort } = cluster.address(await cluster.leader());
-      // One that has just handed the lead over says so: the next turn asks another.
+      // A replica that has just transferred leadership refuses. The next iteration asks another replica.
       await fetch(`http://127.0.0.1:${adminPort}/v1/transfer`, { method: 'POST' });
       await pause(BETWEEN_TRANSFERS_MS);
     }

@@ -1,7 +1,4 @@
-/**
- * A wiped disk, the learner that comes in its place, a release that stays behind, a follower that can't keep
- * up.
- */
+/** Alerts about a wiped disk, the learner that replaces it, an outdated release, and a lagging follower. */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
@@ -49,7 +46,7 @@ test('a lost volume, and the learner that takes its place', { skip }, async (t) 
   await consoleTells(t, cluster, leader, 'disk-lost');
   await consoleTells(t, cluster, lost, 'stranger');
 
-  // As the runbook says: the new id comes in, the old one goes.
+  // As in the runbook: add the new id, and remove the old one.
   const fresh = (await cluster.status(lost))?.id as string;
   const member = (...args: string[]) => succeeds(() => paxosctlAt(cluster, [leader], ['member', ...args]));
   await member('add', fresh, `127.0.0.1:${cluster.address(lost).peerPort}`);

@@ -1,6 +1,6 @@
 /**
- * A real operator that dies, does not lead, fails or hangs, and what it says of clusters that it does not
- * understand, or that nobody else tells of.
+ * Alerts about a real operator that dies, does not lead, fails or hangs, and about clusters that have an
+ * invalid spec or for which only the operator reports metrics.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -19,11 +19,11 @@ import { RealCluster } from '../testing/real-cluster.ts';
 import { prometheusMissing, RealPrometheus } from './testing/real-prometheus.ts';
 
 const PROGRAM = path.join(import.meta.dirname, '../../operator/src/main.ts');
-/** More than fail while the test looks. */
+/** More failures than can occur during the test. */
 const MANY = 100_000;
-/** As a real API server does each minute. */
+/** A real API server sends a bookmark every minute. */
 const BOOKMARK_MS = 1_000;
-/** More than are worked on at a time, and wait without harm. */
+/** More clusters than the operator reconciles at a time, so that the others queue up. */
 const CLUSTERS = 40;
 const SPEC = { replicas: 1, storage: { size: '1Gi' } };
 
@@ -91,7 +91,7 @@ test('an operator that is gone, that does not lead, that fails', { skip }, async
     new Refused(500, 'InternalError', 'the disk of etcd is full'),
     ({ method, path: route }) => fails && method !== 'GET' && !route.includes('/leases'),
   );
-  // Many: each is tried again less and less often.
+  // Many clusters are needed, because the retries of each one back off.
   for (let index = 0; index < CLUSTERS; index += 1) {
     api.create(PAXOS_CLUSTER, { apiVersion, kind, metadata: named(index), spec: SPEC } as never);
   }
@@ -126,7 +126,7 @@ test('a spec that the operator does not understand', { skip }, async (t) => {
   const { api, operator, prometheus } = await setUp(t, 1);
   operator.begin();
   await prometheus.resolves('PaxosKVOperatorDown');
-  // As with the definition of another release: this one would have refused it.
+  // Simulates the CRD of another release. The current CRD would have rejected this value.
   api.patch(PAXOS_CLUSTER, named(0), { spec: { replicas: 4 } });
   const [invalid] = await prometheus.fires('PaxosKVSpecInvalid');
   assert.equal(invalid?.labels['name'], named(0).name);

@@ -44,7 +44,7 @@ test(
     const old = ['killed.part', '20200101T000000.000Z-1.backup'].map((name) => inArchive(`backups/${name}`));
     const others = ['being-written.part', 'notes.txt'].map((name) => inArchive(`backups/${name}`));
     for (const name of [...old, ...others]) writeFileSync(name, '');
-    // The backup is old by its name, and may be gone already.
+    // The backup's name marks it as old, so it may have been deleted already.
     utimesSync(inArchive('backups/killed.part'), 0, 0);
     await eventually(
       'old files are removed',

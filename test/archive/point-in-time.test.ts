@@ -1,4 +1,4 @@
-/** `PAXOSKV_TEST_ROUNDS=600` makes a long run, and `PAXOSKV_TEST_SEED` repeats the requests of one. */
+/** `PAXOSKV_TEST_ROUNDS=600` selects a long run, and `PAXOSKV_TEST_SEED` repeats the requests of a run. */
 import assert from 'node:assert/strict';
 import { randomBytes, randomInt } from 'node:crypto';
 import path from 'node:path';
@@ -17,7 +17,7 @@ import { archiveDirectory, RunningArchiver } from './testing/running-archiver.ts
 const ROUNDS = Number(process.env['PAXOSKV_TEST_ROUNDS'] ?? 16);
 const SEED = Number(process.env['PAXOSKV_TEST_SEED'] ?? randomInt(2 ** 31));
 
-/** The time of the log, then every key with its deadline and a hash of its value. */
+/** Returns the log's time, followed by every key with its expiry time and a hash of its value. */
 const EVERY_KEY = `
   local time, keys = redis.call('TIME'), redis.call('KEYS', '*')
   for index, key in ipairs(keys) do
@@ -33,7 +33,7 @@ async function send(cluster: RealCluster, index: number, requests: readonly Word
   return valueOf(replies.at(-1) ?? '-no reply\r\n');
 }
 
-/** Returns when the time of the log has moved on, so that no later write has the same. */
+/** Returns after the log's time has advanced, so that no later write has the same timestamp. */
 async function observe(cluster: RealCluster, index: number): Promise<Moment> {
   const after = (timeMs: number, script: string): Promise<Moment> =>
     eventually('the cluster answers', async () => {
@@ -66,8 +66,8 @@ async function writeLargeKeys(cluster: RealCluster): Promise<void> {
 }
 
 /**
- * One pipeline for each family of commands, on keys of its own, and one for what depends on time, chance and
- * long work.
+ * One pipeline for each command family, on separate keys, and one pipeline for commands that depend on time,
+ * are random or run for a long time.
  */
 function loadOf(round: number): Words[][] {
   const families = Object.entries(FAMILIES).map(

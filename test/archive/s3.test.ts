@@ -21,10 +21,10 @@ import { archiveDirectory, RunningArchiver } from './testing/running-archiver.ts
 const MEBIBYTE = 1024 * 1024;
 const LARGE = randomBytes(9 * MEBIBYTE);
 
-/** False unless it answers in place of the server. */
+/** Returns true if the fault has responded in place of the server. */
 type Fault = (incoming: IncomingMessage, response: ServerResponse) => unknown;
 
-/** Puts TLS and a fault in front of the server; returns the variables that lead there. */
+/** Starts a TLS proxy that injects the fault. Returns the environment variables for connecting to it. */
 async function proxy(
   t: TestContext,
   endpoint: string,

@@ -1,25 +1,25 @@
 /**
- * A real browser for tests of pages: Debian's chromium, without a screen. What a page complains of is kept
- * for the test to judge.
+ * A real browser for page tests: Debian's Chromium, in headless mode. Errors and warnings of a page are
+ * collected for the test to check.
  */
 import { existsSync } from 'node:fs';
 import { type Browser, launch, type Page } from 'puppeteer-core';
 
 const PROGRAM = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
 
-/** A reason to skip a test that needs a browser; false where there is one. */
+/** The reason to skip a test that needs a browser, or false if a browser is installed. */
 export const withoutBrowser: string | false = existsSync(PROGRAM)
   ? false
   : `needs a browser: there is no ${PROGRAM} (apt-get install chromium; or name one in CHROMIUM)`;
 
-/** `trustsAll`: certificates of an authority that it does not know. */
+/** With `trustsAll`, the browser accepts certificates from an unknown CA. */
 export async function startBrowser({ trustsAll = false } = {}): Promise<Browser> {
   return await launch({
     executablePath: PROGRAM,
     acceptInsecureCerts: trustsAll,
-    // Twice what is usual: other tests run beside this one.
+    // Twice the default, because other tests run in parallel.
     timeout: 60_000,
-    // Root, as in many containers, may not use chromium's sandbox; their /dev/shm is small.
+    // Many containers run as root, which cannot use Chromium's sandbox, and have a small /dev/shm.
     args: ['--no-sandbox', '--disable-dev-shm-usage', '--disable-background-networking', '--no-first-run'],
   });
 }
@@ -33,12 +33,12 @@ export interface Look {
 export const DESKTOP: Look = { width: 1280, height: 900, scheme: 'light' };
 export const PHONE: Look = { width: 390, height: 844, scheme: 'light' };
 
-/** A page that was opened, with what it asked for and what it complained of. */
+/** An open page, with its requests, errors and warnings. */
 export class OpenPage {
   readonly page: Page;
   /** Origins of all requests. */
   readonly origins = new Set<string>();
-  /** Errors and warnings of the console, and exceptions that nobody caught. */
+  /** Errors and warnings in the browser console, and uncaught exceptions. */
   readonly complaints: string[] = [];
 
   private constructor(page: Page) {
@@ -62,7 +62,7 @@ export class OpenPage {
     await this.page.emulateMediaFeatures([{ name: 'prefers-color-scheme', value: scheme }]);
   }
 
-  /** What stands in the first element that matches; '' while there is none. */
+  /** The text of the first matching element, or '' if there is none. */
   async text(selector: string): Promise<string> {
     return await this.page.evaluate(
       (wanted) => document.querySelector<HTMLElement>(wanted)?.innerText ?? '',

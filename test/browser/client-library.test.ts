@@ -1,4 +1,4 @@
-/** `paxoskv/client` in a real browser, with replicas behind the page's own server. */
+/** `paxoskv/client` in a real browser, with replicas behind the server that serves the page. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type * as Library from '../../node/client/client.ts';

@@ -1,6 +1,4 @@
-/**
- * A console that is open while its replica is upgraded, with a real browser and a replica whose files change.
- */
+/** A console that stays open in a real browser while the files of its replica are upgraded. */
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +12,7 @@ import { openConsole, sentence } from './testing/console-page.ts';
 const RATIO_MIN = 4.5;
 const ROOT = path.join(import.meta.dirname, '../..');
 
-/** A program that can be changed; `upgrade` puts that text in the place of the page's title. */
+/** A modifiable copy of the program. `upgrade` replaces the page's title with the given text. */
 function ownProgram(t: TestContext) {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-release-'));
   t.after(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,7 +1,4 @@
-/**
- * The console of a cluster that speaks TLS, in a real browser: to it, and between the replicas for what it
- * shows.
- */
+/** The console in a real browser, with TLS both to the browser and between the replicas. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Authority, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';

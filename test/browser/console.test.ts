@@ -1,7 +1,7 @@
 /**
- * The console in a real browser, against a real cluster: what it shows is what the cluster says, through a
- * failover, a lost quorum and the end of the replica that serves it. `RECORD=1 npm test -- browser/console`
- * takes the picture for `docs/operate/console.md`.
+ * The console in a real browser, against a real cluster. The page must match the cluster's status through a
+ * failover, a lost quorum and the exit of the replica that serves it. `RECORD=1 npm test -- browser/console`
+ * takes the screenshot for `docs/operate/console.md`.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -26,10 +26,10 @@ import { RespConnection } from '../testing/resp-connection.ts';
 
 const RATIO_MIN = 4.5;
 const PICTURE = path.join(import.meta.dirname, '../../docs/operate/console.png');
-/** The second of them shows how a sparkline runs. */
+/** A recording needs a longer load, to fill the sparklines. */
 const LOAD_MS = process.env['RECORD'] === '1' ? 45_000 : 2_000;
 
-/** Writes from now on, one command after the other; answers with what ends it. */
+/** Starts sending writes one at a time. Returns a function that stops them. */
 async function writing(cluster: RealCluster, t: TestContext): Promise<AbortController> {
   const client = await RespConnection.open(cluster.address(0).redisPort);
   const end = new AbortController();
@@ -47,7 +47,7 @@ async function writing(cluster: RealCluster, t: TestContext): Promise<AbortContr
   return end;
 }
 
-/** Where the page differs from what the replicas say of themselves; they are level once nobody writes. */
+/** The differences between the page and the replicas' own status. Both converge once writes stop. */
 async function differencesOf(opened: OpenPage, cluster: RealCluster): Promise<string[]> {
   const statuses = await Promise.all(cluster.indexes.map((index) => cluster.status(index)));
   const leader = statuses.findIndex((status) => status?.role === 'leader');
@@ -76,7 +76,7 @@ async function differencesOf(opened: OpenPage, cluster: RealCluster): Promise<st
     keys: String(first.keys),
     voters: '3 of 3 reachable',
     members: order.map((status) => `${status?.id} ${status?.role}`).join(),
-    // All that was accepted is chosen by now.
+    // All accepted slots are chosen by now.
     accepted: order.map((status) => status?.chosen).join(),
     chosen: order.map((status) => status?.chosen).join(),
     applied: order.map((status) => status?.applied).join(),
@@ -117,7 +117,7 @@ suite('the console', { skip: withoutBrowser }, () => {
     });
 
     await t.test('no frame touches what has not changed', async () => {
-      // On a machine that stands still another one is elected meanwhile, and the page says so.
+      // If the machine stalls, another leader may be elected meanwhile, which changes the page.
       const kept = await eventually('a frame comes while nothing happens', async () => {
         const said = async () => [await opened.text('#verdict'), await opened.text('#happenings')];
         const saidFirst = await said();
@@ -178,7 +178,7 @@ suite('the console', { skip: withoutBrowser }, () => {
       await opened.look(PHONE);
       const width = await page.evaluate(() => document.documentElement.scrollWidth);
       assert.ok(width <= PHONE.width, `${width} px`);
-      // A value opens below the list there: the page goes to it, and so does the focus.
+      // In this layout a value opens below the list, so the page scrolls to it and moves the focus there.
       await page.evaluate(() => window.scrollTo(0, 0));
       await page.$eval('.key-list button', (button) => button.click());
       await page.waitForFunction(() => document.activeElement?.matches('.value h3'));
@@ -201,7 +201,7 @@ suite('the console', { skip: withoutBrowser }, () => {
           const words = (focused as HTMLElement).innerText || focused.getAttribute('name') || focused.tagName;
           return [words.split('\n')[0] ?? '', getComputedStyle(focused).outlineStyle];
         });
-        // Past the last one, and from the first one on again.
+        // The focus has passed the last element and wraps around to the first.
         if (name === '') continue;
         assert.notEqual(outline, 'none', name);
         reached.add(name);
@@ -297,7 +297,7 @@ suite('the console', { skip: withoutBrowser }, () => {
     );
     assert.deepEqual(opened.complaints, []);
 
-    // Without a quorum no linearizable read is answered, and the page says so; a stale one is.
+    // Without a quorum, a linearizable read fails and the page reports that. A stale read succeeds.
     await page.type('input[name=prefix]', 'a');
     await page.keyboard.press('Enter');
     await eventually('a read is refused', async () =>
@@ -369,7 +369,7 @@ suite('the console', { skip: withoutBrowser }, () => {
 
     await page.reload();
     await sentence(opened, /^Healthy: /);
-    // The secret is replaced: what was shown is not for whoever sits there now, and does not come back.
+    // After the secret is replaced, the page must hide its data and must not show it again.
     file('secret', 'other-'.repeat(8));
     await page.waitForSelector('#sign-in input');
     const shown = await page.evaluate(async () => {
@@ -378,7 +378,7 @@ suite('the console', { skip: withoutBrowser }, () => {
       const verdict = document.querySelector('#verdict');
       if (verdict !== null) observer.observe(verdict, { subtree: true, childList: true, attributes: true });
       const sinceMs = performance.now();
-      // As the page's own clock, twice.
+      // Wait for two ticks of the page's own timer.
       while (performance.now() - sinceMs < 2_500) await new Promise(requestAnimationFrame);
       return [count, document.title];
     });

@@ -1,6 +1,6 @@
 /**
- * The contrast of all text of a page with what is behind it (WCAG 2, success criterion 1.4.3). It runs in the
- * page, so it stands alone: nothing outside of the function is there.
+ * Measures the contrast between all text of a page and its background (WCAG 2, success criterion 1.4.3). The
+ * function runs in the page, so it cannot use anything defined outside of it.
  */
 // oxlint-disable unicorn/consistent-function-scoping -- what is outside of the function stays outside of the page
 
@@ -9,7 +9,7 @@ export interface LowContrast {
   readonly ratio: number;
 }
 
-/** Texts with less than `ratioMin`. What is disabled or not shown does not count. */
+/** Returns the texts whose contrast is below `ratioMin`. Disabled and hidden elements are ignored. */
 export function lowContrasts(ratioMin: number): LowContrast[] {
   type Colour = readonly [number, number, number, number];
   const parse = (text: string): Colour => {

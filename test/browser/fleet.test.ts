@@ -1,6 +1,6 @@
 /**
- * The operator's page with all clusters in a real browser, and through it the console of a real replica that
- * wants its secret.
+ * Opens the operator's overview of all clusters in a real browser, and from there the console of a real
+ * replica that requires the cluster secret.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -113,7 +113,7 @@ test('all clusters are shown, and each leads to its console', { skip: withoutBro
   await opened.look(DESKTOP);
 
   let said = '';
-  // By keyboard: the third link.
+  // Use the keyboard to reach the third link.
   for (let presses = 0; presses < 3; presses += 1) await opened.page.keyboard.press('Tab');
   await Promise.all([opened.page.waitForNavigation(), opened.page.keyboard.press('Enter')]);
   await eventually(
@@ -162,7 +162,7 @@ test(
     const open = new Set<HTTPRequest>();
     opened.page.on('requestfailed', (request) => open.delete(request));
     opened.page.on('request', (request) => {
-      // One that came before there was an interception goes on by itself.
+      // A request that was sent before interception was enabled continues by itself.
       if (!isSilent || !request.url().endsWith('/clusters'))
         return void request.continue().catch(() => undefined);
       open.add(request);

@@ -1,4 +1,4 @@
-/** What docs/start/containers.md tells, with `docker` and an image that has been built. */
+/** Runs the steps of docs/start/containers.md, with `docker` and a prebuilt image. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * A real API server, whichever `KUBECONFIG` names, by way of kubectl: the definition of PaxosCluster in it,
- * and a namespace that goes away again.
+ * Uses kubectl to reach the real API server that `KUBECONFIG` names, to install the PaxosCluster CRD and to
+ * create a temporary namespace.
  */
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -8,7 +8,6 @@ import path from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 
 const ROOT = path.join(import.meta.dirname, '..', '..');
-/** No answer in this time is a failure. */
 const KUBECTL_TIMEOUT_MS = 60_000;
 
 export interface Answer {
@@ -17,7 +16,7 @@ export interface Answer {
   readonly stderr: string;
 }
 
-/** Why there is no API server to ask; undefined: there is one. */
+/** The reason why no API server is available, or undefined if one is. */
 export async function apiServerMissing(): Promise<string | undefined> {
   if (process.env['KUBECONFIG'] === undefined) return 'no KUBECONFIG';
   const version = await kubectl(['version', '--request-timeout=10s']);
@@ -47,26 +46,26 @@ export async function mustKubectl(args: readonly string[], object?: unknown): Pr
 
 const WITHOUT_EFFECT = ['--dry-run=server', '--validate=strict', '-o', 'json', '-f', '-'];
 
-/** Without effect, but through all of the API server's checks. */
+/** A dry run: it has no effect, but passes through all of the API server's checks. */
 export function tryToCreate(object: unknown): Promise<Answer> {
   return kubectl(['create', ...WITHOUT_EFFECT], object);
 }
 
-/** As the operator applies its objects. */
+/** A dry run of the way in which the operator applies its objects. */
 export function tryToApply(object: unknown): Promise<Answer> {
   return kubectl(['apply', '--server-side', ...WITHOUT_EFFECT], object);
 }
 
-/** Teaches the API server this repository's PaxosCluster, and waits until it has learned. */
+/** Installs this repository's PaxosCluster CRD, and waits until it is established. */
 export async function applyDefinition(): Promise<void> {
   const file = path.join(ROOT, 'manifests', 'crd.yaml');
   await mustKubectl(['apply', '--server-side', '--force-conflicts', '-f', file]);
-  // Not by `--for=condition`, which fails on an object that has no conditions yet.
+  // `--for=condition` is not usable, because it fails on an object that has no conditions yet.
   const established = `jsonpath={.status.conditions[?(@.type=="Established")].status}=True`;
   await mustKubectl(['wait', `--for=${established}`, '--timeout=30s', '-f', file]);
 }
 
-/** Its pods must keep to the strictest of Kubernetes's standards, if there ever are any. */
+/** Creates a namespace that enforces the strictest Pod Security Standard. */
 export async function makeNamespace(): Promise<string> {
   const name = `paxoskv-crd-test-${randomBytes(4).toString('hex')}`;
   await mustKubectl(['apply', '--server-side', '-f', '-'], {

@@ -1,6 +1,6 @@
 /**
- * The objects that a cluster owns, against a real API server: it takes them as they are, keeps them when they
- * come again, and finds its pods restricted.
+ * A real API server accepts the objects that a cluster owns, leaves them unchanged when they are applied
+ * again, and admits their pods under the restricted Pod Security Standard.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
@@ -29,7 +29,7 @@ describe(
   { skip: missing ?? false, concurrency: CONCURRENCY },
   () => {
     let namespace = '';
-    /** Of kinds that the API server does not know, nothing can be shown. */
+    /** Kinds that the API server does not serve cannot be tested. */
     let served: DesiredStateInput['served'];
     before(async () => {
       await applyDefinition();
@@ -66,7 +66,7 @@ describe(
           spec: { volumes: object[]; priorityClassName?: string };
         };
         const volumes = [...pod.volumes, { name: 'data', emptyDir: {} }];
-        // The account and a class of priority are looked up, the rest is not.
+        // The API server looks up the service account and the priority class, but no other references.
         const plain = { ...pod, volumes, serviceAccountName: 'default', priorityClassName: undefined };
         const { accepted, stderr } = await tryToCreate({
           apiVersion: 'v1',
@@ -85,11 +85,11 @@ describe(
           apiVersion: 'paxoskv.dev/v1alpha1',
           kind: 'PaxosCluster',
           metadata: { name: 'kept', namespace },
-          // An operator that happens to run here leaves it alone.
+          // Paused, so that an operator that happens to run here ignores the cluster.
           spec: { paused: true },
         }),
       ) as { metadata: { uid: string } };
-      // Without pods: there may be no image.
+      // No pods are created, because the image may not exist.
       const metadata = { name: 'kept', namespace, uid: owner.metadata.uid };
       const items = desiredObjects(wantedHere('kept', { paused: true }, { metadata, podCount: 0 }));
       const applyAll = async (): Promise<[string, string, number | undefined][]> => {
@@ -102,7 +102,7 @@ describe(
       const first = await applyAll();
       assert.equal(first.length, items.length);
       assert.deepEqual(await applyAll(), first);
-      // A volume that grows, with the claim template as it was, and as it must not be.
+      // Grow the volume, both with the original claim template and with a modified one, which is forbidden.
       const grown = { storage: { size: '20Gi' } };
       const setOf = (size: string | undefined): object | undefined =>
         desiredObjects(

@@ -1,6 +1,6 @@
 /**
- * What users apply without Helm, against a real API server: it takes all of it, with no warning, and it says
- * what it means to.
+ * A real API server accepts the manifests for installing without Helm, gives no warnings, and interprets them
+ * as intended.
  */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
@@ -20,7 +20,7 @@ import {
 const missing = await apiServerMissing();
 const ROOT = path.join(import.meta.dirname, '../..');
 const WITHOUT_EFFECT = ['--server-side', '--force-conflicts', '--dry-run=server', '--validate=strict'];
-/** Of this one only, no other has rights in it. */
+/** The namespace that the manifest creates for the operator. */
 const OWN_NAMESPACE = 'paxoskv-system';
 
 async function apply(what: string, args: readonly string[], object?: unknown): Promise<string> {
@@ -50,7 +50,7 @@ describe('the manifests on a real API server', { skip: missing ?? false }, () =>
           path.join(ROOT, file),
         ]),
       ) as Manifest;
-      // A dry run gives it no version.
+      // A dry run assigns no resourceVersion.
       const metadata = { resourceVersion: '1', uid: 'u', ...stored.metadata };
       assert.equal(parsePaxosCluster({ ...stored, metadata }).kind, 'parsed');
     });
@@ -63,7 +63,7 @@ describe('the manifests on a real API server', { skip: missing ?? false }, () =>
         .length,
       3,
     );
-    // A dry run makes no namespace that the next object could live in.
+    // A dry run does not create the namespace that the following objects need.
     for (const object of objects) {
       const { metadata } = object;
       const moved = metadata.namespace === OWN_NAMESPACE ? { ...metadata, namespace } : metadata;

@@ -1,7 +1,4 @@
-/**
- * The table of specs against a real API server: it refuses what the parser refuses, with a sentence that says
- * what to write instead.
- */
+/** A real API server rejects the same specs as the parser, with a message that says what to write instead. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { parsePaxosCluster } from '../../operator/src/resource/paxos-cluster.ts';
@@ -24,10 +21,10 @@ import {
 } from './api-server.ts';
 
 const missing = await apiServerMissing();
-/** kubectl takes longer to start than the API server to answer. */
+/** Starting kubectl takes longer than the API server takes to respond. */
 const CONCURRENCY = 4;
 
-/** The API server writes the key of a map in one way or the other. */
+/** The API server has two notations for the key of a map. */
 function pathsOf(path: string): string[] {
   return [path, path.replaceAll(/\[(\D+)\]/g, '.$1')];
 }
@@ -55,7 +52,7 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
     it(`refuses ${what}`, async () => {
       const { accepted, stderr } = await tryToCreate(cluster(name, spec));
       assert.ok(!accepted, 'it was accepted');
-      // The name can only be judged from the root, which is how the API server calls the place.
+      // The name can be validated only at the root of the object, so the API server reports that path.
       if (path !== 'metadata.name')
         assert.ok(
           pathsOf(path).some((each) => stderr.includes(each)),
@@ -85,7 +82,7 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
     });
   }
 
-  /** Paused, so that an operator that happens to run here leaves it alone. */
+  /** Paused, so that an operator that happens to run here ignores the cluster. */
   const make = async (name: string, spec: object): Promise<void> => {
     await mustKubectl(
       ['apply', '--server-side', '--force-conflicts', '-f', '-'],

@@ -1,4 +1,4 @@
-/** With one healthy cluster. */
+/** An idle operator with one healthy cluster. */
 import { assertAtRest } from './testing/rest.ts';
 import { story } from './testing/story.ts';
 

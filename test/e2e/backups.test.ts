@@ -125,7 +125,7 @@ function inPod({ namespace, name }: Cluster, script: string): Promise<string> {
   return namespace.must('exec', `${name}-0`, '--container=node', '--', 'sh', '-ec', script);
 }
 
-/** Sets a thousand keys, and returns all. */
+/** Sets a thousand keys, and returns all keys. */
 async function write(cluster: Cluster, first: number, value: string): Promise<string[]> {
   await inPod(
     cluster,
@@ -134,7 +134,7 @@ async function write(cluster: Cluster, first: number, value: string): Promise<st
   return await keysOf(cluster);
 }
 
-/** With their values. */
+/** All keys with their values. */
 async function keysOf(cluster: Cluster): Promise<string[]> {
   return (await inPod(cluster, 'paxosctl export')).trim().split('\n').toSorted();
 }

@@ -79,7 +79,7 @@ story(
   },
 );
 
-/** Longer, since listing hundreds of objects takes time. */
+/** Waits with a longer polling interval, since listing hundreds of objects takes time. */
 async function slowly(what: string, deadlineMs: number, ask: () => Promise<Seen<true>>): Promise<void> {
   await until(what, deadlineMs, ask, POLL_MS);
 }
@@ -106,7 +106,7 @@ class Memory {
   }
 }
 
-/** The kernel would have killed it above its limit, also between two samples. */
+/** Above its memory limit, the kernel would have killed the operator, even between two samples. */
 async function mustHaveHadEnough({ operator }: World): Promise<void> {
   for (const { status } of await operator.pods()) {
     const reason = status.containerStatuses?.[0]?.lastState?.terminated?.reason;
@@ -120,7 +120,7 @@ async function applyClusters(namespace: Namespace, more: object = {}): Promise<v
   for (const list of inLists(clusters(more))) await namespace.apply(list);
 }
 
-/** In groups for one call of kubectl each. */
+/** Splits the objects into lists, one for each call of kubectl. */
 function inLists(objects: readonly object[]): object[] {
   return Array.from({ length: Math.ceil(objects.length / AT_ONCE) }, (_, index) => {
     const items = objects.slice(index * AT_ONCE, (index + 1) * AT_ONCE);

@@ -47,7 +47,7 @@ story(
 
     await operator.install(PRESENT, EVERYWHERE);
     const leader = await operator.leads(OPERATOR_IMAGE);
-    // Only this operator can have reported it.
+    // Only this operator can report the change.
     await cluster.patch({ service: { annotations: { 'example.com/seen-by': leader } } });
     await cluster.healthy(OBSERVED_MS);
     await stillServes('Helm has installed the operator again');
@@ -55,13 +55,13 @@ story(
     await stillServes('Helm has uninstalled it');
     world.log(await load.assertNothingLost());
 
-    // This works without an operator, too.
+    // Deletion also works without an operator.
     await cluster.remove();
   },
   { installed: false },
 );
 
-/** Fails if another operator manages all namespaces. Those of other stories end by themselves. */
+/** Fails if another operator manages all namespaces. The operators of other stories exit by themselves. */
 async function mustBeAlone(): Promise<void> {
   await until('this Kubernetes has no operator but that of this story', ALONE_MS, async () => {
     const others = await mustKubectl(['get', 'deployments', '--all-namespaces', '-l', MARK, '--no-headers']);

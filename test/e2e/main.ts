@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import { STORIES } from './stories.ts';
 import { findTarget, type Target } from './target.ts';
 
-/** For one story: more than the longest takes on a slow machine. */
+/** The timeout of one story: more than the longest story takes on a slow machine. */
 const STORY_TIMEOUT_MS = 45 * 60_000;
 const ONLY_ON_REQUEST = 'measure';
 const EXIT_MISSING = 1;

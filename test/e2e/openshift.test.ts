@@ -42,7 +42,7 @@ story(
     for (const object of policies.flat()) await mustKubectl(['apply', '--server-side', '-f', '-'], object);
     await operator.install();
 
-    // As an earlier release created it, with the same user in all namespaces.
+    // Create the cluster as an earlier release did, with the same user in all namespaces.
     const cluster = new Cluster(namespace, 'demo');
     await cluster.apply({ ...SMALL_SPEC, replicas: 3 });
     await until('a pod is refused', REFUSED_MS, async () => {
@@ -98,7 +98,7 @@ interface Policy {
   readonly metadata: { readonly name: string };
 }
 
-/** With a binding to the namespace with which its name begins. */
+/** An admission policy, bound to the namespace with which its name begins. */
 function policy(name: string, rule: object, expressions: readonly string[]): readonly Policy[] {
   const apiVersion = 'admissionregistration.k8s.io/v1';
   const namespace = name.slice(0, name.lastIndexOf('-'));

@@ -1,4 +1,4 @@
-/** Runs the commands of `docs/kubernetes/kubectl-plugin.md`, as they stand there. */
+/** Runs the commands of `docs/kubernetes/kubectl-plugin.md` verbatim. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,7 +10,7 @@ import type { KubeObject } from './testing/kube.ts';
 import { SMALL_SPEC, story } from './testing/story.ts';
 
 const PAGE = readFileSync(new URL('../../docs/kubernetes/kubectl-plugin.md', import.meta.url), 'utf8');
-/** A slow machine has elections. */
+/** Elections can happen on a slow machine. */
 const ELECTION = /no ?leader|not the leader|CLUSTERDOWN|UNKNOWNOUTCOME/i;
 const EXAMPLE_TIME = '2026-03-01T14:30:00Z';
 /** Each of these defaults would break a command of the plugin. */

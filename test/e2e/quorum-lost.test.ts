@@ -6,7 +6,7 @@ import { story } from './testing/story.ts';
 import { until } from './testing/waiting.ts';
 
 const REPORT_TIMEOUT_MS = 10_000;
-/** Enough time for an unwanted recovery. */
+/** Long enough for an unwanted recovery to begin. */
 const LEFT_ALONE_MS = 20_000;
 const RECOVERED_MS = 240_000;
 

@@ -1,6 +1,6 @@
 /**
- * Runs the Kubernetes commands of the README, as they stand there, on a Kubernetes that does not know
- * PaxosCluster yet. They use the images of the release and the namespaces of a first-time user.
+ * Runs the Kubernetes commands of the README verbatim, on a Kubernetes without the PaxosCluster CRD. They use
+ * the images of the release and the namespaces of a first-time user.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -19,7 +19,7 @@ const HOME = 'paxoskv-system';
 const OPERATOR_MARK = 'app.kubernetes.io/name=paxoskv-operator';
 const CLUSTER_MARK = 'paxoskv.dev/cluster=minimal';
 const CLUSTER_OBJECTS = 'pods,persistentvolumeclaims,secrets';
-/** The namespaces of earlier stories end by themselves. */
+/** Time for the namespaces of earlier stories to disappear. */
 const ALONE_MS = 90_000;
 
 const list = (...args: string[]): Promise<string> => mustKubectl(['get', ...args, '--no-headers']);

@@ -1,4 +1,4 @@
-/** The Kubernetes cluster for the stories: that in KUBECONFIG, else a temporary one of kind. */
+/** The Kubernetes cluster for the stories: the one in KUBECONFIG, or else a temporary kind cluster. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -49,7 +49,7 @@ function kindCluster(): Target | { readonly missing: string } {
   if (unbuilt.length > 0) {
     return { missing: `Docker has no ${unbuilt.join(', ')}: build them as the README of test/e2e says.` };
   }
-  // Of one story alone.
+  // Only one story needs the images of the previous release.
   const images = [...needed, ...[FROM_NODE_IMAGE, FROM_OPERATOR_IMAGE].filter(isBuilt)];
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-e2e-'));
   const kubeconfig = path.join(directory, 'kubeconfig');

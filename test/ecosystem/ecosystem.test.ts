@@ -1,6 +1,6 @@
 /**
- * The libraries of Flux, Argo CD and OperatorHub judge our objects. Go downloads and builds them, which takes
- * two minutes the first time.
+ * Validates our objects with the libraries of Flux, Argo CD and OperatorHub. Go downloads and builds them,
+ * which takes two minutes the first time.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -5,11 +5,11 @@ interface Address {
   readonly port: number;
 }
 
-/** Longer than a replica takes to answer that the outcome is unknown. */
+/** Longer than a replica takes to report that the outcome is unknown. */
 const ANSWER_MS_MAX = 7_000;
 const PAUSE_MS = 50;
 
-/** Executes commands exactly once, through any replica that answers. Await each call before the next. */
+/** Executes commands exactly once, through any replica that responds. Await each call before the next. */
 export class ExactlyOnce {
   readonly #replicas: readonly Redis[];
   #turn = 0;
@@ -18,9 +18,9 @@ export class ExactlyOnce {
 
   constructor(replicas: readonly Address[]) {
     this.#replicas = replicas.map((address) => {
-      // `#untilAnswered` retries, not ioredis.
+      // Retries are handled by `#untilAnswered`, not by ioredis.
       const client = new Redis({ ...address, maxRetriesPerRequest: 0, commandTimeout: ANSWER_MS_MAX });
-      // ioredis reconnects by itself; the next replica answers meanwhile.
+      // ioredis reconnects by itself. Meanwhile, requests go to the next replica.
       return client.on('error', () => undefined);
     });
   }
@@ -33,7 +33,7 @@ export class ExactlyOnce {
   /** Executes several commands atomically, and returns the reply of EXEC. */
   async transaction(...commands: readonly (readonly string[])[]): Promise<unknown> {
     return await this.#once(async (client, key) => {
-      // In one turn, so that no other command on this connection comes in between.
+      // Sent in one turn of the event loop, so that no other command on this connection comes in between.
       const replies = await Promise.all([
         client.call('MULTI'),
         ...commands.map(([name = '', ...args]) => client.call(name, args)),

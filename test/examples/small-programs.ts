@@ -1,6 +1,6 @@
 /**
- * What people build with Redis's types. Each command goes through a session, so that a lost reply does
- * nothing twice.
+ * Typical uses of Redis's data types. Each command is sent in a session, so that a retry after a lost reply
+ * is not executed twice.
  */
 import type { ExactlyOnce } from './exactly-once.ts';
 
@@ -23,7 +23,7 @@ export async function addPoints(redis: ExactlyOnce, player: string, points: numb
   await redis.do('ZINCRBY', 'leaderboard', String(points), player);
 }
 
-/** The best player first. */
+/** The scores of the players, highest first. */
 export async function leaderboard(redis: ExactlyOnce): Promise<Map<string, number>> {
   return numbersByName((await redis.do('ZRANGE', 'leaderboard', '0', '-1', 'REV', 'WITHSCORES')) as string[]);
 }
@@ -47,7 +47,7 @@ export async function isAllowed(
   return count <= RATE.requests;
 }
 
-/** Returns whether that is news, which the user's friends are to hear. */
+/** Returns whether the presence has changed, in which case the user's friends should be notified. */
 export async function setPresence(redis: ExactlyOnce, user: string, isOnline: boolean): Promise<boolean> {
   return (await redis.do(isOnline ? 'SADD' : 'SREM', 'online', user)) === 1;
 }
@@ -60,7 +60,7 @@ export async function post(redis: ExactlyOnce, activity: string): Promise<void> 
   await redis.do('XADD', 'feed', 'MAXLEN', '~', '1000000', '*', 'activity', activity);
 }
 
-/** The next activities after the one with this id, by their ids. */
+/** The activities that follow the given id, keyed by their ids. */
 export async function feedAfter(redis: ExactlyOnce, id: string): Promise<Map<string, string>> {
   const entries = (await redis.do('XRANGE', 'feed', `(${id}`, '+', 'COUNT', '100')) as [
     string,

@@ -1,6 +1,6 @@
 /**
- * The suite that the operator's stand-in for an API server passes, against the API server that `KUBECONFIG`
- * names: what the other tests of the operator build on is what a real one does.
+ * Runs the contract suite of the operator's fake API server against the real one that `KUBECONFIG` names.
+ * This confirms that the behaviour on which the operator's other tests rely is real.
  */
 import { test } from 'node:test';
 import { testApiServer } from '../../operator/testing/api-server.contract.ts';

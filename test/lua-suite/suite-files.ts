@@ -1,7 +1,9 @@
-/** What runs of the test suite of Lua 5.1, and why the rest does not. Lines are written as `3 7-9`. */
+/**
+ * Which parts of the Lua 5.1 test suite run, and why the rest does not. Line numbers are written as `3 7-9`.
+ */
 
 export interface SuiteFile {
-  /** By reason: lines that are left out. */
+  /** The omitted lines, keyed by reason. */
   readonly omitted?: Readonly<Record<string, string>>;
   /**
    * Lines of the original that this copy of the suite has turned into comments, or that open and close one.

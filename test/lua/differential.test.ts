@@ -1,7 +1,8 @@
 /**
- * The same scripts in our Lua and in that of a real Redis: results and error messages must be equal.
- * `PAXOSKV_TEST_RUNS=10000` asks more, and other scripts each time. That can show two known differences:
- * Redis names the variable of an operand like `(1 and b)`, and glibc drops the zeros of `%#g` for 999999.5.
+ * Runs the same scripts in our Lua and in that of a real Redis. Results and error messages must be equal.
+ * `PAXOSKV_TEST_RUNS=10000` runs more scripts, with a new seed each time. That can reveal two known
+ * differences: Redis names the variable of an operand like `(1 and b)`, and glibc drops the zeros of `%#g`
+ * for 999999.5.
  */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
@@ -16,7 +17,7 @@ const RUNS = process.env['PAXOSKV_TEST_RUNS'];
 const SAMPLING = RUNS === undefined ? { numRuns: 300, seed: 1 } : { numRuns: Number(RUNS) };
 const BATCH_SCRIPTS = 100;
 
-/** Leaves out what is meant to differ: the order of fields, addresses, and the sign of NaN. */
+/** Hides the expected differences: the order of fields, addresses, and the sign of NaN. */
 const PRELUDE = `
   local function show(value)
     local kind = type(value)
@@ -37,7 +38,7 @@ const PRELUDE = `
   local function run(source) return list(pcall(assert(loadstring(source, '=test')))) end
 `;
 
-/** Casts of numbers that do not fit differ between processors, and ours are those of x86-64. */
+/** Casts of out-of-range numbers differ between processors, and PaxosKV follows x86-64. */
 const skip = !existsSync(REDIS) || process.arch !== 'x64';
 
 test('Lua answers as the Lua of Redis', { skip }, async (context) => {

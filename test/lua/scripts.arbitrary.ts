@@ -1,4 +1,4 @@
-/** Random scripts, by the part of Lua that they exercise. All of them end. */
+/** Random scripts, grouped by the part of Lua that they exercise. All of them terminate. */
 import * as fc from 'fast-check';
 
 type Code = fc.Arbitrary<string>;

@@ -197,7 +197,7 @@ describe('from a tarball, on Node.js 20', () => {
 
 test(`from a git URL, Node.js 20 runs the programs, and prefers ${OLDEST_NODE} beside it to a download`, async (t) => {
   const project = projectOnNode20('from-git');
-  // With changes that are not committed yet.
+  // Include the uncommitted changes.
   const git = `git -C '${ROOT}' --git-dir ${top}/paxoskv.git --work-tree . -c user.name=test -c user.email=test@example.com`;
   project.run(
     `git init --bare ${top}/paxoskv.git && ${git} add --all && ${git} commit --quiet --no-gpg-sign --message test`,

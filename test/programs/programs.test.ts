@@ -15,17 +15,20 @@ import { startService } from './testing/service.ts';
 
 const KILLS = Number(process.env['PAXOSKV_TEST_KILLS'] ?? 5);
 /**
- * All programs connect to one replica that is never killed: no reply is cut off, so no job may be lost or
- * done again.
+ * All programs connect to one replica that is never killed. No reply is then cut off, so no job may be lost
+ * or repeated.
  */
 const SPARED = process.env['PAXOSKV_TEST_UNBROKEN'] === undefined ? undefined : 0;
 const KILL_INTERVAL_MS = 10_000;
 /**
- * A restarted replica runs all scripts since the beginning of the test again. That takes several seconds of
- * processor time, and many times as long on a machine that is shared. This only ends a test that has failed.
+ * A restarted replica replays all scripts since the beginning of the test. That takes several seconds of CPU
+ * time, and many times as long on a shared machine. Only a failing test reaches this timeout.
  */
 const RESTART_MS_MAX = 180_000;
-/** So long before a kill the clients send as fast as they can, so that it hits requests on their way. */
+/**
+ * For this long before a kill, the clients send as fast as they can, so that the kill hits requests in
+ * flight.
+ */
 const RUSH_MS = 400;
 
 const wanted = new RegExp(process.env['PAXOSKV_TEST_PROGRAMS'] ?? '', 'i');
@@ -54,7 +57,7 @@ test('programs for Redis, while the leader is killed', { concurrency: true }, as
     const run = new ProgramRun(program, port, () => isRush);
     t.after(() => run.stop());
     runs.set(program.name, run);
-    // One after the other: together their starts would starve the replicas.
+    // Start the programs one at a time, because starting them together would starve the replicas of CPU.
     await run.works();
   }
 
@@ -82,7 +85,7 @@ test('programs for Redis, while the leader is killed', { concurrency: true }, as
         const run = runs.get(name) as ProgramRun;
         each.after(() => run.stop());
         await run.works();
-        // Messages pass through the leader, wherever their clients are.
+        // Pub/sub messages pass through the leader, whichever replica the clients are connected to.
         const faults = SPARED === undefined || guarantee === BROADCAST ? KILLS : 0;
         await run.drain(faults);
         each.diagnostic(`${run.figures}; ${guarantee.check(run, faults)}`);

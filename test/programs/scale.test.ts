@@ -11,7 +11,7 @@ import { SCALE_CASES } from './testing/scale-cases.ts';
 import { startService } from './testing/service.ts';
 
 const IS_QUICK = process.env['PAXOSKV_TEST_QUICK'] !== undefined;
-/** Generous: it only ends an application that hangs. */
+/** Only an application that hangs reaches this timeout. */
 const CASE_TIMEOUT_MS = (IS_QUICK ? 5 : 20) * 60_000;
 
 const wanted = new RegExp(process.env['PAXOSKV_TEST_PROGRAMS'] ?? '', 'i');

@@ -15,20 +15,22 @@ export interface UnitRun {
   readonly skips: readonly string[];
   /** Names of the only tests to run; all if it is empty. */
   readonly only: readonly string[];
-  /** For one test. */
+  /** The timeout of one test. */
   readonly timeoutSeconds: number;
 }
 
 export interface UnitResult {
   readonly passed: number;
   readonly skipped: number;
-  /** What the suite says about each. */
+  /** The suite's message for each failure. */
   readonly failures: readonly string[];
 }
 
-/** The suite looks for a free port for itself near this one: below those of clusters and of the kernel. */
+/**
+ * The suite searches for a free port near these, below the ports of test clusters and the ephemeral range.
+ */
 const BASE_PORTS = [11_000, 16_000] as const;
-/** Behind the name of a test and its error comes Tcl's stack. */
+/** Cuts off the Tcl stack trace that follows the name of a test and its error. */
 const FAILURE_LINES_MAX = 5;
 const FAILURE_CHARACTERS_MAX = 700;
 
@@ -57,7 +59,7 @@ export async function runUnit(run: UnitRun): Promise<UnitResult> {
   }
 }
 
-/** Redis 7.2, which PaxosKV follows, words denials otherwise than 7.0. */
+/** Redis 7.2, which PaxosKV follows, words ACL denials differently from 7.0. */
 function withEitherWording(tests: string): string {
   return tests
     .replaceAll(/(NOPERM\*(?:key|channel))s/g, '$1')

@@ -13,8 +13,8 @@ export const UNITS: readonly string[] = `
   .split(/\s+/);
 
 /**
- * The suite leaves these out in external mode, since they need a server of their own. They get one, for their
- * first block of tests.
+ * The suite skips these units in external mode, because they need a dedicated server. Here they get one for
+ * their first block of tests.
  */
 export const ISOLATED_UNITS: readonly string[] = ['pubsubshard', 'acl', 'acl-v2'];
 
@@ -33,8 +33,8 @@ export const DENIED_TAGS: readonly string[] = [
 ];
 
 /**
- * Reads `skips/<unit>.txt`. Each paragraph is a reason in one line behind `# `, then the names of the tests
- * that it holds for. A name that begins with a slash is a regular expression.
+ * Reads `skips/<unit>.txt`. Each paragraph begins with a one-line reason after `# `, followed by the names of
+ * the tests to which it applies. A name that begins with a slash is a regular expression.
  */
 export function skipsOf(unit: string): string[] {
   const file = path.join(import.meta.dirname, 'skips', `${path.basename(unit)}.txt`);

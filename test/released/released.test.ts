@@ -1,7 +1,7 @@
 /**
- * The two promises to everybody who uses a release: programs written against it keep working, and the data
- * that it stored opens whole. What each release offered and stored is in the folder of its name;
- * `testing/record.ts` made it.
+ * Tests the two guarantees to users of a release: programs written against it keep working, and the data that
+ * it stored is read completely. The replies and data of each release are in the folder with its name, as
+ * recorded by `testing/record.ts`.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -29,8 +29,8 @@ const ROOT = path.join(import.meta.dirname, '../..');
 const DIRECTORIES = ['log-alone', 'trimmed', 'from-a-peer'];
 
 /**
- * Every kind of record, and of value, that a log has had so far; those of batches are what the reader itself
- * goes by.
+ * Every kind of record and value that a log has had so far, except batch records, which the reader consumes
+ * itself.
  */
 const RECORD_KINDS = 'chosen commands configuration header joined noop promise skipped start trimmed'.split(
   ' ',
@@ -164,7 +164,7 @@ async function blockedClientsIn(name: string): Promise<number> {
 
 async function assertTypesWork(cluster: RealCluster, release: Release, kept: string): Promise<void> {
   assert.deepEqual(await definitionsOf(cluster, 0), recorded(release.name, `data/${kept}.definitions.json`));
-  // The blocked clients ended with their process, so an element goes to the next client.
+  // The blocked clients were disconnected when their replica exited, so an element goes to the next client.
   await execute(cluster, ['RPUSH awaited:list job']);
   const [popped] = await eventually('the element is handed out', async () => {
     const replies = await execute(cluster, ['BLPOP awaited:list 0.2']);
@@ -173,7 +173,7 @@ async function assertTypesWork(cluster: RealCluster, release: Release, kept: str
   assert.deepEqual(popped, ['awaited:list', 'job']);
 }
 
-/** Fields and names may come, none may go; everything else is the same. */
+/** Fields and names may be added but not removed. Everything else must stay the same. */
 function isKept(was: unknown, is: unknown, areFields = false): boolean {
   if (Array.isArray(was) && areFields) return Array.isArray(is) && was.every((each) => is.includes(each));
   if (typeof was !== 'object' || was === null) return was === is;

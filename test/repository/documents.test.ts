@@ -1,4 +1,4 @@
-/** What documents point at exists, and every invariant that the code names is told. */
+/** Everything that the documents refer to exists, and every invariant that the code names is documented. */
 import assert from 'node:assert/strict';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -18,7 +18,7 @@ function filesOf(pattern: string): string[] {
   });
 }
 
-/** As GitHub makes the name of a heading's anchor. */
+/** The anchors that GitHub generates for the headings. */
 function anchorsOf(text: string): Set<string> {
   const headings = text.replaceAll(/```[\s\S]*?```/g, '').matchAll(/^#+ (.*)$/gm);
   return new Set(
@@ -95,8 +95,8 @@ test('every file that the pages about the design name exists', () => {
 });
 
 /**
- * How assertions, violations and comments name an invariant: in camel case or joined by hyphens, at a text's
- * beginning.
+ * Assertions, violations and comments name an invariant at the start of a text, in camel case or with
+ * hyphens.
  */
 const ASSERTED = /['`]((?:[A-Z][a-z]+){2,}|[a-z]+(?:-[a-z]+)+)(?:: |'\))/g;
 const VIOLATED = /\bViolation\(\s*['`]([A-Za-z]+): /g;

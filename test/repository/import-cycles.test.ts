@@ -1,7 +1,4 @@
-/**
- * Files that import each other in a circle can't be read one after the other: types that both need belong in
- * a file of their own.
- */
+/** Files in an import cycle cannot be read in order. Types that both files need belong in a separate file. */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -27,7 +24,7 @@ const FOLDERS = [
 
 type Imports = Readonly<Record<string, readonly string[]>>;
 
-/** By file: what it imports of its own folder, types too. */
+/** For each file, its imports from the same folder, including type imports. */
 function importsWithin(folder: string): Imports {
   const files = globSync(`${folder}/**/*.ts`, { cwd: root }).filter(
     (file) => !/\.test\.ts$|\/testing\//.test(file),
@@ -43,7 +40,7 @@ function importsWithin(folder: string): Imports {
   );
 }
 
-/** The files of one circle in the order of their imports; empty if there is none. */
+/** The files of one cycle in import order, or an empty list if there is no cycle. */
 function findCycle(imports: Imports): readonly string[] {
   const finished = new Set<string>();
   const search = (file: string, trail: readonly string[]): readonly string[] => {

@@ -27,13 +27,13 @@ const KV_STORE_COMMAND_IMPORTS = [
 ];
 
 /**
- * The architecture as a table: folder → what its files may import besides their own folder. Arrows
- * point one way; `docs/internals/architecture.md` says why. Tests and contract suites are free of it.
+ * The architecture as a table: folder → what its files may import besides their own folder. Dependencies
+ * point one way, and `docs/internals/architecture.md` explains why. Tests and contract suites are exempt.
  *
- * An entry that ends with `/` is a folder with everything below it, one that ends with `:` is all
- * of Node.js's own modules, any other is one file or one package. `type ` before it allows
- * `import type` only: what is imported then vanishes before the program runs. Ballots and their order
- * are vocabulary that everybody above the core speaks.
+ * An entry that ends with `/` is a folder with everything below it. An entry that ends with `:` is all
+ * built-in modules of Node.js, and any other entry is one file or one package. The prefix `type ` allows only
+ * `import type`, which is erased before the program runs. All layers above the core use ballots and their
+ * order.
  */
 export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The pure parts: values in, values out.
@@ -181,7 +181,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:zlib',
   ],
 
-  // Who may speak, and over which channel.
+  // Authentication and secure channels.
   'node/src/auth': [
     'node/src/kv/',
     'node/src/redis/',
@@ -198,7 +198,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
 
-  // The world below: files and links.
+  // I/O: files and peer links.
   'node/src/storage': ['node/src/paxos/', 'node/src/codec/', 'node/src/errors.ts', 'node:'],
   'node/src/link': [
     'type node/src/paxos/',
@@ -217,7 +217,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
 
-  // The state after one slot: taken, kept on disk, sent to other replicas and restored.
+  // Snapshots: taken, stored on disk, sent to other replicas and restored.
   'node/src/snapshot': [
     'node/src/snapshot/format/',
     'type node/src/memory/',
@@ -241,7 +241,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The thread that reports a busy replica as alive, to peers and probes.
   'node/src/liveness': ['type node/src/paxos/ballot.ts', 'node:'],
 
-  // How tests of any folder wait.
+  // Wait helpers for the tests of any folder.
   'node/src/testing': ['node:'],
 
   // Log messages; the operator uses it, too.
@@ -256,7 +256,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // What happens in a replica, for metrics and log messages.
   'node/src/events': ['type node/src/paxos/'],
 
-  // Messages between clients, keyspace notifications and invalidations.
+  // Pub/sub, keyspace notifications and invalidations.
   'node/src/pubsub': [
     'node/src/kv/',
     'node/src/redis/',
@@ -294,7 +294,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/errors.ts',
   ],
 
-  // Who is told what changes, by whatever server.
+  // Watches, independent of the server that delivers them.
   'node/src/watch': [
     'type node/src/kv/',
     'type node/src/redis/',
@@ -302,7 +302,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/database/changes/change-listener.ts',
   ],
 
-  // What requests do on their way, for a collector of traces.
+  // Request tracing.
   'node/src/trace': [
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
@@ -318,7 +318,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     '@opentelemetry/sdk-trace',
   ],
 
-  // The servers: clients and operators come in.
+  // The servers for clients and operators.
   'node/src/resp': [
     'node/src/flow/',
     'node/src/replica/request-limits.ts',
@@ -426,7 +426,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/process': ['node/src/', 'node:'],
   'node/src': ['node/src/', 'node:'],
 
-  // The operator. What is asked for, and the objects that it takes: values in, values out.
+  // The operator. The resource and the objects that it requires, as pure functions.
   'operator/src/resource': ['node/src/schedule/'],
   'operator/src/desired': ['operator/src/resource/'],
   // What to do next.
@@ -437,9 +437,9 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/memory/budget.ts',
     'operator/src/resource/',
   ],
-  // Asks and tells the replicas; their answers are what the plan reads.
+  // Talks to the replicas. Their responses are the input of the plan.
   'operator/src/replica-client': ['node/src/admin-api/', 'type operator/src/plan/observed.ts', 'node:'],
-  // Looks, decides by the plan, does it, tells.
+  // Observes, decides with the plan, executes the actions and reports the status.
   'operator/src/controller': [
     'operator/src/resource/',
     'operator/src/desired/',
@@ -451,7 +451,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/schedule/',
     'node:',
   ],
-  // Shows what the operator knows to whoever has forwarded the port to himself.
+  // Shows the operator's view of all clusters to users who have forwarded its port.
   'operator/src/fleet': [
     'node/src/admin-api/http-client.ts',
     'operator/src/replica-client/replica-client.ts',
@@ -462,7 +462,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'operator/src/controller/read-objects.ts',
     'node:',
   ],
-  // The operator. Its runtime speaks to any API server about any kind of object.
+  // The operator's Kubernetes runtime, which works with any API server and any kind of object.
   'operator/src/kube': [
     'node/src/retry/',
     '@kubernetes/client-node',
@@ -499,14 +499,14 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'operator/src/pki': ['@peculiar/x509', 'reflect-metadata', 'node:'],
   // It also runs in browsers.
   'node/client': [],
-  // Stand-ins that the operator's tests run against.
+  // Fakes that the operator's tests run against.
   'operator/testing': ['operator/src/', 'node:'],
   bench: ['node/src/', 'node/local/', 'node/ctl/redis/redis-connection.ts', 'node:'],
-  // What Grafana shows: a description, made into JSON by `scripts`.
+  // Descriptions of the Grafana dashboards, which `scripts` converts to JSON.
   'monitoring/dashboards': ['@grafana/grafana-foundation-sdk/'],
-  // What Prometheus is to watch for: a description, made into rules by `scripts`.
+  // Descriptions of the alerts, which `scripts` converts to Prometheus rules.
   'monitoring/alerts': ['node:'],
-  // Manifests are made from the same descriptions that the operator runs by.
+  // Manifests are generated from the same descriptions that the operator uses.
   scripts: [
     'package.json',
     'node/src/',
@@ -518,7 +518,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'js-yaml',
     'node:',
   ],
-  // What the API server says of what the operator makes: through kubectl.
+  // Validates the operator's objects against a real API server, through kubectl.
   'test/crd': ['operator/src/resource/', 'operator/src/desired/', 'node:'],
   test: [
     'node/src/',
@@ -534,7 +534,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Files of a folder that must hold no I/O, no timers, no clock, no chance, no `async`. */
+/** Folders whose files must not use I/O, timers, clocks, randomness or `async`. */
 export const PURE_FOLDERS: readonly string[] = [
   'node/src/paxos',
   'node/src/redis',
@@ -547,7 +547,7 @@ export const PURE_FOLDERS: readonly string[] = [
   'operator/src/plan',
 ];
 
-/** Allowed everywhere: an assertion is part of the language that we write. */
+/** Assertions are allowed everywhere. */
 export const IMPORTED_ANYWHERE = 'node:assert/strict';
 
 /** What shipped code and its tests must never import. */

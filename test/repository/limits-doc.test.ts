@@ -23,7 +23,7 @@ import { IN_FLIGHT_MS_MAX } from '../../node/src/process/shutdown.ts';
 
 const root = path.join(import.meta.dirname, '../..');
 
-/** By heading: the limits of its table, from top to bottom. */
+/** For each heading, the limits in its table, from top to bottom. */
 const LIMITS: Readonly<Record<string, readonly string[]>> = {
   'Work and memory': [
     `${count(data.WORK_BUDGET_DEFAULT)} steps`,
@@ -92,11 +92,11 @@ const FOR_TESTS = /(?:\.test|\.contract|\.fixture|\.arbitrary|-under-test)\.ts$|
 const CONSTANT = /^(?:export )?const \w+(?:: \w+)? = .*;$/;
 const LIMIT =
   /^(?:export )?const (\w+(?:_MAX|_MIN|_MS|_BYTES|Max|Min|Ms|Bytes|_SLICE))(?:: \w+)? =\s[\w\s.*+/()-]+;$/gm;
-/** Named like limits, they are layouts of bytes, words of a protocol and amounts of a unit. */
+/** These constants are named like limits, but describe byte layouts, protocol words or units. */
 const NO_LIMIT =
   /^(?:BALLOT|INITIAL|INT64|MICROSECONDS_PER|NO|PING|SECTOR|ENTRY_FIELDS|\w+_BODY|\w+_HEADER)_(?:BYTES|MAX|MIN|MS)$/;
 
-/** One comment may stand before a group of constants. */
+/** One comment may cover a group of constants. */
 function hasComment(text: string, index: number): boolean {
   const lines = text.slice(0, index).split('\n').slice(0, -1);
   return /^(?:\/\*\*.*| )\*\/$|^\/\//.test(lines.findLast((line) => !CONSTANT.test(line)) ?? '');

@@ -70,7 +70,8 @@ test('docs/reference/logs.md lists the events of the operator', () => {
 });
 
 /**
- * What a program tells beside the events of its observers: a level and a name, or an exit code and a name.
+ * Matches messages that a program logs directly rather than through an observer: a level and a name, or an
+ * exit code and a name.
  */
 const TOLD = /\b(?:log|write)\(\s*(?:'(\w+)'|level),\s*'([a-z-]+)'|\bend\(\s*(EXIT)_\w+,\s*'([a-z-]+)'/g;
 
@@ -89,7 +90,7 @@ test('docs/reference/logs.md lists what programs tell by themselves, with its le
     ...RUNTIME_EVENT_EXAMPLES.map((event) => rowOf(runtimeLogLines, event).event),
   ]);
   const listed = rows
-    // Both programs have one of this name; the replica's comes from an event.
+    // Both programs have a message of this name. The replica's message comes from an event.
     .filter(({ event, fields }) => !observed.has(event) || fields.join() === 'release')
     .map(({ event, level }) => `${event} ${level === 'that of the event' ? 'undefined' : level}`);
   assert.deepEqual(listed.toSorted(), [...new Set(told)].toSorted());

@@ -1,4 +1,4 @@
-/** The package has what it imports, and nothing else. */
+/** The package contains everything that it imports, and nothing else. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

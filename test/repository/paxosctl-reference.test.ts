@@ -14,7 +14,7 @@ import { describeOptions } from '../../node/src/cli/command-line.ts';
 const PAGE = path.join(import.meta.dirname, '../../docs/reference/paxosctl.md');
 const MARK = '<!-- generated: RECORD=1 npm test -- paxosctl-reference -->\n';
 
-/** All that follows the mark. */
+/** The text that follows the marker. */
 function reference(): string {
   const sections = [
     ['Options of every command', describeOptions(PAXOSCTL.commonOptions)],

@@ -1,7 +1,4 @@
-/**
- * `docs/internals/protocol.md` speaks of the bytes that the code writes: its tables and examples are held
- * against them.
- */
+/** Checks the tables and examples of `docs/internals/protocol.md` against the bytes that the code writes. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -57,7 +54,7 @@ const bundle = writer.seal(7);
 const { bytes: batch } = encodeBatch({ tag: BALLOT, stampMs: STAMP_MS, number: 3, expire: false }, [bundle]);
 const entry: Entry = { slot: 42, ballot: BALLOT, value: { kind: 'commands', bytes: batch } };
 
-/** The beginning of a segment's file: all that its first write brings. */
+/** The beginning of a segment file: the bytes of its first write. */
 function segmentStart(): Uint8Array {
   const header = encodeRecord({
     kind: 'header',
@@ -110,7 +107,7 @@ const EXAMPLES: Readonly<Record<string, Uint8Array>> = {
   snapshot: Buffer.concat(snapshotChunks()),
 };
 
-/** One of each, without entries, in the order of their numbers. */
+/** One message of each kind, without entries, in the order of their numbers. */
 const MESSAGES: readonly PeerMessage[] = [
   { kind: 'preVote', ballot: BALLOT },
   { kind: 'preVoteReply', ballot: BALLOT, granted: true, promised: BALLOT },
@@ -156,7 +153,7 @@ const RECORDS: readonly Exclude<LogRecord, { kind: 'entry' }>[] = [
   { kind: 'skipped', slot: 1 },
 ];
 
-/** The cells of the table that follows `<!-- table: name -->`, without its head. */
+/** The cells of the table that follows `<!-- table: name -->`, without its header row. */
 function tableOf(name: string): string[][] {
   const [, after] = document.split(`<!-- table: ${name} -->\n`);
   assert.ok(after !== undefined, `docs/internals/protocol.md has no table "${name}"`);
@@ -169,7 +166,9 @@ function tableOf(name: string): string[][] {
   );
 }
 
-/** The bytes in the block that follows `<!-- bytes: name -->`: on each line, up to two spaces. */
+/**
+ * The bytes in the block that follows `<!-- bytes: name -->`. Each line is read up to the first double space.
+ */
 function bytesOf(name: string): string {
   const [, after] = document.split(`<!-- bytes: ${name} -->\n\n\`\`\`\n`);
   assert.ok(after !== undefined, `docs/internals/protocol.md has no example "${name}"`);

@@ -1,24 +1,25 @@
 /**
- * Checks what types and linters cannot: that imports follow the table, that the core is pure, that
- * functions stay small. Each check takes a file's path and text and answers with
- * sentences, one for each fault.
+ * Checks what types and linters cannot: that imports follow the table, that the core is pure, and that
+ * functions stay small. Each check takes a file's path and text, and returns one message for each fault.
  */
 import path from 'node:path';
 import { IMPORT_TABLE, IMPORTED_ANYWHERE, NEVER_SHIPPED, PURE_FOLDERS } from './import-table.ts';
 
-/** What fits on a screen. */
+/** A function should fit on a screen. */
 const FUNCTION_LINES_MAX = 70;
 
-/** Of prose in documents, as of code. */
+/** Applies to prose in documents as well as to code. */
 const COLUMNS_MAX = 110;
 
-/** Names of files that end up holding everything: if an idea has no home, it needs a name. */
+/** Files with these names end up holding everything. Name a file after the concept that it implements. */
 const DRAWER = /^(?:utils?|helpers?|common|shared|misc|types|index)$/;
 const IMPURE =
   /\b(?:async|await|Promise|setTimeout|setInterval|setImmediate|queueMicrotask)\b|\b(?:Date|performance|process|console)\.|\bnew Date\b|\bMath\.random\b/;
-/** Their last bit depends on the processor, and replicas must agree on every bit. */
+/**
+ * The last bit of these functions' results depends on the processor, but replicas must agree on every bit.
+ */
 const APPROXIMATED = /\bMath\.(?:a?(?:sin|cos|tan)|exp|log|pow|cbrt|hypot)\w*/;
-/** Written so that this file doesn't hold the words itself. */
+/** Written so that this file does not contain the words itself. */
 const LEFT_OVER = /\b(?:TO[D]O|FIX[M]E|XX[X])\b/;
 const MACHINE_PATH = /(?<![\w.])\/(?:work|root)\//;
 /** Matches the letter T with a number in parentheses, a code that no list in the repository explains. */
@@ -67,7 +68,7 @@ export function faultsOfDocument(file: string, text: string): string[] {
   ];
 }
 
-/** Tables, headings and code have the width that they need, and so does a line that is one long word. */
+/** Tables, headings, code and lines that consist of one long word may have any width. */
 function faultsOfWidth(file: string, text: string): string[] {
   const faults: string[] = [];
   let isCode = false;
@@ -133,8 +134,7 @@ function typeHint(imported: Import, row: string, allowed: readonly string[]): st
 }
 
 /**
- * A folder is ruled by its own row or by its nearest parent's, except that the composition roots have no
- * heirs.
+ * A folder uses its own row or that of its nearest parent. The rows of composition roots are not inherited.
  */
 function rowOf(folder: string): string | undefined {
   if (folder in IMPORT_TABLE) return folder;
@@ -193,14 +193,17 @@ function faultsOfReferences(file: string, text: string): string[] {
   });
 }
 
-/** Tests, and what exists for their sake: contract suites, generators of values, stand-ins. */
+/** Tests and their support files: contract suites, value generators and fakes. */
 function isTest(file: string): boolean {
   return (
     /\.(?:test|contract|arbitrary)\.ts$/.test(file) || /\/(?:testing|redis-suite|client-suites)\//.test(file)
   );
 }
 
-/** Quotes, templates and comments, whichever begins first: what looks like one inside another is none. */
+/**
+ * Matches strings, templates and comments, whichever begins first, so that delimiters inside them are
+ * ignored.
+ */
 const STRING_OR_COMMENT =
   /('(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`(?:[^`\\]|\\[\s\S])*`)|\/\*[\s\S]*?\*\/|\/\/.*/g;
 
@@ -208,7 +211,7 @@ function withoutComments(text: string): string {
   return text.replaceAll(STRING_OR_COMMENT, (_, string: string | undefined) => string ?? '');
 }
 
-/** A word in a text or the name of a property does nothing. */
+/** Words in strings and property names are not uses of a forbidden feature. */
 function withoutStringsAndProperties(code: string): string {
   return code.replaceAll(STRING_OR_COMMENT, "''").replaceAll(/(?<!\.)\.(?!random\b)[\w#]+/g, '.');
 }

@@ -1,6 +1,6 @@
 /**
  * A replica in which a command on the key `busy` blocks the main thread for as many milliseconds as its next
- * argument says, and counts work meanwhile. On the key `hang` it blocks for ever, and counts nothing.
+ * argument says, and counts work meanwhile. On the key `hang` it blocks forever, and counts nothing.
  */
 import { Executor } from '../../node/src/kv/execution/executor.ts';
 import { WorkMeter } from '../../node/src/kv/work/work-meter.ts';

@@ -1,4 +1,4 @@
-/** A collector of traces for one test: takes OTLP over HTTP in JSON, and keeps the spans. */
+/** A trace collector for one test. It accepts OTLP as JSON over HTTP, and keeps the spans. */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -13,7 +13,7 @@ export interface Span {
   readonly startNs: bigint;
   readonly endNs: bigint;
   readonly attributes: Readonly<Record<string, unknown>>;
-  /** Of the process that sent it. */
+  /** The attributes of the process that sent the span. */
   readonly resource: Readonly<Record<string, unknown>>;
 }
 
@@ -42,7 +42,7 @@ interface Wire {
 
 export class Collector {
   readonly spans: Span[] = [];
-  /** Everything that came, as it came. */
+  /** The raw bodies of all requests. */
   readonly bodies: string[] = [];
   readonly #server: Server;
 
@@ -66,12 +66,12 @@ export class Collector {
     });
   }
 
-  /** What `OTEL_EXPORTER_OTLP_ENDPOINT` takes. */
+  /** The value for `OTEL_EXPORTER_OTLP_ENDPOINT`. */
   get endpoint(): string {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** The spans of one trace below its first, in the order of their beginnings. */
+  /** The spans below the root of a trace, ordered by start time. */
   below(root: Span): Span[] {
     return this.spans
       .filter((span) => span.parentSpanId === root.spanId)

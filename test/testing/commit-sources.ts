@@ -1,4 +1,4 @@
-/** The sources of an earlier commit, for tests and records of what a release does. */
+/** The sources of an earlier commit, for testing and recording the behaviour of a release. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
@@ -6,10 +6,7 @@ import path from 'node:path';
 const ROOT = path.join(import.meta.dirname, '..', '..');
 const ARCHIVE_BYTES_MAX = 256 * 1024 * 1024;
 
-/**
- * Writes these files and folders of the commit below `directory`, under the same paths; all of them unless
- * given.
- */
+/** Writes the given files and folders of the commit, by default all, under the same paths in `directory`. */
 export function writeSources(commit: string, directory: string, paths: readonly string[] = []): void {
   const archive = spawnSync('git', ['archive', commit, ...paths], {
     cwd: ROOT,

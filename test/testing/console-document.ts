@@ -1,11 +1,11 @@
 /**
- * A document whose examples are run. In its `console` blocks each line that begins with `$ paxosctl` is a
- * command, and what follows is what it prints. Ids, numbers and the order of lines may differ from run to
- * run; words may not. Directives in comments, `<!-- try: kill 0 1 2 -->`, do what a reader does with other
- * tools; `<!-- try: perhaps Kept -->` says that lines that begin so depend on the moment.
+ * Runs the examples of a document. In its `console` blocks, each line that begins with `$ paxosctl` is a
+ * command, and the following lines are its output. Ids, numbers and the order of lines may differ between
+ * runs, but words may not. Directives in comments, such as `<!-- try: kill 0 1 2 -->`, do what a reader would
+ * do with other tools. `<!-- try: perhaps Kept -->` marks lines that begin with `Kept` as timing-dependent.
  *
- * `PAXOSKV_RECORD_DOCUMENTS=1 npm test -- paxosctl-doc` writes what was printed into the document instead:
- * review it like code.
+ * `PAXOSKV_RECORD_DOCUMENTS=1 npm test -- paxosctl-doc` writes the actual output into the document instead.
+ * Review the result like code.
  */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -16,25 +16,22 @@ import { isLeaderless, type Said } from './paxosctl.ts';
 
 export interface ConsoleDocumentOptions {
   readonly file: string;
-  /** Runs the words behind `paxosctl`. */
+  /** Runs `paxosctl` with these arguments. */
   readonly run: (args: readonly string[]) => Promise<Said>;
-  /** Does what a directive says. */
+  /** Executes a directive. */
   readonly act: (directive: string) => Promise<void>;
 }
 
 const RECORD = process.env['PAXOSKV_RECORD_DOCUMENTS'] === '1';
 /** Commands that change nothing. */
 const ASKING: readonly string[] = ['get', 'verify', 'diff', 'log'];
-/** How long, and how often, another answer is asked for. */
+/** How long, and how often, a command is retried. */
 const AGAIN_MS = 15_000;
 const PAUSE_MS = 100;
-/**
- * Ids of clusters wherever they stand; of replicas only where a line begins, which is where they are
- * introduced.
- */
+/** Matches cluster ids anywhere, and replica ids only at the start of a line, where they are introduced. */
 const INTRODUCED = /\b[0-9a-f]{32}\b|^[0-9a-f]{12}\b/gm;
 
-/** Answers how many commands were run. */
+/** Returns the number of commands that were run. */
 export async function tryDocument({ file, run, act }: ConsoleDocumentOptions): Promise<number> {
   const lines = readFileSync(file, 'utf8').split('\n');
   const recorded: string[] = [];
@@ -74,9 +71,8 @@ export async function tryDocument({ file, run, act }: ConsoleDocumentOptions): P
 }
 
 /**
- * The lines that a command prints. On a machine that stands still for a second a cluster elects another
- * leader: what was surely not done, and what nobody could tell, is tried again for a while until it is as the
- * document says.
+ * Returns the lines that a command prints. If the machine stalls for a second, the cluster elects another
+ * leader, so a command that fails for that reason is retried for a while until it matches the document.
  */
 async function insist(
   words: readonly string[],
@@ -93,7 +89,7 @@ async function insist(
   }
 }
 
-/** What was answered and is wrong is never asked for again, but for who leads. */
+/** A wrong result is never retried, except that of `status`, which depends on the current leader. */
 function mayRepeat(command: string, said: Said): boolean {
   if (command === 'status' || isLeaderless(said)) return true;
   return said.code === EXIT.unknown && ASKING.includes(command);
@@ -106,7 +102,7 @@ function linesOf({ out, error }: Said): string[] {
     .filter((each) => each !== '' || out !== '');
 }
 
-/** The document's ids stand for those of this run. */
+/** Maps the ids in the document to those of this run. */
 function learn(names: Map<string, string>, expected: readonly string[], printed: readonly string[]): void {
   const theirs = expected.join('\n').match(INTRODUCED) ?? [];
   const ours = printed.join('\n').match(INTRODUCED) ?? [];
@@ -118,7 +114,7 @@ function translated(command: string, names: ReadonlyMap<string, string>): string
   return command.replaceAll(/\b(?:[0-9a-f]{32}|[0-9a-f]{12})\b/g, (name) => names.get(name) ?? name);
 }
 
-/** Words in single quotes are one. */
+/** Text in single quotes counts as one word. */
 function wordsOf(command: string): string[] {
   return [...command.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
 }

@@ -1,4 +1,4 @@
-/** What the console of a replica says while a fault is there, and when it is over. */
+/** Checks what a replica's console reports during and after a fault. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { Finding } from '../../node/src/admin/console/finding.ts';
@@ -6,14 +6,14 @@ import { framesOf } from '../../node/src/admin/testing/live-frames.ts';
 import type { RealCluster } from './real-cluster.ts';
 
 /**
- * A sentence waits for the fault to last, some of them for seconds; this only ends a test that has failed.
+ * Some findings appear only after a fault has lasted for seconds. Only a failing test reaches this timeout.
  */
 const DEADLINE_MS = 60_000;
 
-/** A sentence's code, or that and the index of the replica that the sentence must name. */
+/** The code of a finding, optionally with the index of the replica that the finding must name. */
 type Told = string | readonly [code: string, about: number];
 
-/** Resolves when each of them has stood on the page that the replica serves. */
+/** Resolves when each of these findings has appeared on the replica's page. */
 export async function consoleTells(
   t: TestContext,
   cluster: RealCluster,
@@ -33,7 +33,7 @@ export async function consoleTells(
   });
 }
 
-/** Resolves when the page that the replica serves says that all is well, and nothing else. */
+/** Resolves when the replica's page reports a healthy cluster and nothing else. */
 export async function consoleSaysHealthy(cluster: RealCluster, index: number): Promise<void> {
   await until(
     cluster,

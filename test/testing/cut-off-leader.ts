@@ -1,6 +1,6 @@
 /**
- * A leader that has lost its quorum and has not noticed: the others may have gone on without it. A proxy
- * prolongs that moment.
+ * A leader that has not yet noticed that it lost its quorum, so the others may have continued without it. A
+ * proxy prolongs this state.
  */
 import { once } from 'node:events';
 import { createServer, get } from 'node:http';
@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
 import { RealCluster } from './real-cluster.ts';
 
-/** Resolves with its admin port. */
+/** Resolves with the leader's admin port. */
 export async function startCutOffLeader(t: TestContext): Promise<number> {
   const cluster = await RealCluster.start(t, 3);
   const leader = await cluster.leader();

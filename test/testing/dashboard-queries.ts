@@ -35,11 +35,11 @@ export interface DashboardDocument {
 export interface PanelQuery {
   readonly panel: string;
   readonly expression: string;
-  /** Asked for the present moment alone. */
+  /** Evaluated only for the current time. */
   readonly isInstant: boolean;
 }
 
-/** By variable: the chosen values; undefined: All. */
+/** The selected values of each variable. Undefined means "All". */
 export type Choices = Readonly<Record<string, readonly string[] | undefined>>;
 
 export function queriesOf({ panels }: DashboardDocument): PanelQuery[] {
@@ -48,7 +48,7 @@ export function queriesOf({ panels }: DashboardDocument): PanelQuery[] {
   );
 }
 
-/** Of one of the panels: its first query. */
+/** The first query of the panel with this title. */
 export function queryOf(dashboard: DashboardDocument, title: string): PanelQuery {
   const found = queriesOf(dashboard).find(({ panel }) => panel === title);
   if (found === undefined) throw new Error(`${dashboard.title} has no panel "${title}"`);
@@ -62,13 +62,19 @@ export function labelValuesOf(definition: string): { readonly selector: string; 
   return { selector, label };
 }
 
-/** Grafana takes the larger of four scrapes and a step and a scrape. */
+/**
+ * For `$__rate_interval`, Grafana uses four scrape intervals, or one step plus one interval if that is
+ * larger.
+ */
 const BUILT_IN: Readonly<Record<string, string>> = {
   __rate_interval: `${4 * SCRAPE_INTERVAL_SECONDS}s`,
   __range: '1m',
 };
 
-/** `listed` has all values of each variable, for one whose "All" is no more than those. */
+/**
+ * `listed` has all values of each variable. It is used for variables whose "All" means only the listed
+ * values.
+ */
 export function filledIn(
   expression: string,
   { templating }: DashboardDocument,

@@ -1,6 +1,6 @@
 /**
- * What there is for dashboards to show, and who looks: two clusters under a gentle load, the operator, and a
- * Prometheus that scrapes them as the monitors say.
+ * The setup for dashboard tests: two clusters under a light load, the operator, and a Prometheus that scrapes
+ * them as the monitors specify.
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
@@ -23,9 +23,9 @@ import { RespConnection } from './resp-connection.ts';
 
 export const OPERATOR_NAMESPACE = 'paxoskv-system';
 export const OPERATOR_POD = 'paxoskv-operator-0';
-/** So many scrapes fill the window that rates look back. */
+/** The window over which rates are computed. It holds one scrape per second. */
 const WINDOW_SECONDS = 5;
-/** Of each client: some commands in every window, and next to no work. */
+/** The pause between a client's commands: every window sees some commands, but the load is negligible. */
 const PACE_MS = 50;
 const QUERIES_AT_ONCE = 4;
 const TRIES = 4;
@@ -38,7 +38,7 @@ interface Asked extends PanelQuery {
 }
 
 export class DashboardScene {
-  /** Of three replicas, in the namespace `shop`; the operator looks after one of that name. */
+  /** Three replicas in the namespace `shop`. The operator manages a cluster of the same name. */
   readonly demo: RealCluster;
   readonly operator: ObservedOperator;
   readonly prometheus: Prometheus;
@@ -50,8 +50,8 @@ export class DashboardScene {
   }
 
   /**
-   * Resolves when there is something to see everywhere. The second cluster has one replica and is `single` in
-   * `stage`.
+   * Resolves when all panels have data. The second cluster is `single` in the namespace `stage`, with one
+   * replica.
    */
   static async set(t: TestContext): Promise<DashboardScene> {
     const demo = await RealCluster.start(t, 3);
@@ -87,7 +87,7 @@ export class DashboardScene {
     return scene;
   }
 
-  /** Waits until what is seen is of the time from now on. */
+  /** Waits until the rate window contains only samples taken after this call. */
   async window(): Promise<void> {
     const since = Date.now() / 1_000;
     await poll('the window is full', async () => {
@@ -96,13 +96,13 @@ export class DashboardScene {
     });
   }
 
-  /** What a panel's first query says now. */
+  /** The current result of a panel's first query. */
   async shown(dashboard: DashboardDocument, title: string, choices: Choices = {}): Promise<Series[]> {
     const { expression } = queryOf(dashboard, title);
     return await this.prometheus.now(filledIn(expression, dashboard, choices, await this.listed(dashboard)));
   }
 
-  /** Waits until the first number that a panel shows is such a one. */
+  /** Waits until the first number that a panel shows satisfies the predicate. */
   async shows(
     dashboard: DashboardDocument,
     title: string,
@@ -119,7 +119,7 @@ export class DashboardScene {
     );
   }
 
-  /** Waits until that number is shown in one of the series with these labels. */
+  /** Waits until one of the series with these labels shows a number that satisfies the predicate. */
   async showsOf(
     dashboard: DashboardDocument,
     title: string,
@@ -139,7 +139,7 @@ export class DashboardScene {
     );
   }
 
-  /** The values of each variable, when everything is chosen before it. */
+  /** The values of each variable when all preceding variables are set to "All". */
   async listed(dashboard: DashboardDocument): Promise<Record<string, string[]>> {
     const listed: Record<string, string[]> = {};
     for (const { name, type, definition = '' } of dashboard.templating.list) {
@@ -150,7 +150,7 @@ export class DashboardScene {
     return listed;
   }
 
-  /** Runs every query of the dashboard for each of the choices; returns what stays wrong. */
+  /** Runs every query of the dashboard for each of the choices, and returns the faults that persist. */
   async faults(
     dashboard: DashboardDocument,
     choices: readonly Choices[],
@@ -165,7 +165,7 @@ export class DashboardScene {
       }),
     );
     let wrong = await this.#wrong(asked);
-    // A machine that is busy may miss a scrape or two: what is empty is asked for again.
+    // A busy machine may miss a scrape or two, so queries with an empty result are retried.
     for (let tries = 1; tries < TRIES && wrong.length > 0; tries += 1) {
       await this.window();
       wrong = await this.#wrong(wrong.map(({ query }) => query));
@@ -198,7 +198,7 @@ export class DashboardScene {
   }
 }
 
-/** As Kubernetes would name the replicas, with the labels that our monitors attach. */
+/** The replicas under their Kubernetes names, with the labels that our monitors attach. */
 function targetsOf(cluster: RealCluster, namespace: string, name: string): ScrapeTarget[] {
   return cluster.addresses.map(({ host, adminPort }, index) => ({
     address: `${host}:${adminPort}`,
@@ -229,11 +229,11 @@ async function watch(t: TestContext, cluster: RealCluster, index: number): Promi
   const { host, httpPort } = cluster.address(index);
   const response = await fetch(`http://${host}:${httpPort}/v1/watch?prefix=`, { signal: end.signal });
   assert.equal(response.status, 200);
-  // Read, or it would be a slow one. Its replica ends it, or the test does.
+  // Read the stream, so that the watcher does not count as slow. The replica or the test closes it.
   response.bytes().catch(() => undefined);
 }
 
-/** A client of one replica that writes and reads, and comes again when the replica does. */
+/** A client that writes and reads at one replica, and reconnects when the replica restarts. */
 function keepBusy(t: TestContext, cluster: RealCluster, index: number): void {
   const end = new AbortController();
   const run = async (): Promise<void> => {
@@ -257,7 +257,7 @@ async function opened(cluster: RealCluster, index: number): Promise<RespConnecti
   try {
     return await RespConnection.open(cluster.address(index).redisPort);
   } catch {
-    // It is down just now.
+    // The replica is down at the moment.
     return undefined;
   }
 }

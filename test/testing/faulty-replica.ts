@@ -1,7 +1,7 @@
 /**
- * A replica as it is, on a machine that misbehaves: before the real program begins, the ways out of the
- * process are bent. What is wrong at the moment stands in a file beside its data directory, and may change
- * while it runs.
+ * An unmodified replica on a machine that misbehaves. The system interfaces of Node.js are patched before the
+ * real program starts. The current faults are read from a file beside the data directory, which may change
+ * while the replica runs.
  */
 import fs from 'node:fs';
 import { registerHooks } from 'node:module';
@@ -9,21 +9,21 @@ import { Socket } from 'node:net';
 
 /** What a file `<directory>.faults.json` may hold. */
 export interface Faults {
-  /** The wall clock is ahead by so much. */
+  /** How far the wall clock is ahead. */
   readonly clockAheadMs?: number;
-  /** Every write to a file, which the log syncs, takes so much longer; it ends sooner when the fault does. */
+  /** Added to every file write that the log syncs. The delay ends early if the fault is removed. */
   readonly slowDiskMs?: number;
-  /** Every tenth of a second the event loop stands still for so long. */
+  /** How long the event loop is blocked, every tenth of a second. */
   readonly blockedMs?: number;
-  /** What the process may have, as the system says. */
+  /** The memory limit that the system reports. */
   readonly memoryLimitMiB?: number;
-  /** No connection to these ports comes about, and those that were there are reset. */
+  /** New connections to these ports fail, and existing ones are reset. */
   readonly unreachablePorts?: readonly number[];
   /** No snapshot fits onto the disk. */
   readonly noRoomForSnapshots?: boolean;
-  /** Only looked at when the process starts: options, instead of those of the same name or more of them. */
+  /** Options that replace those of the same name, or are added. Read only at startup. */
   readonly options?: readonly string[];
-  /** Only looked at when the process starts: the release that it claims to be. */
+  /** The release that the replica claims to be. Read only at startup. */
   readonly release?: string;
 }
 
@@ -66,7 +66,7 @@ for (const name of ['write', 'writev'] as const) {
   (fs as unknown as Record<string, Write>)[name] = slow;
 }
 
-/** Those that were opened here, and the ports that they go to. */
+/** The outgoing sockets and their destination ports. */
 const sockets = new Map<Socket, unknown>();
 
 function isUnreachable(port: unknown): boolean {
@@ -79,7 +79,7 @@ function reset(socket: Socket): void {
 
 const connect: unknown = Reflect.get(Socket.prototype, 'connect');
 function connectOrNot(this: Socket, ...args: unknown[]): Socket {
-  // Node's own callers hand over what they have made of the arguments: a list that begins with the options.
+  // Node's internal callers pass normalized arguments: a list that begins with the options.
   const [first] = args.flat() as readonly (Readonly<{ port?: unknown }> | undefined)[];
   if (isUnreachable(first?.port)) {
     Object.assign(this, { connecting: true });

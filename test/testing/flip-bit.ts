@@ -1,4 +1,4 @@
-/** What an old disk does now and then. */
+/** Simulates bit rot on a disk. */
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 
 export function flipBit(file: string, offset: number): void {

@@ -1,4 +1,4 @@
-/** Helm, where it is installed: what a chart makes of values, as objects. */
+/** Renders charts to objects with Helm, if it is installed. */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { loadAll } from 'js-yaml';
@@ -30,13 +30,13 @@ export function helm(args: readonly string[], input = ''): HelmAnswer {
     input,
     encoding: 'utf8',
     timeout: HELM_TIMEOUT_MS,
-    // A whole chart on standard output.
+    // Large enough for a whole rendered chart.
     maxBuffer: 64 * 1024 * 1024,
   });
   return { accepted: status === 0, stdout: stdout ?? '', stderr: stderr ?? '' };
 }
 
-/** Why a test can't ask Helm; undefined: it can. */
+/** The reason why Helm is unavailable, or undefined if it is available. */
 export function helmMissing(): string | undefined {
   return helm(['version']).accepted ? undefined : 'no helm';
 }

@@ -1,4 +1,4 @@
-/** Installs what others wrote at fixed versions, once, and apart from the dependencies of the product. */
+/** Installs pinned versions of third-party programs once, separately from the product's dependencies. */
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

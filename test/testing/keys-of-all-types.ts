@@ -50,7 +50,7 @@ export async function writeAllTypes(cluster: RealCluster): Promise<void> {
   }
 }
 
-/** All that Redis clients can learn about these keys, but for idle times. */
+/** Everything that Redis clients can learn about these keys, except idle times. */
 export async function readAllTypes(cluster: RealCluster): Promise<ReplyValue[]> {
   return await execute(cluster, [
     'DBSIZE',

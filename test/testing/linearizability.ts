@@ -1,36 +1,36 @@
 /**
- * Is there an order of the operations on one key, each at one moment between its call and its return,
- * in which a plain variable would have answered the same? (Wing and Gong's search, with the memory of
- * configurations that Lowe added.) An operation of unknown outcome may have its moment at any time after
- * its call, or never.
+ * Checks whether the operations on one key can be ordered, each at one instant between its call and its
+ * return, so that a plain variable would have returned the same results. This is Wing and Gong's search, with
+ * Lowe's memoization of configurations. An operation with an unknown outcome may take effect at any time
+ * after its call, or never.
  *
- * What keeps the search small: no two calls write the same text. So an unknown write matters only if
- * somebody saw its value, and may then be put right before the first who did; and unknown increments are
- * alike, so that the earliest may always go first.
+ * The search stays small because no two calls write the same value. An unknown write therefore matters only
+ * if its value was read, and can be placed right before the first such read. Unknown increments are
+ * interchangeable, so the earliest can always go first.
  */
 import assert from 'node:assert/strict';
 
-/** What a client asked of one key, and what it was told. Texts are written once; null is an absent key. */
+/** A client's request on one key, and its result. Each value is written only once. Null is an absent key. */
 export type Operation =
   | { readonly kind: 'get'; readonly seen: string | null }
   | { readonly kind: 'set'; readonly value: string }
-  /** `seen` is the counter's value after it; unknown when no answer came. */
+  /** `seen` is the counter's value after the increment, or undefined if no reply arrived. */
   | { readonly kind: 'increment'; readonly seen: number | undefined }
-  /** Replaced `from` by `to`; one that was refused is no operation at all. */
+  /** Replaced `from` with `to`. A refused swap is not recorded as an operation. */
   | { readonly kind: 'swap'; readonly from: string | null; readonly to: string };
 
 /** Times of any monotonic clock. */
 export interface Call {
   readonly operation: Operation;
   readonly calledAt: number;
-  /** Infinity: its outcome is unknown. */
+  /** Infinity if the outcome is unknown. */
   readonly returnedAt: number;
 }
 
-/** More than an honest history of a test needs; a search that reaches it proves nothing. */
+/** More than any valid history of a test needs. A search that reaches this limit is inconclusive. */
 const CONFIGURATIONS_MAX = 2_000_000;
 
-/** A point of the search: which calls have had their moment, and what the variable holds. */
+/** A state of the search: the calls that have taken effect, and the variable's value. */
 interface Configuration {
   /** All known calls before this index are done. */
   readonly from: number;
@@ -42,7 +42,8 @@ interface Configuration {
 }
 
 /**
- * Calls on one key, in any order. Undefined: they are linearizable; else a sentence that says where it ends.
+ * Takes the calls on one key, in any order. Returns undefined if they are linearizable, or else a message
+ * that says where the search got stuck.
  */
 export function whyNotLinearizable(calls: readonly Call[]): string | undefined {
   const search = new Search(calls);
@@ -89,7 +90,7 @@ class Search {
 
   #successors(at: Configuration): Configuration[] {
     const open: number[] = [];
-    // Whoever is next must have been called before the first open call returned.
+    // The next call must have started before the first open call returned.
     let deadline = Number.POSITIVE_INFINITY;
     for (let index = at.from; index < this.#known.length; index += 1) {
       const call = this.#known[index];
@@ -111,7 +112,10 @@ class Search {
     return successors;
   }
 
-  /** The unknown calls that are done when the variable holds `wanted`; undefined when it can't. */
+  /**
+   * The unknown calls that must have taken effect for the variable to hold `wanted`. Undefined if that is
+   * impossible.
+   */
   #unknownLeadingTo(
     wanted: string | null,
     at: Pick<Configuration, 'unknown' | 'value'>,
@@ -138,7 +142,7 @@ class Search {
   }
 }
 
-/** What the variable must hold so that the call is answered like that; undefined when it doesn't matter. */
+/** The value that the variable must hold to produce this result, or undefined if any value will do. */
 function valueBefore(operation: Operation): string | null | undefined {
   switch (operation.kind) {
     case 'get':
@@ -152,7 +156,7 @@ function valueBefore(operation: Operation): string | null | undefined {
   }
 }
 
-/** What it holds afterwards. */
+/** The variable's value after the operation. */
 function valueAfter(operation: Operation): string | null {
   switch (operation.kind) {
     case 'get':

@@ -1,7 +1,7 @@
 /**
- * Clients that write and read as fast as a modest application would, and write down what they asked, when,
- * and what they were told. Each waits for every answer; when its connection breaks, the request's outcome is
- * unknown, and it goes on at the next replica; so it does when its replica says that it is shutting down.
+ * Clients that read and write at a moderate rate, and record each request with its timing and reply. Each
+ * client waits for every reply. If its connection breaks, the request's outcome is unknown, and the client
+ * continues at the next replica. It also moves on when its replica reports that it is shutting down.
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
@@ -11,15 +11,15 @@ import { type Call, type Operation, whyNotLinearizable } from './linearizability
 import type { RealCluster } from './real-cluster.ts';
 import { type RawReply, RespConnection, type ReplyValue, valueOf } from './resp-connection.ts';
 
-/** Between two requests of a client: keeps histories short enough to be checked in a moment. */
+/** The pause between two requests of a client, which keeps histories short enough to check quickly. */
 const PACE_MS = 3;
 const REGISTERS = ['register:0', 'register:1', 'register:2', 'register:3'];
 const COUNTERS = ['counter:0', 'counter:1'];
 const PAIRS = 'pairs';
-/** Keys that one MGET of the final reading asks for. */
+/** The number of keys in each MGET of the final check. */
 const READ_KEYS = 500;
 
-/** What became of a request: done with this answer, surely not done, or nobody knows. */
+/** The outcome of a request: executed with a reply, certainly not executed, or unknown. */
 type Fate = { readonly kind: 'done'; readonly value: ReplyValue } | { readonly kind: 'notDone' | 'unknown' };
 
 export class Load {
@@ -27,32 +27,34 @@ export class Load {
   open = (port: number): Promise<RespConnection> => RespConnection.open(port);
   readonly #cluster: RealCluster;
   readonly #clients: Promise<void>[];
-  /** By key: the calls on registers and counters. */
+  /** The calls on registers and counters, by key. */
   readonly #histories = new Map<string, Call[]>();
-  /** Keys written once, by their value: acknowledged, and of unknown outcome. */
+  /**
+   * The keys that are written once, with their values: acknowledged ones, and those with an unknown outcome.
+   */
   readonly #acknowledged = new Map<string, string>();
   readonly #perhaps = new Map<string, string>();
-  /** Refusals that say that nothing was done, outcomes that are unknown, answers that no document allows. */
+  /** Counts of requests that were not executed, of unknown outcomes, and of undocumented replies. */
   notDone = 0;
   unknown = 0;
-  /** Of these: requests that may have changed something. A read without an answer is simply sent again. */
+  /** The unknown outcomes that may have changed data. A read without a reply is simply sent again. */
   unknownWrites = 0;
   readonly #undocumented: string[] = [];
-  /** Connections to replicas that have said that they are shutting down. */
+  /** Connections to replicas that have reported that they are shutting down. */
   readonly #farewells = new WeakSet<RespConnection>();
   #stopped = false;
   #done = 0;
 
   constructor(t: TestContext, cluster: RealCluster, clients: number) {
     this.#cluster = cluster;
-    // A test that has failed leaves nobody behind who asks for ever.
+    // Stop the clients even if the test fails, so that they do not retry forever.
     t.after(() => {
       this.#stopped = true;
     });
     this.#clients = Array.from({ length: clients }, (_, index) => this.#run(index));
   }
 
-  /** How much there was to check. */
+  /** A summary of how much was checked. */
   get summary(): string {
     const calls = [...this.#histories.values()].reduce((sum, history) => sum + history.length, 0);
     return (
@@ -61,7 +63,7 @@ export class Load {
     );
   }
 
-  /** Waits until so many more requests have been done. */
+  /** Waits until the given number of further requests has completed. */
   async progress(requests: number): Promise<void> {
     const target = this.#done + requests;
     await eventually(`${requests} more requests are done`, () => (this.#done >= target ? true : undefined));
@@ -72,7 +74,7 @@ export class Load {
     await inTime('every client has its last answer', Promise.all(this.#clients));
   }
 
-  /** Reads everything through these replicas, and compares it with what the clients were told. */
+  /** Reads all keys through these replicas, and compares them with the replies that the clients received. */
   async assertNothingLost(indexes: readonly number[] = this.#cluster.indexes): Promise<void> {
     assert.deepEqual(this.#undocumented, []);
     assert.ok(this.#acknowledged.size > 0, 'the clients have written something');
@@ -87,7 +89,7 @@ export class Load {
     const connection = await this.open(this.#cluster.address(index).redisPort);
     const read = async (keys: readonly string[]): Promise<readonly ReplyValue[]> => {
       let values: ReplyValue | undefined;
-      // On a machine that stands still for a second nobody leads for a moment.
+      // If the machine stalls for a second, the cluster briefly has no leader.
       await eventually(
         () => `replica ${index} answers MGET with values, not with ${String(values)}`,
         async () => {
@@ -160,7 +162,7 @@ export class Load {
       }
       if (other === undefined || other.isClosed) other = await this.#connect(place);
       await this.#act(own, other, client, turn);
-      // The end follows the refusal, and may be on its way when the next request is.
+      // The replica closes the connection after its refusal, and that may race with the next request.
       for (const connection of [own, other]) {
         if (connection !== undefined && this.#farewells.has(connection)) connection.close();
       }
@@ -175,7 +177,7 @@ export class Load {
     try {
       return await this.open(redisPort);
     } catch {
-      // That replica is down: the next one, in a moment.
+      // That replica is down, so pause briefly and try the next one.
       await pause(PACE_MS * 3);
       return undefined;
     }
@@ -201,7 +203,7 @@ export class Load {
       }
       case 'set':
         await this.#set(connection, register, name);
-        // Through another replica, at once: that is where a stale read would show.
+        // Read through another replica at once, which would reveal a stale read.
         if (other !== undefined) await this.#get(other, register);
         return;
       case 'get':
@@ -238,7 +240,7 @@ export class Load {
     this.#recordFate(key, calledAt, fate, () => operation, operation);
   }
 
-  /** Undefined when no answer came. */
+  /** Returns undefined if no reply arrives. */
   async #get(connection: RespConnection, key: string): Promise<string | null | undefined> {
     const calledAt = performance.now();
     const fate = this.#fateOf(connection, await connection.ask('GET', key));
@@ -253,8 +255,8 @@ export class Load {
     const watched = this.#fateOf(connection, await connection.ask('WATCH', key));
     const from = watched.kind === 'done' ? await this.#get(connection, key) : undefined;
     if (from === undefined) {
-      // A half-made transaction must not leak into what this client does next. It stays: the next replica may
-      // be stopped.
+      // An unfinished transaction must not affect this client's next request. Keep the connection if
+      // possible, because the next replica may be stopped.
       if ((await connection.ask('UNWATCH')) !== '+OK\r\n') connection.close();
       return;
     }
@@ -282,7 +284,7 @@ export class Load {
   }
 
   async #execute(connection: RespConnection, commands: readonly (readonly string[])[]): Promise<Fate> {
-    // Sent as one, so that the fate of EXEC is the fate of all.
+    // Sent as one pipeline, so that the outcome of EXEC is the outcome of all commands.
     const replies = await connection.pipeline([['MULTI'], ...commands, ['EXEC']]);
     const fates = replies.map((reply) => this.#fateOf(connection, reply));
     return fates.at(-1) as Fate;

@@ -1,6 +1,5 @@
 /**
- * The operator as it is, looking after one cluster of model replicas behind a stand-in for an API server,
- * with its metrics on a port.
+ * The real operator, managing one cluster of model replicas on a fake API server, with its metrics on a port.
  */
 import type { TestContext } from 'node:test';
 import { PaxosClusterController } from '../../operator/src/controller/paxos-cluster-controller.ts';
@@ -23,10 +22,10 @@ import { World } from '../../operator/testing/world.ts';
 import { WorldInApiServer } from '../../operator/testing/world-in-api-server.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 
-/** More than a test waits for. */
+/** More refusals than any test waits for. */
 const REFUSALS = 1_000;
 
-/** A machine that is busy with other tests is no reason to give up the lead. */
+/** Long timeouts, so that the operator keeps its Lease on a machine that is busy with other tests. */
 const PATIENT: LeaseTiming = { leaseMs: 180_000, renewDeadlineMs: 120_000, retryMs: 500 };
 
 /** Often enough that a short test sees a rate. */
@@ -37,7 +36,7 @@ export class ObservedOperator {
   readonly #machine: WorldInApiServer;
   readonly #controller: PaxosClusterController;
   readonly #namespace: string;
-  /** Of its metrics. */
+  /** The port that serves the metrics. */
   readonly port: number;
 
   private constructor(
@@ -54,7 +53,7 @@ export class ObservedOperator {
     this.port = port;
   }
 
-  /** Resolves when its one cluster, `demo` of three, is available. */
+  /** Resolves when the only cluster, `demo` with three replicas, is available. */
   static async start(t: TestContext, namespace: string): Promise<ObservedOperator> {
     const server = new FakeApiServer({ kinds: [PAXOS_CLUSTER, CERTIFICATE, SERVICE_MONITOR, POD_MONITOR] });
     const listener = await FakeListener.start(server);
@@ -115,7 +114,7 @@ export class ObservedOperator {
     return operator;
   }
 
-  /** A second cluster is asked for, and its Services are refused. */
+  /** Creates a second cluster, whose Services the API server refuses. */
   refuseSecondCluster(): void {
     this.#server.fail(
       REFUSALS,
@@ -125,14 +124,15 @@ export class ObservedOperator {
     this.#ask('second');
   }
 
-  /** Watches end, and the API server does not remember any more from where they could go on. */
+  /** Ends all watches, and makes the API server forget the versions from which they could resume. */
   forgetVersions(): void {
     this.#server.compact();
     this.#server.watches.cutAll();
   }
 
   /**
-   * A third cluster is asked for, of which nothing may be written; nor may Events, which would tell of that.
+   * Creates a third cluster, for which the API server refuses all writes, including the Events that would
+   * report this.
    */
   refuseThirdClusterAndEvents(): void {
     this.#server.fail(
@@ -149,7 +149,7 @@ export class ObservedOperator {
     this.#server.create(PAXOS_CLUSTER, { apiVersion, kind, metadata, spec: { replicas: 1 } } as never);
   }
 
-  /** The replicas no longer answer it. */
+  /** Makes the replicas stop responding to the operator. */
   async loseSight(): Promise<void> {
     await this.#machine.stop();
   }

@@ -1,6 +1,6 @@
 /**
- * What an operator does by hand: asks the admin port, follows it to the leader, and asks again while it says
- * "not yet".
+ * Acts as a human operator: sends requests to the admin port, follows the leader, and retries while the
+ * response is "not yet".
  */
 import assert from 'node:assert/strict';
 import { eventually } from '../../node/src/testing/eventually.ts';
@@ -8,7 +8,7 @@ import type { RealCluster, Status } from './real-cluster.ts';
 
 export const CLUSTER_ID = 'c1'.repeat(16);
 
-/** Another one leads, nobody leads, nobody knows what became of it. */
+/** Another replica leads, there is no leader, or the outcome is unknown. */
 const NOT_FOR_IT: readonly number[] = [421, 503, 504];
 
 export interface AdminResponse {
@@ -18,7 +18,7 @@ export interface AdminResponse {
 
 export class RealOperator {
   readonly #cluster: RealCluster;
-  /** Members, by index; asked in this order who leads. */
+  /** The indexes of the members, in the order in which they are asked for the leader. */
   readonly #members = new Set<number>();
 
   constructor(cluster: RealCluster) {
@@ -37,19 +37,18 @@ export class RealOperator {
   }
 
   /**
-   * The answer of whoever leads, whoever that is by then: asked again while nobody leads, or nobody can tell
-   * what became of it.
+   * Returns the response of the current leader. Retries while there is no leader or the outcome is unknown.
    */
   async tell(method: string, path: string, body?: unknown): Promise<AdminResponse> {
     return await this.#until(({ status }) => !NOT_FOR_IT.includes(status), method, path, body);
   }
 
-  /** As often as it takes until it is done: every request may be repeated. */
+  /** Retries until the request succeeds. Every request is safe to repeat. */
   async insist(method: string, path: string, body?: unknown): Promise<void> {
     await this.#until(({ status }) => status === 200, method, path, body);
   }
 
-  /** Learner, caught up, voter. */
+  /** Adds the replica as a learner, waits until it has caught up, and promotes it to a voter. */
   async add(index: number): Promise<void> {
     const { id } = await this.status(index);
     await this.insist('POST', '/v1/members', { id, ...this.#cluster.address(index) });
@@ -57,7 +56,7 @@ export class RealOperator {
     this.#members.add(index);
   }
 
-  /** Removes the replica, and waits until its process has ended by itself. */
+  /** Removes the replica, and waits until its process has exited by itself. */
   async remove(index: number): Promise<void> {
     const { id } = await this.status(index);
     await this.insist('DELETE', `/v1/members/${id}`);
@@ -65,7 +64,7 @@ export class RealOperator {
     assert.equal(await this.#cluster.ended(index), 'exit code 4');
   }
 
-  /** Index of the member that leads, as soon as one says so of itself. */
+  /** The index of the leader, as soon as a member reports that it leads. */
   async leader(): Promise<number> {
     return await eventually('a member leads', async () => {
       const statuses = await Promise.all(this.members.map((index) => this.#cluster.status(index)));
@@ -78,7 +77,7 @@ export class RealOperator {
     return await eventually(`replica ${index} answers`, () => this.#cluster.status(index));
   }
 
-  /** One request to one replica; undefined when it does not answer. */
+  /** Sends one request to one replica. Returns undefined if it does not respond. */
   async ask(index: number, method: string, path: string, body?: unknown): Promise<AdminResponse | undefined> {
     const { host, adminPort } = this.#cluster.address(index);
     try {
@@ -88,7 +87,7 @@ export class RealOperator {
       });
       return { status: response.status, body: (await response.json()) as AdminResponse['body'] };
     } catch {
-      // It is down, or ends just now.
+      // The replica is down or shutting down.
       return undefined;
     }
   }

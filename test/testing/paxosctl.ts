@@ -1,4 +1,4 @@
-/** Runs `paxosctl` as a process of its own, as a user would, and keeps what it says. */
+/** Runs `paxosctl` as a separate process, as a user would, and captures its output. */
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -16,17 +16,17 @@ export interface Said {
 }
 
 export interface RunOptions {
-  /** What comes on standard input; nothing when absent. */
+  /** The standard input, which is empty by default. */
   readonly input?: string | Uint8Array;
   readonly environment?: Readonly<Record<string, string>>;
   readonly cwd?: string;
   /** The file of another release's program. */
   readonly program?: string;
-  /** For a test that watches or signals the process, and limits its time by itself. */
+  /** For a test that watches or signals the process, and enforces its own timeout. */
   readonly onStart?: (child: ChildProcessWithoutNullStreams) => void;
 }
 
-/** Resolves when it has ended. */
+/** Resolves when the process has exited. */
 export async function paxosctl(args: readonly string[], options: RunOptions = {}): Promise<Said> {
   const child = spawn(process.execPath, [options.program ?? PROGRAM, ...args], {
     env: { ...withoutOurs(process.env), ...options.environment },
@@ -54,7 +54,7 @@ export async function paxosctl(args: readonly string[], options: RunOptions = {}
   }
 }
 
-/** The same against one replica of a cluster, or against more. */
+/** Runs `paxosctl` against the given replicas of a cluster. */
 export async function paxosctlAt(
   cluster: RealCluster,
   indexes: readonly number[],
@@ -68,21 +68,21 @@ export async function paxosctlAt(
   });
 }
 
-/** The same, of a command that must have succeeded. */
+/** Asserts that the command has succeeded, and returns its result. */
 export function succeeded(said: Said): Said {
   assert.equal(said.code, 0, `${said.out}${said.error}`);
   return said;
 }
 
 /**
- * Whether a command has failed because nobody leads at the moment. As JSON `status` tells only the exit code:
- * see `statusOnceLed`.
+ * Whether a command has failed because there is currently no leader. With JSON output, `status` signals this
+ * only by its exit code: see `statusOnceLed`.
  */
 export function isLeaderless({ code, error }: Said): boolean {
   return code !== EXIT.ok && /no leader is known|No reachable replica is the leader/.test(error);
 }
 
-/** The same, of a cluster that may elect another leader meanwhile: then it is asked again. */
+/** Like `succeeded`, but retries the command while the cluster elects another leader. */
 export async function succeeds(run: () => Promise<Said>): Promise<Said> {
   let last: Said | undefined;
   const said = await eventually(
@@ -95,7 +95,7 @@ export async function succeeds(run: () => Promise<Said>): Promise<Said> {
   return succeeded(said);
 }
 
-/** What `status` says, which is asked for again while nobody leads. */
+/** Runs `status`, and retries while there is no leader. */
 export async function statusOnceLed(run: () => Promise<Said>): Promise<Said> {
   let last: Said | undefined;
   return await eventually(
@@ -108,11 +108,11 @@ export async function statusOnceLed(run: () => Promise<Said>): Promise<Said> {
 }
 
 /**
- * Before a kill, for commands that read directories: a replica outside of the quorum may apply a write before
- * its disk has it.
+ * Call this before a kill if a command will read the directories: a replica outside the quorum may apply a
+ * write before it is on its disk.
  */
 export async function allOnDisk(cluster: RealCluster, lastValue: string): Promise<void> {
-  // The status does not tell: its `durable` counts what is chosen, too.
+  // The status is not sufficient, because its `durable` also counts chosen slots.
   for (const directory of cluster.indexes.map((index) => cluster.directoryOf(index))) {
     await eventually(`the log in ${directory} has ${lastValue}`, () =>
       readdirSync(directory)
@@ -122,12 +122,12 @@ export async function allOnDisk(cluster: RealCluster, lastValue: string): Promis
   }
 }
 
-/** What it printed as JSON. */
+/** Parses the command's output as JSON. */
 export function jsonOf(said: Said): unknown {
   return JSON.parse(Buffer.from(said.out, 'latin1').toString('utf8'));
 }
 
-/** A developer's own settings are none of a test's. */
+/** A developer's own settings must not affect a test. */
 export function withoutOurs(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const others = Object.entries(environment).filter(
     ([name]) => !/^(?:PAXOSCTL_|AWS_|https?_proxy$)/i.test(name),

@@ -1,4 +1,4 @@
-/** Runs `kubectl paxoskv` as a process of its own. */
+/** Runs `kubectl paxoskv` as a separate process. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -25,7 +25,7 @@ export function scratchFolder(t: TestContext): string {
   return folder;
 }
 
-/** In the folder `cwd`, which is on the PATH beside the plugin. */
+/** Runs in the folder `cwd`, which is on the PATH along with the plugin. */
 export function startIn(t: TestContext, cwd: string, [program = '', ...args]: readonly string[]): Started {
   const env = { ...process.env, TERM: 'xterm', PATH: `${cwd}:${PLUGIN_FOLDER}:${process.env['PATH']}` };
   const child = spawn(program, args, { cwd, env });

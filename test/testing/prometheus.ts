@@ -1,6 +1,6 @@
 /**
- * A real Prometheus, where one is installed, for one test: what it scrapes, and what it answers. Nothing of
- * it is left when the test ends.
+ * A real Prometheus for one test, if one is installed, with methods to query it. It is stopped and its files
+ * are removed when the test ends.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
@@ -16,7 +16,7 @@ import { eventually, inTime } from '../../node/src/testing/eventually.ts';
 export interface ScrapeTarget {
   /** `127.0.0.1:9379`. */
   readonly address: string;
-  /** As a monitor would attach them. */
+  /** The labels that a monitor would attach. */
   readonly labels: Readonly<Record<string, string>>;
 }
 
@@ -26,7 +26,7 @@ export interface ScrapeJob {
   readonly targets: readonly ScrapeTarget[];
 }
 
-/** One series of an answer, with its values from the oldest on. */
+/** One series of a query result, with its values from oldest to newest. */
 export interface Series {
   readonly metric: Readonly<Record<string, string>>;
   readonly values: readonly number[];
@@ -35,7 +35,7 @@ export interface Series {
 export const SCRAPE_INTERVAL_SECONDS = 1;
 const LISTENING = /msg="Listening on" address=(\S+)/;
 
-/** Why a test can't have one; undefined: it can. */
+/** The reason why Prometheus is unavailable, or undefined if it is available. */
 export function prometheusMissing(): string | undefined {
   return spawnSync('prometheus', ['--version']).status === 0 ? undefined : 'no prometheus';
 }
@@ -60,7 +60,7 @@ export class Prometheus {
       ],
       { stdio: ['ignore', 'ignore', 'pipe'] },
     );
-    // The runner ends a file that takes too long without waiting for the hooks.
+    // The test runner terminates a file that takes too long without running its hooks.
     const vanish = (): void => void child.kill('SIGKILL');
     process.once('exit', vanish);
     t.after(async () => {
@@ -74,7 +74,7 @@ export class Prometheus {
     return new Prometheus(address);
   }
 
-  /** What an expression is now. Rejects with what Prometheus says of one that is wrong. */
+  /** The current value of an expression. Rejects with Prometheus' error if the expression is invalid. */
   async now(expression: string): Promise<Series[]> {
     const found = await this.#ask<{ metric: Series['metric']; value: [number, string] }>('query', {
       query: expression,
@@ -82,7 +82,7 @@ export class Prometheus {
     return found.map(({ metric, value }) => ({ metric, values: [Number(value[1])] }));
   }
 
-  /** What it was, every second, over the last seconds. */
+  /** The value of an expression for each of the last seconds. */
   async lately(expression: string, seconds: number): Promise<Series[]> {
     const end = Date.now() / 1_000;
     const found = await this.#ask<{ metric: Series['metric']; values: [number, string][] }>('query_range', {
@@ -126,7 +126,7 @@ function configurationOf(jobs: readonly ScrapeJob[]): object {
   };
 }
 
-/** Resolves with the address; rejects with what it printed when it ends before. */
+/** Resolves with the address. Rejects with the output if Prometheus exits first. */
 async function listening(child: ChildProcess): Promise<string> {
   const printed: string[] = [];
   assert.ok(child.stderr !== null);
@@ -134,7 +134,7 @@ async function listening(child: ChildProcess): Promise<string> {
     printed.push(line);
     const address = LISTENING.exec(line)?.[1];
     if (address === undefined) continue;
-    // What it prints from now on nobody reads; a full pipe would stop it.
+    // Discard further output, because a full pipe would block the process.
     child.stderr.resume();
     return address;
   }

@@ -1,4 +1,4 @@
-/** A RESP3 client that keeps what it gets unasked. */
+/** A RESP3 client that collects push messages. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { eventually } from '../../node/src/testing/eventually.ts';
@@ -6,7 +6,7 @@ import { type ReplyValue, RespConnection, valueOf } from './resp-connection.ts';
 
 export class PushClient {
   readonly connection: RespConnection;
-  /** Each as its words with blanks between them; nil is `all`. */
+  /** Each push as its words separated by spaces. Nil is shown as `all`. */
   readonly pushes: string[] = [];
 
   static async open(context: TestContext, port: number): Promise<PushClient> {
@@ -36,7 +36,7 @@ export class PushClient {
     return valueOf(last);
   }
 
-  /** Waits for this push, and takes all up to it. */
+  /** Waits for this push, then removes and returns all pushes up to it. */
   async through(last: string): Promise<string[]> {
     await eventually(`the push "${last}" has come`, () => this.pushes.includes(last) || undefined);
     return this.pushes.splice(0, this.pushes.indexOf(last) + 1);

@@ -1,7 +1,7 @@
 /**
- * A cluster for one test: real processes, a temporary directory, random ports. Nothing of it is left
- * when the test ends, however it ends: the processes follow the test's, and the hooks below remove
- * what a signal would leave.
+ * A cluster for one test, with real processes, a temporary directory and random ports. It is cleaned up
+ * however the test ends: the replicas exit with the test's process, and the hooks below remove what a signal
+ * would leave behind.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -20,7 +20,7 @@ import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { poll } from './poll.ts';
 
-/** What a replica says of itself at `/v1/status`, as far as tests ask. */
+/** The fields of `/v1/status` that tests use. */
 export interface Status extends Capacity {
   readonly id: string;
   readonly cluster: string | null;
@@ -30,7 +30,7 @@ export interface Status extends Capacity {
   readonly applied: number;
   readonly keys: number;
   readonly digest: { readonly slot: number; readonly value: string };
-  /** The version that the cluster has agreed on; older programs say nothing of it. */
+  /** The agreed cluster version. Older releases do not report it. */
   readonly version?: number;
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
@@ -43,20 +43,20 @@ const running = new Set<RealCluster>();
 process.once('exit', () => {
   for (const cluster of running) cluster.vanish();
 });
-// The runner ends a file that takes too long with this signal, which alone would skip the line above.
+// The runner terminates a slow file with this signal, which would otherwise skip the handler above.
 process.once('SIGTERM', () => process.exit(1));
 
 /** What a test may choose. */
 export interface ClusterChoices {
-  /** Without passwords and TLS unless given. */
+  /** By default, the cluster has no passwords and no TLS. */
   readonly access?: CredentialFiles;
-  /** The file of the program that is one replica. */
+  /** The entry file of the replica program. */
   readonly program?: string;
-  /** Where the data directories are made. */
+  /** Where the data directories are created. */
   readonly parent?: string;
-  /** One that holds data directories already, instead of a new one; it is removed in the end. */
+  /** An existing directory with data directories, used instead of a new one. It is removed at the end. */
   readonly directory?: string;
-  /** The first of its ports, where they matter. */
+  /** The first port, for tests that need particular ports. */
   readonly portBase?: number;
   readonly dataQuota?: string;
   readonly memoryLimit?: string;
@@ -64,9 +64,9 @@ export interface ClusterChoices {
   readonly loadBalancer?: string;
   /** Opens the Sentinel ports; see `sentinelPort`. */
   readonly sentinel?: { readonly masterName: string; readonly passwordFile?: string };
-  /** Their consoles may change keys. */
+  /** Whether the consoles may change keys. */
   readonly consoleWrites?: boolean;
-  /** Variables of the replicas' environment besides ours. */
+  /** Additional environment variables of the replicas. */
   readonly environment?: Readonly<Record<string, string>>;
 }
 
@@ -79,7 +79,7 @@ export class RealCluster {
   readonly #supervisor: Supervisor;
   #client: AdminClient;
   readonly #lines: string[][];
-  /** By index: how the latest process ended; undefined while one runs. */
+  /** How the latest process of each replica exited, or undefined while it runs. */
   readonly #ends: (string | undefined)[];
   readonly #stopped = new Set<number>();
 
@@ -90,7 +90,7 @@ export class RealCluster {
     return cluster;
   }
 
-  /** Starts as many fresh replicas that wait to be added to a cluster, or to be told to found one. */
+  /** Starts unjoined replicas, which wait to be added to a cluster or to be told to bootstrap one. */
   static async startUnjoined(
     t: TestContext,
     replicas: number,
@@ -170,7 +170,7 @@ export class RealCluster {
     return path.join(this.directory, `replica-${index}`);
   }
 
-  /** What the replica has printed, over all its lives. */
+  /** The replica's output, across all restarts. */
   lines(index: number): readonly string[] {
     return this.#lines[index] ?? [];
   }
@@ -187,7 +187,7 @@ export class RealCluster {
     return this.#supervisor.processes[index]?.pid !== undefined;
   }
 
-  /** A replica that has ended is started again; it is not ready yet when this returns. */
+  /** Restarts a replica that has exited. It is not ready yet when this returns. */
   restart(index: number): void {
     this.#ends[index] = undefined;
     this.#supervisor.processes[index]?.start();
@@ -204,7 +204,7 @@ export class RealCluster {
     this.restart(index);
   }
 
-  /** kill -9, and waits until the process is gone. */
+  /** Sends SIGKILL, and waits until the processes have exited. */
   async kill(...indexes: readonly number[]): Promise<void> {
     for (const index of indexes) this.signal(index, 'SIGKILL');
     for (const index of indexes) await this.ended(index);
@@ -216,12 +216,12 @@ export class RealCluster {
     process.kill(this.pid(index), signal);
   }
 
-  /** Resolves with how the process ended: a signal's name or `exit code n`. */
+  /** Resolves with how the process exited: a signal's name or `exit code n`. */
   async ended(index: number): Promise<string> {
     return await eventually(`replica ${index} has ended`, () => this.#ends[index]);
   }
 
-  /** Ends what still runs and removes the directory. */
+  /** Stops all replicas and removes the directory. */
   async end(): Promise<void> {
     for (const index of this.#stopped) this.signal(index, 'SIGCONT');
     await this.#supervisor.stop();
@@ -229,7 +229,7 @@ export class RealCluster {
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  /** The same at once, for a process that is ending itself. */
+  /** Like `end`, but synchronous, for use while the test process is exiting. */
   vanish(): void {
     for (const replica of this.#supervisor.processes) {
       if (replica.pid !== undefined) process.kill(replica.pid, 'SIGKILL');
@@ -237,19 +237,19 @@ export class RealCluster {
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  /** What the admin ports want to be shown. */
+  /** The credentials that the admin ports require. */
   get adminHeaders(): Readonly<Record<string, string>> {
     return this.#client.headers;
   }
 
-  // --- What the replicas say --------------------------------------------------------------------
+  // --- Replica status ---------------------------------------------------------------------------
 
-  /** Undefined when the replica does not answer. */
+  /** Undefined if the replica does not respond. */
   async status(index: number): Promise<Status | undefined> {
     return (await this.#ask(index, '/v1/status'))?.body as Status | undefined;
   }
 
-  /** Status code and body of `/readyz`; undefined when the replica does not answer. */
+  /** The status code and body of `/readyz`, or undefined if the replica does not respond. */
   async readiness(index: number): Promise<{ code: number; body: unknown } | undefined> {
     return await this.#ask(index, '/readyz');
   }
@@ -296,7 +296,7 @@ export class RealCluster {
     assert.equal(new Set(digests).size, 1, `digests differ: ${JSON.stringify(statuses)}`);
   }
 
-  /** Everything that the replicas have printed: for a test that has failed. */
+  /** The output of all replicas, for diagnosing a failed test. */
   story(): string {
     return this.#lines.flat().toSorted(byTime).join('\n');
   }
@@ -318,7 +318,9 @@ export class RealCluster {
   }
 }
 
-/** Of two candidates the lower can win first, and lead until the prepare of the higher arrives. */
+/**
+ * Of two candidates, the one with the lower ballot can win first, and lead until the other's prepare arrives.
+ */
 function lastingLeaderOf(status: readonly (ReplicaStatus | undefined)[]): number | undefined {
   const index = leaderOf(status);
   const leader = index === undefined ? undefined : status[index];

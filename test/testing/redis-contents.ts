@@ -13,7 +13,7 @@ export const LIBRARY = "#!lua name=shop\nredis.register_function('answer', funct
 const later = fc.nat().map((ms) => String(LATER_MS + ms));
 const field = one('f', 'g', 'h');
 
-/** A Redis that is too old for one of them refuses it. */
+/** An older Redis rejects the commands that it does not know. */
 const GENERAL: fc.Arbitrary<Words> = fc.oneof(
   words(one('PERSIST', 'GETDEL', 'INCR'), keyArbitrary),
   words(one('RENAME', 'COPY'), keyArbitrary, keyArbitrary),
@@ -66,8 +66,8 @@ export function randomLoad(seed: number, suffix: number): Words[] {
 }
 
 /**
- * Redis tells no replica of reads, that a `BITFIELD` which overflowed has grown its string, or that a
- * consumer has read its pending entries again.
+ * Redis does not replicate reads, a `BITFIELD` that grows its string but overflows, or a consumer's rereading
+ * of its pending entries.
  */
 function isReplicated(command: Words): boolean {
   if (commandByName(command[0] ?? '')?.access === 'read') return false;
@@ -78,7 +78,10 @@ function isReplicated(command: Words): boolean {
   );
 }
 
-/** Every width of integers and lengths, packed and large collections, compression, deadlines, groups. */
+/**
+ * Covers every width of integers and lengths, packed and large collections, compression, TTLs and consumer
+ * groups.
+ */
 export function allEncodings(): Words[] {
   const integers = [0, 3, 7, 12, 15, 23, 31, 62].flatMap((bits) =>
     [2n ** BigInt(bits), -(2n ** BigInt(bits))].map(String),
@@ -122,7 +125,7 @@ export function allEncodings(): Words[] {
   ];
 }
 
-/** On top of `allEncodings`: what a snapshot of Redis keeps, but an export or Redis 7.0 does not. */
+/** Additions to `allEncodings` that a Redis snapshot preserves, but an export or Redis 7.0 does not. */
 export function snapshotExtras(): Words[] {
   return [
     ['XTRIM', 'stream', 'MINID', '3'],
@@ -144,7 +147,8 @@ export function snapshotExtras(): Words[] {
 }
 
 /**
- * Every key with its value and deadlines, as far as both servers can tell them. Returns the number of keys.
+ * Compares every key with its value and expiry times, as far as both servers can report them. Returns the
+ * number of keys.
  */
 export async function assertSameContents(actual: RespConnection, expected: RespConnection): Promise<number> {
   const compare = async (
@@ -193,7 +197,7 @@ function scoreAt(key: string): (text: string, index: number) => string {
   };
 }
 
-/** Without what differs between a Redis and its own replicas, too. */
+/** Omits the fields that also differ between a Redis and its own replicas. */
 function streamEssence(reply: readonly ReplyValue[]): unknown[] {
   return reply.flatMap((value, index): unknown[] => {
     const name = index % 2 === 1 ? (reply[index - 1] as string) : '';

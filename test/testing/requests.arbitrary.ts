@@ -1,6 +1,6 @@
 /**
- * Random requests as clients send them, good and bad, on few keys so that they meet. No deadline in
- * them passes while a test runs: it is far away or long past, so that two servers agree on it.
+ * Random valid and invalid client requests, on few keys so that they interact. Expiry times are either far in
+ * the future or long past, so that two servers agree on them while a test runs.
  */
 import * as fc from 'fast-check';
 
@@ -33,9 +33,9 @@ const value = fc.oneof(
   { arbitrary: fc.constantFrom('', 'text', '3.5', '\x80\xff\r\n', 'x'.repeat(45)), weight: 2 },
   { arbitrary: fc.string({ unit: 'grapheme-ascii', maxLength: 20 }), weight: 1 },
 );
-/** Seconds or milliseconds from now, as long as no test lasts; and refused ones. */
+/** TTLs in seconds or milliseconds that outlast any test, and invalid TTLs. */
 const lifetime = fc.constantFrom('100000', '2000000', '100000000', '0', '-1', 'x', '9223372036854775807');
-/** Milliseconds since 1970, in this century; as seconds, far beyond it. */
+/** Unix times that lie in this century as milliseconds, and far beyond it as seconds. */
 const absolute = fc.constantFrom(
   '4000000000000',
   '4000000000123',
@@ -49,7 +49,7 @@ const offset = fc.oneof(
   fc.integer({ min: -12, max: 12 }).map(String),
   fc.constantFrom('x', '600000000', '-9223372036854775808'),
 );
-/** Redis takes up to 2^32 − 1, PaxosKV less: none lies between. */
+/** Redis accepts offsets up to 2^32 − 1, and PaxosKV has a lower limit. No offset lies between the two. */
 const bitOffset = fc.oneof(
   fc.integer({ min: -2, max: 100 }).map(String),
   fc.constantFrom('x', '4294967296', '9223372036854775808'),
@@ -147,7 +147,7 @@ const MISCOUNTED = fc
   .map(([good, more]): Words => (more ? [...good, 'more', 'words'] : good.slice(0, -1)))
   .filter((all) => all.length > 0);
 
-/** Well-formed requests about data. */
+/** Well-formed data commands. */
 export const dataRequestArbitrary: fc.Arbitrary<Words> = fc.oneof(
   { arbitrary: fc.oneof(...STRINGS), weight: 3 },
   { arbitrary: fc.oneof(...KEYS), weight: 1 },

@@ -1,24 +1,24 @@
 /**
- * A Redis client that hides nothing: it sends a request once, never again, and hands out each reply
- * as the bytes that came. What a request's fate is when the connection breaks, only its caller can say.
+ * A transparent Redis client: it never retries a request, and returns each reply as raw bytes. If the
+ * connection breaks, the caller must decide what became of the request.
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 import { inTime } from '../../node/src/testing/eventually.ts';
 
-/** A reply as it came, one character per byte; undefined when the connection ended before it. */
+/** A raw reply with one character per byte, or undefined if the connection closed before it arrived. */
 export type RawReply = string | undefined;
 
 export class RespConnection {
-  /** Gets each push of RESP3; false if it counts as a reply. */
+  /** Called for each RESP3 push. Returns false if the push counts as a reply. */
   takesPush: (raw: string) => boolean = () => false;
   readonly #socket: Socket;
   #waiting: ((reply: RawReply) => void)[] = [];
   #received = '';
   #closed = false;
 
-  /** Rejects when nobody listens there. */
+  /** Rejects if nothing is listening on the port. */
   static async open(port: number, host = '127.0.0.1'): Promise<RespConnection> {
     const socket = connect({ port, host, noDelay: true });
     await once(socket, 'connect');
@@ -38,7 +38,7 @@ export class RespConnection {
   private constructor(socket: Socket) {
     this.#socket = socket;
     socket.on('data', (chunk) => this.#receive(chunk.toString('latin1')));
-    // 'close' follows, and tells the callers.
+    // The 'close' event follows and notifies the callers.
     socket.on('error', () => undefined);
     socket.on('close', () => {
       this.#closed = true;
@@ -83,7 +83,7 @@ export class RespConnection {
   }
 }
 
-/** A RESP2 reply as a value: an error as `Error`, so that it can't be taken for a text. */
+/** A RESP2 reply as a value. An error becomes an `Error`, so that it cannot be mistaken for a string. */
 export type ReplyValue = string | number | null | Error | readonly ReplyValue[];
 
 export function valueOf(raw: string): ReplyValue {

@@ -25,7 +25,7 @@ export interface S3Server {
   /** `http://127.0.0.1:PORT` */
   readonly endpoint: string;
   readonly bucket: string;
-  /** The variables that give a client its keys. */
+  /** The environment variables with the client's access keys. */
   readonly environment: { readonly AWS_ACCESS_KEY_ID: string; readonly AWS_SECRET_ACCESS_KEY: string };
 }
 
@@ -64,7 +64,7 @@ export async function startS3(t: TestContext): Promise<S3Server> {
     server.kill('SIGKILL');
     await closed;
     rmSync(directory, { recursive: true });
-    // No option moves these.
+    // SeaweedFS has no option that moves these sockets out of /tmp.
     for (const [index, part] of PARTS.entries())
       rmSync(`/tmp/seaweedfs-${part}-grpc-${ports[2 * index + 1]}.sock`, { force: true });
   });

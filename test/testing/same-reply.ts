@@ -1,11 +1,11 @@
-/** When two servers' replies to one request count as the same, though their values are not equal. */
+/** Decides when the unequal replies of two servers to one request count as equivalent. */
 import type { ReplyValue } from './resp-connection.ts';
 import type { Words } from './requests.arbitrary.ts';
 
-/** Two servers ask their clocks at two moments. */
+/** The two servers read their clocks at different moments. */
 const CLOCK_TOLERANCE_MS = 10_000;
 
-/** The order of keys is nobody's promise; what is left of a lifetime depends on the moment. */
+/** The order of keys is unspecified, and a remaining TTL depends on when it is read. */
 export function isSameApartFromOrderAndClock(words: Words, left: ReplyValue, right: ReplyValue): boolean {
   const name = words[0]?.toUpperCase() ?? '';
   if (name === 'KEYS' || name === 'SCAN' || name === 'EXEC') {
@@ -16,7 +16,7 @@ export function isSameApartFromOrderAndClock(words: Words, left: ReplyValue, rig
   return left >= 0 && right >= 0 && Math.abs(left - right) * unitMs < CLOCK_TOLERANCE_MS;
 }
 
-/** Arrays with their elements sorted, and lifetimes so coarse that a moment makes no difference. */
+/** Sorts arrays, and rounds TTLs so that small timing differences do not matter. */
 function normalised(value: ReplyValue): unknown {
   if (value instanceof Error) return { error: value.message };
   if (typeof value === 'number' && value > CLOCK_TOLERANCE_MS)

@@ -1,4 +1,4 @@
-/** One replica of a test's own making: any options, and other ones when it is started again. */
+/** A single replica with arbitrary options, which may change when it is restarted. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,12 +15,14 @@ import type { Status } from './real-cluster.ts';
 
 export class SingleReplica {
   readonly directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-single-'));
-  /** What it has printed, over all its lives. */
+  /** The replica's output, across all restarts. */
   readonly lines: string[] = [];
   addresses: Addresses;
   #child: ChildProcess | undefined;
 
-  /** So many replicas with ports of their own, which don't run yet; they end with the test. */
+  /**
+   * Creates `count` replicas with separate ports, without starting them. They are stopped when the test ends.
+   */
   static async several(t: TestContext, count: number): Promise<SingleReplica[]> {
     const base = await freePortBase(count);
     const replicas = Array.from({ length: count }, (_, index) => new SingleReplica(addressesOf(base, index)));
@@ -90,13 +92,13 @@ export class SingleReplica {
     return this.lines.find((line) => pattern.test(line));
   }
 
-  /** Undefined when it does not answer. */
+  /** Undefined if the replica does not respond. */
   async status(): Promise<Status | undefined> {
     try {
       const response = await fetch(`http://127.0.0.1:${this.addresses.adminPort}/v1/status`);
       return (await response.json()) as Status;
     } catch {
-      // It does not listen: yet, or any more.
+      // The replica is not listening.
       return undefined;
     }
   }

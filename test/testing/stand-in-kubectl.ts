@@ -1,6 +1,6 @@
 /**
- * A `kubectl` that answers from files, for what a real Kubernetes would take minutes to show. Its
- * port-forwards name ports of this machine.
+ * A fake `kubectl` that responds from files, for situations that would take minutes in a real Kubernetes. Its
+ * port-forwards point to local ports.
  */
 import { renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,10 +8,7 @@ import type { TestContext } from 'node:test';
 import type { Said } from './paxosctl.ts';
 import { scratchFolder, type Started, startIn } from './plugin.ts';
 
-/**
- * The name of an answer is made of the arguments that are no options, and of those options that choose
- * something.
- */
+/** The name of a response file consists of the positional arguments and the options that select something. */
 const SCRIPT = `#!/bin/sh
 echo "$*" >>calls
 for word; do case $word in
@@ -36,7 +33,7 @@ export function demo(spec: object = {}, metadata: object = {}): object {
   };
 }
 
-/** A ready one, unless `container` changes that. */
+/** The pod is ready, unless `container` overrides that. */
 export function pod(name: string, container: object = {}, uid = name): object {
   return {
     metadata: { name, namespace: 'shop', uid },

@@ -1,8 +1,8 @@
-/** A load that is always the same: for tests of what is seen meanwhile. */
+/** A constant background load, for tests that observe a busy cluster. */
 import type { RealCluster } from './real-cluster.ts';
 import { RespConnection } from './resp-connection.ts';
 
-/** Writes one key after the other, each when the one before it is answered, until it is told to stop. */
+/** Writes one key at a time, waiting for each reply, until it is stopped. */
 export class SteadyLoad {
   #stopped = false;
   readonly #ended: Promise<void>[];

@@ -1,4 +1,4 @@
-/** A replica that belongs to nobody yet, beside a cluster: one more process on this machine. */
+/** An unjoined replica that runs beside a cluster, as one more process on this machine. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -20,7 +20,7 @@ export class UnjoinedReplica {
     this.directory = directory;
   }
 
-  /** Starts it `distance` ports behind `first`; it ends with the test. */
+  /** Starts the replica on ports that are `distance` above `first`. It is stopped when the test ends. */
   static async start(t: TestContext, first: Addresses, distance: number): Promise<UnjoinedReplica> {
     const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-fresh-'));
     const addresses = {
@@ -60,7 +60,7 @@ export class UnjoinedReplica {
         const response = await fetch(`http://${addresses.host}:${addresses.adminPort}/v1/status`);
         return ((await response.json()) as { id: string }).id;
       } catch {
-        // It has not begun to listen.
+        // The replica is not listening yet.
         return undefined;
       }
     });

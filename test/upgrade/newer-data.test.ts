@@ -1,4 +1,4 @@
-/** Today's programs meet the data of a later release. They say so, say what to do, and leave it as it is. */
+/** The current programs report data of a later release, say what to do, and leave the data unchanged. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -52,7 +52,7 @@ function assertRefused({ code, error }: Said, finding: RegExp): void {
   assert.match(error, /try: use the paxosctl of that release or of a later one/);
 }
 
-/** Of a replica that is not running. */
+/** The replica must not be running. */
 async function assertDirectoryRefused(mixed: MixedCluster, finding: RegExp): Promise<void> {
   const directory = mixed.cluster.directoryOf(0);
   // A normal start removes this file.

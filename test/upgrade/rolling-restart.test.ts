@@ -14,7 +14,7 @@ import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
 
-/** One more than a command may name until all members know version 3. */
+/** One more key than a command may name until all members support version 3. */
 const MANY_KEYS = OLDER_COMMAND_KEYS_MAX + 1;
 
 async function writeKeys(connection: RespConnection, count: number): Promise<string | undefined> {
@@ -22,7 +22,9 @@ async function writeKeys(connection: RespConnection, count: number): Promise<str
   return await connection.ask('MSET', ...pairs);
 }
 
-/** What the two releases apply in different ways when each is by itself: both must come to one state. */
+/**
+ * Sends writes that the two releases apply differently when run alone. A mixed cluster must reach one state.
+ */
 async function writeWhatDiffers(cluster: RealCluster, older: number, upgraded: number): Promise<void> {
   const atOlder = await RespConnection.open(cluster.address(older).redisPort);
   assert.equal(await writeKeys(atOlder, OLDER_COMMAND_KEYS_MAX), '+OK\r\n');
@@ -52,7 +54,8 @@ test('a cluster is upgraded replica by replica under load and loses nothing', { 
   const leader = await cluster.leader();
   const [one = 0, other = 0] = cluster.indexes.filter((each) => each !== leader);
   await restart(one, REPLICA_PROGRAM);
-  // Until all are upgraded there is a way back, and what one release does otherwise has one outcome on all.
+  // Until all replicas are upgraded, a rollback is possible, and commands that differ between the releases
+  // have the same outcome on every replica.
   await writeWhatDiffers(cluster, leader, one);
   await restart(one, oldest);
 

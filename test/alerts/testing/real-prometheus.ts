@@ -1,6 +1,6 @@
 /**
- * A Prometheus for one test, with the rules as they are shipped but for their times: every range and every
- * `for` is divided by the same number, so that what takes minutes takes seconds.
+ * A Prometheus for one test. It uses the shipped rules, but every range and every `for` is divided by the
+ * same factor, so that alerts fire in seconds instead of minutes.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
@@ -13,25 +13,25 @@ import { ruleGroups } from '../../../monitoring/alerts/rules.ts';
 import { freePort } from '../../../node/src/testing/free-port.ts';
 import { poll } from '../../testing/poll.ts';
 
-/** A minute becomes a second, which is how often everything is scraped and evaluated. */
+/** A minute becomes a second, which is also the scrape and evaluation interval. */
 export const SHORTENED_BY = 60;
 
-/** The longest `for` takes half a minute; this only ends a test that has failed. */
+/** The longest `for` takes 30 seconds. Only a failing test reaches this timeout. */
 const DEADLINE_MS = 150_000;
 const POLL_MS = 200;
 
-/** Of what only time makes larger. */
+/** Matches the thresholds of values that grow only with time. */
 const LIMIT_OF_AGE =
   /(paxoskv_operator_informer_age_seconds|workqueue_longest_running_processor_seconds\{.*\}\)) > (\d+)/;
 const SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400 };
 
-/** What the monitors give: see `operator/src/desired/monitor.ts`. */
+/** A scrape job as the operator's monitors define it: see `operator/src/desired/monitor.ts`. */
 export interface ScrapeJob {
   readonly job: string;
   readonly scheme?: 'http' | 'https';
   readonly targets: readonly {
     readonly address: string;
-    /** `/metrics` unless given. */
+    /** Defaults to `/metrics`. */
     readonly path?: string;
     readonly labels: Readonly<Record<string, string>>;
   }[];
@@ -43,7 +43,7 @@ export interface FiringAlert {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** Why there is none; undefined: there is. */
+/** The reason why Prometheus is unavailable, or undefined if it is available. */
 export function prometheusMissing(): string | undefined {
   return spawnSync('prometheus', ['--version']).status === 0 ? undefined : 'no prometheus';
 }
@@ -74,7 +74,7 @@ export class RealPrometheus {
     });
     const prometheus = new RealPrometheus(t, `http://127.0.0.1:${port}`);
     const count = jobs.flatMap(({ targets }) => targets).length;
-    // A counter that rises before it was first read has not risen.
+    // Prometheus misses any increase of a counter before the first scrape.
     await poll('Prometheus has read all metrics', async () => await prometheus.#hasRead(count));
     return prometheus;
   }
@@ -94,7 +94,7 @@ export class RealPrometheus {
       .map(({ labels, annotations }) => ({ name: labels['alertname'] ?? '', labels, annotations }));
   }
 
-  /** Resolves when all of them fire. */
+  /** Resolves when all of these alerts fire. */
   async fires(...names: readonly string[]): Promise<FiringAlert[]> {
     const firing = await this.#until(`fire: ${names.join(', ')}`, (all) =>
       names.every((name) => all.some((alert) => alert.name === name)),
@@ -116,7 +116,7 @@ export class RealPrometheus {
     return alert;
   }
 
-  /** Resolves when none of them fires any more. */
+  /** Resolves when none of these alerts fires any more. */
   async resolves(...names: readonly string[]): Promise<void> {
     await this.#until(`end: ${names.join(', ')}`, (all) => !all.some(({ name }) => names.includes(name)));
     this.#t.diagnostic(`resolved: ${names.join(', ')}`);
@@ -133,7 +133,7 @@ export class RealPrometheus {
     }
   }
 
-  /** True when it has tried so many targets; else undefined, as `eventually` likes it. */
+  /** True once Prometheus has scraped `count` targets. Otherwise undefined, as `eventually` expects. */
   async #hasRead(count: number): Promise<true | undefined> {
     try {
       const response = await fetch(`${this.#url}/api/v1/targets?state=active`);
@@ -143,7 +143,7 @@ export class RealPrometheus {
         ? true
         : undefined;
     } catch {
-      // It does not listen yet.
+      // Prometheus is not listening yet.
       return undefined;
     }
   }
@@ -174,7 +174,7 @@ function configuration(jobs: readonly ScrapeJob[]): object {
     scrape_configs: jobs.map(({ job, scheme = 'http', targets }) => ({
       job_name: job,
       scheme,
-      // As the ServiceMonitor of the operator says.
+      // As in the operator's ServiceMonitor.
       honor_labels: true,
       tls_config: { insecure_skip_verify: true },
       static_configs: targets.map(({ address, path: metrics = '/metrics', labels }) => ({

@@ -1,6 +1,4 @@
-/**
- * Reads an archive as `paxosctl restore` does, without the time that a process and a cluster take to start.
- */
+/** Reads an archive as `paxosctl restore` does, but without starting a process and a cluster. */
 import { destinationOf, S3_OPTIONS } from '../../../node/ctl/archive/destination-options.ts';
 import type { Destination } from '../../../node/ctl/archive/destination.ts';
 import { stateAt } from '../../../node/ctl/archive/point-in-time.ts';
@@ -24,7 +22,7 @@ export function destinationAt(
   return destinationOf(line, 'from', new AbortController().signal, environment);
 }
 
-/** What a command would have answered at that moment. */
+/** The reply that a command would have received at that moment. */
 export async function replyAt(
   destination: Destination,
   target: RestoreTarget,

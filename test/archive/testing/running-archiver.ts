@@ -13,7 +13,7 @@ import { PROGRAM, withoutOurs } from '../../testing/paxosctl.ts';
 import type { RealCluster } from '../../testing/real-cluster.ts';
 import { poll } from '../../testing/poll.ts';
 
-/** It is removed only when no archiver can write to it any more. */
+/** The directory is removed only when no archiver can write to it any more. */
 export function archiveDirectory(): string {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-archive-'));
   process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
@@ -87,7 +87,7 @@ export class RunningArchiver {
     );
   }
 
-  /** Waits until the present moment can be restored, and the log has it too. */
+  /** Waits until the present moment is restorable and is covered by the archived log. */
   async caughtUp(): Promise<ArchiveStatus> {
     const now = new Date().toISOString();
     return await this.until(

@@ -1,4 +1,4 @@
-/** What tests ask of an open console. */
+/** Helpers for inspecting an open console. */
 import assert from 'node:assert/strict';
 import type { Browser } from 'puppeteer-core';
 import { OpenPage } from '../browser.ts';
@@ -10,13 +10,13 @@ export function addressOf(cluster: RealCluster, index: number): string {
 }
 
 export async function openConsole(browser: Browser, cluster: RealCluster, index: number): Promise<OpenPage> {
-  // As somebody would who typed the address: the port leads to the page.
+  // Open the bare address, as a user would type it. The port redirects to the page.
   const opened = await OpenPage.open(browser, `http://${addressOf(cluster, index)}/`);
   assert.equal(opened.page.url(), `http://${addressOf(cluster, index)}/console/`);
   return opened;
 }
 
-/** Waits until the sentence on top is so. */
+/** Waits until the summary at the top of the page matches. */
 export async function sentence(opened: OpenPage, pattern: RegExp): Promise<void> {
   let latest = '';
   await eventually(
@@ -28,7 +28,10 @@ export async function sentence(opened: OpenPage, pattern: RegExp): Promise<void>
   );
 }
 
-/** What is read out, and whether the words stand where they stood, while the seconds in them go on. */
+/**
+ * While the seconds in the summary count up, counts the announcements to screen readers and checks whether
+ * the words keep their position.
+ */
 export async function spokenWhileTextChanges({
   page,
 }: OpenPage): Promise<{ sameRow: boolean; spoken: number }> {
@@ -53,8 +56,8 @@ export async function shownSlot(opened: OpenPage): Promise<number> {
 }
 
 /**
- * Waits for a frame that moves a bar: which elements are the same as before, and how often the verdict was
- * touched. Undefined when none came, or when the page has been stale meanwhile.
+ * Waits for a frame that moves a bar, then reports which elements were reused and how often the verdict was
+ * modified. Returns undefined if no such frame came, or if the page became stale meanwhile.
  */
 export async function untouched({
   page,

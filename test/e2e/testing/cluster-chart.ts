@@ -1,4 +1,4 @@
-/** A cluster as a release of Helm. */
+/** A cluster as a Helm release. */
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import type { Cluster } from './cluster.ts';

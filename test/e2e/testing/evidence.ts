@@ -1,7 +1,7 @@
 /** Prints events, status and logs after a story has failed. */
 import { kubectl } from '../../crd/api-server.ts';
 
-/** Of each pod. */
+/** The number of lines to print for each pod. */
 const LOG_LINES = 60;
 
 export async function printEvidence(namespace: string): Promise<void> {

@@ -47,7 +47,7 @@ for (;;) {
   const end = { id: 1, method: 'Runtime.evaluate', params: { expression: 'setTimeout(() => process.reallyExit(137), 300)' } };
   debug.onopen = () => {
     debug.send(JSON.stringify(end));
-    // Node.js waits for debuggers to disconnect before it ends.
+    // Node.js waits for debuggers to disconnect before it exits.
     setTimeout(() => process.exit(0), 50);
   };
   break;
@@ -112,7 +112,7 @@ export class Namespace {
     await this.must('delete', 'pod', name, ...AT_ONCE);
   }
 
-  /** The same for all pods with these labels, at the same time. */
+  /** Deletes all pods with these labels at the same time, like `killPod`. */
   async killPods(selector: string): Promise<void> {
     await this.must('delete', 'pods', '--selector', selector, ...AT_ONCE);
   }
@@ -128,7 +128,7 @@ export class Namespace {
     throw new Error(`evicting ${pod}: ${answer.stderr}`);
   }
 
-  /** Through the proxy of the API server. */
+  /** Sends a request to a pod through the proxy of the API server. */
   async askPod<Body>(pod: string, port: number, path: string): Promise<Body> {
     return JSON.parse(await this.askPodForText(pod, port, path)) as Body;
   }
@@ -142,8 +142,9 @@ export class Namespace {
   }
 
   /**
-   * Crashes the first process of a pod, without running signal handlers. A SIGKILL from within the pod has no
-   * effect on process 1, so this opens the debugger of Node.js with SIGUSR1, and ends the process there.
+   * Crashes the first process of a pod without running its signal handlers. A SIGKILL from within the pod has
+   * no effect on process 1, so this opens the Node.js debugger with SIGUSR1 and terminates the process from
+   * there.
    */
   async crash(pod: string, container: string): Promise<void> {
     await this.run('exec', pod, `--container=${container}`, '--', 'node', '--eval', CRASH);

@@ -15,14 +15,14 @@ import type { Operation } from '../../testing/linearizability.ts';
 import { type RawReply, type ReplyValue, RespConnection, valueOf } from '../../testing/resp-connection.ts';
 import { CONTROL_PORT, type LoadProgress, type LoadResult, REDIS_PORT } from './load-protocol.ts';
 
-/** Between two requests of a client, so that histories stay short enough for the check. */
+/** The pause between two requests of a client, which keeps histories short enough to check. */
 const PACE_MS = 15;
 const REGISTERS = 4;
-/** After this time, the client uses new keys: the check takes longer for long histories. */
+/** After this many calls, the client uses new keys, because long histories take longer to check. */
 const CALLS_PER_REGISTER = 400;
-/** A removed pod does not answer. */
+/** A removed pod does not respond. */
 const CONNECT_MS = 1_000;
-/** Replicas answer within five seconds, if only with an error. */
+/** Replicas reply within five seconds, if only with an error. */
 const ANSWER_MS = 8_000;
 const RECONNECT_MS = 20;
 /** How long the final check waits for a replica. */
@@ -31,7 +31,7 @@ const SERVING_MS = 15_000;
 const READ_KEYS = 500;
 const LOST_SHOWN_MAX = 20;
 
-/** The outcome of a request: an answer, certainly not done, or unknown. */
+/** The outcome of a request: executed with a reply, certainly not executed, or unknown. */
 type Fate = { readonly kind: 'done'; readonly value: ReplyValue } | { readonly kind: 'notDone' | 'unknown' };
 
 const password = process.env['LOAD_PASSWORD'];
@@ -40,7 +40,7 @@ const ca = process.env['LOAD_AUTHORITY'];
 const tls = ca === undefined ? undefined : { ca, servername: service };
 const clients = Number(process.env['LOAD_CLIENTS'] ?? '4');
 
-/** In all keys, to separate them from those of earlier clients. */
+/** Part of every key, to separate the keys from those of earlier clients. */
 const life = randomBytes(4).toString('hex');
 
 const histories: Record<string, LoadResult['histories'][string]> = {};
@@ -77,7 +77,7 @@ async function open(host: string, port = REDIS_PORT): Promise<RespConnection | u
   return undefined;
 }
 
-/** Undefined without an answer. */
+/** Returns undefined if no reply arrives. */
 async function ask(connection: RespConnection, ...words: string[]): Promise<RawReply> {
   const timer = setTimeout(() => connection.close(), ANSWER_MS);
   try {

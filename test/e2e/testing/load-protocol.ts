@@ -5,7 +5,10 @@ export const CONTROL_PORT = 8000;
 export const REDIS_PORT = 6379;
 
 export interface LoadCounts {
-  /** Requests that were answered, that were certainly not done, and with an unknown outcome. */
+  /**
+   * The numbers of requests that were executed, that were certainly not executed, and whose outcome is
+   * unknown.
+   */
   readonly done: number;
   readonly notDone: number;
   readonly unknown: number;

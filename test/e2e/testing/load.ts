@@ -14,7 +14,7 @@ const PROGRAM: readonly [string, ...string[]] = [
   'test/testing/resp-connection.ts',
   'node/src/testing/eventually.ts',
 ];
-/** Without an answer for this time, the cluster does not serve. */
+/** A cluster that does not reply within this time counts as unavailable. */
 const PROGRESS_MS = 60_000;
 /** This is longer than a client waits for one answer, and shorter than the restart of a pod and its peers. */
 const OUTAGE_MS = 10_000;
@@ -56,7 +56,7 @@ export class Load {
     return this.#namespace.askPod(this.#pod, CONTROL_PORT, '/progress');
   }
 
-  /** Waits until so many more requests have been answered. */
+  /** Waits until the given number of further requests has completed. */
   async progress(requests: number): Promise<void> {
     const { done: before } = await this.measurements();
     await until(`${requests} more requests are answered`, PROGRESS_MS, async () => {
@@ -76,7 +76,9 @@ export class Load {
     await this.#namespace.askPod(this.#pod, CONTROL_PORT, '/mark');
   }
 
-  /** One command, asked in the client's pod with the cluster's password; null: no answer came. */
+  /**
+   * Sends one command from the client's pod, with the cluster's password. Returns null if no reply arrives.
+   */
   async command(
     words: readonly string[],
     host = this.#cluster.name,

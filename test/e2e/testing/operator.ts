@@ -43,13 +43,13 @@ export class Operator {
       image: { repository, tag },
       replicas: this.#replicas,
       watchNamespaces: [this.#namespace.name],
-      // All stories share the definition, and none needs cluster-wide roles.
+      // All stories share the CRD, and none needs cluster-wide roles.
       crds: { create: false },
       rbac: { aggregateClusterRoles: false },
       resources: { requests: { cpu: '20m' } },
       ...values,
     };
-    // Takes over a definition of another release or of kubectl.
+    // Adopts a CRD that another release or kubectl installed.
     const owned = ['--take-ownership', ...(helmAppliesAsServer() ? ['--force-conflicts'] : [])];
     this.#helm(
       ['upgrade', '--install', '--create-namespace', ...owned, NAME, chart, '--values', '-'],
@@ -98,7 +98,7 @@ export class Operator {
     });
   }
 
-  /** The memory of the operator in bytes; undefined while it does not answer. */
+  /** The operator's resident memory in bytes, or undefined while it does not respond. */
   async residentBytes(): Promise<number | undefined> {
     const [pod] = await this.pods();
     const metrics = `pods/${pod?.metadata.name}:${HEALTH_PORT}/proxy/metrics`;

@@ -9,14 +9,14 @@ const START_MS = 90_000;
 
 export interface ProgramPod {
   readonly name: string;
-  /** The program, then what it imports: by their places in the repository. */
+  /** The program, followed by the files that it imports, as paths in the repository. */
   readonly files: readonly [string, ...string[]];
   readonly env?: readonly object[];
   /** The readiness probe. */
   readonly readiness: { readonly path: string; readonly port: number };
 }
 
-/** Resolves when it is ready. */
+/** Resolves when the pod is ready. */
 export async function startProgramPod(namespace: Namespace, program: ProgramPod): Promise<Pod> {
   const { name } = program;
   await namespace.apply(sourcesOf(program));
@@ -27,7 +27,7 @@ export async function startProgramPod(namespace: Namespace, program: ProgramPod)
   });
 }
 
-/** A key of a ConfigMap can't hold a slash. */
+/** A ConfigMap key cannot contain a slash. */
 const keyOf = (file: string): string => file.replaceAll('/', '_');
 
 function sourcesOf({ name, files }: ProgramPod): object {

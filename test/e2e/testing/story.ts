@@ -18,7 +18,7 @@ export const SMALL_SPEC = {
   storage: { size: '1Gi' },
   resources: { requests: { cpu: '50m', memory: '128Mi' } },
 } as const;
-/** For volumes, pods and the bootstrap. */
+/** Time to create the volumes and pods, and to bootstrap. */
 export const CREATION_TIMEOUT_MS = 120_000;
 
 const NAME_PREFIX = process.env['E2E_NAMESPACE_PREFIX'] ?? 'paxoskv-e2e';

@@ -5,7 +5,7 @@ const POLL_MS = 700;
 
 export type Seen<Answer> = { readonly done: Answer } | { readonly yet: string };
 
-/** Resolves when `ask` answers with `done`; rejects with what it answered last. */
+/** Resolves when the result of `ask` satisfies `done`. On timeout, rejects with the last result. */
 export async function until<Answer>(
   what: string,
   deadlineMs: number,
@@ -24,7 +24,7 @@ export async function until<Answer>(
   }
 }
 
-/** The same for a boolean. */
+/** Like `until`, for a boolean condition. */
 export async function untilTrue(
   what: string,
   deadlineMs: number,

@@ -10,11 +10,11 @@ export interface RealServer {
   readonly kubeconfig: string;
   readonly transport: HttpTransport;
   readonly api: KubeApi;
-  /** Made at the first use, removed when the file's tests are over. */
+  /** Created on first use, and removed after the file's tests. */
   namespace(): Promise<string>;
 }
 
-/** `undefined` where no cluster is named: the caller skips its tests then, and says so. */
+/** Returns `undefined` if no cluster is configured. The caller then skips its tests and reports why. */
 export function realServer(): RealServer | undefined {
   const kubeconfig = process.env['KUBECONFIG'];
   if (kubeconfig === undefined || kubeconfig === '') return undefined;

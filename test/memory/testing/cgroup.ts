@@ -52,7 +52,7 @@ export class MemoryCgroup {
     return this.#figure(FILES[this.#version].events, 'oom_kill');
   }
 
-  /** Its processes must have ended. */
+  /** All processes in the group must have exited. */
   remove(): void {
     rmdirSync(this.#directory);
   }

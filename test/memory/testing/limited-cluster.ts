@@ -70,7 +70,7 @@ export class LimitedCluster {
     }
   }
 
-  /** Throws if a replica has ended. */
+  /** Throws if a replica has exited. */
   assertAlive(): void {
     for (const [index, { child, group, lines }] of this.replicas.entries()) {
       if (!hasEnded(child)) continue;

@@ -8,7 +8,7 @@ import { Load } from './load.ts';
 import { FILLER_BYTES, fillRequests, type Sizes, writers } from './workloads.ts';
 
 const MIB = 1024 * 1024;
-/** Only ends a run that has failed. */
+/** Only a failing run reaches this timeout. */
 const PHASE_MS_MAX = 600_000;
 const REQUESTS_PER_PIPELINE = 40;
 const SNAPSHOT_PAUSE_MS = 1000;

@@ -30,7 +30,7 @@ export async function startReference(
 
 /**
  * Declares a test that sends the requests to both servers, in RESP2 and in RESP3, and expects the same bytes.
- * PaxosKV runs in this process, and its clock stands still at the time of the start.
+ * PaxosKV runs in this process, and its clock is frozen at the start time.
  */
 export function compareWith(reference: Reference, title: string, requests: readonly Request[]): void {
   test(`as in ${reference}: ${title}`, needs(reference), async (t) => {

@@ -23,7 +23,7 @@ await once(client, 'connect');
 
 await serve(async (number) => {
   sender.to('room').emit('news', number);
-  // The adapter counts the servers by PUBSUB NUMSUB, and waits for the answer of each.
+  // The adapter counts the servers with PUBSUB NUMSUB, and waits for a response from each.
   if ((await sender.in('room').fetchSockets()).length === 0)
     throw new Error('the other server is not subscribed');
 });

@@ -1,4 +1,4 @@
-/** One process of a program, with its children. It is started again when it ends, as a pod is. */
+/** One process of a program, with its children. Like a pod, it is restarted when it exits. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { CommandLine } from './languages.ts';
@@ -9,7 +9,7 @@ const running = new Set<ApplicationProcess>();
 process.once('exit', () => {
   for (const each of running) each.stop();
 });
-// They have process groups of their own, which Ctrl-C does not reach.
+// The processes have their own process groups, which Ctrl-C does not reach.
 process.once('SIGINT', () => process.exit(1));
 
 export class ApplicationProcess {

@@ -1,9 +1,11 @@
-/** What the programs promise, checked against what they did. Each check returns its figures. */
+/**
+ * Checks the guarantees of the programs against their recorded histories. Each check returns its statistics.
+ */
 import assert from 'node:assert/strict';
 
 export interface Answer {
   readonly number: number;
-  /** Undefined for an error: the request may have been done or not. */
+  /** Undefined after an error, when the request may or may not have been executed. */
   readonly values: readonly number[] | undefined;
 }
 
@@ -15,10 +17,7 @@ export interface History {
 
 export interface Guarantee {
   readonly title: string;
-  /**
-   * Of work that goes on after its request is answered: how much may get lost with the connections of one
-   * killed replica.
-   */
+  /** For work that continues after the reply: how much of it may be lost when one replica is killed. */
   readonly lostPerKill?: number;
   check(history: History, kills: number): string;
 }
@@ -34,9 +33,9 @@ export function missing({ answers, done }: History): number[] {
 }
 
 /**
- * A broken connection hides whether its last request was done. So a producer may add a job again, a worker's
- * acknowledgement may be missing, and a worker that pops jobs without keeping them in the store loses the one
- * in the reply.
+ * When a connection breaks, the client cannot tell whether its last request was executed. A producer may
+ * therefore add a job twice, a worker's acknowledgement may be missing, and a worker that pops jobs without
+ * keeping them in the store loses the job in the lost reply.
  */
 export function queue({
   lostPerKill,
@@ -83,7 +82,7 @@ export const BROADCAST: Guarantee = {
   },
 };
 
-/** Each answer is a count, to which the request has added one. */
+/** Each reply is the value of a counter that the request has incremented. */
 export const COUNTER: Guarantee = {
   title: 'keeps every write that it confirmed',
   check: ({ answers }, kills) => {
@@ -97,7 +96,7 @@ export const COUNTER: Guarantee = {
   },
 };
 
-/** Each answer is a user, and 1 if the request was admitted. */
+/** Each reply is a user, followed by 1 if the request was admitted. */
 export const RATE_LIMIT: Guarantee = {
   title: 'admits each user up to the limit and no further',
   check: ({ answers }, kills) => {
@@ -109,7 +108,7 @@ export const RATE_LIMIT: Guarantee = {
       assert(admitted <= ADMITTED_PER_USER, `user ${user} was admitted ${admitted} times`);
       refusedEarly += Math.min(ADMITTED_PER_USER, requests.length) - admitted;
     }
-    // A request that failed may have counted, and one of each of the two clients may have been sent again.
+    // A failed request may have been counted, and each of the two clients may have repeated one request.
     assert(
       refusedEarly <= answers.length - verdicts.length + 2 * kills,
       `${refusedEarly} refused below the limit`,
@@ -118,7 +117,7 @@ export const RATE_LIMIT: Guarantee = {
   },
 };
 
-/** Each answer is the time from which and until which a client held the lock. */
+/** Each reply is the start and the end of the period in which a client held the lock. */
 export const LOCK: Guarantee = {
   title: 'never lets two hold the lock',
   check: ({ answers }) => {

@@ -1,6 +1,4 @@
-/**
- * Installs the programs of each language at their fixed versions, apart from the dependencies of the product.
- */
+/** Installs pinned versions of the programs of each language, separately from the product's dependencies. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -18,7 +16,7 @@ const JAVA_FOLDER = path.join(INSTALLED, 'java');
 export const JAVA_LIBRARIES = path.join(JAVA_FOLDER, '*');
 const COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
 
-/** What must be on the machine, and a command that succeeds if it is. */
+/** The prerequisite of each language, and a command that succeeds if it is installed. */
 const NEEDS: Readonly<Record<Language, readonly [string, CommandLine]>> = {
   node: ['npm', ['npm', '--version']],
   python: [

@@ -8,7 +8,7 @@ export interface Program {
   readonly guarantee: Guarantee;
   /** The application that answers the requests of the test. */
   readonly client: CommandLine;
-  /** How many of them compete; one unless given. */
+  /** The number of competing clients. Defaults to 1. */
   readonly clients?: number;
   /** The program's own command for a worker, where it has one. */
   readonly worker?: CommandLine;

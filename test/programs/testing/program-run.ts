@@ -6,14 +6,14 @@ import { type Answer, type History, missing } from './guarantees.ts';
 import { type CommandLine, folderOf } from './languages.ts';
 import type { Program } from './program-list.ts';
 
-/** Between the requests of a client: all programs and three replicas share a small machine. */
+/** The pause between the requests of a client. All programs and three replicas share a small machine. */
 const PAUSE_MS = 200;
-/** A client slows down for a worker that is so many jobs behind: RQ forks for each. */
+/** A client slows down when its worker is this many jobs behind. RQ is slow because it forks for each job. */
 const BACKLOG_MAX = 8;
 const BACKLOG_PAUSE_MS = 1000;
 /** asynq takes longest to find a job whose reply was cut off: two minutes. */
 const RECOVERY_MS_MAX = 150_000;
-/** Generous: it only ends a test that has failed. */
+/** Only a failing test reaches this timeout. */
 const PROGRESS_MS_MAX = 60_000;
 /** Sidekiq looks for scheduled jobs after 15 s at the latest. */
 const STRAGGLER_MS = 15_000;
@@ -32,7 +32,7 @@ export class ProgramRun implements History {
   #requests = 0;
   #isLoaded = true;
 
-  /** While `isRush` says so, requests follow each other without a pause. */
+  /** While `isRush` returns true, requests follow each other without a pause. */
   constructor(program: Program, port: number, isRush: () => boolean) {
     const start = (line: CommandLine): ApplicationProcess =>
       new ApplicationProcess(line, folderOf(program.language), port, (text) => this.#hear(text));
@@ -60,7 +60,7 @@ export class ProgramRun implements History {
     );
   }
 
-  /** Counts the interval among those in which the program worked, if it does. */
+  /** Counts the interval as productive if the program makes progress during it. */
   async watch(interval: Promise<void>): Promise<void> {
     const hasProgressed = this.#progressFromNow();
     const doneBefore = this.done.length;
@@ -68,7 +68,7 @@ export class ProgramRun implements History {
     if (hasProgressed() || this.done.length > doneBefore + BACKLOG_MAX) this.intervalsWorked += 1;
   }
 
-  /** Ends the load, and gives the program the time to do what it has accepted. */
+  /** Stops the load, and gives the program time to finish the work that it has accepted. */
   async drain(kills: number): Promise<void> {
     this.#isLoaded = false;
     await inTime('the last requests are answered', this.#load);
@@ -89,7 +89,7 @@ export class ProgramRun implements History {
     for (const each of [...this.#clients, ...this.#workers]) each.stop();
   }
 
-  /** Tells whether a request that is sent from now on has succeeded, and its job is done. */
+  /** Returns a function that reports whether a request sent from now on has succeeded and its job is done. */
   #progressFromNow(): () => boolean {
     const first = this.#requests;
     const hasJobs = this.#program.guarantee.lostPerKill !== undefined;

@@ -45,7 +45,7 @@ export const SENTINEL_CLIENTS: readonly SentinelClient[] = [
 
 const WRITE_INTERVAL_MS = 5;
 const PROGRESS_WRITES = 20;
-/** This only ends a test that has failed. */
+/** Only a failing test reaches this timeout. */
 const PROGRESS_MS_MAX = 60_000;
 const OUTPUT_LINES = 30;
 

@@ -11,7 +11,7 @@ import { ApplicationProcess } from './application-process.ts';
 
 const FOLDER = path.join(import.meta.dirname, '../superset');
 const ENVIRONMENT = path.join(CACHE, 'programs/superset');
-/** Generous: it only ends a test that has failed. */
+/** Only a failing test reaches this timeout. */
 export const SUPERSET_MS_MAX = 300_000;
 
 export async function installSuperset(): Promise<void> {

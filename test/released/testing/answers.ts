@@ -1,4 +1,4 @@
-/** Runs the programs against a cluster of one, and gathers what was answered. */
+/** Runs the programs against a single-replica cluster, and collects the replies. */
 import type { TestContext } from 'node:test';
 import { paxosctlAt } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
@@ -10,7 +10,7 @@ import { type Answer, runRedisProgram } from './redis-program.ts';
 
 export interface Answers {
   readonly redis: Readonly<Record<string, Answer>>;
-  /** The same at the port for cluster clients. */
+  /** The replies at the port for Redis Cluster clients. */
   readonly redisCluster: Readonly<Record<string, Answer>>;
   /** Not recorded for 0.1.0. */
   readonly dataTypes?: Readonly<Record<string, Answer>>;
@@ -18,7 +18,7 @@ export interface Answers {
   readonly paxosctl: Readonly<Record<string, PaxosctlAnswer>>;
 }
 
-/** The files of the programs of a release; today's unless given. */
+/** The entry files of a release's programs. Defaults to those of this checkout. */
 export interface Release {
   readonly program?: string;
   readonly paxosctl?: string;

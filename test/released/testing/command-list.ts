@@ -9,7 +9,7 @@ export type CommandList = Readonly<Record<string, string>>;
 /** Two bytes hold a code. */
 const CODES_END = 2 ** 16;
 
-/** Asks the sources below `root`. */
+/** Reads the list from the sources below `root`. */
 export async function commandListOf(root: string): Promise<CommandList> {
   const registry = modulePath(root, 'node/src/kv/execution/registry.ts', 'node/src/kv/commands.ts');
   const { commandByCode } = (await import(registry)) as {

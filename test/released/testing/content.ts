@@ -1,4 +1,4 @@
-/** All that a replica has to say of the data that it holds, by the API that every release has. */
+/** Everything that a replica reports about its data, through the API that every release has. */
 import { createHash } from 'node:crypto';
 import type { ValueType } from '../../../node/src/kv/heap/value-type.ts';
 import type { RealCluster, Status } from '../../testing/real-cluster.ts';
@@ -11,11 +11,11 @@ export interface Content {
   readonly id: string;
   readonly removed: readonly string[];
   readonly revision: number;
-  /** Of the state at that slot. */
+  /** The digest of the state at that slot. */
   readonly digest: Status['digest'];
-  /** The answer to the last request of the session, sent again. */
+  /** The reply to a retry of the session's last request. */
   readonly sentAgain: string;
-  /** By key: revisions, deadline, and a hash of the value. */
+  /** The revisions, the expiry time and a hash of the value of each key. */
   readonly keys: Readonly<Record<string, string>>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * What a program may ask over HTTP, of the port for clients and of the admin port: every route, method,
- * parameter and header that a release has. Each answer is compared with the one that the release gave.
+ * HTTP requests to the client and admin ports that cover every route, method, parameter and header of a
+ * release. Each response is compared with the one that the release returned.
  */
 import type { Addresses } from '../../../node/src/paxos/configuration.ts';
 
@@ -14,9 +14,9 @@ interface Request {
 
 export interface HttpAnswer {
   readonly status: number;
-  /** Those that programs go by. */
+  /** Only the headers on which programs rely. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Of JSON the fields with their types, of metrics their names; else the text itself. */
+  /** The fields and their types for JSON, the names for metrics, and otherwise the text itself. */
   readonly body: string | readonly string[];
 }
 
@@ -107,7 +107,7 @@ export const HTTP_PROGRAM: readonly Request[] = [
 
 const HEADERS = ['etag', 'allow', 'content-type', 'retry-after', 'paxoskv-revision', 'paxoskv-replayed'];
 
-/** Asks one after the other; the answers by number and request. */
+/** Sends the requests in order. Returns the responses, keyed by number and request. */
 export async function runHttpProgram(addresses: Addresses): Promise<Record<string, HttpAnswer>> {
   const answers: Record<string, HttpAnswer> = {};
   let session = '';
@@ -142,7 +142,7 @@ async function textOf(response: Response): Promise<string> {
   return Buffer.from(await response.arrayBuffer()).toString('latin1');
 }
 
-/** A watch has no end: that it was created, and the first change. */
+/** A watch never ends, so this reads only its creation event and the first change. */
 async function firstEvents(response: Response): Promise<string> {
   let text = '';
   for await (const chunk of response.body ?? []) {
@@ -163,7 +163,7 @@ function told(text: string, type: string): HttpAnswer['body'] {
   return [...text.matchAll(/^# TYPE (\S+ \S+)$/gm)].map(([, metric]) => metric ?? '').toSorted();
 }
 
-/** Such as `members.0.id: string`: of a list its first element. */
+/** Entries such as `members.0.id: string`. For a list, only the first element is described. */
 export function fieldsOf(value: unknown, path = ''): string[] {
   if (Array.isArray(value)) return value.length === 0 ? [`${path}: list`] : fieldsOf(value[0], `${path}.0`);
   if (typeof value !== 'object' || value === null)

@@ -1,6 +1,6 @@
 /**
- * What a release answered wrongly and is mended since, by the release, then by the port and the request as
- * `answers.json` has them. Nothing else may differ: a program that is written against the release keeps
+ * Replies that were wrong in a release and have been fixed since, keyed by release, and then by port and
+ * request as in `answers.json`. Nothing else may differ, so that programs written against the release keep
  * working.
  */
 const STANDALONE =

@@ -1,7 +1,6 @@
 /**
- * The names that programs, charts and alerts go by, read from the files of a checkout: fields of the
- * resource, values of the charts, metrics, alerts, conditions with their reasons, and the options of each
- * program.
+ * Reads from a checkout the names on which programs, charts and alerts rely: fields of the resource, chart
+ * values, metrics, alerts, conditions with their reasons, and the options of each program.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync } from 'node:fs';
@@ -79,7 +78,7 @@ export function namesOf(root: string): Names {
   };
 }
 
-/** Such as `spec.storage.size string`; of a choice one entry for each. */
+/** Entries such as `spec.storage.size string`. An enumeration has one entry for each value. */
 function fields(schema: Schema, at: string): string[] {
   const own = schema.enum?.map((choice) => `${at} = ${String(choice)}`) ?? [`${at} ${schema.type ?? 'any'}`];
   const inner = Object.entries(schema.properties ?? {}).flatMap(([name, each]) =>

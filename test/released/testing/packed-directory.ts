@@ -1,7 +1,4 @@
-/**
- * A replica's directory in small files: segments are mostly zeros, which all but vanish when they are
- * compressed.
- */
+/** Stores a replica's directory in small files. Segments are mostly zeros, so they compress very well. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';

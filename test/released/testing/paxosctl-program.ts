@@ -1,6 +1,6 @@
 /**
- * Every command of `paxosctl` with each of its options, in a temporary directory, against a cluster of one:
- * exit codes, and the fields of JSON.
+ * Runs every `paxosctl` command with each of its options, in a temporary directory, against a single-replica
+ * cluster. Records the exit codes and JSON fields.
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,18 +10,18 @@ import { requests } from './redis-program.ts';
 
 export interface PaxosctlAnswer {
   readonly code: number | null;
-  /** Undefined where it prints no JSON. */
+  /** Undefined if the command prints no JSON. */
   readonly fields?: readonly string[];
 }
 
-/** The orders of an operator that has nothing to order. */
+/** Empty startup orders. */
 const ORDERS = { removedReplicas: [], retiredClusters: [] };
 const PREPARE =
   '--dir prepared/data --orders orders.json --pod demo-0 --address {pod} --listen-host 127.0.0.1';
 const DIRECTORY = '--dir replica-0';
 const NEW_ADDRESS = '127.0.0.1:7400,redis=6400,cluster=5400,http=8400,admin=9400';
 
-/** Between them stands how the replica is: `restore` and `recover` want one that has ended. */
+/** `restore` and `recover` need a replica that has stopped. */
 export const PAXOSCTL_PROGRAM: readonly string[] = requests(`
   status | put a 1 | put a 2 --ttl 1000s | put a 3 --if-revision 0 | put b 1 --if-revision 0 | get a | get none
   del b --if-revision 1 | del b | del b | watch a --from 1 --limit 1 --prev | watch --prefix a --from 1 --limit 1
@@ -39,7 +39,7 @@ export const PAXOSCTL_PROGRAM: readonly string[] = requests(`
   list | list a --limit 1 | export exported | import exported | del --prefix none | archive list --from restored
 `);
 
-/** `run` is given the arguments, with JSON asked for. */
+/** `run` receives the arguments, including the option for JSON output. */
 export async function runPaxosctlProgram(
   cluster: RealCluster,
   run: (args: readonly string[]) => Promise<{ readonly code: number | null; readonly out: string }>,
@@ -57,7 +57,7 @@ export async function runPaxosctlProgram(
   return answers;
 }
 
-/** Some print one document, others a line for each thing. */
+/** Some commands print one JSON document, and others one line for each item. */
 function firstJson(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -64,7 +64,7 @@ test(`records ${releaseName}`, async (t) => {
   await full.allReady();
   await full.assertSameState();
 
-  // Each of the two directories becomes one that starts by itself: the last member of its cluster.
+  // Make each of the two directories the last member of its cluster, so that it can start alone.
   const copy = mkdtempSync(path.join(tmpdir(), 'paxoskv-copy-'));
   const portBase = full.address(0).redisPort;
   await full.kill(0, 1, 2);
@@ -127,7 +127,7 @@ async function keep(cluster: RealCluster, index: number, name: string): Promise<
   await cluster.end();
 }
 
-/** Removes all members but one, which leads then. */
+/** Removes all members but one, which then leads. */
 async function removeOthers(cluster: RealCluster, last: number): Promise<void> {
   const kept = (await cluster.status(last))?.id ?? '';
   for (const index of cluster.indexes.filter((each) => each !== last)) {

@@ -1,14 +1,14 @@
 /**
- * What a program may send to the Redis ports: every command that a release has, with each of its options. It
- * runs against an empty cluster of one, and each answer is compared with the one that the release gave.
+ * Requests to the Redis ports that cover every command of a release, with each of its options. They run
+ * against an empty single-replica cluster, and each reply is compared with the one that the release returned.
  */
 import type { RespConnection, ReplyValue } from '../../testing/resp-connection.ts';
 import { valueOf } from '../../testing/resp-connection.ts';
 
-/** Of an error the code alone: its text is for people. */
+/** For an error, only the code is compared, because its text is meant for people. */
 export type Answer = string | number | null | readonly Answer[] | Fields;
 
-/** Of a text made of lines `name:value`: programs look for the names. */
+/** The names in a text that consists of `name:value` lines. Programs rely on these names. */
 export interface Fields {
   readonly fields: readonly string[];
 }
@@ -51,22 +51,19 @@ export const REDIS_PROGRAM: readonly string[] = requests(`
   HELLO 2 AUTH default any SETNAME you | RESET | QUIT
 `);
 
-/**
- * Their answers differ from run to run: only the kind of answer is compared, and of texts made of fields the
- * names.
- */
+/** The replies to these commands differ between runs, so only their type and field names are compared. */
 const CHANGING = new Set(
   'TIME RANDOMKEY SCAN TTL PTTL PXKV.SESSION ROLE CLIENT COMMAND CONFIG INFO HELLO CLUSTER OBJECT SLOWLOG LATENCY MEMORY KEYS'.split(
     ' ',
   ),
 );
 
-/** Requests stand behind one another with a bar between them, so that a program fits on a page. */
+/** Requests are separated by `|`, so that a program fits on a page. */
 export function requests(text: string): string[] {
   return text.trim().split(/\s*[|\n]\s*/);
 }
 
-/** Sends the whole program and tells each answer, as far as programs may rely on it. */
+/** Sends the whole program, and returns the parts of each reply on which programs may rely. */
 export async function runRedisProgram(
   connection: RespConnection,
   program = REDIS_PROGRAM,

@@ -1,6 +1,6 @@
 /**
- * What is written before a release's directories are kept: everything that can stand in a log, in a snapshot,
- * and in the state.
+ * The data that is written before a release's directories are recorded. It covers everything that can occur
+ * in a log, in a snapshot and in the state.
  */
 import assert from 'node:assert/strict';
 import type { RealCluster } from '../../testing/real-cluster.ts';
@@ -13,10 +13,10 @@ export const LAST_SEQUENCE = 7;
 
 const EVERY_BYTE = Array.from({ length: 256 }, (_, byte) => String.fromCharCode(byte)).join('');
 const YEAR_2100_MS = '4102444800000';
-/** More than one batch lets expire. */
+/** More keys than can expire in one batch. */
 const KEYS_THAT_END_TOGETHER = 5_000;
 const LIFETIME_MS = 300;
-/** Three times what stays of a log behind a snapshot. */
+/** Three times the amount of log that is retained behind a snapshot. */
 const LARGE_VALUES = 24;
 const LARGE_VALUE_BYTES = 8 * 1024 * 1024 - 1;
 
@@ -46,7 +46,7 @@ export async function fillStore(cluster: RealCluster, leader: number): Promise<v
   connection.close();
 }
 
-/** Keys that end in one moment, and commands that meet them while they are swept away. */
+/** Writes keys that expire at the same moment, and commands that access them while they are being deleted. */
 export async function endTogether(connection: RespConnection): Promise<void> {
   const keys = Array.from({ length: KEYS_THAT_END_TOGETHER }, (_, index) => `ends:${index}`);
   await connection.pipeline(keys.map((key) => ['SET', key, 'x', 'PX', String(LIFETIME_MS)]));
@@ -60,7 +60,7 @@ export async function endTogether(connection: RespConnection): Promise<void> {
   }
 }
 
-/** So much that the log loses its oldest segments, and a replica that was away needs a snapshot. */
+/** Writes so much that the log loses its oldest segments, and a replica that was down needs a snapshot. */
 export async function overfillLog(cluster: RealCluster, leader: number): Promise<void> {
   const connection = await RespConnection.open(cluster.address(leader).redisPort);
   for (let round = 0; round < LARGE_VALUES; round += 1) {

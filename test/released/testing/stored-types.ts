@@ -78,7 +78,7 @@ export const BLOCKED_CLIENTS = [
   ['XREADGROUP', 'GROUP', 'group', 'consumer', 'BLOCK', '0', 'STREAMS', 'awaited:stream', '>'],
 ] as const;
 
-/** The clients stay blocked until the replica ends. */
+/** The clients stay blocked until the replica exits. */
 export async function blockClients(t: TestContext, cluster: RealCluster, index: number): Promise<void> {
   for (const words of BLOCKED_CLIENTS) {
     const before = (await cluster.status(index))?.applied ?? 0;

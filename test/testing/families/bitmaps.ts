@@ -28,7 +28,7 @@ const type = one(
   'i0',
 );
 const offset = one('0', '1', '7', '8', '30', '100', '#0', '#1', '#3', '-1', 'x', '4294967296');
-/** Not the lowest of all: with `OVERFLOW SAT` Redis takes it for one that is too large. */
+/** Excludes the minimum integer, which Redis treats as too large with `OVERFLOW SAT`. */
 const amount = fc.oneof(
   fc.integer({ min: -300, max: 300 }).map(String),
   one('9223372036854775807', '-4611686018427387904', '4294967295', 'x'),

@@ -1,8 +1,8 @@
 /** Redis 7.0 prints doubles with 17 digits, 0.10000000000000001, where 7.2 prints 0.1. */
 
 /**
- * The lines of a reply, with numbers written in one way, and without the lengths of texts, which depend on
- * that.
+ * The lines of a reply with normalized numbers, and without string lengths, which depend on the number
+ * format.
  */
 export function withEqualDoubles(reply: string): string[] {
   return reply

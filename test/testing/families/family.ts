@@ -1,17 +1,17 @@
-/** Random requests about one type of value, for the comparison with a real Redis. */
+/** Random requests for one data type, for comparison with a real Redis. */
 import * as fc from 'fast-check';
 
 /** A request's words; one character per byte. */
 export type Words = readonly string[];
 
 export interface Family {
-  /** Well-formed and ill-formed ones, on keys of `keyArbitrary`, so that they meet. */
+  /** Valid and invalid requests. They use the few keys of `keyArbitrary`, so that they interact. */
   readonly requests: fc.Arbitrary<Words>;
-  /** Adds what the requests of a run need before them. */
+  /** Adds the setup commands that the requests of a run need. */
   readonly prepare?: (requests: readonly Words[]) => readonly Words[];
-  /** Commands whose elements come in no promised order. */
+  /** Commands that do not guarantee the order of their elements. */
   readonly unordered: readonly string[];
-  /** Why a reply may differ from that of redis-server 7.0: undefined when it may not. */
+  /** Why a reply may differ from that of redis-server 7.0, or undefined if it must not differ. */
   readonly difference?: (words: Words, ours: string, redis: string) => string | undefined;
 }
 
@@ -21,7 +21,7 @@ export function words(...parts: (string | fc.Arbitrary<string>)[]): fc.Arbitrary
   return fc.tuple(...parts.map((part) => (typeof part === 'string' ? fc.constant(part) : part)));
 }
 
-/** `count` times what `parts` give, behind the first words. */
+/** The first words, followed by repetitions of `parts`. */
 export function repeated(
   first: readonly (string | fc.Arbitrary<string>)[],
   parts: readonly (string | fc.Arbitrary<string>)[],

@@ -11,7 +11,7 @@ import {
 
 const field = fc.oneof(one('f', 'g', 'h', '', '\xff'), fc.integer({ min: 0, max: 200 }).map(String));
 
-/** All fields, none, or no count at all: a choice by chance can't be compared. */
+/** The count selects all fields or none, or is invalid, because a random selection cannot be compared. */
 const count = one('0', 'x', '9223372036854775807', '9223372036854775808', '-9223372036854775808', '1000');
 
 export const HASHES: Family = {

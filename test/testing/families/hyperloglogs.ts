@@ -6,7 +6,7 @@ const element = fc.oneof(
   fc.string({ maxLength: 20, unit: 'binary-ascii' }),
 );
 
-/** The bytes of the last count, which Redis notes when it counts, and a read here does not. */
+/** The bytes of the cached cardinality. Redis updates them when it counts, but a read in PaxosKV does not. */
 const COUNT = /(HYLL.{4}).{8}/gs;
 
 export const HYPERLOGLOGS: Family = {

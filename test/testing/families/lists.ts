@@ -15,7 +15,7 @@ const end = fc.oneof(
   { arbitrary: one('x'), weight: 1 },
 );
 
-/** Short, because Redis waits. */
+/** Short, because Redis blocks until the timeout. */
 const timeout = fc.oneof(
   { arbitrary: fc.constant('0.001'), weight: 9 },
   { arbitrary: one('x', '-1', 'inf', '99999999999999999999'), weight: 1 },

@@ -4,7 +4,7 @@ import { type Family, keyArbitrary, one, repeated, type Words, words } from './f
 
 const member = fc.integer({ min: 0, max: 40 }).map((index) => `m${index}`);
 
-/** Seldom the same: which of the members at one distance comes first is not promised. */
+/** Coordinates rarely repeat, because the order of members at the same distance is unspecified. */
 function degrees(max: number): fc.Arbitrary<string> {
   const anywhere = fc.noBias(fc.integer({ min: -max * 100_000, max: max * 100_000 }));
   const near = fc.noBias(fc.integer({ min: 1_000_000, max: 1_030_000 }));

@@ -12,7 +12,7 @@ import {
 
 const integer = fc.integer({ min: -20, max: 600 }).map(String);
 const member = fc.oneof(valueArbitrary, integer);
-/** All members, none, or no count at all: a choice by chance can't be compared. */
+/** The count selects all members or none, or is invalid, because a random selection cannot be compared. */
 const count = one('0', 'x', '-1x', '1000', '9223372036854775807', '-9223372036854775808');
 
 function requests(members: fc.Arbitrary<string>): fc.Arbitrary<Words> {
@@ -43,9 +43,7 @@ function requests(members: fc.Arbitrary<string>): fc.Arbitrary<Words> {
 
 const SEVERAL = ['SMEMBERS', 'SINTER', 'SUNION', 'SDIFF', 'SPOP', 'SRANDMEMBER', 'SSCAN'];
 
-/**
- * Redis 7.0 keeps small sets of texts without an order, 7.2 in that in which members came, as PaxosKV does.
- */
+/** Redis 7.0 keeps small sets of strings unordered. Redis 7.2 and PaxosKV keep them in insertion order. */
 export const SETS: Family = {
   unordered: SEVERAL,
   requests: requests(member),
@@ -53,7 +51,7 @@ export const SETS: Family = {
     name === 'OBJECT' && ours.includes('listpack') ? 'Redis 7.0 has no listpacks for sets' : undefined,
 };
 
-/** Up to 512 members, these have an order in both. */
+/** Both servers keep sets of up to 512 integers sorted. */
 export const SETS_OF_INTEGERS: Family = {
   unordered: [],
   requests: requests(fc.integer({ min: -20, max: 400 }).map(String)),

@@ -25,7 +25,7 @@ const name = fc.oneof(
   one('-', '+', 'x', '', '['),
 );
 
-/** Ranges by member are promised only where all scores are equal: on keys of their own they are. */
+/** Lexicographic ranges are defined only if all scores are equal, which is the case in these keys. */
 const equalKey = one('equal1', 'equal2');
 
 /** Random options, often none. */
@@ -45,7 +45,7 @@ const LIMITS = [
   ['LIMIT', 'x', '2'],
   ['LIMIT', '1'],
 ];
-/** `set` is a set. */
+/** The key `set` holds a plain set. */
 const sourceKey = one('a', 'b', 'c', 'd', 'equal1', 'set');
 const sources = fc.oneof(
   fc.array(sourceKey, { minLength: 1, maxLength: 3 }).map((keys) => [String(keys.length), ...keys]),
@@ -71,7 +71,7 @@ const CHANGES = fc.oneof(
     repeated([], [score, member], 2),
   ),
   { arbitrary: repeated(['ZADD', equalKey], [fc.constant('0'), member], 60), weight: 2 },
-  // Sets are among what can be combined.
+  // Plain sets are also valid inputs of unions and intersections.
   repeated(['SADD', keyArbitrary], [member], 60),
   words('ZINCRBY', keyArbitrary, score, member),
   repeated(['SADD', 'set'], [member], 10),
@@ -80,7 +80,7 @@ const CHANGES = fc.oneof(
   words('ZREMRANGEBYSCORE', keyArbitrary, limit, limit),
   words('ZREMRANGEBYLEX', equalKey, name, name),
   followed(words(one('ZPOPMIN', 'ZPOPMAX'), keyArbitrary), options(['0'], ['1'], ['3'], ['-1'], ['x'])),
-  // Short timeouts, because Redis waits.
+  // Short timeouts, because Redis blocks until they expire.
   words(one('BZPOPMIN', 'BZPOPMAX'), keyArbitrary, keyArbitrary, one('0.001', '0.001', 'x')),
   followed(fc.constant(['BZMPOP', '0.001']), sources, fc.constantFrom(['MIN'], ['max'], ['x'])),
   followed(

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { type Family, joined, one, optional, repeated, words, type Words } from './family.ts';
 
-/** Few names and ids, so that requests meet the pending entries of others. */
+/** Few names and ids, so that requests hit the pending entries of other requests. */
 const key = one('a', 'a', 'a', 'a', 'a', 'b', 'b', 'c');
 const group = one('g', 'g', 'g', 'g', 'gg', '');
 const consumer = one('x', 'xx', '', '\xff');
@@ -16,7 +16,7 @@ const start = fc.oneof(
   id.map((text) => `(${text}`),
 );
 const count = one('1', '1', '2', '2', '3', '20', '0', '-1', 'x');
-/** Far from the time that a run takes. */
+/** Much shorter or much longer than a run, so that timing does not matter. */
 const idle = one('0', '0', '0', '-1', '1000000', '1000000', 'x');
 const entriesRead = optional(words('ENTRIESREAD', one('0', '2', '30', '-1', '-2', 'x')));
 const next = fc.oneof({ arbitrary: one('>'), weight: 2 }, id);
@@ -35,7 +35,7 @@ const STREAMS_WITH_GROUPS: readonly Words[] = ['a', 'b'].flatMap((name) => [
   ...['1', '2', '3', '4', '5', '6'].map((value) => ['XADD', name, '1-*', 'f', value]),
 ]);
 
-/** Redis 7.2 creates a consumer at its first request, 7.0 at its first entry: so it is created before. */
+/** Redis 7.2 creates a consumer at its first request, but 7.0 at its first entry, so create it explicitly. */
 function withConsumer(request: Words): Words[] {
   const [name = '', first = ''] = request;
   const keys = name === 'XREADGROUP' ? ['a', 'b', 'c'] : name.endsWith('CLAIM') ? [first] : [];
@@ -43,8 +43,8 @@ function withConsumer(request: Words): Words[] {
 }
 
 /**
- * Without moments, and with idle times in whole thousands of seconds. Also without what Redis 7.2 has
- * changed: consumers have one more field, and trimmed entries count as read.
+ * Removes timestamps, and rounds idle times to thousands of seconds. Also removes what Redis 7.2 has changed:
+ * consumers have one more field, and trimmed entries count as read.
  */
 function timeless(reply: string): string {
   return reply

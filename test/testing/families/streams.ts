@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { type Family, joined, keyArbitrary, one, optional, words } from './family.ts';
 
-/** Few times, so that requests meet the entries of others. */
+/** Few timestamps, so that requests hit the entries of other requests. */
 const time = fc.integer({ min: 0, max: 5 }).map(String);
 const number = fc.integer({ min: 0, max: 12 }).map(String);
 const id = fc.oneof(
@@ -21,7 +21,7 @@ const added = fc.oneof(
 );
 const count = one('0', '1', '2', '5', '-1', 'x');
 
-/** Where blocks are trimmed, all of the few entries go or none. */
+/** Approximate trimming removes whole blocks, so it removes either all of these few entries or none. */
 const bound = fc.oneof(
   words(one('MAXLEN', 'maxlen'), count),
   words('MAXLEN', one('=', '~'), count),

@@ -45,7 +45,7 @@ export class MixedCluster {
     assert.equal(await this.cluster.ended(index), 'exit code 0');
   }
 
-  /** Starts a replica that has ended. Wait for it to answer or to end before another program is launched. */
+  /** Starts a replica that has exited. Wait for it to respond or exit before launching another program. */
   launch(index: number, program: string): void {
     symlinkSync(program, `${this.#link}.next`);
     renameSync(`${this.#link}.next`, this.#link);
