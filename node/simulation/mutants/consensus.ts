@@ -29,14 +29,14 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     file: PAXOS,
     replace: 'out.sendAfterSync(from, accepted);',
     by: 'out.send(from, accepted);',
-    why: 'a value counts as chosen that a loss of power can still take back',
+    why: 'a value counts as chosen although a power loss can still undo the vote',
   },
   {
     name: 'heartbeat reply tells an unsynced mark',
     file: PAXOS,
     replace: 'mark: this.#acceptor.durableThrough,',
     by: 'mark: this.#acceptor.acceptedThrough,',
-    why: 'the mark in the answer to a heartbeat is a vote like any other',
+    why: 'the mark in a heartbeat response is a vote, so it must be durable first',
   },
   {
     name: 'heartbeat answered before the promise is durable',
@@ -44,14 +44,14 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     replace:
       'if (this.#acceptor.isPromiseDurable) out.send(from, reply);\n    else out.sendAfterSync(from, reply);',
     by: 'out.send(from, reply);',
-    why: 'an answer in a ballot tells that it is promised',
+    why: 'a response in a ballot implies that the ballot is promised',
   },
   {
     name: 'own vote before sync',
     file: LEADER,
     replace: 'id === this.#self ? this.#acceptor.durableThrough :',
     by: 'id === this.#self ? this.#acceptor.acceptedThrough :',
-    why: 'a leader that loses power takes back its own vote, and with it the choice',
+    why: 'a leader that loses power loses its own vote, so the value is no longer chosen',
   },
   {
     name: 'ballot reused after a restart',
@@ -71,13 +71,13 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     why: 'an acceptor that has forgotten its promise accepts in a lower ballot',
   },
   {
-    // The leader of a lower ballot would have to reach, late, a replica that has just restarted, at the very
-    // slot that catch-up had brought it; nobody who hears of the chosen value helps it.
+    // The leader of a lower ballot would have to reach a replica that has just restarted, at exactly the slot
+    // that it received by catch-up. No replica that has learned of the chosen value helps that leader.
     name: 'ballot of an entry above the promise forgotten',
     file: ACCEPTOR,
     replace: 'this.#promised = highestBallot(restored);',
     by: 'this.#promised = restored.promised;',
-    why: 'what came by catch-up may stand in a ballot that this replica has never promised',
+    why: 'an entry from catch-up may carry a ballot that this replica has never promised',
     seenBy: {
       file: 'src/paxos/acceptor.test.ts',
       name: 'after a restart the ballot of an entry from catch-up counts as promised',
@@ -89,14 +89,14 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     replace:
       'this.#acceptedThrough = this.#chosen;\n    this.#durableThrough = this.#chosen;\n    out.writes',
     by: 'out.writes',
-    why: 'what was accepted in an older ballot, and may have lost, counts as a vote for the new one',
+    why: 'a value accepted in an older ballot, which may have lost, counts as a vote in the new one',
   },
   {
     name: 'old entries beyond the mark taken for accepted',
     file: ACCEPTOR,
     replace: "if (entry.slot <= this.#acceptedThrough) return 'known';",
     by: "if (entry.slot <= this.#acceptedThrough || this.window.get(entry.slot) !== undefined) {\n      this.#acceptedThrough = Math.max(this.#acceptedThrough, entry.slot);\n      return 'known';\n    }",
-    why: 'a slot that holds the value of an older ballot keeps it and votes for another',
+    why: 'a slot keeps the value of an older ballot, but counts as a vote for the new value',
   },
   {
     name: "chosen mark applied to another ballot's entry",
@@ -110,18 +110,18 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     file: ACCEPTOR,
     replace: 'this.#advanceChosen(Math.min(through, this.#acceptedThrough), out);',
     by: 'this.#advanceChosen(through, out);',
-    why: 'a follower applies what it has not accepted',
+    why: 'a follower applies a value that it has not accepted',
   },
   {
     name: 'lower ballot adopted',
     file: CANDIDATE,
     replace: 'compareBallots(entry.ballot, known.ballot) > 0',
     by: 'compareBallots(entry.ballot, known.ballot) < 0',
-    why: 'of two values for a slot only the one of the highest ballot can have been chosen',
+    why: 'of two values for a slot, only the one with the highest ballot can have been chosen',
   },
   {
-    // No run has a hole: each acceptor takes slots in order, in every ballot from its chosen mark on, so what
-    // it holds above that mark has no gaps, and a candidate has every promised mark before it looks.
+    // No run produces a hole. In every ballot, an acceptor accepts slots in order from its chosen mark on, so
+    // its entries above that mark have no gaps. A candidate catches up to every promised mark first.
     name: 'hole unfilled',
     file: CANDIDATE,
     replace:
@@ -138,28 +138,28 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     file: CANDIDATE,
     replace: 'for (let slot = chosen + 1; slot <= last; slot += 1) values',
     by: 'for (let slot = chosen + 1; slot < last; slot += 1) values',
-    why: 'the last slot that a promise reports may be chosen: a new leader gives it to another value',
+    why: 'a new leader reuses the last slot that a promise reports, although it may be chosen',
   },
   {
     name: 'promise without the entries above its mark',
     file: ACCEPTOR,
     replace: 'this.window.from(Math.max(first, this.#chosen + 1))',
     by: 'this.window.from(this.window.last + 1)',
-    why: 'a new leader does not hear of values that may be chosen',
+    why: 'a new leader does not learn of values that may be chosen',
   },
   {
     name: 'promise without its chosen mark',
     file: ACCEPTOR,
     replace: "kind: 'promise',\n      ballot: this.#promised,\n      chosen: this.#chosen,",
     by: "kind: 'promise',\n      ballot: this.#promised,\n      chosen: 0,",
-    why: 'a candidate that is behind takes slots for free that are chosen, and fills them anew',
+    why: 'a lagging candidate treats chosen slots as free, and overwrites them',
   },
   {
     name: 'candidate leads without fetching what is chosen',
     file: CAMPAIGN,
     replace: 'if (chosen > this.#acceptor.chosen) {',
     by: 'if (chosen > this.#acceptor.chosen + 1e9) {',
-    why: 'a candidate that is behind takes slots for free that are chosen, and fills them anew',
+    why: 'a lagging candidate treats chosen slots as free, and overwrites them',
   },
   {
     name: 'promises counted by message',
@@ -168,49 +168,49 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     by: `const counted = preparing as unknown as { answers?: number };
     counted.answers = (counted.answers ?? 0) + 1;
     if (counted.answers * 2 <= configurations.membersFrom(preparing.first).length) {`,
-    why: 'the promise of one acceptor, heard twice, makes a quorum that is none',
+    why: 'a duplicated promise is counted twice and produces a false quorum',
   },
   {
     name: 'choice by one less than a quorum',
     file: CONFIGURATION,
     replace: 'return marks[Math.floor(marks.length / 2)] ?? 0;',
     by: 'return marks[Math.max(0, Math.floor(marks.length / 2) - 1)] ?? 0;',
-    why: 'a value is chosen that a later quorum need not know of',
+    why: 'a value is chosen although a later quorum may not know it',
   },
   {
     name: 'phase 1 with one less than a quorum',
     file: CONFIGURATION,
     replace: 'return votes > voters / 2;',
     by: 'return votes + 1 > voters / 2;',
-    why: 'a new leader does not hear of what another quorum has chosen',
+    why: 'a new leader does not learn of values that another quorum has chosen',
   },
   {
     name: 'read without a round begun after it',
     file: READ_ROUNDS,
     replace: 'this.#waiting.push({ id, follower });',
     by: '(this.#round === undefined ? this.#waiting : this.#inFlight).push({ id, follower });',
-    why: 'the round may have begun before a write that was acknowledged before the read came',
+    why: 'the round may predate a write that was acknowledged before the read arrived',
   },
   {
     name: 'read without a round',
     file: LEADER,
     replace: 'if (!this.#isQuorumWith(answered)) return;',
     by: '',
-    why: 'a leader that was replaced without knowing it answers with old state',
+    why: 'a leader that does not know that it was replaced returns stale data',
   },
   {
     name: "follower's read confirmed without a quorum",
     file: LEADER,
     replace: '!this.barrierChosen || !sameBallot(promised, this.ballot) || !this.#isQuorumWith([from])',
     by: 'false',
-    why: 'a leader that is new, or was replaced, tells a follower an old chosen mark',
+    why: 'a new or replaced leader reports an outdated chosen mark to a follower',
   },
   {
     name: 'barrier not waited for',
     file: LEADER,
     replace: 'return this.#barrier > 0 && this.#acceptor.chosen >= this.#barrier;',
     by: 'return this.#barrier >= 0;',
-    why: 'a new leader does not know yet what its predecessor has acknowledged',
+    why: 'a new leader does not yet know which writes its predecessor has acknowledged',
   },
   {
     name: 'promise lowered by a leader of a lower ballot',
@@ -218,6 +218,6 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     replace:
       'if (order < 0) {\n      this.#refuse(from, ballot, out);\n      return false;\n    }\n    if (!this.#acceptor.configurations.known) return false;',
     by: 'if (!this.#acceptor.configurations.known) return false;',
-    why: 'a replaced leader is heard as if nothing had been promised since',
+    why: 'a replaced leader is accepted as if no higher ballot had been promised',
   },
 ];

@@ -1,4 +1,4 @@
-/** Mistakes with numbered databases. */
+/** Mutants of numbered databases. */
 import type { Mutant } from './mutant.ts';
 
 export const DATABASE_MUTANTS: readonly Mutant[] = [

@@ -1,4 +1,7 @@
-/** Mutants of the driver, the state machine and identity: exactly once, in order, the same everywhere. */
+/**
+ * Mutants of the driver, the state machine and replica identity. Commands must be executed exactly once, in
+ * order, and with the same result on every replica.
+ */
 import type { Mutant } from './mutant.ts';
 
 const APPLIER = 'src/replica/apply/applier.ts';
@@ -14,16 +17,16 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     file: APPLIER,
     replace: 'if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;',
     by: 'if (order >= 0 && number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;',
-    why: 'what its replica was told is not done, or has submitted again, is done after all',
+    why: 'a request that was reported as not executed, or was resubmitted, is executed after all',
   },
   {
-    // It takes three leaders in a row, each cut off behind its first slots, and two quorums that meet in the
-    // right one of three replicas.
+    // This requires three leaders in a row, each cut off after its first slots, and two quorums that
+    // intersect in one particular replica of the three.
     name: 'batch applied although the one before it is lost',
     file: APPLIER,
     replace: 'if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;',
     by: 'if (order < 0) return EMPTY_BATCH;',
-    why: 'requests of one connection overtake each other, and what was lost is submitted behind them',
+    why: 'requests of one connection are reordered, because the lost ones are resubmitted later',
     seenBy: {
       file: 'src/replica/apply/applier.test.ts',
       name: 'a batch after a lost one is void, and so is a leadership without its first batch (BatchesInOrder)',
@@ -34,14 +37,14 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     file: INTAKE,
     replace: 'if (first !== expected || this.#bytes',
     by: 'if (first > expected || this.#bytes',
-    why: 'a bundle that was sent again is executed twice',
+    why: 'a resent bundle is executed twice',
   },
   {
     name: 'forwarded bundles accepted out of order',
     file: INTAKE,
     replace: 'if (first !== expected || this.#bytes',
     by: 'if (first < expected || this.#bytes',
-    why: 'requests of one connection overtake each other, or get lost',
+    why: 'requests of one connection are reordered or lost',
   },
   {
     // One leader must be elected twice in a row while a second copy of a segment is still in flight to it:
@@ -50,7 +53,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     file: INTAKE,
     replace: 'if (!sameBallot(forward.ballot, this.#ballot)) return;',
     by: '',
-    why: 'a bundle that was sent to an earlier leader is executed beside its second submission',
+    why: 'a bundle sent to an earlier leader is executed in addition to its resubmission',
     seenBy: {
       file: 'src/replica/writes/forwarded-writes.test.ts',
       name: 'what was sent to another leadership is not taken, and what waited for an earlier one is gone',
@@ -61,24 +64,24 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     file: PROPOSER,
     replace: 'if (!mayWrite || !sameBallot(this.#applier.epoch, leadership.ballot)) return;',
     by: 'if (!mayWrite) return;\n    if (!sameBallot(this.#applier.epoch, leadership.ballot)) this.#pendingWrites.resubmit();',
-    why: 'what an earlier leader has proposed may yet be chosen, and is executed twice',
+    why: 'a proposal of an earlier leader may still be chosen, so the request is executed twice',
   },
   {
     name: 'unanswered requests called not done',
     file: REQUESTS,
     replace: "pending.settleAll(new Failure('unknown', NO_QUORUM));",
     by: "pending.settleAll(new Failure('notDone', NO_QUORUM));",
-    why: 'a client is told that nothing happened, and then it happens',
+    why: 'a request is reported as not executed, and is then executed',
   },
   {
     name: 'submitted requests refused at the end of a process',
     file: REQUESTS,
     replace: "this.refuseUnsubmitted('this replica is shutting down');",
     by: "this.#submitted = 0;\n    this.refuseUnsubmitted('this replica is shutting down');",
-    why: 'a client is told that nothing happened, and then it happens, when its replica is gone',
+    why: 'a request is reported as not executed, and is then executed after its replica has exited',
   },
   {
-    // It costs clients the time of an election, and nothing else.
+    // The only effect is that clients wait for an election.
     name: 'leadership not transferred before a stop',
     file: DEPARTURE,
     replace:
@@ -95,14 +98,14 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     file: REQUESTS,
     replace: 'const refused = this.#queue.splice(this.#submitted);',
     by: 'const refused = this.#queue.splice(0);\n    this.#submitted = 0;',
-    why: 'a client is told that nothing happened, and then it happens',
+    why: 'a request is reported as not executed, and is then executed',
   },
   {
     name: 'expiry by the local clock',
     file: APPLIER,
     replace: 'context.nowMs = this.#stampMs;',
     by: 'context.nowMs = Date.now();',
-    why: 'replicas that compute deadlines from their own clocks differ from one another',
+    why: 'replicas that compute expiry times from their own clocks diverge',
   },
   {
     name: 'state machine that draws random numbers',
@@ -116,28 +119,28 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     file: 'src/kv/state/cluster-state.ts',
     replace: 'return this.agreedVersion < SINCE.absentWhenExpired ? 0 : this.timeMs;',
     by: 'return 0;',
-    why: 'when many keys end together, locks are held and values are read long after their time',
+    why: 'when many keys expire together, locks stay held and values stay readable long after expiry',
   },
   {
     name: 'expiry held up by clocks that are set back',
     file: 'src/replica/time/time-keeper.ts',
     replace: 'return Math.max(this.#applier.stampMs, Math.floor(this.#time.at(nowMs)));',
     by: 'return Math.max(this.#applier.stampMs, this.#majorityClockMs(leadership, nowMs));',
-    why: 'when all clocks are set back, keys live on until the clocks have made up for it',
+    why: 'when all clocks are set back, keys do not expire until the clocks have caught up',
   },
   {
     name: 'expiry outside the log',
     file: 'src/replica/client-service.ts',
     replace: 'const context = { nowMs: timeKeeper.nowMs',
     by: 'store.expiry.expireDue(Math.floor(this.#options.clock.clockMs()), 1_000);\n    const context = { nowMs: timeKeeper.nowMs',
-    why: 'a replica whose clock runs ahead deletes what the others still have',
+    why: 'a replica whose clock runs ahead deletes keys that the others still have',
   },
   {
     name: 'quota does not look into transactions',
     file: 'src/kv/execution/admission.ts',
     replace: 'growsData(knownCommand(code), args, agreedVersion, this.#units.refusesMoves)',
     by: 'knownCommand(code).grows',
-    why: 'a transaction grows the data beyond the quota, and where it was refused at a replica it is not',
+    why: 'a transaction grows the data beyond the quota instead of being refused',
   },
   {
     name: 'budget of scripts follows the leader alone',
@@ -158,28 +161,28 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     file: 'src/kv/commands/internal/exec.ts',
     replace: 'if (!watchesHold(store, transaction)) return null;',
     by: '',
-    why: 'a transaction overwrites what was changed since it was watched',
+    why: 'a transaction overwrites a key that has changed since WATCH',
   },
   {
     name: 'deletion since WATCH not seen',
     file: 'src/kv/commands/internal/exec.ts',
     replace: 'if (record === undefined && storage.mayHaveExistedSince(key, storeRevision)) return false;',
     by: '',
-    why: 'a key that was made and deleted since it was watched as absent has changed',
+    why: 'a key that was absent at WATCH, and was then created and deleted, must count as changed',
   },
   {
     name: 'read before its index is applied',
     file: READ_QUEUE,
     replace: 'if (batch.index > applied) {',
     by: 'if (batch.index > applied + 1_000_000) {',
-    why: 'a follower answers with a state before writes that were acknowledged',
+    why: 'a follower returns a state that lacks acknowledged writes',
   },
   {
     name: 'slots served as chosen that are not',
     file: 'src/replica/peers/peer-router.ts',
     replace: 'catchUpServer.serve(peer, from, this.#loop.chosenDurable);',
     by: 'catchUpServer.serve(peer, from, this.#options.core.durableThrough);',
-    why: 'a replica that is behind learns a value that may lose',
+    why: 'a lagging replica learns a value that may never be chosen',
   },
   {
     name: 'wiped disk keeps its id',
@@ -189,12 +192,12 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     why: 'a replica votes after it has forgotten its votes',
   },
   {
-    // No run looks at what is refused while disks are full, and all of them end with room.
+    // No run checks which writes are refused while disks are full, and every run ends with free space.
     name: 'leader looks at its own disk only',
     file: 'src/replica/health/disk-monitor.ts',
     replace: 'return this.#options.log.full || this.#lacksQuorumWithSpace;',
     by: 'return this.#options.log.full;',
-    why: 'writes use up the last segments of the others, and no delete can be chosen any more',
+    why: 'writes use up the last segments of the followers, so that no delete can be chosen any more',
     seenBy: {
       file: 'src/replica/health/disk-monitor.test.ts',
       name: 'growth waits when those that have space are no quorum, for as long as they say so',

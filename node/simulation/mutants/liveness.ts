@@ -30,7 +30,7 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     file: LEADER,
     replace: 'if (progress !== undefined) progress.busyAtMs = nowMs;',
     by: '',
-    why: 'a leader steps down while its followers apply what it has applied',
+    why: 'a leader steps down while its followers are busy applying the same commands',
     seenBy: NO_ELECTION,
   },
   {

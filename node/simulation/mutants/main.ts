@@ -1,6 +1,6 @@
 /**
- * `npm run mutants`: applies each known-bad change to a copy of the sources and runs seeds until a checker
- * or an assertion sees it. A mutant that survives means that the simulator is blind to a kind of bug.
+ * `npm run mutants`: applies each known-bad change to a copy of the sources, and runs seeds until a checker
+ * or an assertion detects it. A surviving mutant means that the simulator misses a kind of bug.
  */
 import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
@@ -19,9 +19,9 @@ const SPECS: readonly OptionSpec[] = [
 ];
 
 const SEEDS_MAX = 1_000_000;
-/** Each on one thread: as many as the smallest machine that we develop on has processors. */
+/** Each mutant uses one thread, and our smallest development machine has two processors. */
 const MUTANTS_AT_A_TIME = 2;
-/** Unchanged, the copy must pass: else every mutant is "caught" by whatever is wrong with it. */
+/** The unchanged copy must pass, or else every mutant would be "caught" by an unrelated failure. */
 const CANARY_SEEDS = 40;
 
 interface Options {
@@ -30,7 +30,7 @@ interface Options {
   readonly mutants: readonly Mutant[];
 }
 
-/** Throws `InvalidInput`; answers with a text when one is asked for. */
+/** Returns a text to print if the options ask for one. Throws `InvalidInput`. */
 function parse(argv: readonly string[]): Options | string {
   refuseOptionsOfNpm('mutants', SPECS, process.env);
   const line = new CommandLine(SPECS, argv);
@@ -58,7 +58,7 @@ async function main(options: Options): Promise<number> {
 }
 
 async function tryAll(original: Checkout, options: Options): Promise<number> {
-  // All are applied before any runs, so that one that no longer fits does not wait for an hour.
+  // Apply all mutants up front, so that an outdated one fails now rather than after an hour.
   for (const mutant of options.mutants) mutated(original, mutant).remove();
   const canary = { first: options.firstSeed, count: CANARY_SEEDS, threads: MUTANTS_AT_A_TIME };
   const failure = await runSeeds({ ...canary, worker: original.worker }, () => undefined);
@@ -104,9 +104,9 @@ async function isCaught(original: Checkout, mutant: Mutant, options: Options): P
 }
 
 interface Hunt {
-  /** How many seeds it took. */
+  /** The number of seeds that were run. */
   readonly seeds: number;
-  /** What has seen the mutant, if anything has. */
+  /** What detected the mutant, or undefined if it survived. */
   readonly witness: string | undefined;
 }
 
@@ -128,7 +128,7 @@ function mutated(original: Checkout, mutant: Mutant): Checkout {
   return copy;
 }
 
-/** What was violated; a line of a table has room for that much. */
+/** The first line of a violation, which fits in a table row. */
 function firstLine(text: string): string {
   return (text.split('\n')[0] ?? '').slice(0, 110);
 }

@@ -1,4 +1,4 @@
-/** Mutants of changing members, of leases, and of who is who. */
+/** Mutants of membership changes, leases and replica identity. */
 import type { Mutant } from './mutant.ts';
 
 const ACCEPTOR = 'src/paxos/acceptor.ts';
@@ -18,21 +18,21 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     file: CONFIGURATION_HISTORY,
     replace: 'const from = slot + this.alpha;',
     by: 'const from = slot + 1;',
-    why: 'slots that are in flight already get another quorum than the one they were proposed to',
+    why: 'slots already in flight get a different quorum from the one they were proposed to',
   },
   {
     name: 'phase 1 in one configuration only',
     file: CONFIGURATION_HISTORY,
     replace: 'this.#configurations.slice(first).every((active)',
     by: 'this.#configurations.slice(first, first + 1).every((active)',
-    why: 'a new leader does not hear of what the next configuration has chosen',
+    why: 'a new leader does not learn of values that the next configuration has chosen',
   },
   {
     name: 'phase 1 not extended to a configuration that it finds',
     file: CANDIDATE,
     replace: 'return configurations.withValues(chosen, recoveredValues(preparing, chosen));',
     by: 'return configurations;',
-    why: 'a new leader does not hear of what a configuration has chosen that it did not know of',
+    why: 'a new leader does not learn of values that a newly discovered configuration has chosen',
   },
   {
     name: 'old members choose beyond their last slot',
@@ -63,14 +63,14 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     why: 'a removed replica does not learn that it was removed, and may come back',
   },
   {
-    // The no-ops behind a change fill the window at once, so that the next change nearly always has a slot
-    // that the first one rules; which quorums must meet then shows only if the leader is lost between the
+    // The no-ops after a change fill the window at once, so the next change nearly always gets a slot to
+    // which the first one already applies. The quorums then matter only if the leader is lost between the
     // two.
     name: 'two changes at a time',
     file: LEADER,
     replace: 'return this.#fillThrough > this.#acceptor.chosen;',
     by: 'return this.#fillThrough < 0;',
-    why: 'the quorums of two changes need not meet',
+    why: 'the quorums of two changes may not intersect',
     seenBy: {
       file: 'src/paxos/membership.test.ts',
       name: 'one change at a time: the next one waits until the first needs its predecessor no more',
@@ -81,7 +81,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     file: ACCEPTOR,
     replace: 'return Math.max(0, this.#chosen - this.configurations.alpha);',
     by: 'return Math.max(0, this.#chosen - 1);',
-    why: 'the new members hold every chosen slot, but may not know yet that it is chosen: they still need the old ones',
+    why: 'the new members may not yet know that their slots are chosen, so the old ones are needed',
   },
   {
     name: 'no-ops end where the new members begin to vote',
@@ -95,23 +95,23 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     file: LEASE,
     replace: 'this.#usableMs = durationMs * (1 - LEASE_DRIFT_SHARE);',
     by: 'this.#usableMs = durationMs;',
-    why: 'a leader with a slow clock believes in its lease when the others have forgotten it',
+    why: 'a leader with a slow clock relies on its lease after it has expired at the acceptors',
   },
   {
     name: 'lease counted from its answer',
     file: LEASE,
     replace: 'if (sentAtMs > progress.leaseSentAtMs) progress.leaseSentAtMs = sentAtMs;',
     by: 'progress.leaseSentAtMs = Math.max(sentAtMs, progress.heardAtMs);',
-    why: 'the acceptor began to count when it heard the heartbeat, which may be long ago when its answer comes',
+    why: 'the acceptor counts from the heartbeat, which may be long before its response arrives',
   },
   {
-    // The candidate must have been granted its preVote before the acceptors granted the lease: a round trip
-    // earlier, when they heard no leader. Of thousands of elections hardly one meets that.
+    // The candidate's preVote must have been granted a round trip before the lease, while the acceptors heard
+    // no leader. That happens in hardly one of thousands of elections.
     name: 'lease granted and not kept',
     file: LEADER_STICKINESS,
     replace: 'return this.#lease.holds(nowMs) && !sameBallot(handedOver, promised);',
     by: 'return this.#lease.holds(nowMs) && nowMs < 0 && !sameBallot(handedOver, promised);',
-    why: 'a candidate that was granted its preVote before leads beside a leader with a lease',
+    why: 'a candidate whose preVote was granted earlier is elected while the leader holds a lease',
     seenBy: {
       file: 'src/paxos/lease.test.ts',
       name: 'a replica that has granted a lease promises nothing until the lease is over',
@@ -122,42 +122,41 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     file: LEADER_STICKINESS,
     replace: 'return this.#lease.grant(leaseMs, nowMs);',
     by: 'this.#lease.grant(leaseMs, nowMs);\n    this.#lease.end();\n    return leaseMs > 0;',
-    why: 'a leader reads by a lease that binds nobody',
+    why: 'a leader serves reads under a lease that no acceptor honours',
   },
   {
     name: 'restarted acceptor forgets its lease',
     file: LEADER_STICKINESS,
     replace: 'if (promised.round > 0) this.#lease.waitOnce(nowMs);',
     by: 'if (promised.round < 0) this.#lease.waitOnce(nowMs);',
-    why: 'it helps to elect another leader during the lease of the old one',
+    why: 'the acceptor helps to elect another leader during the lease of the old one',
   },
   {
-    // A quorum must stand still for longer than a lease, go on, and lose its leader before the next
-    // heartbeat.
+    // A quorum must be paused for longer than a lease, resume, and lose its leader before the next heartbeat.
     name: 'lease judged by the time of the last tick',
     file: REPLICA,
     replace: "if (this.#inbox.length > 0) this.step({ kind: 'time', nowMs: this.#options.clock.nowMs() });",
     by: '',
-    why: 'a process that stood still since its last tick grants a lease that is over already',
+    why: 'a process that was paused since its last tick grants a lease that has already expired',
     seenBy: {
       file: 'simulation/cluster/standstill.test.ts',
       name: 'replicas that stood still for longer than a lease keep the one that they grant when they go on',
     },
   },
   {
-    // A late word of an old leader must meet a new one who has a lease already.
+    // A delayed message of an old leader must arrive when a new leader already holds a lease.
     name: 'lease ignored for the target of any leader',
     file: LEADER_STICKINESS,
     replace: '!sameBallot(handedOver, promised)',
     by: '!(handedOver.round > 0 || sameBallot(handedOver, promised))',
-    why: 'the target of an earlier leader breaks the lease of a later one',
+    why: 'the transfer target of an earlier leader breaks the lease of a later one',
     seenBy: {
       file: 'src/paxos/lease.test.ts',
       name: 'a lease does not bind against the transfer target of its own leader, but against that of an earlier one',
     },
   },
   {
-    // It costs clients time and nothing else: phase 1 finds what the target lacks.
+    // The only effect is a delay for clients, because phase 1 finds the entries that the target lacks.
     name: 'transfer target told to campaign too early',
     file: LEADER,
     replace: 'if (transfer.isNotified || mark < this.#last || this.#acceptor.chosen < this.#last) return;',
@@ -169,8 +168,8 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     },
   },
   {
-    // A run asks the very memory that is broken here which disk may go back in time, so that somebody is sure
-    // to notice.
+    // The simulator uses this same code to decide which disk may be rolled back, so that the rollback is
+    // certain to be detected.
     name: 'older copy of a disk not detected',
     file: PEER_MEMORY,
     replace: 'if (compareBallots(diskState.promised, known.promised) < 0) {',
@@ -182,13 +181,14 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     },
   },
   {
-    // Only a cluster that shrinks to one replica shows it: elsewhere the next heartbeat's replies help.
+    // Only a cluster that shrinks to one replica reveals this. In others, the responses to the next heartbeat
+    // complete the round.
     name: 'read waits for a replica that was removed',
     file: LEADER,
     replace:
       '    this.#finishReads(nowMs, out);\n    this.startReadRound(nowMs, out);\n  }\n\n  readonly #markOf',
     by: '    this.startReadRound(nowMs, out);\n  }\n\n  readonly #markOf',
-    why: 'the round never ends, and no other begins: a cluster of one answers no read',
+    why: 'the round never ends and no other begins, so a single-replica cluster serves no reads',
     seenBy: {
       file: 'simulation/scenario.test.ts',
       name: 'the scenario read outlives a member has its recorded outcome',

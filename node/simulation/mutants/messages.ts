@@ -1,4 +1,4 @@
-/** Mutants of messages between clients and of client-side caching. */
+/** Mutants of pub/sub and client-side caching. */
 import type { Mutant } from './mutant.ts';
 
 const QUEUE = 'src/pubsub/delivery-queue.ts';
@@ -9,14 +9,14 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     file: QUEUE,
     replace: 'batch.slot > this.#log.applied &&',
     by: 'false &&',
-    why: 'replicas order it differently with the messages of the log',
+    why: 'replicas order the message differently relative to the messages in the log',
   },
   {
     name: 'message delivered though it is late',
     file: QUEUE,
     replace: 'if (isLate || ',
     by: 'if (',
-    why: 'it follows a message of the log that it precedes elsewhere',
+    why: 'the message follows a logged message here, but precedes it on other replicas',
     // The batch must be overtaken by a chosen slot with a message, and by no other batch.
     seenBy: {
       file: 'src/pubsub/delivery-queue.test.ts',
@@ -28,14 +28,14 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     file: 'src/pubsub/sequencer.ts',
     replace: 'this.#numbers.set(batch.process, batch.number);',
     by: '',
-    why: 'a batch that is sent again is delivered twice',
+    why: 'a resent batch is delivered twice',
   },
   {
     name: 'message sent again to the next leader',
     file: 'src/replica/pubsub/pending-messages.ts',
     replace: 'else this.#endBatch(0);',
     by: 'else this.#inFlight = undefined;',
-    why: 'some subscribers have it from the first leader',
+    why: 'some subscribers have already received the message from the first leader',
   },
   {
     name: 'subscriber counts not logged for a script',
@@ -61,8 +61,8 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     file: 'src/pubsub/broker.ts',
     replace: 'this.tracking.invalidateAll();',
     by: '',
-    why: 'no invalidation comes for the slots that the snapshot skips',
-    // A replica that needs a snapshot has mostly emptied the caches already, for being behind.
+    why: 'clients get no invalidations for the slots that the snapshot skips',
+    // A replica that needs a snapshot has usually flushed the caches already, because it was lagging.
     seenBy: {
       file: 'src/resp/client/pushes.test.ts',
       name: 'a snapshot of a peer empties caches and disconnects subscribers',

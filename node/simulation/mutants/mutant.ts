@@ -1,21 +1,24 @@
 import assert from 'node:assert/strict';
 import type { UnitTest } from './unit-test.ts';
 
-/** A known-bad change of one place in the sources: what the simulator must be able to see. */
+/** A known-bad change at one place in the sources, which the simulator must be able to detect. */
 export interface Mutant {
   readonly name: string;
-  /** Below `node/`. */
+  /** Relative to `node/`. */
   readonly file: string;
-  /** Must stand in the file exactly once. */
+  /** Must occur in the file exactly once. */
   readonly replace: string;
   readonly by: string;
   /** Which rule it breaks, and what could then go wrong. */
   readonly why: string;
-  /** The test that sees it, where hardly any run can: the comment beside the mutant says why not. */
+  /**
+   * The unit test that detects a mutant which simulations hardly ever catch. The comment beside the mutant
+   * explains why they do not.
+   */
   readonly seenBy?: UnitTest;
 }
 
-/** The text of its file, changed. Throws when the text to replace does not stand there exactly once. */
+/** Returns the mutated text of the file. Throws unless the text to replace occurs exactly once. */
 export function mutate(text: string, mutant: Mutant): string {
   const parts = text.split(mutant.replace);
   const times = parts.length - 1;

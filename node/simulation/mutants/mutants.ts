@@ -1,4 +1,4 @@
-/** Every known-bad change. A bug that the simulator did not see is added here before it is mended. */
+/** All known-bad changes. A bug that the simulator missed is added here before it is fixed. */
 import { CONSENSUS_MUTANTS } from './consensus.ts';
 import { DATABASE_MUTANTS } from './databases.ts';
 import { DRIVER_MUTANTS } from './driver.ts';

@@ -18,7 +18,7 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
     file: QUARANTINE,
     replace: '(this.knowsPromises && !this.#needsNewSlot)',
     by: 'this.knowsPromises',
-    why: 'it promises before it holds again what it had accepted',
+    why: 'the copy promises before it has recovered the values that it had accepted',
   },
   {
     // This and the following ones need an election within a fraction of a second after the start of a copy.
@@ -26,7 +26,7 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
     file: PAXOS,
     replace: 'this.#quarantine !== undefined && !isUnanimous(message)',
     by: 'false',
-    why: 'a quorum elects a leader that does not hear of a chosen value',
+    why: 'a quorum elects a leader that does not learn of a chosen value',
     seenBy: { file: TESTS, name: 'a copy promises only to a candidate that waits for all voters' },
   },
   {
@@ -34,7 +34,7 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
     file: 'src/paxos/candidate.ts',
     replace: 'if (isUnanimous(preparing) && ',
     by: 'if (false && ',
-    why: 'the copy becomes the leader without hearing of a chosen value',
+    why: 'the copy becomes the leader without learning of a chosen value',
     seenBy: { file: TESTS, name: 'a copy becomes the leader only with the promises of all voters' },
   },
   {
@@ -42,7 +42,7 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
     file: QUARANTINE,
     replace: 'this.#unheard.length === 0',
     by: 'this.#unheard.length <= 1',
-    why: 'it votes below a ballot that it has promised to the voter that it has not heard',
+    why: 'the copy votes below a ballot that it promised to a voter that it has not heard from',
     seenBy: { file: TESTS, name: 'a copy answers no leader until every voter has reported its promise' },
   },
 ];

@@ -1,4 +1,7 @@
-/** Mutants of sessions: done once, answered alike, and evicted by every replica at the same moment. */
+/**
+ * Mutants of sessions. A request must be executed once and always get the same reply, and all replicas must
+ * evict a session at the same moment.
+ */
 import type { Mutant } from './mutant.ts';
 
 const COMMANDS = 'src/kv/commands/internal/sessions.ts';
@@ -10,56 +13,56 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     file: COMMANDS,
     replace: 'sessions.replace({ id, sequence, fingerprint, reply: kept });',
     by: 'sessions.replace({ id, sequence, fingerprint, reply: undefined });',
-    why: 'a client whose answer was lost never gets it',
+    why: 'a client whose reply was lost never receives it',
   },
   {
     name: 'sequence of a session not stored',
     file: COMMANDS,
     replace: 'sessions.replace({ id, sequence, fingerprint, reply: kept });',
     by: 'sessions.replace({ ...session, reply: kept });',
-    why: 'what is sent again is done again',
+    why: 'a retried request is executed again',
   },
   {
     name: 'retry in a session done again',
     file: COMMANDS,
     replace: 'if (sequence === session.sequence) {',
     by: 'if (sequence + 1 === session.sequence) {',
-    why: 'what is sent again is done again',
+    why: 'a retried request is executed again',
   },
   {
     name: 'older sequence done',
     file: COMMANDS,
     replace: 'if (sequence < session.sequence) return oldSequence(sequence, session.sequence);',
     by: '',
-    why: 'a late copy of an older request is done again',
+    why: 'a delayed copy of an older request is executed again',
   },
   {
     name: 'request of a session not compared',
     file: COMMANDS,
     replace: 'if (fingerprint !== session.fingerprint) return OTHER_REQUEST;',
     by: '',
-    why: 'a client takes the reply to another request for its own',
+    why: 'a client receives the reply to a different request',
   },
   {
     name: 'unknown session taken for a new one',
     file: COMMANDS,
     replace: 'if (session === undefined) return NO_SESSION;',
     by: 'if (session === undefined) {\n    sessions.open(id);\n    return once(store, args, context);\n  }',
-    why: 'after an eviction a request that was done is done again',
+    why: 'after its session is evicted, a completed request is executed again',
   },
   {
     name: 'eviction by local order',
     file: SESSIONS,
     replace: 'for (const session of this.#table.values()) {',
     by: 'for (const session of [...this.#table.values()].toSorted(() => Math.random() - 0.5)) {',
-    why: 'replicas evict different sessions: one refuses what the other answers',
+    why: 'replicas evict different sessions, so one refuses a request that another accepts',
   },
   {
     name: 'session not moved up when it is named',
     file: SESSIONS,
     replace: '    this.#table.delete(id);\n    this.#table.set(id, session);\n    return session;',
     by: '    return session;',
-    why: 'a replica that was restored from a snapshot may have another order than the others',
+    why: 'a replica restored from a snapshot may order its sessions differently from the others',
   },
   {
     // No run restores a snapshot yet.

@@ -1,5 +1,6 @@
 /**
- * Mutants of snapshots: what stands for the log is on disk before the log goes, and takes no vote with it.
+ * Mutants of snapshots. A snapshot must be durable before the log that it covers is removed, and no vote may
+ * be lost with that log.
  */
 import type { Mutant } from './mutant.ts';
 
@@ -12,14 +13,14 @@ const TRIMMER = 'src/storage/log-trimmer.ts';
 
 export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
   {
-    // Whoever needs a snapshot has hardly ever accepted anything above it: its votes end where it fell
-    // behind. It takes a snapshot between what it knows to be chosen and what it has voted for, and that
-    // vote's being needed.
+    // A replica that needs a snapshot has hardly ever accepted anything above it, because its votes end where
+    // it fell behind. The snapshot must lie between its chosen mark and its last vote, and that vote must be
+    // needed.
     name: "acceptances dropped at a snapshot's install",
     file: 'src/paxos/window.ts',
     replace: 'while (this.#first <= slot && this.#entries.size > 0) this.#dropFirst();',
     by: 'this.#entries.clear();',
-    why: 'what was accepted above the snapshot may be chosen by this very vote',
+    why: 'a value accepted above the snapshot may have been chosen with this very vote',
     seenBy: {
       file: 'src/paxos/acceptor.test.ts',
       name: 'taking over a snapshot keeps the promise and every acceptance above it, whatever was accepted',
@@ -30,14 +31,14 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     file: ACCEPTOR,
     replace: 'this.configurations.replace(configurations);',
     by: 'this.configurations.replace(configurations);\n    this.#promised = { round: 0, replica: 0 };',
-    why: 'a snapshot says what is chosen, and nothing of what this replica has promised',
+    why: 'a snapshot records what is chosen, but not what this replica has promised',
   },
   {
     name: 'configuration left out of the snapshot',
     file: TAKER,
     replace: 'const configurations = core.configurations.through(slot);',
     by: 'const configurations = core.configurations.through(slot).slice(1);',
-    why: 'the entry that holds it is gone, and with it the list of voters',
+    why: 'the entry that holds the configuration is trimmed, so the list of voters is lost',
   },
   {
     name: 'version of a key changed by a restore',
@@ -51,7 +52,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     file: SNAPSHOTS,
     replace: 'part.sync((syncError) => {',
     by: 'part.readInto(0, new Uint8Array(0), (syncError) => {',
-    why: 'a loss of power leaves a file with the name of a snapshot and holes in it',
+    why: 'a power loss leaves an incomplete file under the name of a snapshot',
   },
   {
     name: 'log dropped before the name of the snapshot is on disk',
@@ -59,21 +60,21 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     replace:
       'this.#files.syncDirectory((directoryError) => {\n            if (directoryError !== undefined) return done(directoryError);\n            this.#files.open(name,',
     by: 'this.#files.list((directoryError) => {\n            if (directoryError !== undefined) return done(directoryError);\n            this.#files.open(name,',
-    why: 'a loss of power takes the snapshot away that stands for the log',
+    why: 'a power loss removes the snapshot that replaces the log',
   },
   {
     name: 'log dropped before the snapshot is durable',
     file: KEEPER,
     replace: 'const newest = snapshots.newest?.slot ?? 0;',
     by: 'const newest = this.#options.applier.applied;',
-    why: 'what is applied is in memory: after a restart it is nowhere',
+    why: 'the applied state exists only in memory, so a restart loses it',
   },
   {
     name: 'segments with something above the snapshot dropped',
     file: TRIMMER,
     replace: 'const highest = this.#options.index.highestThrough(number);',
     by: 'const highest = Math.min(slot, this.#options.index.highestThrough(number));',
-    why: 'an acceptance above the snapshot is a vote, and is forgotten',
+    why: 'an entry accepted above the snapshot is a vote, which is then forgotten',
   },
   {
     name: 'segments removed unannounced',
@@ -87,7 +88,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     file: 'src/snapshot/server.ts',
     replace: 'if (!outbox.sendPiece(reader.peer, whole, slot, offset, free)) free();',
     by: 'outbox.sendPiece(reader.peer, whole, slot, offset, () => {});\n        free();',
-    why: 'the next piece is read into bytes that are still on their way: no replica can catch up from this one',
+    why: 'the next piece overwrites a frame in flight, so no replica can catch up from this one',
     seenBy: {
       file: 'src/snapshot/transfer.test.ts',
       name: 'a snapshot arrives whole over links that lose, repeat and reorder frames',
@@ -98,41 +99,42 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     file: REPLICA,
     replace: 'pendingWrites.forgetSubmitted();',
     by: 'pendingWrites.resubmit();',
-    why: 'they may have been executed in the slots that the snapshot stands for',
+    why: 'the requests may have been executed in the slots that the snapshot covers',
   },
   {
     name: 'snapshot without the number of the last batch',
     file: 'src/replica/apply/applier.ts',
     replace: 'this.#batchNumber = state.batchNumber;',
     by: '',
-    why: 'the next batch of the leadership seems to have lost its predecessor, and is void here alone',
+    why: 'the next batch appears to have lost its predecessor, so only this replica skips it',
   },
   {
-    // Both must be synced in the same instant: a taken one that is slow, and one that came in meanwhile.
+    // A slow local snapshot and one received in the meantime must be synced at the same instant.
     name: 'two snapshots published at once',
     file: SNAPSHOTS,
     replace: 'if (this.#publications.length === 1) this.#publications[0]?.();',
     by: 'this.#publications.at(-1)?.();',
-    why: 'an own snapshot that ends behind the installation of a further one takes its place, and that one goes',
+    why: 'a local snapshot that finishes after a newer one was installed replaces the newer one',
     seenBy: {
       file: 'src/snapshot/snapshots.test.ts',
       name: 'of two that are ready at the same time the one that goes furthest stays',
     },
   },
   {
-    // A replica must have led alone, lagged so far that it took over a snapshot, and be asked for its log.
+    // A replica must have led without a quorum, lagged so far that it installed a snapshot, and then be asked
+    // for its log.
     name: 'entries handed out that a snapshot skipped',
     file: KEEPER,
     replace: 'options.log.skipThrough(header.applier.applied)',
     by: 'void header',
-    why: 'what was accepted here, and lost, is told to peers as chosen',
+    why: 'a value that was accepted here, but has lost, is reported to peers as chosen',
   },
   {
     name: 'skipped entries remembered after a crash',
     file: 'src/storage/write-ahead-log.ts',
     replace: 'if (recovery.skips) log.skipThrough(options.coveredThrough);',
     by: '',
-    why: 'the process ended between the snapshot and the word of it in the log',
+    why: 'the process can exit after installing the snapshot but before recording that in the log',
     seenBy: {
       file: 'src/storage/log-trimming.test.ts',
       name: 'what was accepted below a snapshot stays hidden when the process ended before the log heard of it',

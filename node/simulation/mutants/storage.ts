@@ -1,4 +1,4 @@
-/** Mutants of the log: what was told is on disk, and what is on disk is told right. */
+/** Mutants of the log. Everything that was acknowledged must be on disk, and must be read back correctly. */
 import type { Mutant } from './mutant.ts';
 
 const LOG = 'src/storage/write-ahead-log.ts';
@@ -13,49 +13,49 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     file: WRITER,
     replace: 'else this.#file?.sync(this.#onSynced);',
     by: 'else this.#onSynced(undefined);',
-    why: 'a loss of power takes back what was acknowledged',
+    why: 'a power loss undoes acknowledged writes',
   },
   {
     name: 'waiters called before the sync',
     file: LOG,
     replace: 'this.#writer.write(segment.file, batch);',
     by: 'this.#writer.write(segment.file, batch);\n    this.#durability.written(buffered.writes.length);\n    this.#durability.call();',
-    why: 'a loss of power takes back what was acknowledged',
+    why: 'a power loss undoes acknowledged writes',
   },
   {
     name: 'failed sync tried again',
     file: WRITER,
     replace: "if (error !== undefined) this.#end('a sync', error);",
     by: 'if (error !== undefined) this.#file?.sync(this.#onSynced);',
-    why: 'after a failed sync the kernel takes the pages for clean: the second one writes nothing',
+    why: 'after a failed sync the kernel marks the pages as clean, so the second sync writes nothing',
   },
   {
     name: 'batch without space synced again, and not written again',
     file: WRITER,
     replace: 'this.write(this.#file, this.#batch);',
     by: 'this.#file.sync(this.#onSynced);',
-    why: 'what the kernel could not write for want of space it takes for clean, too',
+    why: 'the kernel also marks pages as clean if it could not write them for lack of space',
   },
   {
     name: 'chosen mark on disk before its entries',
     file: LOG,
     replace: 'if (this.#buffer.isEmpty && hint > this.#preamble.chosen) {',
     by: 'if (hint > this.#preamble.chosen) {',
-    why: 'after a restart a mark speaks of entries that are not there',
+    why: 'after a restart, the chosen mark refers to missing entries',
   },
   {
     name: 'unsynced tail trusted at recovery',
     file: RECOVERY,
     replace: 'if (current === undefined) return this.#cut();',
     by: 'return this.#cut();',
-    why: 'what a killed process had written, but not synced, is believed and then lost with the power',
+    why: 'unsynced writes of a killed process are trusted, and then lost in a power failure',
   },
   {
     name: 'torn tail not cut',
     file: RECOVERY,
     replace: 'if (this.#torn === undefined) return this.#syncSpares(0);',
     by: 'if (this.#torn !== undefined || this.#torn === undefined) return this.#syncSpares(0);',
-    why: 'remains of a torn batch lie behind the next one, where there must be zeros',
+    why: 'remains of a torn batch follow the next batch, where recovery expects zeros',
   },
   {
     name: 'torn batch believed',
@@ -70,14 +70,14 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     replace:
       '  files.syncDirectory((syncError) => {\n    if (syncError !== undefined) return done(syncError, undefined as never);\n    files.open(',
     by: '  files.list((syncError) => {\n    if (syncError !== undefined) return done(syncError, undefined as never);\n    files.open(',
-    why: 'a loss of power takes away the file with all that was synced in it',
+    why: 'a power loss removes the file, including everything that was synced to it',
   },
   {
     name: 'entries read back in the order of writing',
     file: RECOVERY,
     replace: 'if (record.entry.slot > this.#chosen) this.#entries.set(record.entry.slot, record.entry);',
     by: 'if (record.entry.slot > this.#chosen && !this.#entries.has(record.entry.slot)) {\n          this.#entries.set(record.entry.slot, record.entry);\n        }',
-    why: 'of two acceptances of a slot the older one is remembered',
+    why: 'of two entries accepted for a slot, the older one is restored',
   },
   {
     name: 'promise read back lower',

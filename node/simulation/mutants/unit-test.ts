@@ -1,18 +1,16 @@
-/**
- * Runs one test with a copy of the sources, for a mutant that hardly any run of the simulator can come upon.
- */
+/** Runs one unit test on a copy of the sources, for a mutant that simulations hardly ever catch. */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import type { Checkout } from './checkout.ts';
 
 export interface UnitTest {
-  /** Below `node/`. */
+  /** Relative to `node/`. */
   readonly file: string;
-  /** Its whole name. */
+  /** The full name of the test. */
   readonly name: string;
 }
 
-/** Hundreds of times the usual. Beyond it, the code under test loops for ever. */
+/** Hundreds of times the usual duration. A test that takes longer is in an endless loop. */
 const TEST_MS_MAX = 60_000;
 
 /** Throws when no such test ran. */
@@ -22,7 +20,7 @@ export function passes(copy: Checkout, { file, name }: UnitTest): boolean {
   const { status, stdout, error } = spawnSync(process.execPath, [...options, path.join(copy.folder, file)], {
     encoding: 'utf8',
     timeout: TEST_MS_MAX,
-    // A test runner that finds itself inside another one would report to that.
+    // Otherwise a nested test runner would report to the outer one.
     env: { ...process.env, NODE_TEST_CONTEXT: undefined },
   });
   if (error !== undefined) throw error;
