@@ -48,7 +48,7 @@ test('curvesOf() has the medians of every number of clients, and no curve of a s
 
 test('drawCurves() puts the points where the scales say, and names units and clients', () => {
   const svg = drawCurves(curvesOf(MEASUREMENTS, LOAD_GROUPS.curve));
-  // 2,000 to 10,000 operations per second from left to right, 0.5 to 2 ms from below.
+  // 2,000 to 10,000 operations per second from left to right, and 0.5 to 2 ms from bottom to top.
   assert.match(svg, /d="M64 350L\d+\.\d 212"/);
   assert.match(svg, /d="M478 212L\d+\.\d 74"/);
   for (const text of ['ms', 'writes per second', 'clients: 1, 10'])

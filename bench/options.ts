@@ -73,7 +73,7 @@ const GROUPS: Readonly<Record<Group, string>> = {
   fairness: 'the latency of light clients beside pipelines, long scripts and 1 MiB values (4 minutes)',
 };
 const DEFAULT_ONLY = 'put,get,follower,put_c50_1MiB,bullmq,restart';
-/** Options that stand for a value of `--only`. */
+/** Options that are shortcuts for a value of `--only`. */
 const SHORTCUTS = {
   quick: QUICK_LOADS.map(({ name }) => name),
   types: ['types'],

@@ -59,7 +59,7 @@ testAlerts('backups', [
   },
   {
     name: 'PaxosKVLogArchiveBehind',
-    // Well: there is no backup yet.
+    // In the healthy phases, there is no backup yet.
     series: [
       {
         series: ofArchiver('restorable_to_timestamp_seconds'),
@@ -82,7 +82,7 @@ testAlerts('backups', [
   },
   {
     name: 'PaxosKVBackupsNotReady',
-    // Below: Prometheus scrapes the archiver.
+    // In the case below the threshold, Prometheus scrapes the archiver.
     series: [
       { series: UP, well: 1 },
       {

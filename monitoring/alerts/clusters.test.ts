@@ -28,7 +28,7 @@ const HIBERNATED: readonly CaseSeries[] = Object.entries({
 testAlerts('status of clusters', [
   {
     name: 'PaxosKVQuorumUnavailable',
-    // Below: the condition is Unknown.
+    // In the case below the threshold, the condition is Unknown.
     series: [condition('QuorumAvailable', 1, 0, -1), condition('Bootstrapped', 1, 1), ...HIBERNATED],
     labels,
     summary: 'PaxosCluster shop/demo has no quorum: reads and writes fail',

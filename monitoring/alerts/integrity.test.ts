@@ -8,7 +8,10 @@ import {
 
 const INTERVAL = 'interval="4096"';
 
-/** Digests of two replicas. In the fault they differ at the same slot, below at different slots. */
+/**
+ * Digests of two replicas. During the fault, they differ at the same slot. In the case below the threshold,
+ * they belong to different slots.
+ */
 const checkpoints: CaseSeries[] = [
   { series: ofReplica(0, 'paxoskv_digest_checkpoint_slot', INTERVAL), well: 8_192 },
   { series: ofReplica(0, 'paxoskv_digest_checkpoint', INTERVAL), well: 7 },

@@ -70,7 +70,7 @@ testAlerts('members', [
     name: 'PaxosKVVolumeLost',
     series: threeBut([
       { series: CONNECTED, well: 1, fault: { is: 0 } },
-      // Below: an unjoined replica while no member is missing.
+      // In the case below the threshold, a replica is unjoined while no member is missing.
       { series: ofReplica(2, 'paxoskv_is_voter'), well: 1, fault: { is: 0 }, below: { is: 0 } },
     ]),
     labels: { ...CLUSTER_LABELS, pod: 'demo-2', instance: '10.0.0.2:9379' },

@@ -135,7 +135,7 @@ function deliver({ kind, namespace, query, sink, isFrozen }: Watch, change: Stor
   const was = selects(query, previous?.metadata);
   const is = change.type !== 'DELETED' && selects(query, object.metadata);
   if (!was && !is) return;
-  // An object whose labels no longer match is gone for this watch.
+  // An object whose labels no longer match counts as deleted for this watch.
   const type = !is ? 'DELETED' : was ? 'MODIFIED' : 'ADDED';
   sink.line(JSON.stringify({ type, object }));
 }

@@ -194,7 +194,7 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
     } else if (set.replicas !== podCount || set.image !== world.spec.image) {
       if (this.#seen?.statefulSetVersion !== set.resourceVersion)
         throw new Conflict('the stateful set is another');
-      // Other changes of size must be safe even if volumes go with their pods.
+      // Other size changes must be safe even if volumes are deleted with their pods.
       set.retains = (podCount === 0 || set.replicas === 0) && !surplusVolumesGo(podCount, this.#seen);
       set.replicas = podCount;
       set.image = world.spec.image;

@@ -122,7 +122,7 @@ export class StoredObjects {
     return this.#change(entry, object, manager, status);
   }
 
-  /** JSON merge patch: maps are merged, `null` removes, all else replaces. */
+  /** JSON merge patch: maps are merged, `null` removes a field, and any other value replaces it. */
   mergePatch(kind: Kind, name: ObjectName, patch: unknown, manager: string, status: boolean): Stored {
     const entry = this.#entry(kind, name);
     if (!isRecord(patch)) throw new Refused(400, 'BadRequest', 'a merge patch must be a map');

@@ -15,7 +15,7 @@ export type Course = number | { readonly perMinute: number } | { readonly second
 export interface CaseSeries {
   readonly series: string;
   readonly well: Course;
-  /** The same as `well` unless given. */
+  /** Defaults to `well`. */
   readonly fault?: { readonly is: Course };
   readonly below?: { readonly is: Course };
 }
@@ -30,7 +30,7 @@ export interface AlertCase {
 
 /** Duration of the healthy phases: longer than every range in a rule. */
 const WELL_MINUTES = 40;
-/** The fault lasts longer than the alert's `for` by this, so that ranges fill and recording rules run. */
+/** The fault outlasts the alert's `for` by this margin, so that ranges fill and recording rules run. */
 const FAULT_MARGIN_MINUTES = 30;
 
 const MINUTES: Readonly<Record<string, number>> = { m: 1, h: 60 };

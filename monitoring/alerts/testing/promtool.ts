@@ -30,7 +30,7 @@ export interface RuleTest {
   }[];
 }
 
-/** Why promtool can't run; undefined: it can. */
+/** The reason why promtool is unavailable, or undefined if it is available. */
 export function promtoolMissing(): string | undefined {
   const { status } = spawnSync('promtool', ['--version'], { timeout: PROMTOOL_TIMEOUT_MS });
   return status === 0 ? undefined : 'no promtool (in the package prometheus)';

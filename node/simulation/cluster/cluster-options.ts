@@ -49,7 +49,7 @@ const SEGMENT_BYTES_CHOICES = [4 * 1024, 4 * 1024, 8 * 1024, 32 * 1024];
 const WINDOW_BYTES_CHOICES = [0, 0, 2_000, 16 * 1024 * 1024];
 /** From a snapshot every few slots, which keeps all replicas busy, to a handful per run. */
 const SNAPSHOT_EVERY_CHOICES = [500, 2_000, 8_000, 32_000];
-/** From none, so that a replica that is behind needs a snapshot, to more than a run writes. */
+/** The choices range from nothing, so that a lagging replica needs a snapshot, to more than a run writes. */
 const LOG_RETAINED_CHOICES = [0, 0, 0, 8_000, 1_000_000];
 /** A simulated snapshot is a few kilobytes long, so it takes either one piece or many. */
 const SNAPSHOT_PIECE_CHOICES = [200, 1_000, 100_000];

@@ -193,7 +193,7 @@ class FaultyFiles implements Files {
   }
 }
 
-/** Lets `count` rounds of completions in memory pass. */
+/** Waits for `count` rounds of in-memory I/O completions. */
 async function turns(count: number): Promise<void> {
   for (let turn = 0; turn < count; turn += 1) await Promise.resolve();
 }

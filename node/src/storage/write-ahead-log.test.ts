@@ -310,7 +310,7 @@ test('WriteAheadLog read() reports a record that has changed on disk, and the pr
   await closed(log);
 });
 
-/** What the test of overwritten slots wrote last for a slot. */
+/** The last value that the test of overwritten slots wrote for a slot. */
 function lastText(slot: Slot): string {
   if (slot === 30) return '30:last';
   return `${slot}:${slot >= 20 && slot <= 40 && (slot - 20) % 3 === 0 ? 'new' : 'old'}`;

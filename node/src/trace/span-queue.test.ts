@@ -7,7 +7,7 @@ import { EXPORTS_MAX, SpanQueue } from './span-queue.ts';
 
 const SPAN = {} as ReadableSpan;
 
-/** A collector that answers when it is told to. */
+/** A collector that responds only when the test tells it to. */
 function slowCollector() {
   const waiting: { readonly spans: number; readonly answer: (result: ExportResult) => void }[] = [];
   const exporter = {

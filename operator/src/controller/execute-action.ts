@@ -1,4 +1,4 @@
-/** Carries out one action of the plan, at a replica or at the API server. */
+/** Executes one action of the plan, at a replica or at the API server. */
 import { LEADER_ROLE, ROLE_LABEL } from '../desired/labels.ts';
 import { podHost } from '../desired/names.ts';
 import { PORTS } from '../desired/ports.ts';

@@ -142,7 +142,7 @@ function sidecarTrouble({
 
 /**
  * The pods and volumes of a cluster, by ordinal. The cache and the API server list them in different orders,
- * and an action is carried out only if both lead to the same one.
+ * and an action is executed only if both lead to the same action.
  */
 export function readPodsAndVolumes(
   cluster: string,

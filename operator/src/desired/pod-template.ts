@@ -106,7 +106,7 @@ function paxosctlVariables(input: DesiredStateInput): { name: string; value: str
   return [{ name: 'PAXOSCTL_ENDPOINTS', value: `${host}:${PORTS.admin}` }, ...files, ...fallback];
 }
 
-/** Carries out the operator's orders before the replica starts: see `docs/internals/decisions/0031`. */
+/** Executes the operator's orders before the replica starts: see `docs/internals/decisions/0031`. */
 function initContainer(input: DesiredStateInput): object {
   const { metadata, spec } = input;
   const known = mounts(input).flatMap((mount) => mount.options);

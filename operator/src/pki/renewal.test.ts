@@ -28,7 +28,7 @@ const EMPTY: PkiState = {
 
 type Settled = PkiState & { readonly steps: readonly string[]; readonly lostId?: string };
 
-/** Carries out steps until none is left. */
+/** Executes steps until none is left. */
 async function settled(start: PkiState): Promise<Settled> {
   let state = start;
   const steps: string[] = [];

@@ -39,7 +39,7 @@ export class Bucket {
     const url = objectUrl(this.address, key, query);
     const content = {
       'X-Amz-Content-Sha256': hash('sha256', body),
-      // Buckets with Object Lock require it.
+      // Buckets with Object Lock require this header.
       ...(method === 'PUT' ? { 'Content-MD5': hash('md5', body, 'base64') } : {}),
     };
     return await this.#transport.send(async () => {

@@ -98,7 +98,7 @@ const EXCHANGES: readonly (readonly string[])[] = [
     'command nonsense',
   ],
   ['info nonsense-section', 'info cluster'],
-  // As a Redis without cluster support.
+  // These replies match those of a Redis without cluster support.
   [
     'cluster info',
     'cluster nodes',

@@ -1,5 +1,5 @@
 /**
- * Carries out a correction of `spec.storage.storageClassName`. Neither a claim nor the claim template of a
+ * Applies a correction of `spec.storage.storageClassName`. Neither a claim nor the claim template of a
  * StatefulSet can change its class, so the operator replaces the StatefulSet, and then each claim that still
  * waits for a volume. A claim that has a volume is never deleted.
  */

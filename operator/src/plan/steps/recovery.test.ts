@@ -30,7 +30,7 @@ const ordered = (recover_: string, observed = healthy()): Observed => ({
 });
 const silent: Observed = { ...healthy(), reports: new Map() };
 const STARTING = { running: false, ready: false, waitingReason: 'ContainerCreating' };
-/** With a recovery that began this long ago. */
+/** Adds a recovery that began `ageMs` ago. */
 const underway = (ageMs: number, observed: Observed, changes: Partial<RecoveryLatch> = {}): Observed => {
   const begun = { ...latch, ...changes, startedMs: NOW_MS - ageMs };
   return {
