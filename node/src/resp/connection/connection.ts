@@ -186,7 +186,7 @@ export class Connection implements DispatcherOwner {
     do {
       this.#takeRequests();
       this.#sendReplies();
-    } while (this.#stalled && !this.#ending && this.#canContinue());
+    } while (this.#canContinue());
     this.#working = false;
     this.#accountMemory();
     if (this.#socket.isPaused() && (!this.#stalled || this.#ending || this.#mayReadAhead))
@@ -272,8 +272,9 @@ export class Connection implements DispatcherOwner {
     return true;
   }
 
-  /** Whether sending replies has made room for the requests that are left. */
+  /** Whether the connection is stalled, although it could take its remaining requests now. */
   #canContinue(): boolean {
+    if (!this.#stalled || this.#ending) return false;
     return this.#mayTake() && !(this.#hasWaitingRequest && this.#dispatcher.mustWait());
   }
 
@@ -290,5 +291,7 @@ export class Connection implements DispatcherOwner {
     const waitingBytes = this.#hasWaitingRequest ? this.#parser.bytes : 0;
     this.#backpressure.account(this.#inputBytes + waitingBytes + this.#dispatcher.heldBytes);
     this.#output.account();
+    // No event announces that memory has stopped being scarce, and a blocked client causes no further ones.
+    if (this.#canContinue()) this.workLater();
   }
 }

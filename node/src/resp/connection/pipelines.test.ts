@@ -9,6 +9,7 @@ import { test } from 'node:test';
 import type { TestContext } from 'node:test';
 import { connect as connectSecurely } from 'node:tls';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
+import { inTime } from '../../testing/eventually.ts';
 import { Authority, withoutOpenssl } from '../../tls/testing/certificates.ts';
 import { Tls } from '../../tls/tls.ts';
 import { READING_PAUSE_MS, UNREAD_MS_MAX } from '../limits.ts';
@@ -122,6 +123,23 @@ test('so does one whose replies exceed the memory of clients, if its remaining r
   await (await RawClient.open(port)).ask(request('SET', 'k', value), '+OK\r\n');
   const received = await writeThenRead(await open(t, port), text + request('PING'), '+PONG\r\n');
   assert.ok(received === `${answers}+PONG\r\n`, `${received.length} bytes`);
+});
+
+test('a pipeline that has waited for memory continues when that memory is free again', async (t) => {
+  const memory = new ClientMemory(CLIENTS_BYTES);
+  const { port } = await runServer(t, new StoreReplica(), { memory });
+  const socket = await open(t, port);
+  socket.pause();
+  const write = (count: number): Promise<unknown> =>
+    new Promise((resolve) => {
+      socket.write(request('ECHO', VALUE).repeat(count), 'latin1', resolve);
+    });
+  // Other clients hold half of the memory, so the server stores requests instead of executing them.
+  memory.changed(CLIENTS_BYTES / 2);
+  await inTime('the server reads ahead', write(COUNT));
+  memory.changed(-CLIENTS_BYTES / 2);
+  await inTime('the server continues', write(COUNT / 2));
+  socket.destroy();
 });
 
 test('the requests of a client that does not read are kept only within the memory of clients', async (t) => {
