@@ -23,9 +23,10 @@ export function applyRuntimeSettings() {
 /**
  * By default, glibc raises these thresholds as large buffers are freed, and then keeps the memory of such
  * buffers for ever. With fixed thresholds it returns that memory, so that the resident size shows what is
- * used. A small replica also returns the memory of smaller buffers, at the price of more page faults.
- * A large one reuses the buffers of large requests. Its threshold is the size of a slab of the record heap,
- * so that deleting data still returns memory.
+ * used. Below 4 GiB, this includes records that have a slab of their own (over 64 KiB). Below 1 GiB, it also
+ * includes the buffers of socket reads, at the price of more page faults. A large replica reuses the buffers
+ * of large requests. Its threshold is the size of a shared slab, so that deleting short values returns
+ * memory.
  *
  * @param {number} limitBytes
  */
@@ -33,7 +34,7 @@ function allocatorSettings(limitBytes) {
   if (limitBytes >= 4096 * MIB)
     return { MALLOC_MMAP_THRESHOLD_: String(1.5 * MIB), MALLOC_TRIM_THRESHOLD_: String(32 * MIB) };
   return {
-    MALLOC_MMAP_THRESHOLD_: String(limitBytes >= 1024 * MIB ? 256 * 1024 : 32 * 1024),
+    MALLOC_MMAP_THRESHOLD_: String(limitBytes >= 1024 * MIB ? 65 * 1024 : 32 * 1024),
     MALLOC_TRIM_THRESHOLD_: String(4 * MIB),
   };
 }

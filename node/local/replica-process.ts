@@ -12,7 +12,7 @@ import { createInterface } from 'node:readline';
 import { backoffMs, type BackoffPolicy } from '../src/retry/backoff.ts';
 
 /** As in `bin/replica-runtime.mjs`: with these, glibc returns the memory of freed buffers. */
-const ALLOCATOR_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '262144', MALLOC_TRIM_THRESHOLD_: '4194304' };
+const ALLOCATOR_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '66560', MALLOC_TRIM_THRESHOLD_: '4194304' };
 const AMPLE_ALLOCATOR_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '1572864', MALLOC_TRIM_THRESHOLD_: '33554432' };
 /** This is 4 GiB for each of three replicas. */
 const AMPLE_MEMORY_BYTES = 12 * 1024 ** 3;

@@ -169,12 +169,13 @@ test('RecordHeap keeps ids through mass deletes and refills, and uses the free o
   }
 });
 
-test('what a large store gives back leaves the process', () => {
-  // Runs in a separate process, so that nothing else affects its memory.
-  const program = `
+for (const bytes of [30_000, 100_000]) {
+  test(`the memory of deleted records of ${bytes} bytes returns to the system`, () => {
+    // Runs in a separate process, so that nothing else affects its memory.
+    const program = `
     import { RecordHeap } from ${JSON.stringify(import.meta.resolve('./record-heap.ts'))};
     const heap = new RecordHeap();
-    const ids = Array.from({ length: 12_000 }, () => heap.addPage('x'.repeat(30_000), 1));
+    const ids = Array.from({ length: ${360_000_000 / bytes} }, () => heap.addPage('x'.repeat(${bytes}), 1));
     const full = process.memoryUsage.rss();
     for (const [index, id] of ids.entries()) if (index % 20 !== 0) heap.remove(id);
     while (heap.tidy());
@@ -185,12 +186,13 @@ test('what a large store gives back leaves the process', () => {
       gc();
     }
     console.log(process.memoryUsage.rss() / full);`;
-  const args = ['--expose-gc', '--input-type=module', '--eval', program];
-  // As the launchers configure the C library.
-  const env = { ...process.env, MALLOC_MMAP_THRESHOLD_: '262144' };
-  const share = Number(execFileSync(process.execPath, args, { encoding: 'utf8', env }));
-  assert.ok(share <= 2 / 3, `${share} of the memory is still taken`);
-});
+    const args = ['--expose-gc', '--input-type=module', '--eval', program];
+    // As the launchers configure the C library.
+    const env = { ...process.env, MALLOC_MMAP_THRESHOLD_: '66560' };
+    const share = Number(execFileSync(process.execPath, args, { encoding: 'utf8', env }));
+    assert.ok(share <= 2 / 3, `${share} of the memory is still taken`);
+  });
+}
 
 test('over its budget RecordHeap leaves a value enough room that short appends do not move it', () => {
   const heap = new RecordHeap();
