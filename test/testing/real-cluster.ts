@@ -20,6 +20,9 @@ import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { poll } from './poll.ts';
 
+/** Concurrent tests can start dozens of replicas at once. This limit only ends a test that has failed. */
+const START_MS_MAX = 120_000;
+
 /** The fields of `/v1/status` that tests use. */
 export interface Status extends Capacity {
   readonly id: string;
@@ -86,7 +89,7 @@ export class RealCluster {
   /** Starts the replicas and waits until all of them are ready. */
   static async start(t: TestContext, replicas = 3, choices: ClusterChoices = {}): Promise<RealCluster> {
     const cluster = await RealCluster.#begin(t, replicas, choices, false);
-    await cluster.allReady();
+    await cluster.allReady(START_MS_MAX);
     return cluster;
   }
 
