@@ -2,6 +2,7 @@
  * A model of sessions that is as simple as possible and independent of the real table. It is a list with the
  * least recently used session first, and is searched linearly.
  */
+import type { SessionErrors } from '../../src/kv/commands/internal/session-errors.ts';
 import { isGrowthRefusal } from '../../src/kv/error-replies.ts';
 import { ErrorReply, KeyedReply, type Reply, Status } from '../../src/redis/reply.ts';
 import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
@@ -42,18 +43,22 @@ export class NaiveSessions {
     return before - this.#list.length;
   }
 
-  once(id: string, sequence: number, fingerprint: string, execute: () => Reply): Reply {
+  once(
+    id: string,
+    sequence: number,
+    fingerprint: string,
+    errors: SessionErrors,
+    execute: () => Reply,
+  ): Reply {
     const session = this.#list.find((each) => each.id === id);
-    if (session === undefined) return NO_SESSION;
+    if (session === undefined) return errors.noSession;
     this.#list = [...this.#list.filter((each) => each !== session), session];
-    if (sequence < session.sequence) {
-      return new ErrorReply(
-        `OLDSEQUENCE the session has gone on to sequence ${session.sequence}, which is above ${sequence}: nothing was done now`,
-      );
-    }
+    if (sequence < session.sequence) return errors.oldSequence(sequence, session.sequence);
     if (sequence === session.sequence) {
-      if (fingerprint !== session.fingerprint) return OTHER_REQUEST;
-      return session.replyBytes === undefined ? this.#notKept : [1, session.reply];
+      if (fingerprint !== session.fingerprint) return errors.otherRequest;
+      return session.replyBytes === undefined
+        ? errors.replyNotKept(this.#limits.replyBytesMax)
+        : [1, session.reply];
     }
     const reply = execute();
     // Nothing was executed, so the sequence number may be reused.
@@ -65,12 +70,6 @@ export class NaiveSessions {
     return [0, reply];
   }
 
-  get #notKept(): Reply {
-    return new ErrorReply(
-      `REPLYNOTKEPT it was done, but its reply was over ${this.#limits.replyBytesMax} bytes and is not kept`,
-    );
-  }
-
   #evict(): void {
     const bytes = (): number =>
       this.#list.reduce((sum, { replyBytes = 0 }) => sum + SESSION_BYTES + replyBytes, 0);
@@ -78,13 +77,6 @@ export class NaiveSessions {
       this.#list.shift();
   }
 }
-
-const NO_SESSION = new ErrorReply(
-  'NOSESSION there is no such session: it was never opened, has ended, or was evicted; what it had asked for may have been done',
-);
-const OTHER_REQUEST = new ErrorReply(
-  'OTHERREQUEST this sequence number was used for another request: nothing was done now',
-);
 
 /**
  * The length of the text that the real table stores: one character for the type, then the content and its

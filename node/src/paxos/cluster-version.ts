@@ -103,6 +103,8 @@ export const SINCE = {
    * Long strings are stored in pieces, and commands are charged for the bytes of a string that they touch.
    */
   stringsInPieces: 4,
+  /** The errors of sessions have clearer texts. Their codes are unchanged. */
+  rewordedSessionErrors: 4,
 } as const;
 
 /**

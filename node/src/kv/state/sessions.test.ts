@@ -37,6 +37,27 @@ function isError(reply: Reply, word: string): void {
   assert.ok(reply instanceof ErrorReply && reply.message.startsWith(`${word} `), JSON.stringify(reply));
 }
 
+test('at version 3, the errors of sessions have the texts of release 0.2.0', () => {
+  const client = new Client({ ...SESSION_LIMITS, replyBytesMax: 2 });
+  client.store.state.agreedVersion = 3;
+  client.open('s');
+  client.once('s', 5, 'INCR n');
+  assert.deepEqual(
+    [
+      client.once('t', 1, 'INCR n'),
+      client.once('s', 5, 'INCR m'),
+      client.once('s', 4, 'INCR n'),
+      client.once('s', 5, 'INCR n'),
+    ],
+    [
+      'NOSESSION there is no such session: it was never opened, has ended, or was evicted; what it had asked for may have been done',
+      'OTHERREQUEST this sequence number was used for another request: nothing was done now',
+      'OLDSEQUENCE the session has gone on to sequence 5, which is above 4: nothing was done now',
+      'REPLYNOTKEPT it was done, but its reply was over 2 bytes and is not kept',
+    ].map((text) => new ErrorReply(text)),
+  );
+});
+
 test('the same sequence is done once and answered alike; a higher one is done, a lower one is refused', () => {
   const client = new Client();
   assert.equal(client.open('s'), OK);

@@ -53,9 +53,9 @@ test('each misuse of a session has its own error, and executes nothing', async (
   client.send(`pxkv.once ${session} 5 incr m\r\n`);
   await client.expectMatch(/^-OTHERREQUEST this sequence number was used for another request.*\r\n$/);
   client.send(`pxkv.once ${session} 4 incr n\r\n`);
-  await client.expectMatch(/^-OLDSEQUENCE the session has gone on to sequence 5, which is above 4.*\r\n$/);
+  await client.expectMatch(/^-OLDSEQUENCE sequence number 4 is below the session's latest, 5.*\r\n$/);
   client.send(`pxkv.once ${NOWHERE} 1 incr n\r\n`);
-  await client.expectMatch(/^-NOSESSION there is no such session.*\r\n$/);
+  await client.expectMatch(/^-NOSESSION the session does not exist.*\r\n$/);
   await client.ask(`pxkv.session end ${session}\r\n`, ':1\r\n');
   await client.ask(`pxkv.session end ${session}\r\n`, ':0\r\n');
   client.send(`pxkv.once ${session} 6 incr n\r\n`);

@@ -11,6 +11,7 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { SCANNED_BYTES } from '../../limits.ts';
 import { chargeWrapper } from '../../work/wrapper-work.ts';
+import { sessionErrors } from './session-errors.ts';
 
 export const SESSION_COMMANDS: readonly Command[] = [
   storeCommand({
@@ -44,13 +45,6 @@ export const SESSION_COMMANDS: readonly Command[] = [
 ];
 
 const EXISTS = new ErrorReply('ERR there is a session of this id already');
-const NO_SESSION = new ErrorReply(
-  'NOSESSION there is no such session: it was never opened, has ended, or was evicted; ' +
-    'what it had asked for may have been done',
-);
-const OTHER_REQUEST = new ErrorReply(
-  'OTHERREQUEST this sequence number was used for another request: nothing was done now',
-);
 
 function open(store: StoreScope, [id]: Arguments<1>): Reply {
   return store.state.sessions.open(id) ? OK : EXISTS;
@@ -68,14 +62,16 @@ function end(store: StoreScope, [id]: Arguments<1>): Reply {
 function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
   const [id, sequenceText, fingerprint] = args;
   const { sessions } = store.state;
+  const errors = sessionErrors(store.state.agreedVersion);
   const session = sessions.touch(id);
-  if (session === undefined) return NO_SESSION;
+  if (session === undefined) return errors.noSession;
   const sequence = Number(sequenceText);
-  if (sequence < session.sequence) return oldSequence(sequence, session.sequence);
+  if (sequence < session.sequence) return errors.oldSequence(sequence, session.sequence);
   if (sequence === session.sequence) {
-    if (fingerprint !== session.fingerprint) return OTHER_REQUEST;
+    if (fingerprint !== session.fingerprint) return errors.otherRequest;
     chargeWrapper(store, (session.reply?.length ?? 0) / SCANNED_BYTES);
-    return session.reply === undefined ? replyNotKept(store) : [1, replyOfText(session.reply)];
+    if (session.reply === undefined) return errors.replyNotKept(sessions.limits.replyBytesMax);
+    return [1, replyOfText(session.reply)];
   }
   const inner = commandOfOnce(args);
   // The sequence number stays unused, so that a request that was refused for lack of space can be sent again.
@@ -90,17 +86,4 @@ function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
   chargeWrapper(store, (kept?.length ?? 0) / SCANNED_BYTES);
   sessions.replace({ id, sequence, fingerprint, reply: kept });
   return [0, reply];
-}
-
-function oldSequence(sequence: number, last: number): ErrorReply {
-  return new ErrorReply(
-    `OLDSEQUENCE the session has gone on to sequence ${last}, which is above ${sequence}: nothing was done now`,
-  );
-}
-
-function replyNotKept(store: StoreScope): ErrorReply {
-  const { replyBytesMax } = store.state.sessions.limits;
-  return new ErrorReply(
-    `REPLYNOTKEPT it was done, but its reply was over ${replyBytesMax} bytes and is not kept`,
-  );
 }
