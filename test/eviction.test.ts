@@ -68,11 +68,16 @@ test('eviction on three replicas', async (suite) => {
     await writer.ask('FLUSHDB', 'CONFIG SET db1-maxmemory 1000000 db1-maxmemory-policy allkeys-lfu');
     await fill(writer, 'page', 0, 1_000);
     const hot = keys('page', 0, 50).join(' ');
-    for (let round = 0; round < 20; round += 1) await reader.ask(`MGET ${hot}`);
     for (const client of [clients[leader] as PushClient, writer]) {
-      const frequency = async (): Promise<number> =>
-        Number(await client.ask('SELECT 1', 'OBJECT FREQ page49'));
-      await eventually('a peer has heard of the reads', async () => (await frequency()) > 5);
+      await client.ask('SELECT 1');
+      // A new key has a frequency of 5, and every key loses 1 whenever a new minute begins.
+      await eventually('a peer knows that all hot keys are used frequently', async () => {
+        await reader.connection.pipeline(Array.from({ length: 50 }, () => ['MGET', ...hot.split(' ')]));
+        const replies = await client.connection.pipeline(
+          hot.split(' ').map((key) => ['OBJECT', 'FREQ', key]),
+        );
+        return replies.every((reply) => Number(reply?.slice(1)) >= 8);
+      });
     }
     await fill(writer, 'page', 1_000, 2_000);
     await cluster.kill(leader);
