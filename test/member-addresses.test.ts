@@ -7,6 +7,9 @@ import { eventually } from '../node/src/testing/eventually.ts';
 import { RespConnection } from './testing/resp-connection.ts';
 import { SingleReplica } from './testing/single-replica.ts';
 
+/** The wait includes the start of processes. This limit only ends a test that has failed. */
+const RESTART_MS_MAX = 120_000;
+
 /** Waits until `asked` redirects its clients to exactly these replicas. */
 async function sendsTo(asked: SingleReplica, replicas: readonly SingleReplica[]): Promise<void> {
   const ports = replicas.map(({ addresses }) => addresses.clusterPort).toSorted((one, other) => one - other);
@@ -20,6 +23,7 @@ async function sendsTo(asked: SingleReplica, replicas: readonly SingleReplica[])
       const told = [...reply.matchAll(/127\.0\.0\.1\r\n:(\d+)/g)].map(([, port]) => Number(port));
       return told.toSorted((one, other) => one - other).join() === ports.join() ? true : undefined;
     },
+    RESTART_MS_MAX,
   );
 }
 

@@ -20,6 +20,8 @@ const RESIDENT_BYTES_MAX = 2_500 * MIB;
 const NEVER_MS = 10 ** 9;
 /** More slots than a healthy follower ever lags behind. Each slot holds a megabyte. */
 const HUNG_SLOTS = 100;
+/** Filling a follower's queue takes many large writes. This limit only ends a test that has failed. */
+const FILL_MS_MAX = 120_000;
 const CONNECTIONS = Number(process.env['PAXOSKV_TEST_CONNECTIONS'] ?? 1_500);
 
 /** The peak resident memory of the process. */
@@ -214,15 +216,19 @@ test('a follower whose disk hangs falls behind instead of gathering in memory wh
   const client = await RespConnection.open(cluster.address(leader).redisPort);
   t.after(() => client.close());
   let written = 0;
-  await eventually('it has fallen behind', async () => {
-    await answered('OK', () => client.ask('SET', `key ${written % 10}`, 'v'.repeat(MIB)));
-    written += 1;
-    const [ahead, behind] = [await cluster.status(leader), await cluster.status(hung)];
-    if ((ahead?.chosen ?? 0) <= (behind?.chosen ?? 0) + HUNG_SLOTS) return undefined;
-    const unwritten = await metricOf(cluster, hung, 'paxoskv_log_unwritten_bytes');
-    const dropped = await metricOf(cluster, hung, 'paxoskv_dropped_for_disk_total');
-    return unwritten > UNWRITTEN_BYTES_MAX && dropped > 0 ? true : undefined;
-  });
+  await eventually(
+    'it has fallen behind',
+    async () => {
+      await answered('OK', () => client.ask('SET', `key ${written % 10}`, 'v'.repeat(MIB)));
+      written += 1;
+      const [ahead, behind] = [await cluster.status(leader), await cluster.status(hung)];
+      if ((ahead?.chosen ?? 0) <= (behind?.chosen ?? 0) + HUNG_SLOTS) return undefined;
+      const unwritten = await metricOf(cluster, hung, 'paxoskv_log_unwritten_bytes');
+      const dropped = await metricOf(cluster, hung, 'paxoskv_dropped_for_disk_total');
+      return unwritten > UNWRITTEN_BYTES_MAX && dropped > 0 ? true : undefined;
+    },
+    FILL_MS_MAX,
+  );
   setFaults(cluster, hung);
   await cluster.assertSameState();
   assert.equal(await metricOf(cluster, leader, 'paxoskv_dropped_for_disk_total'), 0);

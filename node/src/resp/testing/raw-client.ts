@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
-const DEADLINE_MS = 10_000;
+const DEADLINE_MS = 30_000;
 const SHORT = 4096;
 
 export class RawClient {
