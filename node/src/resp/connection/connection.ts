@@ -15,6 +15,7 @@ import { readWithSharedBuffer } from '../../net/shared-read-buffer.ts';
 import { Backpressure } from './backpressure.ts';
 import type { Client, ConnectionUsage, DispatcherOwner } from '../client/client.ts';
 import { Dispatcher } from '../dispatch/dispatcher.ts';
+import { READING_PAUSE_MS } from '../limits.ts';
 import { endSocket, Linger } from './linger.ts';
 import { ByteQueue } from '../wire/byte-queue.ts';
 import { OutputBuffer } from '../wire/output-buffer.ts';
@@ -50,6 +51,8 @@ export class Connection implements DispatcherOwner {
   /** True once no more requests are taken. The socket closes after the last reply has been sent. */
   #ending = false;
   #closed = false;
+  /** Runs while the client is deadlocked, because other clients may release the memory that it needs. */
+  #retry: NodeJS.Timeout | undefined;
 
   constructor(
     socket: Socket,
@@ -293,5 +296,14 @@ export class Connection implements DispatcherOwner {
     this.#output.account();
     // No event announces that memory has stopped being scarce, and a blocked client causes no further ones.
     if (this.#canContinue()) this.workLater();
+    else if (this.#output.isDeadlocked) this.#retryLater();
+  }
+
+  #retryLater(): void {
+    if (this.#retry !== undefined) return;
+    this.#retry = setTimeout(() => {
+      this.#retry = undefined;
+      this.work();
+    }, READING_PAUSE_MS).unref();
   }
 }

@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import type { TestContext } from 'node:test';
 import { connect as connectSecurely } from 'node:tls';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
-import { inTime } from '../../testing/eventually.ts';
+import { eventually, inTime } from '../../testing/eventually.ts';
 import { Authority, withoutOpenssl } from '../../tls/testing/certificates.ts';
 import { Tls } from '../../tls/tls.ts';
 import { READING_PAUSE_MS, UNREAD_MS_MAX } from '../limits.ts';
@@ -139,6 +139,26 @@ test('a pipeline that has waited for memory continues when that memory is free a
   await inTime('the server reads ahead', write(COUNT));
   memory.changed(-CLIENTS_BYTES / 2);
   await inTime('the server continues', write(COUNT / 2));
+  socket.destroy();
+});
+
+test('so does one whose socket was paused because other clients held all of the memory', async (t) => {
+  const memory = new ClientMemory(CLIENTS_BYTES);
+  const { port } = await runServer(t, new StoreReplica(), { memory });
+  const socket = await open(t, port);
+  socket.pause();
+  const othersBytes = CLIENTS_BYTES - 2 * KIB * KIB;
+  memory.changed(othersBytes);
+  const written = new Promise<Error | null | undefined>((resolve) => {
+    socket.write(request('ECHO', VALUE).repeat(COUNT), 'latin1', resolve);
+  });
+  const requestBytes = (): number => memory.bytes - memory.replies.pool.bytes;
+  await eventually('the server has read as much as fits', () => requestBytes() >= CLIENTS_BYTES);
+  // The server notices only with the next chunk that it must stop reading.
+  const other = await RawClient.open(port);
+  for (let turns = 0; turns < 20; turns += 1) await other.ask('ping\r\n', '+PONG\r\n');
+  memory.changed(-othersBytes);
+  assert.ifError(await inTime('the server continues', written));
   socket.destroy();
 });
 
