@@ -2,7 +2,6 @@
  * A model of sessions that is as simple as possible and independent of the real table. It is a list with the
  * least recently used session first, and is searched linearly.
  */
-import type { SessionErrors } from '../../src/kv/commands/internal/session-errors.ts';
 import { isGrowthRefusal } from '../../src/kv/error-replies.ts';
 import { ErrorReply, KeyedReply, type Reply, Status } from '../../src/redis/reply.ts';
 import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
@@ -43,22 +42,35 @@ export class NaiveSessions {
     return before - this.#list.length;
   }
 
-  once(
-    id: string,
-    sequence: number,
-    fingerprint: string,
-    errors: SessionErrors,
-    execute: () => Reply,
-  ): Reply {
+  once(id: string, sequence: number, fingerprint: string, version: number, execute: () => Reply): Reply {
+    const error = (older: string, newer: string): Reply => new ErrorReply(version < 4 ? older : newer);
     const session = this.#list.find((each) => each.id === id);
-    if (session === undefined) return errors.noSession;
+    if (session === undefined) {
+      return error(
+        'NOSESSION there is no such session: it was never opened, has ended, or was evicted; what it had asked for may have been done',
+        'NOSESSION the session does not exist, or was closed or evicted; this request was not executed, but an earlier attempt may have been',
+      );
+    }
     this.#list = [...this.#list.filter((each) => each !== session), session];
-    if (sequence < session.sequence) return errors.oldSequence(sequence, session.sequence);
+    if (sequence < session.sequence) {
+      return error(
+        `OLDSEQUENCE the session has gone on to sequence ${session.sequence}, which is above ${sequence}: nothing was done now`,
+        `OLDSEQUENCE sequence number ${sequence} is below the session's latest, ${session.sequence}; this request was not executed, but an earlier attempt may have been`,
+      );
+    }
     if (sequence === session.sequence) {
-      if (fingerprint !== session.fingerprint) return errors.otherRequest;
-      return session.replyBytes === undefined
-        ? errors.replyNotKept(this.#limits.replyBytesMax)
-        : [1, session.reply];
+      if (fingerprint !== session.fingerprint) {
+        return error(
+          'OTHERREQUEST this sequence number was used for another request: nothing was done now',
+          'OTHERREQUEST this sequence number was used for another request; this request was not executed',
+        );
+      }
+      if (session.replyBytes !== undefined) return [1, session.reply];
+      const { replyBytesMax } = this.#limits;
+      return error(
+        `REPLYNOTKEPT it was done, but its reply was over ${replyBytesMax} bytes and is not kept`,
+        `REPLYNOTKEPT the request was already executed, but its reply exceeded ${replyBytesMax} bytes and was not stored`,
+      );
     }
     const reply = execute();
     // Nothing was executed, so the sequence number may be reused.

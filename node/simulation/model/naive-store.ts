@@ -11,7 +11,6 @@ import assert from 'node:assert/strict';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../../src/kv/error-replies.ts';
 import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../../src/kv/state/session-limits.ts';
-import { sessionErrors } from '../../src/kv/commands/internal/session-errors.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { BIT_COMMANDS, combineBits, digestOf, executeOnBits } from './naive-bits.ts';
 import { executeOnGroup, GROUP_COMMANDS, keyOfGroupCommand } from './naive-groups.ts';
@@ -233,13 +232,7 @@ export class NaiveStore {
     if (code === END_SESSION_CODE) return this.#sessions.end(session);
     if (code === ONCE_CODE) {
       const execute = (): Reply => this.execute(Number(inner), own, nowMs);
-      return this.#sessions.once(
-        session,
-        Number(sequence),
-        fingerprint,
-        sessionErrors(this.agreedVersion),
-        execute,
-      );
+      return this.#sessions.once(session, Number(sequence), fingerprint, this.agreedVersion, execute);
     }
     if (code >= BEGIN_UPLOAD_CODE && code <= DROP_UPLOAD_CODE)
       return this.uploads.execute(code, args, this.scripts.budgetBytes, (...whole) =>

@@ -65,7 +65,6 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     why: 'a replica restored from a snapshot may order its sessions differently from the others',
   },
   {
-    // No run restores a snapshot yet.
     name: 'sessions left out of what is restored',
     file: 'src/snapshot/format/sessions-section.ts',
     replace: '  restorer.restoreSessions(sessions);',
