@@ -20,7 +20,6 @@ type Status = Pick<ReplicaStatus, 'id' | 'members' | 'data' | 'refusal'> & {
 /** A message names at most this many databases, so that it fits into a condition or a line of the log. */
 const NAMED_DATABASES_MAX = 3;
 const REFUSED = 'Writes that add data are refused';
-const LIST = new Intl.ListFormat('en-GB');
 
 export function capacityReport(status: Status, machine: MachineUsage): Capacity {
   const { bytes: dataBytes, safeQuotaBytes, configuredQuotaBytes, isBudgetEnforced } = status.data;
@@ -66,7 +65,7 @@ function diskMessage(status: Status, members: readonly ReplicaId[], machine: Mac
       ? `${nameOf(status, id)} (${bytesText(diskUsedBytes)} of ${bytesText(diskTotalBytes)} used)`
       : nameOf(status, id),
   );
-  const owners = names.length === 0 ? 'the leader, or of too many followers,' : LIST.format(names);
+  const owners = names.length === 0 ? 'the leader, or of too many followers,' : listText(names);
   const subject = names.length > 1 ? `the disks of ${owners} have` : `the disk of ${owners} has`;
   return `${REFUSED}, because ${subject} no room for more log entries beyond the space that is reserved for a snapshot of ${bytesText(status.data.bytes)} of data.`;
 }
@@ -85,11 +84,16 @@ function databasesMessage(databases: readonly FullDatabase[]): string {
     .map(({ index, bytes, quotaBytes }) => `${index} (${bytesText(bytes)} of ${bytesText(quotaBytes)})`);
   if (databases.length > names.length) names.push(`${databases.length - names.length} more`);
   return databases.length === 1
-    ? `${REFUSED} in database ${LIST.format(names)}, because it has reached its own quota, and no key can be evicted.`
-    : `${REFUSED} in databases ${LIST.format(names)}, because they have reached their own quotas, and no key can be evicted.`;
+    ? `${REFUSED} in database ${listText(names)}, because it has reached its own quota, and no key can be evicted.`
+    : `${REFUSED} in databases ${listText(names)}, because they have reached their own quotas, and no key can be evicted.`;
 }
 
 function nameOf({ members }: Status, id: ReplicaId): string {
   const member = members.find((each) => each.id === id);
   return member === undefined ? `replica ${replicaText(id)}` : memberName(member.addresses);
+}
+
+/** Not `Intl.ListFormat`, whose locale data takes a tenth of a replica's startup time to load. */
+function listText(names: readonly string[]): string {
+  return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
