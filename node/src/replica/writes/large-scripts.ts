@@ -45,10 +45,9 @@ export interface LargeScriptsOptions {
 
 export class LargeScripts implements ScriptHost {
   readonly affordableBytes: number;
-  readonly onGarbage: ScriptHost['onGarbage'];
+  readonly onGarbage: LargeScriptsOptions['reviewMemory'];
   readonly #applier: Pick<Applier, 'applied' | 'store'>;
   readonly #observe: Observer;
-  readonly #reviewMemory: LargeScriptsOptions['reviewMemory'];
   /** For each footprint in MiB, the last slot in which a script reached it. */
   readonly #lastSlots = new Map<number, Slot>();
   /** This process has not seen the scripts up to this slot, because it started from a snapshot. */
@@ -63,7 +62,6 @@ export class LargeScripts implements ScriptHost {
   /** To be created before the log is replayed. */
   constructor(applier: Pick<Applier, 'applied' | 'store'>, options: LargeScriptsOptions) {
     this.affordableBytes = options.affordableScriptBytes;
-    this.#reviewMemory = options.reviewMemory;
     this.onGarbage = options.reviewMemory;
     this.#applier = applier;
     this.#observe = options.observe;
@@ -72,7 +70,7 @@ export class LargeScripts implements ScriptHost {
 
   readonly onFootprint = (bytes: number): void => {
     // No timer runs during a script, and earlier garbage may occupy the memory that the script needs.
-    this.#reviewMemory?.();
+    this.onGarbage?.();
     const slot = this.#applier.applied;
     this.#lastSlots.set(Math.ceil(bytes / MIB), slot);
     if (bytes > SCRIPT_BUDGET_BYTES_DEFAULT) this.#wantsSnapshot = true;
