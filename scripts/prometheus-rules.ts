@@ -5,12 +5,11 @@
 import { dump } from 'js-yaml';
 import type { Alert } from '../monitoring/alerts/alert.ts';
 import { ALERTS, ruleGroups } from '../monitoring/alerts/rules.ts';
+import { withGeneratedParts } from './generated-parts.ts';
 
 const FIRST_CHAPTER = '\n## Meaning\n';
 /** Identifies the runbooks whose commands use the example cluster. */
 const EXAMPLE_NAMESPACE = '-n shop ';
-/** These lines enclose the table in docs/reference/alerts.md. */
-const TABLE = ['<!-- alerts: made by `npm run manifests` -->', '<!-- end of alerts -->'] as const;
 
 /** For a Prometheus that reads rule files, and for the chart. */
 export function rulesFile(): string {
@@ -47,12 +46,5 @@ export function alertsTableIn(page: string): string {
   const table = ['| Alert | Severity | Fires after | Summary |', '| --- | --- | --- | --- |', ...rows].join(
     '\n',
   );
-  return within(page, TABLE, table, 'docs/reference/alerts.md');
-}
-
-function within(page: string, [begin, end]: readonly [string, string], text: string, file: string): string {
-  const [before, rest] = page.split(begin);
-  const after = rest?.split(end)[1];
-  if (before === undefined || after === undefined) throw new Error(`${file} has no "${begin}" and "${end}"`);
-  return `${before}${begin}\n${text}\n${end}${after}`;
+  return withGeneratedParts(page, { 'alerts (npm run manifests)': table });
 }

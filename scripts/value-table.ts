@@ -3,6 +3,7 @@
  * starts with `# --` describes the next value, and may span several lines.
  */
 import { load } from 'js-yaml';
+import { withGeneratedParts } from './generated-parts.ts';
 
 export interface ValueRow {
   /** For example, `image.tag`. */
@@ -10,10 +11,6 @@ export interface ValueRow {
   readonly fallback: unknown;
   readonly meaning: string;
 }
-
-/** The markers around the table in a README. */
-const BEGIN = '<!-- values: made by `npm run manifests` -->';
-const END = '<!-- end of values -->';
 
 const COMMENT = /^\s*# -- (.*)$/;
 const COMMENT_CONTINUED = /^\s*# (.*)$/;
@@ -71,15 +68,11 @@ export function leavesOf(value: unknown, path: readonly string[] = []): string[]
 
 /** Returns the README with an up-to-date table of values. */
 export function readmeWith(readme: string, rows: readonly ValueRow[]): string {
-  const [before, rest] = readme.split(BEGIN);
-  const after = rest?.split(END)[1];
-  if (before === undefined || after === undefined)
-    throw new Error(`the README has no "${BEGIN}" and "${END}"`);
   const lines = rows.map(
     ({ path, fallback, meaning }) => `| \`${path}\` | ${cell(fallback)} | ${escaped(meaning)} |`,
   );
   const table = ['| Value | Default | Meaning |', '| --- | --- | --- |', ...lines].join('\n');
-  return `${before}${BEGIN}\n\n${table}\n\n${END}${after}`;
+  return withGeneratedParts(readme, { 'values (npm run manifests)': table });
 }
 
 function cell(fallback: unknown): string {

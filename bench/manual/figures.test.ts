@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { RECORDED_LOADS } from '../load.ts';
 import type { Measurement } from '../measure.ts';
 import { performanceChart, performanceParts, readmeParts } from './figures.ts';
-import { withGeneratedParts } from './markdown.ts';
 import type { RecordedRun } from './recorded-run.ts';
 
 function rounds(...rates: readonly number[]): Measurement[] {
@@ -78,15 +77,4 @@ test('the chart has the points of the tables, and omits the other checkout', () 
   // The axes run from 2,000 to 20,000 operations per second, and from 1 to 2 ms.
   assert.ok(chart.includes('d="M64 350L328.2 350"'));
   assert.ok(chart.includes('PaxosKV, 3 replicas, etcd, 3 members</title>'));
-});
-
-function page(body: string): string {
-  return `a\n<!-- generated: x -->${body}<!-- end of generated: x -->\nb\n`;
-}
-
-test('withGeneratedParts() replaces only the text between the markers, which must exist', () => {
-  assert.equal(withGeneratedParts(page('\nold\n'), { x: '$& new' }), page('\n\n$& new\n\n'));
-  assert.equal(withGeneratedParts(page('\nold\n'), { x: '' }), page('\n'));
-  assert.throws(() => withGeneratedParts(page('\n'), { y: '' }), /must contain <!-- generated: y -->/);
-  assert.throws(() => withGeneratedParts('<!-- generated: x -->', { x: '' }), /must contain/);
 });

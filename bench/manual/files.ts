@@ -1,8 +1,8 @@
 /** Reads the recorded run, and writes the documents that are generated from it. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { withGeneratedParts } from '../../scripts/generated-parts.ts';
 import { performanceChart, performanceParts, readmeParts } from './figures.ts';
-import { withGeneratedParts } from './markdown.ts';
 import type { RecordedRun } from './recorded-run.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');

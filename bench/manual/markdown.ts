@@ -1,4 +1,4 @@
-/** Builds Markdown tables, and replaces the generated parts of a page. */
+/** Builds Markdown tables. */
 
 export interface Column<Row> {
   readonly title: string;
@@ -27,18 +27,4 @@ export function markdownTable<Row extends string>(
   ]
     .map((cells) => `| ${cells.join(' | ')} |`)
     .join('\n');
-}
-
-/** Replaces the text between the two markers of each part. Throws if a marker is missing. */
-export function withGeneratedParts(page: string, parts: Readonly<Record<string, string>>): string {
-  let result = page;
-  for (const [name, text] of Object.entries(parts)) {
-    const [opening, closing] = [`<!-- generated: ${name} -->`, `<!-- end of generated: ${name} -->`];
-    const start = result.indexOf(opening);
-    const end = result.indexOf(closing, start);
-    if (start < 0 || end < 0) throw new Error(`the page must contain ${opening}, followed by ${closing}`);
-    const body = text === '' ? '\n' : `\n\n${text}\n\n`;
-    result = result.slice(0, start + opening.length) + body + result.slice(end);
-  }
-  return result;
 }

@@ -501,7 +501,13 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/client': [],
   // Fakes that the operator's tests run against.
   'operator/testing': ['operator/src/', 'node:'],
-  bench: ['node/src/', 'node/local/', 'node/ctl/redis/redis-connection.ts', 'node:'],
+  bench: [
+    'node/src/',
+    'node/local/',
+    'node/ctl/redis/redis-connection.ts',
+    'scripts/generated-parts.ts',
+    'node:',
+  ],
   // Descriptions of the Grafana dashboards, which `scripts` converts to JSON.
   'monitoring/dashboards': ['@grafana/grafana-foundation-sdk/'],
   // Descriptions of the alerts, which `scripts` converts to Prometheus rules.

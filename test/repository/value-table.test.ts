@@ -31,12 +31,15 @@ test('unexplained() finds the values without an explanation', () => {
 });
 
 test('readmeWith() replaces the table and nothing else', () => {
-  const [begin, end] = ['<!-- values: made by `npm run manifests` -->', '<!-- end of values -->'];
+  const [begin, end] = [
+    '<!-- generated: values (npm run manifests) -->',
+    '<!-- end of generated: values (npm run manifests) -->',
+  ];
   const readme = `# A chart\n${begin}\nold\n${end}\nThe end.\n`;
   const rows = [{ path: 'a', fallback: 'x|y', meaning: 'of <name>' }];
   const made = readmeWith(readme, rows);
   assert.ok(made.startsWith(`# A chart\n${begin}\n`) && made.endsWith(`${end}\nThe end.\n`));
   assert.ok(made.includes('| `a` | `"x\\|y"` | of &lt;name> |') && !made.includes('old'));
   assert.equal(readmeWith(made, rows), made);
-  assert.throws(() => readmeWith('# A chart\n', []), /has no/);
+  assert.throws(() => readmeWith('# A chart\n', []), /must contain/);
 });
