@@ -3,6 +3,7 @@
  *
  *     npm test                                     the quick ones: units, properties, some seeds of the simulator, documents
  *     npm run test:cluster                         those that start clusters, browsers and other programs
+ *     npm run test:cluster -- --part=1             one part of them: see `test-parts.ts`
  *     npm test -- paxos local/options              the files whose path holds one of these, quick or not
  *     npm test -- paxos --test-reporter=spec       lists every test with its output, not only the failures
  *     npm test -- paxos --test-name-pattern=quorum any other option goes to the process of each test file
@@ -13,6 +14,7 @@ import path from 'node:path';
 import { run } from 'node:test';
 import { dot, junit, spec, tap } from 'node:test/reporters';
 import { slowestFirst } from './test-order.ts';
+import { filesOfPart, PARTS } from './test-parts.ts';
 import summaryReporter from './test-reporter.ts';
 
 /**
@@ -29,7 +31,7 @@ const APART = /^test.(?:containers|crd|ecosystem|lua-suite|e2e|memory|package|al
 
 const REPORTERS = { summary: summaryReporter, spec: new spec(), tap, dot, junit };
 /** The options that concern the whole run rather than the process of a file. */
-const RUNNER_OPTION = /^--test-(?:reporter|concurrency)=/;
+const RUNNER_OPTION = /^--(?:test-reporter|test-concurrency|part)=/;
 
 const root = path.join(import.meta.dirname, '..');
 /**
@@ -42,7 +44,7 @@ const given = process.argv.slice(wantsClusters ? 3 : 2);
 const filters = given.filter((argument) => !argument.startsWith('-'));
 const options = given.filter((argument) => argument.startsWith('-'));
 
-const files = globSync('{node,operator,test,bench,monitoring}/**/*.test.ts', { cwd: root })
+const matching = globSync('{node,operator,test,bench,monitoring}/**/*.test.ts', { cwd: root })
   .filter((file) => !file.includes('node_modules') && !APART.test(file))
   .filter((file) =>
     filters.length === 0
@@ -59,13 +61,26 @@ function startsClusters(file: string): boolean {
   return file.startsWith('test/') && !file.startsWith('test/repository/');
 }
 
-if (files.length === 0) {
+if (matching.length === 0) {
   console.error(`No test file's path contains ${filters.map((filter) => `"${filter}"`).join(' or ')}.`);
   process.exit(1);
 }
 
 function optionValue(name: string): string | undefined {
   return options.findLast((option) => option.startsWith(`${name}=`))?.slice(name.length + 1);
+}
+
+const part = optionValue('--part');
+if (part !== undefined && !(wantsClusters && filters.length === 0 && isPart(Number(part)))) {
+  console.error(
+    `--part must be a number from 1 to ${PARTS}, in "npm run test:cluster" without paths, but is ${part}`,
+  );
+  process.exit(1);
+}
+const files = part === undefined ? matching : filesOfPart(matching, Number(part));
+
+function isPart(number: number): boolean {
+  return Number.isInteger(number) && number >= 1 && number <= PARTS;
 }
 
 const reporterName = optionValue('--test-reporter') ?? 'summary';

@@ -1,11 +1,12 @@
 /** What `npm test` prints, and the order in which it starts files. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
 import { SLOW_FILES, slowestFirst } from '../../scripts/test-order.ts';
+import { filesOfPart, FIRST_PART, PARTS } from '../../scripts/test-parts.ts';
 
 const root = path.join(import.meta.dirname, '../..');
 
@@ -48,9 +49,22 @@ test('slow files start first, and the others in the order of their names', () =>
   assert.deepEqual(slowestFirst(['z.test.ts', slow, 'a.test.ts']), [slow, 'a.test.ts', 'z.test.ts']);
 });
 
-test('each file that is listed as slow exists', () => {
+test('each file is in exactly one part, and CI has a stage for each part', () => {
+  const files = ['test/kill.test.ts', 'test/halt.test.ts', ...Array.from('abcdefg', (name) => `${name}.ts`)];
+  const numbers = Array.from({ length: PARTS }, (_, index) => index + 1);
+  const parts = numbers.map((part) => filesOfPart(files, part));
+  assert.deepEqual(parts[0], ['test/kill.test.ts']);
+  assert.deepEqual(parts.flat().toSorted(), files.toSorted());
+  const stages = readFileSync(path.join(root, '.ci/run'), 'utf8').matchAll(/test:cluster -- --part=(\d+)/g);
   assert.deepEqual(
-    SLOW_FILES.filter((file) => !existsSync(path.join(root, file))),
+    Array.from(stages, ([, part]) => Number(part)),
+    numbers,
+  );
+});
+
+test('each file that is listed as slow or in the first part exists', () => {
+  assert.deepEqual(
+    [...SLOW_FILES, ...FIRST_PART].filter((file) => !existsSync(path.join(root, file))),
     [],
   );
 });
