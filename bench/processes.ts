@@ -1,7 +1,6 @@
 /** Finds, runs and stops third-party programs. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
-import { createServer } from 'node:net';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -90,16 +89,4 @@ export async function until<T>(what: string, ask: () => Promise<T | undefined>):
       throw new Error(`timed out after ${START_TIMEOUT_MS} ms waiting until ${what}`);
     await pause(POLL_MS);
   }
-}
-
-/** A port that was free a moment ago. */
-export function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === 'object' && address !== null ? address.port : 0));
-    });
-  });
 }

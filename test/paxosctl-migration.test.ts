@@ -20,7 +20,7 @@ import { RetryingClient } from '../node/ctl/client/retrying-client.ts';
 import { CommandLine } from '../node/src/cli/command-line.ts';
 import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
-import { freePort } from '../node/src/testing/free-port.ts';
+import { freePort } from '../node/src/net/free-port.ts';
 import { Authority, withoutOpenssl } from '../node/src/tls/testing/certificates.ts';
 import { paxosctlAt, type Said, succeeded } from './testing/paxosctl.ts';
 import { RealCluster, SMALL_REPLICAS } from './testing/real-cluster.ts';

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
-import { freePort } from '../node/src/testing/free-port.ts';
+import { freePort } from '../node/src/net/free-port.ts';
 import { PushClient } from './testing/push-client.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 

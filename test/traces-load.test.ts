@@ -11,7 +11,7 @@ import { openTracing } from '../node/src/trace/open-tracing.ts';
 import type { RequestTrace } from '../node/src/trace/traced-replica.ts';
 import { Collector } from './testing/collector.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
-import { freePort } from '../node/src/testing/free-port.ts';
+import { freePort } from '../node/src/net/free-port.ts';
 
 /** The maximum number of requests that are traced at a time. All of them may complete in one turn. */
 const BURST = 1_000;

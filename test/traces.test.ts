@@ -5,7 +5,7 @@ import { Collector, type Span } from './testing/collector.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { RespConnection } from './testing/resp-connection.ts';
-import { freePort } from '../node/src/testing/free-port.ts';
+import { freePort } from '../node/src/net/free-port.ts';
 
 const HOST = '127.0.0.1';
 const TRACE_ID = '0af7651916cd43dd8448eb211c80319c';
@@ -150,7 +150,7 @@ test('without a collector nothing is lost or held up, and the lost spans are cou
   await eventually('the loss is told', () => (losses().length > 0 ? true : undefined));
   assert.match(
     losses()[0] ?? '',
-    /dropped \d+ spans: the export (?:to http:\/\/127\.0\.0\.1:9\/v1\/traces failed: ECONNREFUSED|queue is full)/,
+    /dropped \d+ spans: the export (?:to http:\/\/127\.0\.0\.1:\d+\/v1\/traces failed: ECONNREFUSED|queue is full)/,
   );
   cluster.signal(0, 'SIGTERM');
   assert.equal(await cluster.ended(0), 'exit code 0');

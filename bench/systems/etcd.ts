@@ -3,7 +3,8 @@ import path from 'node:path';
 import { ETCD_BENCHMARK, runEtcdBenchmark } from '../etcd-benchmark.ts';
 import { VALUE_BYTES } from '../load.ts';
 import { untilWritten } from '../outage.ts';
-import { freePort, ServerProcess, until } from '../processes.ts';
+import { freePort } from '../../node/src/net/free-port.ts';
+import { ServerProcess, until } from '../processes.ts';
 import type { System } from '../system.ts';
 import { programVersion } from '../versions.ts';
 

@@ -1,10 +1,9 @@
 /**
  * Checks the ports before the replicas start, so that the error message can name the option that changes
- * them.
+ * them, and finds the ports of test clusters.
  */
-import { createSocket } from 'node:dgram';
-import { createServer } from 'node:net';
 import { InvalidInput } from '../src/errors.ts';
+import { fromRandomStart, reserve, whyTaken } from '../src/net/free-port.ts';
 import { addressesOf } from './options.ts';
 
 /** Throws `InvalidInput` that names the first port that is not free. */
@@ -51,8 +50,7 @@ const PORT_BASES = [17_000, 22_000, 27_000].flatMap((first) =>
  * be free.
  */
 export async function freePortBase(replicas: number): Promise<number> {
-  const first = Math.floor(Math.random() * PORT_BASES.length);
-  for (const portBase of [...PORT_BASES.slice(first), ...PORT_BASES.slice(0, first)]) {
+  for (const portBase of fromRandomStart(PORT_BASES)) {
     if (!(await reserve(portBase))) continue;
     try {
       await requireFreePorts(portBase, replicas);
@@ -62,27 +60,4 @@ export async function freePortBase(replicas: number): Promise<number> {
     }
   }
   throw new Error(`all ${PORT_BASES.length} port bases are in use: stop other tests or benchmarks`);
-}
-
-/**
- * The UDP port with the same number serves as the lock, so the kernel releases it however the process exits.
- */
-function reserve(portBase: number): Promise<boolean> {
-  return new Promise((resolve, reject) => {
-    const lock = createSocket('udp4').unref();
-    lock.once('error', (error: NodeJS.ErrnoException) => {
-      lock.close();
-      if (error.code === 'EADDRINUSE') resolve(false);
-      else reject(error);
-    });
-    lock.bind(portBase, '127.0.0.1', () => resolve(true));
-  });
-}
-
-function whyTaken(host: string, port: number): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', (error) => resolve(error.message));
-    server.listen(port, host, () => server.close(() => resolve(undefined)));
-  });
 }

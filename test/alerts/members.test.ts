@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { UNWRITTEN_BYTES_MAX } from '../../node/src/replica/limits.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { paxosctlAt, succeeds } from '../testing/paxosctl.ts';
+import { poll } from '../testing/poll.ts';
 import { consoleTells } from '../testing/console-tells.ts';
 import { prometheusMissing } from './testing/real-prometheus.ts';
 import { faultsNoticed, setFaults } from '../testing/machine-faults.ts';
@@ -35,26 +36,29 @@ async function fillWriteBuffer(cluster: RealCluster, leader: number, follower: n
 
 test('a lost volume, and the learner that takes its place', { skip }, async (t) => {
   const { cluster, prometheus } = await watchedCluster(t);
-  const leader = await cluster.leader();
-  const lost = cluster.indexes.find((index) => index !== leader) as number;
-  const before = (await cluster.status(lost))?.id as string;
+  const firstLeader = await cluster.leader();
+  const lost = cluster.indexes.find((index) => index !== firstLeader) as number;
+  // The test lasts long enough for a busy machine to cause an election among these.
+  const survivors = cluster.indexes.filter((index) => index !== lost);
+  const idOfLost = () => poll('the replica reports its id', async () => (await cluster.status(lost))?.id);
+  const before = await idOfLost();
   await cluster.kill(lost);
   rmSync(cluster.directoryOf(lost), { recursive: true });
   cluster.restart(lost);
   const [volume] = await prometheus.fires('PaxosKVVolumeLost', 'PaxosKVReplicaNotReady', 'PaxosKVMemberDown');
   assert.equal(volume?.labels['pod'], `demo-${lost}`);
-  await consoleTells(t, cluster, leader, 'disk-lost');
+  await consoleTells(t, cluster, await cluster.leader(), 'disk-lost');
   await consoleTells(t, cluster, lost, 'stranger');
 
   // As in the runbook: add the new id, and remove the old one.
-  const fresh = (await cluster.status(lost))?.id as string;
-  const member = (...args: string[]) => succeeds(() => paxosctlAt(cluster, [leader], ['member', ...args]));
+  const fresh = await idOfLost();
+  const member = (...args: string[]) => succeeds(() => paxosctlAt(cluster, survivors, ['member', ...args]));
   await member('add', fresh, `127.0.0.1:${cluster.address(lost).peerPort}`);
   await member('remove', before);
   await prometheus.resolves('PaxosKVVolumeLost', 'PaxosKVReplicaNotReady', 'PaxosKVMemberDown');
 
   await prometheus.fires('PaxosKVCatchUpTooLong');
-  await consoleTells(t, cluster, leader, 'learner-level');
+  await consoleTells(t, cluster, await cluster.leader(), 'learner-level');
   await member('promote', fresh);
   await prometheus.resolves('PaxosKVCatchUpTooLong');
 });

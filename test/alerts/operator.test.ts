@@ -13,7 +13,7 @@ import { FakeApiServer } from '../../operator/testing/fake-api-server.ts';
 import { FakeListener } from '../../operator/testing/fake-listener.ts';
 import { Refused } from '../../operator/testing/refused.ts';
 import { PAXOS_CLUSTER } from '../../operator/src/controller/cluster-objects.ts';
-import { freePort } from '../../node/src/testing/free-port.ts';
+import { freePort } from '../../node/src/net/free-port.ts';
 import { ObservedOperator } from '../testing/observed-operator.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { prometheusMissing, RealPrometheus } from './testing/real-prometheus.ts';
@@ -25,6 +25,7 @@ const MANY = 100_000;
 const BOOKMARK_MS = 1_000;
 /** More clusters than the operator reconciles at a time, so that the others queue up. */
 const CLUSTERS = 40;
+const CREATION_INTERVAL_MS = 1_000;
 const SPEC = { replicas: 1, storage: { size: '1Gi' } };
 
 const skip = prometheusMissing();
@@ -91,11 +92,13 @@ test('an operator that is gone, that does not lead, that fails', { skip }, async
     new Refused(500, 'InternalError', 'the disk of etcd is full'),
     ({ method, path: route }) => fails && method !== 'GET' && !route.includes('/leases'),
   );
-  // Many clusters are needed, because the retries of each one back off.
-  for (let index = 0; index < CLUSTERS; index += 1) {
-    api.create(PAXOS_CLUSTER, { apiVersion, kind, metadata: named(index), spec: SPEC } as never);
-  }
-  await prometheus.fires('PaxosKVReconcileFailing');
+  // The retries of each cluster back off in real time, and would soon be too rare for the shortened rule.
+  let created = 0;
+  const creating = setInterval(() => {
+    api.create(PAXOS_CLUSTER, { apiVersion, kind, metadata: named(created), spec: SPEC } as never);
+    created += 1;
+  }, CREATION_INTERVAL_MS);
+  await prometheus.fires('PaxosKVReconcileFailing').finally(() => clearInterval(creating));
   fails = false;
   await prometheus.resolves('PaxosKVReconcileFailing');
 });

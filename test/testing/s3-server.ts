@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { eventually } from '../../node/src/testing/eventually.ts';
-import { freePort } from '../../node/src/testing/free-port.ts';
+import { freePort } from '../../node/src/net/free-port.ts';
 
 /** For the option `skip` of a test. */
 export const withoutS3: string | false =

@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { ConnectionLimiter } from '../net/connection-limits.ts';
 import type { ReplicaStatus } from '../replica/replica-api.ts';
 import { RawClient } from '../resp/testing/raw-client.ts';
-import { freePort } from '../testing/free-port.ts';
+import { freePort } from '../net/free-port.ts';
 import { SentinelServer, type SentinelServerOptions } from './server.ts';
 
 const MEMBERS = [1, 2].map((id) => ({

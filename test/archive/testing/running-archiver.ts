@@ -8,7 +8,7 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { type ArchiveStatus, parseArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
 import { inTime } from '../../../node/src/testing/eventually.ts';
-import { freePort } from '../../../node/src/testing/free-port.ts';
+import { freePort } from '../../../node/src/net/free-port.ts';
 import { PROGRAM, withoutOurs } from '../../testing/paxosctl.ts';
 import type { RealCluster } from '../../testing/real-cluster.ts';
 import { poll } from '../../testing/poll.ts';

@@ -36,7 +36,9 @@ export function compareWith(reference: Reference, title: string, requests: reado
   test(`as in ${reference}: ${title}`, needs(reference), async (t) => {
     const replica = new StoreReplica();
     replica.nowMs = Date.now();
-    const ports = [(await runServer(t, replica)).port, await startReference(t, reference)];
+    // The other server's clock runs, so its LFU counters would decay when a new minute begins.
+    const referencePort = await startReference(t, reference, ['--lfu-decay-time', '0']);
+    const ports = [(await runServer(t, replica)).port, referencePort];
     const connections = await Promise.all(ports.map((port) => RespConnection.open(port)));
     const differences: object[] = [];
     for (const protocol of ['2', '3']) {

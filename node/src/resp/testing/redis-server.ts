@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { RawClient } from './raw-client.ts';
-import { freePort } from '../../testing/free-port.ts';
+import { freePort } from '../../net/free-port.ts';
 
 /** Tests that need it are skipped if it is not installed. */
 export const REDIS = process.env['PAXOSKV_TEST_REDIS'] ?? '/usr/bin/redis-server';
