@@ -161,6 +161,17 @@ suite('LeaderElection', () => {
     assert.deepEqual(one.lost, []);
   });
 
+  test('after a conflict, a leader renews at once, because another pause would exceed the deadline', async (t) => {
+    const server = new FakeApiServer();
+    const one = new Candidate(t, server, 'one', { leaseMs: 7_000, renewDeadlineMs: 6_300, retryMs: 4_000 });
+    await one.election.acquired();
+    await eventually('the first renewal', () => server.requests.some(isRenewal));
+    const { renewTime } = lease(server).spec ?? {};
+    server.patch(LEASE, NAME, { metadata: { labels: { seen: 'yes' } } });
+    await eventually('a renewal', () => lease(server).spec?.renewTime !== renewTime || one.lost.length > 0);
+    assert.deepEqual(one.lost, []);
+  });
+
   test('a process does not lead after a long pause, even before its timers fire', async (t) => {
     const server = new FakeApiServer();
     const one = new Candidate(t, server, 'one');

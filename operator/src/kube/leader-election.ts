@@ -164,14 +164,15 @@ export class LeaderElection {
         () => this.#lose(`the Lease was not renewed for ${renewDeadlineMs} ms`),
         Math.max(0, renewDeadlineMs - this.#sinceRenewalMs()),
       );
-      await this.#renew();
+      // A conflict may follow a timeout, after which another pause would exceed the deadline.
+      if ((await this.#renew()) === 'conflict' && this.#state === 'leading') await this.#renew();
       if (this.#state === 'leading') await pause(jittered(retryMs, 0.2), this.#stop.signal);
       clearTimeout(deadline);
       if (this.#state !== 'leading') return;
     }
   }
 
-  async #renew(): Promise<void> {
+  async #renew(): Promise<'conflict' | undefined> {
     const sentMs = performance.now();
     try {
       const known = this.#observed?.lease;
@@ -182,9 +183,13 @@ export class LeaderElection {
         this.#lose('the Lease was renewed too late');
       else if (this.#state === 'leading') this.#hold(lease, sentMs);
     } catch (error) {
-      if (error instanceof Conflict || error instanceof NotFound) await this.#checkHolder();
-      else this.#tolerate(error);
+      if (error instanceof Conflict || error instanceof NotFound) {
+        await this.#checkHolder();
+        return 'conflict';
+      }
+      this.#tolerate(error);
     }
+    return undefined;
   }
 
   /** Another client changed the Lease, or the answer to the last renewal was lost. */
