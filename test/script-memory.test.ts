@@ -52,6 +52,22 @@ function overBudget(mebibytes: number): RegExp {
   );
 }
 
+test('a new cluster of small replicas does not warn about the budget that it is about to lower', async (t) => {
+  const cluster = await RealCluster.startUnjoined(t, 3, { environment: { NODE_OPTIONS: heapOfPod(256) } });
+  const operator = new RealOperator(cluster);
+  const members = await Promise.all(
+    cluster.indexes.map(async (index) => ({
+      id: (await operator.status(index)).id,
+      ...cluster.address(index),
+    })),
+  );
+  // A cluster that the operator bootstraps in this way begins at the oldest version.
+  await operator.ask(0, 'POST', '/v1/bootstrap', { cluster: 'c1'.repeat(16), members });
+  await cluster.allReady();
+  await budgetBecomes(cluster, 32);
+  assert.doesNotMatch(cluster.story(), /scripts may use/);
+});
+
 test('three replicas with the heap of a 256Mi pod survive runaway scripts, and replay them', async (t) => {
   const cluster = await RealCluster.start(t, 3, { environment: { NODE_OPTIONS: heapOfPod(256) } });
   await ask(cluster, 0, 'SET', 'kept', 'yes');

@@ -136,6 +136,8 @@ export class MemoryAgreement {
     const { store } = this.#options.applier;
     const bytes = store.units.memoryBudgetBytes;
     if (bytes === this.#reportedBytes || !this.#core.configurations.known) return;
+    // A new cluster has the default budget only until its first leader has chosen one.
+    if (store.state.revision === 0 && loggedScriptMemory(store.state) === undefined) return;
     this.#reportedBytes = bytes;
     const { affordableBytes } = store.scripts.host;
     // An exempt cluster gets the warning about its quota instead.
