@@ -35,6 +35,7 @@ export async function kubectl(args: readonly string[], object?: unknown): Promis
     readText(child.stderr),
     ended,
   ]);
+  if (child.killed) return { accepted: false, stdout, stderr: `timed out after ${KUBECTL_TIMEOUT_MS} ms` };
   return { accepted, stdout, stderr: error?.message ?? stderr };
 }
 

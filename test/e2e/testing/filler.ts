@@ -5,6 +5,8 @@ import { CONTROL_PORT } from './load-protocol.ts';
 import { startProgramPod } from './program-pod.ts';
 
 const POD = 'filler';
+/** One request to the pod must finish within the timeout of kubectl, also on a slow machine. */
+const STEP_MEBIBYTES = 64;
 
 export interface Filler {
   fill(kind: 'strings' | 'hash', mebibytesMax: number): Promise<Filled>;
@@ -28,7 +30,13 @@ export async function startFiller({ namespace, name }: Cluster): Promise<Filler>
     readiness: { path: '/ready', port: CONTROL_PORT },
   });
   return {
-    fill: (kind, mebibytesMax) => namespace.askPod(POD, CONTROL_PORT, `/${kind}?mebibytes=${mebibytesMax}`),
+    async fill(kind, mebibytesMax) {
+      for (let left = mebibytesMax; ; left -= STEP_MEBIBYTES) {
+        const route = `/${kind}?mebibytes=${Math.min(left, STEP_MEBIBYTES)}`;
+        const filled = await namespace.askPod<Filled>(POD, CONTROL_PORT, route);
+        if (filled.errors.length > 0 || left <= STEP_MEBIBYTES) return filled;
+      }
+    },
     command: (...words) =>
       namespace.askPod(
         POD,
