@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { test } from 'node:test';
 import { UNWRITTEN_BYTES_MAX } from '../../node/src/replica/limits.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
-import { paxosctlAt, succeeds } from '../testing/paxosctl.ts';
+import { paxosctlAt } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
 import { consoleTells } from '../testing/console-tells.ts';
 import { prometheusMissing } from './testing/real-prometheus.ts';
@@ -34,6 +34,22 @@ async function fillWriteBuffer(cluster: RealCluster, leader: number, follower: n
   client.close();
 }
 
+/**
+ * With only two live voters, a stall of either causes a refusal or an unknown outcome. The runbook's commands
+ * are idempotent, so they are repeated.
+ */
+async function changeMembers(cluster: RealCluster, at: readonly number[], args: string[]): Promise<void> {
+  let error = '';
+  await poll(
+    () => `member ${args.join(' ')} succeeds: ${error}`,
+    async () => {
+      const said = await paxosctlAt(cluster, at, ['member', ...args]);
+      error = said.error;
+      return said.code === 0;
+    },
+  );
+}
+
 test('a lost volume, and the learner that takes its place', { skip }, async (t) => {
   const { cluster, prometheus } = await watchedCluster(t);
   const firstLeader = await cluster.leader();
@@ -52,7 +68,7 @@ test('a lost volume, and the learner that takes its place', { skip }, async (t) 
 
   // As in the runbook: add the new id, and remove the old one.
   const fresh = await idOfLost();
-  const member = (...args: string[]) => succeeds(() => paxosctlAt(cluster, survivors, ['member', ...args]));
+  const member = (...args: string[]) => changeMembers(cluster, survivors, args);
   await member('add', fresh, `127.0.0.1:${cluster.address(lost).peerPort}`);
   await member('remove', before);
   await prometheus.resolves('PaxosKVVolumeLost', 'PaxosKVReplicaNotReady', 'PaxosKVMemberDown');

@@ -41,15 +41,19 @@ function runner(t: TestContext, kubeconfig: string, port: number) {
     await closed;
   };
   t.after(end);
-  return {
-    begin: () => {
-      child = spawn(process.execPath, [PROGRAM, `--health-port=${port}`, '--health-host=127.0.0.1'], {
-        env: { ...process.env, KUBECONFIG: kubeconfig },
-        stdio: ['ignore', 'ignore', 'inherit'],
-      });
-    },
-    end,
+  const begin = (): void => {
+    child = spawn(process.execPath, [PROGRAM, `--health-port=${port}`, '--health-host=127.0.0.1'], {
+      env: { ...process.env, KUBECONFIG: kubeconfig },
+      stdio: ['ignore', 'ignore', 'inherit'],
+    });
+    // An operator exits when a stall of the machine costs it the Lease. The kubelet would restart it.
+    child.once('exit', (code) => {
+      if (code === null) return;
+      t.diagnostic(`the operator has exited with code ${code}, and is restarted`);
+      begin();
+    });
   };
+  return { begin };
 }
 
 async function setUp(t: TestContext, clusters: number) {

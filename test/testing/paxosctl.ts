@@ -79,7 +79,10 @@ export function succeeded(said: Said): Said {
  * only by its exit code: see `statusOnceLed`.
  */
 export function isLeaderless({ code, error }: Said): boolean {
-  return code !== EXIT.ok && /no leader is known|No reachable replica is the leader/.test(error);
+  return (
+    code !== EXIT.ok &&
+    /no leader is known|no leader at the moment|No reachable replica is the leader/.test(error)
+  );
 }
 
 /** Like `succeeded`, but retries the command while the cluster elects another leader. */
