@@ -18,6 +18,7 @@ export const FIRST_PART: readonly string[] = [
   'test/exactly-once.test.ts',
   'test/full-disk.test.ts',
   'test/kill.test.ts',
+  'test/manifests.test.ts',
   'test/members.test.ts',
   'test/released/released.test.ts',
   'test/restart.test.ts',
