@@ -1,8 +1,11 @@
 /** Waits for a condition instead of for a time. */
 import { setTimeout as pause } from 'node:timers/promises';
 
-/** The timeout is generous, because it only matters for a test that has already failed. */
-const DEADLINE_MS = 30_000;
+/**
+ * The timeout only matters for a test that has already failed. It is far above the longest wait, about 30 s
+ * when several test files share two slow processors.
+ */
+const DEADLINE_MS = 120_000;
 const POLL_MS = 10;
 
 /** Resolves with the first result that is neither undefined nor false. Rejects with `what` on timeout. */
