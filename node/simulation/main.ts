@@ -18,7 +18,7 @@ const SPECS: readonly OptionSpec[] = [
   ...HELP_OPTIONS,
 ];
 
-/** At about ten seeds per second, a million seeds take a day. */
+/** A seed takes about a second of processor time, so a million seeds take days. */
 const SEEDS_MAX = 1_000_000;
 const THREADS_MAX = 256;
 const SEED_MAX = 2 ** 48;

@@ -7,6 +7,8 @@ import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 
 const ADMIN_PORT = 9379;
+/** The same as in a replica. The default of Node.js would close connections just as the next poll arrives. */
+const KEEP_ALIVE_TIMEOUT_MS = 65_000;
 const REPLICAS = Number(process.env['STAND_IN_REPLICAS'] ?? '3');
 /** `demo-1.demo-peers.shop.svc`: cluster, ordinal, and the domain that its pods share. */
 const HOST = /^(.+)-(\d+)(\.\1-peers\..+)$/;
@@ -51,7 +53,7 @@ function statusOf(cluster: string, ordinal: number, domain: string): object {
 
 const counts = { asked: 0 };
 
-createServer((request, response) => {
+createServer({ keepAliveTimeout: KEEP_ALIVE_TIMEOUT_MS }, (request, response) => {
   const [host = ''] = (request.headers.host ?? '').split(':');
   const [, cluster = '', ordinal = '', domain = ''] = HOST.exec(host) ?? [];
   if (request.url === '/livez') response.end('ok\n');
