@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 6a8d0e6479ce4eef69eac076da66fa05985c40e8dbe54bb5f16dc5868f4c1326
+# sha256 of the chart's files: 56bee13ddb7ed102447295ec2e8f0dde5f2e78847ad3a371262a28d258fbfb3e
 ---
 apiVersion: v1
 kind: Namespace
@@ -292,7 +292,7 @@ spec:
                       whenDeleted: Retain
                       whenScaled: Delete
                 resources:
-                  description: Resource requests and limits of each replica. Set a memory limit of at least 256Mi. With 1Gi or more, 60% of it is available for data. Without a limit, a replica assumes that it can use all the memory of its node.
+                  description: Resource requests and limits of each replica. Set a memory limit of at least 256Mi. With a limit of 1Gi or more, at least 60% of the limit is available for data. Without a limit, a replica assumes that it can use all the memory of its node.
                   type: object
                   properties:
                     requests:
@@ -1545,11 +1545,11 @@ spec:
                   default:
                     type: LeaderLast
                 paused:
-                  description: Whether the operator stops changing the cluster. The replicas keep serving, and the status stays up to date.
+                  description: If true, the operator makes no changes to the cluster. The replicas keep serving, and the status stays up to date.
                   type: boolean
                   default: false
                 hibernated:
-                  description: Whether all pods are stopped. Volumes, Secrets and Services are kept, so the cluster resumes with all its data.
+                  description: If true, the operator stops all pods. Volumes, Secrets and Services are kept, so the cluster resumes with all its data.
                   type: boolean
                 podDisruptionBudget:
                   description: The PodDisruptionBudget, which preserves a quorum while nodes are drained.
@@ -1607,25 +1607,25 @@ spec:
                       type: object
                       properties:
                         redis:
-                          description: For Redis clients.
+                          description: The node port for Redis clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         http:
-                          description: For HTTP clients.
+                          description: The node port for HTTP clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         cluster:
-                          description: For Redis Cluster clients.
+                          description: The node port for Redis Cluster clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                     externalTrafficPolicy:
-                      description: Local preserves client IP addresses.
+                      description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
                       type: string
                       enum:
                         - Cluster
@@ -1663,13 +1663,13 @@ spec:
                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
                               message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
                         redisPort:
-                          description: The external port for 6379. Defaults to 6379, or to nodePorts.redis for the type NodePort.
+                          description: The external port for Redis clients. Defaults to 6379, or to nodePorts.redis for a NodePort Service.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         clusterPort:
-                          description: The external port for 5379. Defaults to 5379, or to nodePorts.cluster for the type NodePort.
+                          description: The external port for Redis Cluster clients. Defaults to 5379, or to nodePorts.cluster for a NodePort Service.
                           type: integer
                           format: int32
                           minimum: 1
@@ -1738,25 +1738,25 @@ spec:
                       type: object
                       properties:
                         redis:
-                          description: For Redis clients.
+                          description: The node port for Redis clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         http:
-                          description: For HTTP clients.
+                          description: The node port for HTTP clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         cluster:
-                          description: For Redis Cluster clients.
+                          description: The node port for Redis Cluster clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                     externalTrafficPolicy:
-                      description: Local preserves client IP addresses.
+                      description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
                       type: string
                       enum:
                         - Cluster
@@ -1794,13 +1794,13 @@ spec:
                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
                               message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
                         redisPort:
-                          description: The external port for 6379. Defaults to 6379, or to nodePorts.redis for the type NodePort.
+                          description: The external port for Redis clients. Defaults to 6379, or to nodePorts.redis for a NodePort Service.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         clusterPort:
-                          description: The external port for 5379. Defaults to 5379, or to nodePorts.cluster for the type NodePort.
+                          description: The external port for Redis Cluster clients. Defaults to 5379, or to nodePorts.cluster for a NodePort Service.
                           type: integer
                           format: int32
                           minimum: 1
@@ -1867,25 +1867,25 @@ spec:
                       type: object
                       properties:
                         redis:
-                          description: For Redis clients.
+                          description: The node port for Redis clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         http:
-                          description: For HTTP clients.
+                          description: The node port for HTTP clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         cluster:
-                          description: For Redis Cluster clients.
+                          description: The node port for Redis Cluster clients.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                     externalTrafficPolicy:
-                      description: Local preserves client IP addresses.
+                      description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
                       type: string
                       enum:
                         - Cluster
@@ -1923,13 +1923,13 @@ spec:
                             - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
                               message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
                         redisPort:
-                          description: The external port for 6379. Defaults to 6379, or to nodePorts.redis for the type NodePort.
+                          description: The external port for Redis clients. Defaults to 6379, or to nodePorts.redis for a NodePort Service.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                         clusterPort:
-                          description: The external port for 5379. Defaults to 5379, or to nodePorts.cluster for the type NodePort.
+                          description: The external port for Redis Cluster clients. Defaults to 5379, or to nodePorts.cluster for a NodePort Service.
                           type: integer
                           format: int32
                           minimum: 1
@@ -1974,7 +1974,7 @@ spec:
                   type: object
                   properties:
                     monitor:
-                      description: The object that the operator creates for Prometheus. If its kind does not exist, the cluster works without it, and the condition MonitoringReady is False.
+                      description: The kind of monitor that the operator creates so that Prometheus scrapes the replicas. If the CRD for that kind is not installed, the cluster runs without a monitor, and the MonitoringReady condition is False.
                       type: string
                       enum:
                         - None
@@ -1982,7 +1982,7 @@ spec:
                         - PodMonitor
                       default: None
                     labels:
-                      description: Labels of that object, which Prometheus uses to select it.
+                      description: Labels of the ServiceMonitor or PodMonitor. Prometheus selects monitors by their labels.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -2017,7 +2017,7 @@ spec:
                       type: boolean
                       default: true
                     clients:
-                      description: Which peers may reach the client ports, as in a NetworkPolicy. By default, all may. An empty list denies all.
+                      description: The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list denies all.
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: atomic
@@ -2176,7 +2176,7 @@ spec:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                     monitors:
-                      description: Which peers may read metrics from the admin port, besides the operator. By default, pods of any namespace whose label app.kubernetes.io/name is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
+                      description: The sources that may connect to the admin port to read metrics. The operator is always allowed. The default allows pods in any namespace that have the label app.kubernetes.io/name set to prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: atomic
@@ -2421,14 +2421,14 @@ spec:
                             - name
                           properties:
                             name:
-                              description: Its name.
+                              description: The name of the issuer.
                               type: string
                               maxLength: 253
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             kind:
-                              description: Its kind.
+                              description: The kind of the issuer.
                               type: string
                               enum:
                                 - Issuer
@@ -2536,7 +2536,7 @@ spec:
                           - value
                         properties:
                           name:
-                            description: Its name.
+                            description: The name of the variable.
                             type: string
                             maxLength: 128
                             x-kubernetes-validations:
@@ -2545,7 +2545,7 @@ spec:
                               - rule: self != 'POD_NAME' && !self.startsWith('PAXOSCTL_')
                                 message: 'must not be POD_NAME or begin with PAXOSCTL_, which the operator sets: choose another name'
                           value:
-                            description: Its value.
+                            description: The value of the variable.
                             type: string
                             maxLength: 4096
                   default: {}
@@ -3007,7 +3007,7 @@ spec:
                   type: object
                   properties:
                     dataQuota:
-                      description: The size limit for all keys and values, counting 112 bytes of overhead per key. Above it, the cluster evicts keys if an eviction policy allows that. Otherwise it rejects writes but still accepts deletes. The memory limit also implies a quota, and the lower of the two applies. While this field is set, CONFIG SET cannot change maxmemory. It can be at most a third of storage.size.
+                      description: The maximum total size of all keys and values, including 112 bytes of overhead per key. It can be at most a third of storage.size. When the data exceeds this quota, the cluster evicts keys according to its eviction policy. If no key can be evicted, the cluster rejects writes that add data. If the memory limit allows less data than this quota, the lower amount applies. While this field is set, CONFIG SET cannot change maxmemory.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -3366,7 +3366,7 @@ spec:
                         - source
                       properties:
                         source:
-                          description: The backup.destination of that cluster.
+                          description: 'The location of the archive: the backup.destination of the original cluster.'
                           type: object
                           properties:
                             s3:
@@ -3519,7 +3519,7 @@ spec:
                             - rule: self.matches(r'^\w[-\w.:]*$')
                               message: must be the name of a backup, as in status.backup.lastBackup.name
                         clusterId:
-                          description: The status.clusterId of that cluster, if the source contains archives of several clusters.
+                          description: The status.clusterId of the original cluster. Set it if the source contains archives of several clusters.
                           type: string
                           maxLength: 32
                           x-kubernetes-validations:
@@ -3649,7 +3649,7 @@ spec:
                   type: string
                   maxLength: 32
                 bootstrap:
-                  description: The replica that bootstraps the cluster. The operator records it before it acts.
+                  description: The replica that bootstraps the cluster. The operator records its choice here before it starts the bootstrap.
                   type: object
                   required:
                     - clusterId
@@ -3827,7 +3827,7 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                     memoryLimitBytes:
-                      description: The memory limit of that replica, or else the memory of its node.
+                      description: The memory limit of the same replica, or the memory of its node if it has no limit.
                       type: integer
                       format: int64
                       minimum: 0
@@ -3930,7 +3930,7 @@ spec:
                       - ready
                     properties:
                       name:
-                        description: Its name.
+                        description: The name of the user.
                         type: string
                         maxLength: 63
                       secretName:
@@ -3999,16 +3999,16 @@ spec:
                         - bytes
                       properties:
                         name:
-                          description: Its name in the archive.
+                          description: The name of the backup in the archive.
                           type: string
                           maxLength: 1024
                         time:
-                          description: The point in time that it captures.
+                          description: The point in time that the backup captures.
                           type: string
                           format: date-time
                           maxLength: 40
                         bytes:
-                          description: Its size.
+                          description: The size of the backup.
                           type: integer
                           format: int64
                           minimum: 0
@@ -4033,7 +4033,7 @@ spec:
                           format: date-time
                           maxLength: 40
                         phase:
-                          description: A backup is written, then read back.
+                          description: The current phase. A backup is first written, and then read back to verify it.
                           type: string
                           enum:
                             - Writing
@@ -4051,7 +4051,7 @@ spec:
                           minimum: 0
                           maximum: 9007199254740991
                     restorableFrom:
-                      description: Any point in time from this one to restorableUntil can be restored.
+                      description: The start of the period that can be restored. The period ends at restorableUntil.
                       type: string
                       format: date-time
                       maxLength: 40
@@ -4119,7 +4119,7 @@ spec:
                     - name
                   properties:
                     name:
-                      description: Its name.
+                      description: The name of the Secret.
                       type: string
                       maxLength: 253
               x-kubernetes-validations:

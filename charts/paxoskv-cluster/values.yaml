@@ -27,7 +27,7 @@ storage:
     whenDeleted: Retain
     # -- What happens to the volume of a replica that is removed by scaling down.
     whenScaled: Delete
-# -- Resource requests and limits of each replica. Set a memory limit of at least 256Mi. With 1Gi or more, 60% of it is available for data. Without a limit, a replica assumes that it can use all the memory of its node. Fields: requests, limits.
+# -- Resource requests and limits of each replica. Set a memory limit of at least 256Mi. With a limit of 1Gi or more, at least 60% of the limit is available for data. Without a limit, a replica assumes that it can use all the memory of its node. Fields: requests, limits.
 resources:
   requests:
     cpu: 100m
@@ -48,9 +48,9 @@ scheduling:
 updateStrategy:
   # -- LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete updates a pod only when you delete it.
   type: LeaderLast
-# -- Whether the operator stops changing the cluster. The replicas keep serving, and the status stays up to date.
+# -- If true, the operator makes no changes to the cluster. The replicas keep serving, and the status stays up to date.
 paused: false
-# -- Whether all pods are stopped. Volumes, Secrets and Services are kept, so the cluster resumes with all its data.
+# -- If true, the operator stops all pods. Volumes, Secrets and Services are kept, so the cluster resumes with all its data.
 hibernated: null
 # The PodDisruptionBudget, which preserves a quorum while nodes are drained.
 podDisruptionBudget:
@@ -66,7 +66,7 @@ service:
   annotations: null
   # -- The node ports. By default, Kubernetes assigns them. Fields: redis, http, cluster.
   nodePorts: null
-  # -- Local preserves client IP addresses.
+  # -- How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
   externalTrafficPolicy: null
   # -- Which controller provides the load balancer.
   loadBalancerClass: null
@@ -82,9 +82,9 @@ readService: null
 sentinel: null
 # How the Prometheus operator finds the replicas' metrics.
 monitoring:
-  # -- The object that the operator creates for Prometheus. If its kind does not exist, the cluster works without it, and the condition MonitoringReady is False.
+  # -- The kind of monitor that the operator creates so that Prometheus scrapes the replicas. If the CRD for that kind is not installed, the cluster runs without a monitor, and the MonitoringReady condition is False.
   monitor: None
-  # -- Labels of that object, which Prometheus uses to select it.
+  # -- Labels of the ServiceMonitor or PodMonitor. Prometheus selects monitors by their labels.
   labels: null
   # -- How often Prometheus scrapes the metrics.
   interval: 30s
@@ -92,9 +92,9 @@ monitoring:
 networkPolicy:
   # -- Whether the operator creates a NetworkPolicy. It opens the peer ports to replicas, and the admin port to the operator and monitors.
   enabled: true
-  # -- Which peers may reach the client ports, as in a NetworkPolicy. By default, all may. An empty list denies all.
+  # -- The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list denies all.
   clients: null
-  # -- Which peers may read metrics from the admin port, besides the operator. By default, pods of any namespace whose label app.kubernetes.io/name is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
+  # -- The sources that may connect to the admin port to read metrics. The operator is always allowed. The default allows pods in any namespace that have the label app.kubernetes.io/name set to prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
   monitors: null
 # Password authentication for clients.
 auth:
@@ -120,7 +120,7 @@ pod:
 podTemplate: null
 # The replicas' settings. A change restarts the pods one at a time.
 engine:
-  # -- The size limit for all keys and values, counting 112 bytes of overhead per key. Above it, the cluster evicts keys if an eviction policy allows that. Otherwise it rejects writes but still accepts deletes. The memory limit also implies a quota, and the lower of the two applies. While this field is set, CONFIG SET cannot change maxmemory. It can be at most a third of storage.size.
+  # -- The maximum total size of all keys and values, including 112 bytes of overhead per key. It can be at most a third of storage.size. When the data exceeds this quota, the cluster evicts keys according to its eviction policy. If no key can be evicted, the cluster rejects writes that add data. If the memory limit allows less data than this quota, the lower amount applies. While this field is set, CONFIG SET cannot change maxmemory.
   dataQuota: null
   # -- Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or a machine freezes.
   leaseReads: false

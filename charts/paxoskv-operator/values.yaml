@@ -26,17 +26,18 @@ commonAnnotations: {}
 # -- Number of operator pods. Only one is active, and a standby takes over if the active pod's node fails.
 # Clusters keep serving while no operator is running.
 replicas: 1
-# -- Namespaces to manage, which must exist. The operator gets a Role in each. By default, it gets a
-# ClusterRole and manages all namespaces.
+# -- Namespaces to manage, which must exist. The operator gets a Role in each. If the list is empty, the
+# operator gets a ClusterRole and manages all namespaces.
 watchNamespaces: []
 
 # -- Base URL of the pages in `docs/`, such as `https://example.com/paxoskv/docs`, for links in conditions and
-# events. By default, they refer to the pages by file name.
+# events. If it is empty, conditions and events refer to the pages by file name.
 documentation: ''
 
 leaderElection:
-  # -- Name of the Lease that the active pod holds. By default, the Deployment's name. If two releases manage
-  # the same namespaces, install them in one namespace and with one Lease. Otherwise, both are active.
+  # -- Name of the Lease that the active pod holds. By default, the Deployment's name. If two Helm releases
+  # manage the same namespaces, install them in the same namespace with the same Lease name. Otherwise, both
+  # operators are active at once.
   leaseName: ''
 
 crds:
@@ -103,7 +104,7 @@ securityContext:
 extraEnv: []
 
 podDisruptionBudget:
-  # -- Whether the chart creates a PodDisruptionBudget. Useful for two or more replicas.
+  # -- Whether the chart creates a PodDisruptionBudget. This is useful with two or more operator pods.
   enabled: false
   # -- How many pods may be evicted at a time.
   maxUnavailable: 1
@@ -129,7 +130,7 @@ dashboards:
   namespace: ''
   # -- Label that the sidecar uses to find the ConfigMaps.
   label: grafana_dashboard
-  # -- Value of that label.
+  # -- Value of the label that `dashboards.label` names.
   labelValue: '1'
   # -- Annotations of the ConfigMaps, such as `grafana_folder: PaxosKV`.
   annotations: {}
@@ -146,8 +147,8 @@ prometheusRule:
   annotations: {}
   # -- Additional labels of all alerts, such as `{team: storage}`.
   alertLabels: {}
-  # -- Base URL of the runbooks, for links in alerts. By default, `runbooks` below `documentation`, or
-  # `https://paxoskv.dev/runbooks`.
+  # -- Base URL of the runbooks, for links in alerts. The default is the `documentation` URL followed by
+  # `/runbooks`, or `https://paxoskv.dev/runbooks` if `documentation` is empty.
   runbookUrl: ''
 
 console:
@@ -156,9 +157,10 @@ console:
   port: 0
 
 networkPolicy:
-  # -- Whether a NetworkPolicy limits access to the operator to `monitors`. Kubelets always have access.
+  # -- Whether a NetworkPolicy allows only the sources in `monitors` to connect to the operator. Kubelets can
+  # always connect.
   enabled: true
-  # -- Which peers may read the metrics, as in a NetworkPolicy.
+  # -- The sources that may read the metrics, in the format of a NetworkPolicy's `from` list.
   monitors:
     - namespaceSelector: {}
       podSelector:

@@ -25,7 +25,7 @@ export const BACKUP: Command = {
   operands: [{ name: 'FILE', isFile: true }],
   summary: 'Write a consistent backup of all data from a running cluster',
   notes:
-    'Includes every write that was acknowledged before the command started, or warns that it may lack some. FILE appears when it is complete and synced; until then it is FILE.part. If FILE is -, writes to standard output.',
+    'The backup includes every write that was acknowledged before the command started. If that cannot be guaranteed, the command prints a warning. FILE appears when it is complete and synced; until then it is FILE.part. If FILE is -, writes to standard output.',
   options: [
     {
       name: 'replica',

@@ -24,7 +24,7 @@ export const CONFIG_GET: Command = {
   summary: 'Show the settings of the cluster, and where each value comes from',
   notes:
     'SOURCE: default, flag (--data-quota), set (CONFIG SET or paxosctl) or managed (the PaxosCluster). ' +
-    'The settings of a database are listed only if it has its own.',
+    'Per-database settings are listed only if they are set.',
   examples: ["'*maxmemory*'"],
   options: [],
   async run(invocation: Invocation): Promise<ExitCode> {

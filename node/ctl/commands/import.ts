@@ -10,7 +10,7 @@ export const IMPORT: Command = {
   summary: 'Import keys from a file, or copy a running Redis',
   notes:
     'Reads FILE or standard input: the output of export, a Redis RDB file, or Redis commands (one per line, or in RESP). Validates the whole file before it sets the first key. Skips keys that have expired. After an interruption, run it again. A file of commands is then executed again from the start.\n' +
-    'Needs access to the Redis port, except for JSON lines with only strings in database 0. A collection from JSON or RDB is built under a temporary key paxosctl-import:… and renamed when it is complete. If the import is killed, these keys expire after an hour.\n' +
+    'Needs access to the Redis port, except for JSON lines with only strings in database 0. A collection from JSON or RDB is built under a temporary key paxosctl-import:… and renamed when it is complete. If the import is killed, its temporary keys expire after an hour.\n' +
     'All databases keep their numbers, unless --database or --to-database is given.\n' +
     'With --from, copies a Redis server into an empty cluster and replicates its writes until Ctrl-C. Running it again resumes the copy. Until a run with --switch completes the migration, keys expire only when the source expires them. See docs/start/migration.md.',
   options: [

@@ -29,7 +29,7 @@ export const GET: Command = {
   summary: 'Print the value of a key, or the elements of a collection',
   notes:
     'Prints the exact bytes of a string. Exits with 1 if the key does not exist.\n' +
-    'Prints a collection with one element per line, its parts separated by tabs and quoted as in list; with --output json, one page of elements per line. Exits with 1 if the collection changed while it was read, so that elements may be missing or repeated.',
+    'Prints a collection with one element per line. The parts of an element are separated by tabs, and are quoted like the keys that the list command prints. With --output json, each line holds one page of elements. Exits with 1 if elements may be missing or repeated because the collection changed while it was read.',
   options: [
     { name: 'limit', value: 'N', help: 'print at most N elements of a collection' },
     DATABASE,

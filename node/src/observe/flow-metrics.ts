@@ -21,7 +21,7 @@ export function registerFlowMetrics(registry: Registry, sources: FlowSources): v
   });
   const rateLimit: Gauge = new Gauge({
     name: 'paxoskv_write_rate_limit',
-    help: 'Write rate limit, in cost units per second, that the leader applies while a follower lags; 0 if there is no limit',
+    help: 'Write cost per second that the leader admits while a follower lags (1 per changed key plus 1 per KiB); 0 if there is no limit',
     registers,
     collect: () => rateLimit.set(sources.writeRateLimit?.() ?? 0),
   });

@@ -27,7 +27,11 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
     'The slot that this replica cannot apply, if it has halted; otherwise 0',
     (status) => status.halt?.slot ?? 0,
   ],
-  ['paxoskv_ballot_round', 'Round of the ballot that this replica follows', (status) => status.ballot.round],
+  [
+    'paxoskv_ballot_round',
+    'Round (election number) of the ballot that this replica follows',
+    (status) => status.ballot.round,
+  ],
   [
     'paxoskv_promised_ballot_round',
     'Round of the highest ballot that this replica has promised',
@@ -41,7 +45,7 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ['paxoskv_applied_slot', 'Highest slot applied to the store', (status) => status.applied],
   [
     'paxoskv_durable_slot',
-    'Highest slot up to which every entry is either chosen, or accepted in the current ballot and on disk',
+    'Highest slot up to which every entry is chosen, or was accepted in the current ballot and synced to disk',
     (status) => status.durable,
   ],
   ['paxoskv_revision', 'Revision of the store', (status) => status.revision],

@@ -107,7 +107,7 @@ export const CLIENT_COMMAND = containerCommand({
     }),
     subcommand({
       syntax: 'NO-TOUCH (ON|OFF)',
-      summary: 'Has no effect: keys have no access time',
+      summary: 'Has no effect: reads still count as key accesses for eviction',
       run: onOrOff,
     }),
     ...TRACKING_SUBCOMMANDS,

@@ -70,7 +70,9 @@ export const BOOTSTRAP = record(
       record(
         'Restores the archive of another cluster.',
         {
-          source: required(archiveLocation('The backup.destination of that cluster.')),
+          source: required(
+            archiveLocation('The location of the archive: the backup.destination of the original cluster.'),
+          ),
           time: optional(
             time(
               'The point in time to restore, such as 2026-11-21T16:53:00Z. Defaults to the end of the archive.',
@@ -86,7 +88,7 @@ export const BOOTSTRAP = record(
           ),
           clusterId: optional(
             text(
-              'The status.clusterId of that cluster, if the source contains archives of several clusters.',
+              'The status.clusterId of the original cluster. Set it if the source contains archives of several clusters.',
               {
                 charactersMax: 32,
                 rules: [matching(/^[0-9a-f]{32}$/, 'must be the id of a cluster: 32 hexadecimal digits')],

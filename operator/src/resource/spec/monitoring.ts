@@ -5,12 +5,14 @@ import { ownLabels } from '../schema/names.ts';
 export const MONITORING = record("How the Prometheus operator finds the replicas' metrics.", {
   monitor: defaulted(
     choice(
-      'The object that the operator creates for Prometheus. If its kind does not exist, the cluster works without it, and the condition MonitoringReady is False.',
+      'The kind of monitor that the operator creates so that Prometheus scrapes the replicas. If the CRD for that kind is not installed, the cluster runs without a monitor, and the MonitoringReady condition is False.',
       ['None', 'ServiceMonitor', 'PodMonitor'],
     ),
     'None',
   ),
-  labels: optional(ownLabels('Labels of that object, which Prometheus uses to select it.')),
+  labels: optional(
+    ownLabels('Labels of the ServiceMonitor or PodMonitor. Prometheus selects monitors by their labels.'),
+  ),
   interval: defaulted(
     text('How often Prometheus scrapes the metrics.', {
       charactersMax: 8,

@@ -59,7 +59,7 @@ export const NETWORK_POLICY = record(
     ),
     clients: optional(
       list(
-        'Which peers may reach the client ports, as in a NetworkPolicy. By default, all may. An empty list denies all.',
+        'The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list denies all.',
         PEER,
         {
           itemsMax: PEERS_MAX,
@@ -68,7 +68,7 @@ export const NETWORK_POLICY = record(
     ),
     monitors: optional(
       list(
-        'Which peers may read metrics from the admin port, besides the operator. By default, pods of any namespace whose label app.kubernetes.io/name is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.',
+        'The sources that may connect to the admin port to read metrics. The operator is always allowed. The default allows pods in any namespace that have the label app.kubernetes.io/name set to prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.',
         PEER,
         { itemsMax: PEERS_MAX },
       ),

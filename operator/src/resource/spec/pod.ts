@@ -18,7 +18,7 @@ export const POD = record('Additions to the pods. A change restarts them one at 
       'Additional environment variables.',
       record('One variable.', {
         name: required(
-          text('Its name.', {
+          text('The name of the variable.', {
             charactersMax: VARIABLE_NAME_CHARACTERS_MAX,
             rules: [
               matching(
@@ -33,7 +33,7 @@ export const POD = record('Additions to the pods. A change restarts them one at 
             ],
           }),
         ),
-        value: required(text('Its value.', { charactersMax: VARIABLE_CHARACTERS_MAX })),
+        value: required(text('The value of the variable.', { charactersMax: VARIABLE_CHARACTERS_MAX })),
       }),
       { itemsMax: VARIABLES_MAX, keys: ['name'] },
     ),

@@ -39,13 +39,13 @@ const EXTERNAL = record(
     ),
     redisPort: optional(
       integer(
-        'The external port for 6379. Defaults to 6379, or to nodePorts.redis for the type NodePort.',
+        'The external port for Redis clients. Defaults to 6379, or to nodePorts.redis for a NodePort Service.',
         PORT,
       ),
     ),
     clusterPort: optional(
       integer(
-        'The external port for 5379. Defaults to 5379, or to nodePorts.cluster for the type NodePort.',
+        'The external port for Redis Cluster clients. Defaults to 5379, or to nodePorts.cluster for a NodePort Service.',
         PORT,
       ),
     ),
@@ -74,12 +74,17 @@ export const SERVICE = record(
     ),
     nodePorts: optional(
       record('The node ports. By default, Kubernetes assigns them.', {
-        redis: optional(integer('For Redis clients.', PORT)),
-        http: optional(integer('For HTTP clients.', PORT)),
-        cluster: optional(integer('For Redis Cluster clients.', PORT)),
+        redis: optional(integer('The node port for Redis clients.', PORT)),
+        http: optional(integer('The node port for HTTP clients.', PORT)),
+        cluster: optional(integer('The node port for Redis Cluster clients.', PORT)),
       }),
     ),
-    externalTrafficPolicy: optional(choice('Local preserves client IP addresses.', ['Cluster', 'Local'])),
+    externalTrafficPolicy: optional(
+      choice(
+        'How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.',
+        ['Cluster', 'Local'],
+      ),
+    ),
     loadBalancerClass: optional(qualifiedName('Which controller provides the load balancer.')),
     loadBalancerSourceRanges: optional(
       list('The client IP ranges that the load balancer allows.', cidr('A CIDR range.'), {

@@ -68,7 +68,7 @@ export const SPEC = record(
     ),
     paused: defaulted(
       boolean(
-        'Whether the operator stops changing the cluster. The replicas keep serving, and the status stays up to date.',
+        'If true, the operator makes no changes to the cluster. The replicas keep serving, and the status stays up to date.',
       ),
       false,
     ),
@@ -76,7 +76,7 @@ export const SPEC = record(
     // upgrade.
     hibernated: optional(
       boolean(
-        'Whether all pods are stopped. Volumes, Secrets and Services are kept, so the cluster resumes with all its data.',
+        'If true, the operator stops all pods. Volumes, Secrets and Services are kept, so the cluster resumes with all its data.',
       ),
     ),
     podDisruptionBudget: section(

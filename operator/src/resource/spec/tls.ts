@@ -31,8 +31,8 @@ export const TLS = record(
       record('Uses cert-manager to issue the certificate into the Secret <name>-tls.', {
         issuerRef: required(
           record('The issuer of the certificate. It must provide ca.crt.', {
-            name: required(objectName('Its name.')),
-            kind: defaulted(choice('Its kind.', ['Issuer', 'ClusterIssuer']), 'Issuer'),
+            name: required(objectName('The name of the issuer.')),
+            kind: defaulted(choice('The kind of the issuer.', ['Issuer', 'ClusterIssuer']), 'Issuer'),
             group: defaulted(
               text('The API group of the issuer.', {
                 charactersMax: 253,

@@ -28,21 +28,28 @@ export const BACKUP_STATUS = record('The archive, as the archiver last reported 
   backups: optional(integer('The number of backups.', AMOUNT)),
   lastBackup: optional(
     record('The newest backup that was written and verified.', {
-      name: required(text('Its name in the archive.', { charactersMax: 1_024 })),
-      time: required(time('The point in time that it captures.')),
-      bytes: required(integer('Its size.', AMOUNT)),
+      name: required(text('The name of the backup in the archive.', { charactersMax: 1_024 })),
+      time: required(time('The point in time that the backup captures.')),
+      bytes: required(integer('The size of the backup.', AMOUNT)),
     }),
   ),
   nextBackupAt: optional(time('When the next backup is due.')),
   running: optional(
     record('The backup in progress.', {
       startedAt: required(time('When it started.')),
-      phase: required(choice('A backup is written, then read back.', ['Writing', 'Verifying'])),
+      phase: required(
+        choice('The current phase. A backup is first written, and then read back to verify it.', [
+          'Writing',
+          'Verifying',
+        ]),
+      ),
       percent: required(integer('The progress of this phase, in steps of 10.', { min: 0, max: 100 })),
       bytes: required(integer('The bytes processed in this phase, as of the last step.', AMOUNT)),
     }),
   ),
-  restorableFrom: optional(time('Any point in time from this one to restorableUntil can be restored.')),
+  restorableFrom: optional(
+    time('The start of the period that can be restored. The period ends at restorableUntil.'),
+  ),
   restorableUntil: optional(
     time('The latest point in time known to be restorable. The archive may be up to five minutes ahead.'),
   ),

@@ -62,7 +62,7 @@ export const STATUS = record(
     clusterId: optional(clusterId('The id of the cluster: 32 hexadecimal digits.')),
     bootstrap: optional(
       record(
-        'The replica that bootstraps the cluster. The operator records it before it acts.',
+        'The replica that bootstraps the cluster. The operator records its choice here before it starts the bootstrap.',
         {
           clusterId: required(clusterId('The id that the cluster gets.')),
           seed: required(replicaId),
@@ -119,7 +119,7 @@ export const STATUS = record(
     restore: optional(RESTORE_STATUS),
     binding: optional(
       record('The Secret with everything that a client needs to connect (servicebinding.io).', {
-        name: required(text('Its name.', { charactersMax: 253 })),
+        name: required(text('The name of the Secret.', { charactersMax: 253 })),
       }),
     ),
   },

@@ -9,7 +9,9 @@ export const USAGE_STATUS = record(
   {
     dataBytes: bytes('The size of the data, as the quota counts it.'),
     memoryBytes: bytes('The memory usage of the replica with the least free memory.'),
-    memoryLimitBytes: bytes('The memory limit of that replica, or else the memory of its node.'),
+    memoryLimitBytes: bytes(
+      'The memory limit of the same replica, or the memory of its node if it has no limit.',
+    ),
     diskBytes: bytes('The used space on the volume with the least free space.'),
     diskSizeBytes: bytes('The size of that volume, or 0 if it is unknown.'),
     data: column('The human-readable data size, such as 120Mi.'),

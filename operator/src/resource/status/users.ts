@@ -7,7 +7,7 @@ export const USERS_IN_STATUS_MAX = 2 * USERS_MAX;
 export const USER_MESSAGE_CHARACTERS_MAX = 1_024;
 
 const USER = record('One user.', {
-  name: required(text('Its name.', { charactersMax: USER_NAME_CHARACTERS_MAX })),
+  name: required(text('The name of the user.', { charactersMax: USER_NAME_CHARACTERS_MAX })),
   secretName: required(text('The Secret with its password.', { charactersMax: 253 })),
   ready: required(boolean("Whether the user's rules and password are in effect.")),
   message: optional(text('Why it is not ready.', { charactersMax: USER_MESSAGE_CHARACTERS_MAX })),

@@ -49,7 +49,7 @@ export const COMBINED_FIELD_COMMANDS: readonly Command[] = [
     syntax:
       'HGETEX key [EX seconds|PX milliseconds|EXAT unix-seconds|PXAT unix-milliseconds|PERSIST] FIELDS numfields field ...',
     summary: 'Return the values of fields and change their expiry time',
-    difference: 'From Redis 8.0. Over the data quota it cannot set an expiry time, like HEXPIRE',
+    difference: 'From Redis 8.0. Like HEXPIRE, it cannot set an expiry time while the data quota is exceeded',
     group: 'hash',
     code: 282,
     since: 4,
