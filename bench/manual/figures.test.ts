@@ -69,7 +69,7 @@ test('the method describes the run', () => {
   ]) {
     assert.ok(method.includes(fact), fact);
   }
-  assert.match(method, /\| 3, .* 1\.5 s/);
+  assert.match(method, /\| 3 rounds of about 1\.5 s/);
 });
 
 test('the chart has the points of the tables, and omits the other checkout', () => {

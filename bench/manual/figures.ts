@@ -163,7 +163,7 @@ function method({ machine, versions = {}, keys, rounds, runSeconds }: RecordedRu
     `| Machine | ${machine.processor}, ${machine.cores} cores, ${gigabytes} GB of memory |`,
     `| Software | ${software.join(', ')} |`,
     `| Data | ${count(keys)} keys with values of ${VALUE_BYTES} bytes |`,
-    `| Rounds | ${rounds}, in each of which a load runs for about ${runSeconds} s on each system |`,
+    `| Duration | ${rounds} rounds of about ${runSeconds} s for each workload and system |`,
   ].join('\n');
 }
 

@@ -42,8 +42,8 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     count(data.COMPARED_PAIRS_MAX),
     count(redis.CLIENTS_MAX),
     `${count(redis.OUTSTANDING_REQUESTS_MAX)}, or ${bytes(redis.OUTSTANDING_BYTES_MAX)}`,
-    `${count(redis.LARGE_REQUESTS_MAX)}, for ${time(redis.LARGE_REQUEST_MS_MAX)}`,
-    `half of the clients' memory, then ${time(redis.UNREAD_MS_MAX)}`,
+    `${count(redis.LARGE_REQUESTS_MAX)}, each received within ${time(redis.LARGE_REQUEST_MS_MAX)}`,
+    `half of client memory, left unread for ${time(redis.UNREAD_MS_MAX)}`,
     bytes(UNREAD_PUSHES_BYTES_MAX),
   ],
   'HTTP clients': [
