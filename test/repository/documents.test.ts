@@ -1,8 +1,10 @@
 /** Everything that the documents refer to exists, and every invariant that the code names is documented. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { IMPORT_TABLE } from './import-table.ts';
 
 const root = path.join(import.meta.dirname, '../..');
@@ -50,29 +52,38 @@ test('every link between documents leads somewhere', () => {
   assert.deepEqual(broken, []);
 });
 
-/** The messages, console, dashboards and charts of releases 0.1.0 and 0.2.0 send their users to these. */
-const PUBLISHED_PAGES = [
-  'backups.md',
-  'containers.md',
-  'exactly-once.md',
-  'kubernetes.md',
-  'limits.md',
-  'metrics.md',
-  'migration.md',
-  'monitoring.md',
-  'operations.md',
-  'paxoscluster.md',
-  'security.md',
-  'systemd.md',
-  'openapi.yaml',
+/** The messages and consoles of releases 0.1.0 and 0.2.0 send their users to these sections. */
+const PUBLISHED_SECTIONS = [
+  'kubernetes.md#when-the-quorum-is-lost',
+  'operations.md#a-replica-is-down',
+  'operations.md#reading-status',
+  'operations.md#recovering-from-a-lost-quorum',
+  'operations.md#replacing-a-replica',
+  'operations.md#something-looks-wrong',
+  'security.md#replacing-things-step-by-step',
 ];
 
-test('the pages that earlier releases refer to can still be found', () => {
-  assert.deepEqual(
-    PUBLISHED_PAGES.filter((name) => !existsSync(path.join(root, 'docs', name))),
-    [],
-  );
+test('the sections that earlier releases refer to can still be found', () => {
+  const lost = PUBLISHED_SECTIONS.filter((link) => {
+    const [name = '', anchor = ''] = link.split('#');
+    return !anchorsOf(read(`docs/${name}`)).has(anchor);
+  });
+  assert.deepEqual(lost, []);
 });
+
+const previous = releaseNamed('0.2.0');
+
+test(
+  'the pages and runbooks of the previous release can still be found',
+  { skip: sourcesMissing(previous) },
+  () => {
+    const list = ['ls-tree', '--name-only', previous.commit, 'docs/', 'docs/runbooks/'];
+    const published = execFileSync('git', list, { cwd: root, encoding: 'utf8' }).trim().split('\n');
+    assert.ok(published.includes('docs/kubernetes.md'));
+    const lost = published.filter((file) => !file.endsWith('.png') && !existsSync(path.join(root, file)));
+    assert.deepEqual(lost, []);
+  },
+);
 
 function readDesign(): string {
   return ['architecture', 'adding-a-command', 'consensus', 'storage', 'invariants']
