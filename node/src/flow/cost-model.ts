@@ -7,13 +7,15 @@ import { runsScript } from '../kv/wrappers/internal-codes.ts';
 import { clientCommand } from '../kv/wrappers/wrapped-commands.ts';
 import { COST_BYTES, KNOWN_SCRIPTS_MAX, WINDOW_COST } from './limits.ts';
 
-/** A longer script is identified by its length and its end, so that the model does not keep its text. */
+/**
+ * A longer script is identified by its length and its last bytes, so that the model does not keep its text.
+ */
 const SCRIPT_NAME_BYTES_MAX = 64;
 
 /** However cheap new scripts have been so far, only this many are in flight at a time. */
 const NEW_SCRIPTS_MAX = 16;
 
-/** Is told how much work a request has done. */
+/** Receives the amount of work that a request has done. */
 export type WorkListener = (code: number, args: readonly string[], work: number) => void;
 
 /** The work that requests of one kind have recently done for each unit of their size. */
@@ -67,7 +69,7 @@ export class CostModel {
   #addScript(name: string, sample: number): void {
     const [oldest] = this.#scripts.keys();
     if (this.#scripts.size >= KNOWN_SCRIPTS_MAX) this.#scripts.delete(oldest as string);
-    // A part of a string keeps the whole string in memory, unless it is copied.
+    // Copy the name, because a substring keeps the whole original string in memory.
     this.#scripts.set(Array.from(name).join(''), new Ratio(Math.max(1, sample)));
   }
 }

@@ -30,7 +30,10 @@ export class FairQueue {
   /** The client whose turn is next comes last. */
   readonly #waiting: Share[] = [];
   #virtualTime = 0;
-  /** The time at the front of the queue. It never decreases, or each light client would overtake the last. */
+  /**
+   * The virtual time at the front of the queue. It never decreases, because each light client would otherwise
+   * overtake the one that arrived before it.
+   */
   #frontTime = 0;
   /** The client whose turn it is, and the cost that it may still submit. */
   #resumed: Share | undefined;
@@ -60,13 +63,13 @@ export class FairQueue {
 
   /**
    * Whether the client may submit one request now. If not, it is resumed when its turn comes. `expectedCost`
-   * is only called then.
+   * is called only if the client has to wait.
    */
   admits(share: Share, expectedCost?: () => number): boolean {
     if (share.waitsAt !== undefined) return false;
     const isResumed = share === this.#resumed;
     const isAlone = this.#waiting.length === 0;
-    // Service for which nobody had to wait leaves the credit untouched.
+    // While no client is waiting, requests do not use up a client's credit.
     if (isAlone && !isResumed) share.servedUntil = this.#virtualTime - CREDIT_COST;
     if ((isAlone || (isResumed && this.#quantumLeft > 0)) && this.#hasRoom()) {
       this.#admitted = share;
@@ -100,7 +103,7 @@ export class FairQueue {
     this.#quantumLeft -= cost;
   }
 
-  /** Records what the request that is answered next has cost beyond its size. */
+  /** Records the cost, beyond its size, of the request whose reply is delivered next. */
   noteExecuted(surplus: number): void {
     this.#surplus = surplus;
   }
@@ -117,7 +120,7 @@ export class FairQueue {
     while (this.#hasRoom()) {
       const share = this.#waiting.pop();
       if (share === undefined) break;
-      // It has been charged for earlier requests meanwhile.
+      // The client was charged for earlier requests while it waited, so its rank is out of date.
       if (share.servedUntil + share.expectedCost > (share.waitsAt as number)) {
         this.#enqueue(share);
         continue;
@@ -130,7 +133,10 @@ export class FairQueue {
     this.#resumed = undefined;
   };
 
-  /** New clients can push the time past those that wait. A light client must still get ahead of those. */
+  /**
+   * New clients can advance the virtual time past the ranks of the waiting clients. A light client must still
+   * be ranked ahead of the waiting ones.
+   */
   #limitCredit(share: Share): void {
     const nextRank = this.#waiting.at(-1)?.waitsAt ?? Number.POSITIVE_INFINITY;
     this.#frontTime = Math.max(this.#frontTime, Math.min(this.#virtualTime, nextRank));

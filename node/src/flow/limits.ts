@@ -48,7 +48,10 @@ export const KNOWN_SCRIPTS_MAX = 256;
  */
 export const STALL_MS_MAX = 1_800;
 
-/** Of a longer gap between two ticks, only this much counts: the replica was paused and saw no progress. */
+/**
+ * A longer gap between two ticks counts only this much, because the replica was paused and could not see any
+ * progress.
+ */
 export const TICK_GAP_MS_MAX = 250;
 
 /** A follower reports that it is behind when a chosen slot is still not applied after this time. */
@@ -97,5 +100,5 @@ export const BUFFERING_SAMPLES_MAX = 2;
 /** A client that sends this many bytes in that time is still writing its pipeline, and has not stopped. */
 export const SENDING_BYTES_MIN = 256 * 1024;
 
-/** This many reads in steps may run even while memory is scarce, so that none waits for ever. */
+/** This many stepwise reads may run even while memory is scarce, so that no such read waits forever. */
 export const STREAMS_MIN = 2;

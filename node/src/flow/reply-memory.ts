@@ -48,7 +48,9 @@ export class ReplyMemory {
   readonly #resumed = new WeakSet<ReplyHolder>();
   #isResuming = false;
   readonly #readers = new StoppedReaders<ReplyHolder>();
-  /** How much longer the log has recently waited for readers than it has run. */
+  /**
+   * The time that the log has recently spent waiting for readers, minus the time that it has spent running.
+   */
   #heldLogMs = 0;
   #isLogWaiting = false;
   #timer: NodeJS.Timeout | undefined;
@@ -65,7 +67,7 @@ export class ReplyMemory {
     this.pool.members.add(holder);
   }
 
-  /** A holder must call this when it is cut. */
+  /** A holder must call this when it is disconnected. */
   remove(holder: ReplyHolder): void {
     this.pool.remove(holder);
     this.#delayed.delete(holder);
@@ -82,9 +84,9 @@ export class ReplyMemory {
   }
 
   /**
-   * Notes that a holder counts a text that the previous holders may count too, as the subscribers of a
-   * message do. The text then counts only once in the total. The holder calls the result when it drops the
-   * text.
+   * Records that a holder's usage includes a text that the previous holders may share, as the subscribers of
+   * a message do. The text then counts only once in the total. The holder calls the returned function when it
+   * drops the text.
    */
   share(text: string): () => void {
     const shared = this.#lastShared?.text === text ? this.#lastShared : { text, holders: 0 };
@@ -168,7 +170,7 @@ export class ReplyMemory {
     return holder.memoryBytes > (this.#limitBytes * 3) / 4;
   }
 
-  /** A long reply is admitted only if memory is not exhausted once it and those in flight exist. */
+  /** A long reply is admitted only if there is enough memory for it and for the long replies in flight. */
   #hasRoomFor({ bytes, isInLog }: ReplyNeed): boolean {
     if (bytes === 0) return !this.#isExhausted(isInLog);
     const othersBytes = this.pool.bytes + this.#reservedBytes;
@@ -262,7 +264,7 @@ export class ReplyMemory {
     this.review();
   }
 
-  /** One slow reader must not set the pace of all writers without end. */
+  /** One slow reader must not throttle all writers indefinitely. */
   #limitHeldLog(): void {
     const isHeld = this.#isLogWaiting && [...this.#delayed.values()].some(({ isInLog }) => isInLog);
     this.#heldLogMs = Math.max(0, this.#heldLogMs + (isHeld ? READER_SAMPLE_MS : -READER_SAMPLE_MS));

@@ -1,4 +1,4 @@
-/** Tells the clients that have stopped reading their replies from those that read slowly. */
+/** Distinguishes clients that have stopped reading their replies from clients that read slowly. */
 import type { Socket } from 'node:net';
 import { sendQueueBytes } from '../net/send-queues.ts';
 import {
@@ -44,7 +44,7 @@ export class StoppedReaders<Client extends Reader> {
     });
   }
 
-  /** Must be called when the calls of `sample` end. */
+  /** Must be called when the caller stops calling `sample`. */
   clear(): void {
     this.#samples.clear();
   }

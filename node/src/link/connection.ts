@@ -75,7 +75,10 @@ export class Connection {
   #ended = false;
   #bytesRead = 0;
   #silentPings = 0;
-  /** The ticks in the peer's last pulse, and the value to which more such pulses reset `#silentPings`. */
+  /**
+   * The tick count in the peer's last pulse, and the value to which further pulses with the same tick count
+   * reset `#silentPings`.
+   */
   #pulseTicks: number | undefined;
   #silentPingsWhileBlocked = 0;
 
@@ -163,9 +166,9 @@ export class Connection {
   }
 
   /**
-   * A blocked peer can send nothing here, so each of its long commands counts as at most one silent ping. It
-   * does send pings between two commands. If those never arrive, only the pulse connection still works, and
-   * this one must be replaced.
+   * A peer whose event loop is blocked cannot send on this connection, so each of its long commands counts as
+   * at most one silent ping. The peer does send pings between two commands. If those never arrive, only the
+   * pulse connection still works, and this connection must be replaced.
    */
   notePulse(ticks: number): void {
     if (ticks !== this.#pulseTicks) this.#silentPingsWhileBlocked = this.#silentPings + 1;

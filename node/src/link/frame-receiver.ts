@@ -38,9 +38,9 @@ export class FrameReceiver implements SocketReader {
   readonly #isClient: boolean;
   readonly #receive: (frame: Buffer) => void;
   #slab = Buffer.allocUnsafeSlow(SLAB_BYTES);
-  /** The bytes of the slab that have been handed on. */
+  /** The number of bytes of the slab that have been delivered. */
   #used = 0;
-  /** The frame that has arrived in part, and the number of its bytes that have. */
+  /** A partly received frame, and the number of its bytes received so far. */
   #partial: Buffer | undefined;
   #filled = 0;
 
@@ -76,7 +76,7 @@ export class FrameReceiver implements SocketReader {
     return true;
   }
 
-  /** Hands on the frames in the slab up to `end`. Returns false if the socket should not be read for now. */
+  /** Delivers the frames in the slab up to `end`. Returns false if the socket should not be read for now. */
   #split(end: number): boolean {
     const slab = this.#slab;
     let wantsMore = true;
@@ -106,7 +106,7 @@ export class FrameReceiver implements SocketReader {
     return this.#socket.push(chunk);
   }
 
-  /** True if `ws` has processed everything that it was given, and that ended with a whole message. */
+  /** True if `ws` has processed all of its input, and that input ended at a message boundary. */
   get #isBetweenFrames(): boolean {
     const webSocket = this.#webSocket;
     const { _receiver: receiver } = webSocket as WebSocketInternals;

@@ -155,7 +155,10 @@ export class PeerServer {
     });
   }
 
-  /** A replica needs only a few round trips, so the oldest connection is the least likely to be one. */
+  /**
+   * A replica completes its handshake in a few round trips, so the oldest pending connection is the least
+   * likely to come from a replica.
+   */
   #dropOldest(): void {
     for (const [name, { socket }] of this.#pending) {
       this.#settle(name);

@@ -34,7 +34,10 @@ interface Target {
   readonly peerPort: number;
 }
 
-/** A peer that stops closes this connection, too, and the loss of its link is reported already. */
+/**
+ * The first failures are not reported. A peer that stops also closes this connection, and the loss of its
+ * link is already reported.
+ */
 const UNREPORTED_FAILURES = 3;
 
 export class PulseLink {

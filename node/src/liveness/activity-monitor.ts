@@ -7,8 +7,8 @@
 export const CHECK_INTERVAL_MS = 50;
 
 /**
- * A main thread that makes no progress for this long hangs. Garbage collection and large copies count no
- * steps, and can take seconds on a throttled processor.
+ * A main thread that makes no progress for this long is considered hung. Garbage collection and large copies
+ * do not advance the step counter, and can take seconds on a throttled processor.
  */
 export const HANG_MS = 10_000;
 

@@ -33,7 +33,10 @@ export class LivenessThread {
   #connections = 0;
   #adopt: ((connection: Duplex & RelayedClient) => void) | undefined;
 
-  /** The thread keeps no process running. If it fails, the process must end: it shares the admin port. */
+  /**
+   * The thread does not keep the process alive. If the thread fails, the process must exit, because the
+   * thread shares the admin port.
+   */
   constructor(onFailure: (error: Error) => void) {
     const { NODE_COMPILE_CACHE } = process.env;
     this.#worker = new Worker(new URL('./thread-main.ts', import.meta.url), {

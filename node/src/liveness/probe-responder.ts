@@ -50,7 +50,7 @@ export class ProbeResponder {
     const server = createServer(options, (socket) => this.#accept(socket));
     server.maxConnections = connectionsMax + UNRELAYED_MAX;
     this.#relayedMax = connectionsMax;
-    // A connection could not be accepted. The main thread reports the cause when it meets it, too.
+    // A connection could not be accepted. The main thread reports the cause when it gets the same error.
     server.on('error', () => this.setActive(false));
     server.listen({ fd: descriptor });
     this.#handle = (server as { _handle?: ListeningHandle | null })._handle ?? undefined;

@@ -17,9 +17,15 @@ const MIB = 1024 * 1024;
 export const BALLAST_PIECE_BYTES = 16 * MIB;
 /** The growth beyond the ballast that ends a cycle. It is well below V8's own limit. */
 const TRIGGER_BYTES = 32 * MIB;
-/** Memory that takes longer to grow by that much causes too few collections to be worth an allowance. */
+/**
+ * If memory takes longer than this to grow by `TRIGGER_BYTES`, collections are too rare to justify an
+ * allowance.
+ */
 const FAST_GROWTH_MS = 500;
-/** The allowance outlasts fast growth by this time, because each new start costs a collection. */
+/**
+ * The allowance is kept for this long after fast growth has stopped, because setting it up again costs a
+ * collection.
+ */
 const LINGER_MS = 30_000;
 
 /** The memory outside of the JavaScript heap, as V8 accounts for it. */

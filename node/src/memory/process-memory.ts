@@ -41,7 +41,7 @@ export class ProcessMemory implements ExternalMemory {
     return getHeapStatistics().external_memory;
   }
 
-  /** V8 maps a buffer that can be resized by itself, so the ballast takes no memory that `malloc` holds. */
+  /** V8 maps the memory of a resizable buffer directly, so the ballast takes no memory from `malloc`. */
   setBallast(pieces: number): void {
     for (const piece of this.#ballast.splice(pieces)) piece.transferToFixedLength(0);
     while (this.#ballast.length < pieces)

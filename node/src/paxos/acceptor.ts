@@ -229,9 +229,10 @@ export class Acceptor {
 }
 
 /**
- * The last slot that a disk proves to be chosen, beyond the chosen mark that it stores. A leader proposes a
- * slot only when it knows the one alpha below to be chosen, and streams in slot order. So a replica that
- * holds a slot holds the chosen values up to alpha below it. `entries` are those above `chosen`, ascending.
+ * Returns the last slot that the entries on disk prove to be chosen, which may be beyond the stored chosen
+ * mark. A leader proposes slot s only when it knows that slot s − alpha is chosen, and it streams in slot
+ * order. So a replica that holds slot s holds the chosen values up to s − alpha. `entries` are those above
+ * `chosen`, in ascending order.
  */
 export function provenChosen(chosen: Slot, entries: readonly Entry[], alpha: number): Slot {
   let held = chosen;

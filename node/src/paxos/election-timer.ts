@@ -31,8 +31,8 @@ export class ElectionTimer {
   }
 
   /**
-   * Extends the timeout by a time in which this replica did not run, and so could not hear a leader.
-   * A negative time takes an extension back.
+   * Extends the timeout by a period in which this replica did not run, and so could not hear a leader. A
+   * negative value undoes an earlier extension.
    */
   notePause(pausedMs: number): void {
     this.#atMs += pausedMs;

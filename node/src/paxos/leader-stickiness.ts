@@ -41,8 +41,8 @@ export class LeaderStickiness {
   }
 
   /**
-   * A time in which this replica did not run is not counted as silence, until a negative time takes that
-   * back. The lease is not affected.
+   * Excludes a period in which this replica did not run from the leader's silence. A negative value undoes an
+   * earlier exclusion. The lease is not affected.
    */
   notePause(pausedMs: number): void {
     this.#heardAtMs += pausedMs;

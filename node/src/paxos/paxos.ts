@@ -324,7 +324,7 @@ export class Paxos {
   #tickWithoutLead(out: StepBuilder): void {
     if (!this.#acceptor.configurations.known)
       return this.#catchUp.askAll(this.#linked, this.#nowMs, this.#acceptor, out);
-    // The voters that a copy waits for may have been replaced since it was made.
+    // The voters that a quarantined replica waits for may have been replaced since its directory was copied.
     if (!this.#mayVote && this.leader === undefined)
       this.#catchUp.askAll(this.#linked, this.#nowMs, this.#acceptor, out);
     this.#catchUp.onTick(this.#nowMs, this.#acceptor, out);
@@ -332,7 +332,7 @@ export class Paxos {
       this.#campaign.repeat(this.#role, this.#nowMs, out);
     if (this.leader !== undefined) this.#countSilence(this.#excusedPauses.onTick());
     if (!this.#election.isDue(this.#nowMs)) return;
-    // The lease binds this replica's promise to itself like any other promise.
+    // A campaign requires a promise to this replica itself, which the lease forbids like any other promise.
     if (this.#leaderStickiness.boundUntilMs > this.#nowMs)
       return this.#election.shorten(this.#leaderStickiness.boundUntilMs);
     this.#delayElection();
@@ -497,7 +497,8 @@ export class Paxos {
   }
 
   #leadIfPromised(preparing: Preparing, out: StepBuilder): void {
-    // A copy has learned of voters that it has not heard from, so it may have used this ballot before.
+    // A quarantined replica has learned of voters that it has not heard from, so it may have used this ballot
+    // before.
     if (!this.#mayVote) return this.#follow(undefined, out);
     const recovered = this.#campaign.outcome(preparing, this.#nowMs, out);
     if (recovered === undefined) return;
@@ -588,8 +589,9 @@ export class Paxos {
   #onLinkUp(peer: ReplicaId, out: StepBuilder): void {
     this.#linked.add(peer);
     if (this.#role.kind === 'leading') this.#role.onLinkUp(peer, this.#nowMs, out);
-    // A leader greets a new link at once. If there is none, as after a restart of all replicas, waiting for a
-    // whole timeout gains nothing. If its link is only late, the replicas that hear it refuse the pre-vote.
+    // A leader sends on a new link immediately. If there is no leader, as after a restart of all replicas,
+    // waiting for a whole timeout gains nothing. If the leader's link is only late, the replicas that hear
+    // the leader refuse the pre-vote.
     else if (this.#seeksLeader && this.#reachesQuorum) this.#election.shorten(this.#nowMs);
   }
 

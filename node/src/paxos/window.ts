@@ -17,8 +17,9 @@ export type ReadonlyWindow = Pick<Window, 'first' | 'last' | 'bytes' | 'get' | '
 
 export class Window {
   /**
-   * A map in the old generation leaves a dead table there at each rehash, which keeps its values alive until
-   * the next full collection. So each entry is held by a cell, which is emptied when the entry is dropped.
+   * Each rehash of a map in V8's old generation leaves the previous table behind, which keeps its values
+   * alive until the next full collection. So each entry is held by a cell, which is emptied when the entry is
+   * dropped.
    */
   readonly #entries = new Map<Slot, { entry: Entry | undefined }>();
   readonly #retainedBytes: number;

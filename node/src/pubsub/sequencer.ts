@@ -15,7 +15,10 @@ interface Progress {
   confirmed: number;
 }
 
-/** The clock must stop while a replica is busy: a peer that is skipped has to disconnect its subscribers. */
+/**
+ * The clock must stop while a replica is busy, because a peer that is skipped as too slow has to disconnect
+ * its subscribers.
+ */
 type SequencerPeers = Pick<Peers, 'send' | 'nowMs'>;
 
 export class Sequencer {

@@ -117,7 +117,7 @@ interface Base {
 
 function buildBase(options: ReplicaOptions): Base {
   const { self, clock, observe, random, timing, lease, memory } = options;
-  // The windows of three replicas may wait for the same disk.
+  // The flow control windows of three replicas may all be waiting for the same disk.
   const { unwrittenBytesMax = Math.min(3 * memory.logBytes, UNWRITTEN_BYTES_MAX) } = options;
   const { log, applier, pendingWrites } = options;
   const windowBytes = memory.logCacheBytes;
@@ -250,7 +250,7 @@ function buildFlowControl(
     writesInFlight: () => pendingWrites.cost,
     readsInFlight: () => pendingReads.cost + relay.pending.cost,
     costs: pendingWrites.costs,
-    // The windows of several replicas meet in the log.
+    // The log has to hold the flow control windows of several replicas at once.
     windowBytesMax: memory.logBytes / 2,
     pressure: memoryPressure,
     defer,

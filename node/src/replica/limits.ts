@@ -107,8 +107,9 @@ export const FETCH_ENTRIES_MAX = 10_000;
 export const UNWRITTEN_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * The number of expired keys that one batch deletes on every replica: as much work as its commands may take.
- * The next batches follow immediately with the rest, which commands already treat as absent.
+ * The number of expired keys that one batch deletes on every replica, which equals the work limit for its
+ * commands. The next batches follow immediately and delete the remaining keys, which commands already treat
+ * as absent.
  */
 export const EXPIRE_KEYS_MAX = 2_500;
 /** The same limit in a cluster that has replicas of an older release. */
@@ -157,8 +158,8 @@ export const SPACE_RETRY_MS = 1_000;
 export const QUERY_MS_MAX = 1_000;
 
 /**
- * A follower may leave this much of the log for a later turn. It cannot vote while it applies, so the time is
- * about that of one round.
+ * A follower may leave this much of the log to be applied in a later turn. It cannot vote while it applies,
+ * so the limit is about the duration of one round.
  */
 export const SHORT_BACKLOG_MS = 0.5;
 export const SHORT_BACKLOG_SLOTS = 16;

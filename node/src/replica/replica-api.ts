@@ -129,8 +129,8 @@ export interface Staleness {
   /** Reads see the state after this slot, possibly with some commands of the next slot. */
   readonly slot: Slot;
   /**
-   * This replica has applied everything that its leader was known to have this long ago. On a leader, the age
-   * counts from its last contact with a quorum.
+   * The age of the state: this replica has applied everything that its leader was known to have `ageMs` ago.
+   * On a leader, the age counts from its last contact with a quorum.
    */
   readonly ageMs: number;
 }

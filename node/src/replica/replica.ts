@@ -99,8 +99,8 @@ export class Replica implements Turn {
   }
 
   /**
-   * Such a vote changes nothing now. It waits for the next turn, which comes with the next tick at the
-   * latest.
+   * True for a vote that changes nothing now. Such a vote waits for the next turn, which comes with the next
+   * tick at the latest.
    */
   #isRedundantVote(event: Event): boolean {
     if (event.kind !== 'message' || event.message.kind !== 'accepted' || event.message.gap) return false;
@@ -131,8 +131,8 @@ export class Replica implements Turn {
   }
 
   /**
-   * A follower applies several slots together at less cost, as long as nobody waits for them. The next tick
-   * applies them at the latest.
+   * Applying several slots together is cheaper, so a follower postpones applying as long as no client waits
+   * for it. The slots are applied with the next tick at the latest.
    */
   get #mustApply(): boolean {
     const { core, applier, applyLoop, clients } = this.#parts;

@@ -1,7 +1,8 @@
 /**
- * How large a request may be on this replica. During an upgrade the lower limits of the older release hold,
- * since all replicas must execute the same commands. A replica with little memory also has lower limits, so
- * that it refuses a request before it has received it. The log then checks what the smallest member affords.
+ * The size limits of a request on this replica. During an upgrade, the lower limits of the older release
+ * apply, since all replicas must execute the same commands. A replica with little memory also has lower
+ * limits, so that it can refuse a request before receiving all of it. When the request is applied, it is
+ * checked against what the smallest member can afford.
  */
 import { type Command, keysCounted, keysNamed } from '../kv/declaration/command.ts';
 import {
@@ -31,18 +32,18 @@ export const OLDER_REQUEST_BYTES_MAX = 16 * MIB;
 
 export interface Limit {
   readonly max: number;
-  /** The number as an error states it, with the way to raise it. */
+  /** The limit as it appears in an error message, with a hint on how to raise it. */
   readonly text: string;
 }
 
 export interface RequestLimits {
   readonly version: number;
   readonly argumentBytes: Limit;
-  /** Of a request, and of a transaction. */
+  /** The size of a request or a transaction. */
   readonly requestBytes: Limit;
-  /** Of a JSON body of the HTTP API. */
+  /** The size of a JSON body in the HTTP API. */
   readonly jsonBytes: Limit;
-  /** Of a command, of a transaction, and of the watches of a connection. */
+  /** The number of keys in a command, in a transaction, or watched by one connection. */
   readonly keys: Limit;
   readonly transactionCommands: Limit;
 }
@@ -51,8 +52,9 @@ export interface RequestLimits {
 const KEY_BYTES = 256;
 
 /**
- * A value needs twice its size at a time, and JSON up to four times as much: as bytes, as text and as parsed
- * strings with up to two bytes for each character, and while those are converted back into bytes.
+ * A value needs twice its size in memory at once. JSON needs up to four times as much as a value, because it
+ * is held as bytes, as text, as parsed strings with up to two bytes per character, and as the bytes into
+ * which those strings are converted.
  */
 const JSON_COST = 4;
 

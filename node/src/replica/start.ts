@@ -145,7 +145,8 @@ function begin(
 }
 
 /**
- * A log created by an older release begins to count starts only when no replica of such a release can join.
+ * A log created by an older release begins to count the replica's starts only once no replica of such a
+ * release can join the cluster.
  */
 function countStart(
   log: WriteAheadLog,

@@ -32,7 +32,7 @@ export class CopyAllowance {
     const { takenBytes } = reclaimer;
     const shareBytes = Math.max(memory.dataBytes, quota.usedBytes, this.#openedBytes);
     if (takenBytes <= shareBytes && !memoryPressure.isHigh) return 0;
-    // One command can go far beyond the share, and that counts, too.
+    // One command can take the store far beyond the data share, and that excess counts against the allowance.
     this.#baseBytes ??= Math.min(takenBytes, shareBytes);
     return Math.max(0, takenBytes - this.#baseBytes) / memory.copiesBytes;
   }

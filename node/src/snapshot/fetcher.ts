@@ -9,8 +9,9 @@
  * When the file is complete and valid, it gets the name of a snapshot, and only when that is on disk does the
  * replica switch to the new store. Until then a crash leaves the old state.
  *
- * If both stores do not fit into memory, the pieces are only verified. Once the file is on disk, the replica
- * frees its data, and then loads the file. That cannot depend on any peer, and a start would load it, too.
+ * If the two stores do not fit into memory together, the pieces are only verified. Once the file is on disk,
+ * the replica frees its data, and then loads the file. This step depends on no peer, and a restart would load
+ * the same file.
  *
  * If the sender fails, another peer can continue, because all snapshots of one slot are identical. The
  * received data survives even a restart, and is then restored from the file. A newer snapshot is fetched only

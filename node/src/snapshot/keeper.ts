@@ -93,7 +93,7 @@ export class SnapshotKeeper {
     };
   }
 
-  /** True while the replica must apply nothing. This ends without anything being applied. */
+  /** True while the replica must not apply entries. The condition clears without any entry being applied. */
   get delaysApplying(): boolean {
     return this.#options.applier.store.isReleased || this.#taker.isOutrun;
   }
@@ -103,7 +103,10 @@ export class SnapshotKeeper {
     return this.#taker.isOutrun ? this.#taker.writtenBytes : 0;
   }
 
-  /** The old pages that long reads may keep. They can use the part of the data's share that is free. */
+  /**
+   * The memory limit for the old pages that are kept for long reads. It includes the unused part of the data
+   * share.
+   */
   get keptBytesMax(): number {
     const { memory, memoryPressure, applier } = this.#options;
     if (memoryPressure.isHigh) return memory.copiesBytes / 2;

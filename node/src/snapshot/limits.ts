@@ -21,8 +21,8 @@ export const SNAPSHOT_MARGIN_BYTES = 2 * 1024 * 1024;
 /** The size of one write to a snapshot file: about a millisecond of work. */
 export const SNAPSHOT_WRITE_BYTES = 256 * 1024;
 /**
- * The largest write of a snapshot that has fallen behind the growth of the log. It is more than large values
- * add to the log in two passes of a busy event loop.
+ * The size limit of one write for a snapshot that has fallen behind the growth of the log. It exceeds what
+ * large values can add to the log in two passes of a busy event loop.
  */
 export const SNAPSHOT_LATE_WRITE_BYTES_MAX = 16 * 1024 * 1024;
 /** The time limit for such a write, which matters for small records. It equals one turn of reads. */

@@ -1,7 +1,7 @@
 /**
- * Serves this replica's snapshot, in the pieces that they request, to peers that are too far behind for its
- * log. A piece is read directly into the frame in which it is sent, and each peer's frames are reused for all
- * pieces. See `File.readInto`.
+ * Serves this replica's snapshot to peers that are too far behind to catch up from its log. The peers request
+ * it piece by piece. A piece is read directly into the frame in which it is sent, and each peer's frames are
+ * reused for all pieces. See `File.readInto`.
  */
 import { PIECE_HEAD_BYTES, type SnapshotFetch } from '../codec/snapshot-message.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';

@@ -63,10 +63,13 @@ const REQUESTS_MAX = 16;
  */
 const LATE_SHARE = 0.1;
 
-/** This share of the allowance for copies is free at once. The progress of the snapshot releases the rest. */
+/**
+ * This share of the allowance for copies is available immediately. The rest becomes available as the snapshot
+ * progresses.
+ */
 const FREE_COPIES_SHARE = 1 / 4;
 
-/** The buffer of a late snapshot takes at most an eighth as much as its copies. */
+/** The write buffer of a late snapshot takes at most an eighth of the allowance for copies. */
 const LATE_WRITE_SHARE = 8;
 
 /** The snapshots that this process has taken. */
@@ -134,7 +137,7 @@ export class SnapshotTaker {
     return this.#current?.writer.bytes ?? 0;
   }
 
-  /** True while the copies for the current snapshot are ahead of its progress. */
+  /** True while the copies for the current snapshot use more of their allowance than its progress permits. */
   get isOutrun(): boolean {
     const current = this.#current;
     if (current === undefined || current.view.isClosed) return false;
@@ -211,7 +214,8 @@ export class SnapshotTaker {
   /** Returns how much the log must grow before a snapshot is due. */
   #dueBytes(): number {
     const { applier, core, self, snapshots } = this.#parts;
-    // Cap by the newest snapshot's size. Otherwise the log would never outgrow data that only grows.
+    // Cap the interval at the newest snapshot's size. Otherwise, if every write added data, the log would
+    // never outgrow the data and no snapshot would become due.
     const bytes = Math.max(
       this.#everyBytes,
       Math.min(applier.store.quota.usedBytes, snapshots.newest?.bytes ?? 0),

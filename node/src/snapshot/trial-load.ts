@@ -2,7 +2,7 @@
  * Loads a snapshot in order to prove that it can be restored, and computes the content digest of what was
  * loaded.
  *
- * Its memory use does not grow with the snapshot. The code that a restore uses loads a few MiB of one section
+ * Its memory use does not grow with the snapshot. The regular restore code loads a few MiB of one section
  * at a time, or one long element, into a new store. That store is then read back into the digest, and
  * dropped.
  */
@@ -112,7 +112,9 @@ class Part extends StoreRestorer {
     this.begin({ ...header.store, keys: 0 }, agreedVersionOf(header));
   }
 
-  /** Whether the part has this size and may end here, which it cannot do between the pieces of an element. */
+  /**
+   * Whether the part has reached this size and may end here. It cannot end between the pieces of an element.
+   */
   hasLoaded(bytes: number): boolean {
     return this.loadedBytes >= bytes && !this.isWithinElement;
   }

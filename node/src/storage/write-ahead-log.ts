@@ -2,7 +2,7 @@
  * The write-ahead log: records in the order in which they were appended, in numbered segments of one
  * directory (`segment-scan.ts` shows their format). While one batch is written and synced, further records
  * wait in a buffer and become the next batch. So one sync serves everything that arrived during the sync
- * before it, and there is never more than one write of which it is unknown whether it reached the disk.
+ * before it, and at most one write at a time is not yet known to be on disk.
  *
  *     append ──► buffer ──► batch ──► write, sync ──► whenDurable
  *                  ▲                      │

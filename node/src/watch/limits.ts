@@ -28,8 +28,8 @@ export const WATCH_LIMITS: WatchLimits = {
    */
   queueEventsMax: 10_000,
   /**
-   * This holds one value of the maximum size, so that a watch survives one that arrives while another is
-   * being sent.
+   * The queue holds one value of the maximum size, so that a watch survives if such a value arrives while
+   * another is being sent.
    */
   queueBytesMax: 8 * 1024 * 1024,
   /**

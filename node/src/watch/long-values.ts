@@ -1,6 +1,7 @@
 /**
- * The store reports a long string as a version that can be read later, so that a change costs nothing for the
- * length of the value. Such a change waits as an `UnreadEvent`, and is read when a subscriber can take it.
+ * The store reports a long string as a version that can be read later, so that the cost of a change does not
+ * depend on the length of the value. Such a change waits as an `UnreadEvent`, and is read when a subscriber
+ * can take it.
  */
 import { REPORTED_BYTES_MAX, type ReportedValue } from '../kv/database/changes/change-listener.ts';
 import { ChangeEvent } from './change-event.ts';

@@ -24,7 +24,7 @@ test('watches of a key and of a prefix get what concerns them, with what was the
   assert.deepEqual(recorder.story(2), ['1:a=1', '2:ab=2', '4:a=4(1)', '5:delete a(4)']);
 });
 
-test('a transaction is one change with ordered events, a new deadline is a put, and an expiry is marked', () => {
+test('a transaction is one change with ordered events, a new TTL is a put, and an expiry is marked', () => {
   const watched = new WatchedStore();
   const recorder = new Recorder();
   watched.watch(recorder);

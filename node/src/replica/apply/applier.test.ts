@@ -167,7 +167,7 @@ test('keys expire by the stamp of the newest batch, and a batch that says so del
   assert.equal(applier.store.keyspace.size, 0, 'the stamp is never lower than the one before');
 });
 
-test('in a cluster with an older release keys end when they are deleted, a thousand with each batch', () => {
+test('in a cluster with an older release keys expire only when deleted, a thousand per batch', () => {
   const { applier } = replica();
   const commands = Array.from({ length: 1_001 }, (_, index) => [PSETEX, `k${index}`, '500', 'x'] as const);
   applier.store.state.agreedVersion = 2;
@@ -207,7 +207,7 @@ test('a leadership has not opened while its first batch pauses (BatchesInOrder)'
   assert.deepEqual([applier.applyStep(entry)?.opened, applier.epoch], [true, SECOND]);
 });
 
-test('a deadline that the stamp has not reached is left alone', () => {
+test('a key is kept until the timestamp reaches its expiry time', () => {
   const { applier } = replica();
   applier.apply(batch(1, { stampMs: 1_000, bundles: [bundle(THEIRS, 1, [[PSETEX, 'a', '500', 'x']])] }));
   applier.apply(batch(2, { stampMs: 1_499, expire: true }));

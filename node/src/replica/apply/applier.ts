@@ -59,7 +59,7 @@ export interface ApplierOptions {
 
 export class Applier {
   gate: ApplyGate | undefined;
-  /** Is told the work of each request of this process just before its reply is delivered. */
+  /** Receives the work done by each request of this process, just before its reply is delivered. */
   onExecuted: WorkListener | undefined;
   readonly #readGuard: ReadGuard;
   readonly #incarnation: number;
@@ -84,7 +84,7 @@ export class Applier {
 
   /** The batch of the next slot, from the moment at which it changes the store. */
   #batch: BatchReader | undefined;
-  /** See `Place`. */
+  /** See `CommandPosition`. */
   #position = EXPIRY_POSITION;
   /** Whether the batch holds the command at that position. */
   #hasCommand = false;
@@ -274,8 +274,8 @@ export class Applier {
   }
 
   /**
-   * Expiry can pause, because it is slow: keys with equal deadlines are ordered by comparing their names, and
-   * among a million of them each deletion takes ten times as long as a write.
+   * Expiry can pause, because it is slow: keys with equal expiry times are ordered by comparing their names,
+   * and among a million of them each deletion takes ten times as long as a write.
    */
   *#expire(): Generator<undefined, void> {
     const steps = this.#store.expiry.expireInSteps(this.#stampMs, this.#expireKeysMax);

@@ -1,8 +1,8 @@
 /**
  * Decides which batches delete expired keys. When a million keys expire at once, the deletions of one batch
- * take ten times as long as its commands may. If every batch in flight deleted keys, writes would wait for
- * all of them. So a batch deletes keys only if the previous such batch has been applied, or if the commands
- * since then may have created half as many keys as a batch deletes.
+ * take ten times as long as its commands are allowed to take. If every batch in flight deleted keys, writes
+ * would wait for all of them. So a batch deletes keys only if the previous such batch has been applied, or if
+ * the commands since then may have created half as many keys as a batch deletes.
  */
 import type { Slot } from '../../paxos/ballot.ts';
 import { EXPIRE_KEYS_MAX } from '../limits.ts';

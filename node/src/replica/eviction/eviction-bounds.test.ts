@@ -86,7 +86,7 @@ test('a full cache is room for large transactions and scripts, up to the safe qu
   }
 });
 
-test('under a volatile policy, only the keys with a deadline are room for a long string', () => {
+test('under a volatile policy, only the keys with a TTL count as room for a long string', () => {
   const cache = new Cache();
   cache.write('CONFIG SET maxmemory 4000000 maxmemory-policy volatile-lru');
   cache.write('SETRANGE kept 3000000 x', `SET small 1${TTL}`);
@@ -100,7 +100,7 @@ test('under a volatile policy, only the keys with a deadline are room for a long
 });
 
 for (const policy of ['volatile-lrm', 'volatile-random']) {
-  test(`${policy} chooses well, and alike everywhere, if few keys have a deadline`, () => {
+  test(`${policy} chooses well, and alike everywhere, if few keys have a TTL`, () => {
     const cache = new Cache();
     cache.write(`MSET ${lines(20_000, (at) => `p${at} v`).join(' ')}`);
     cache.fill('k', 0, 200, TTL);

@@ -1,6 +1,7 @@
 /**
- * Decides when the leader puts `kv.evict` at the front of a batch. The command brings the candidates that the
- * batch's writes may need under LRU and LFU, and pays for evicting what earlier writes have left over.
+ * Decides when the leader puts `kv.evict` at the front of a batch. The command carries the eviction
+ * candidates that the batch's writes may need under LRU and LFU. It also evicts keys to reduce any excess
+ * that earlier writes have left.
  */
 import { ColdKeySweep } from '../../kv/eviction/cold-key-sweep.ts';
 import { excessBytes, groupsUnder, reachedLimits } from '../../kv/eviction/eviction-limits.ts';
@@ -24,7 +25,7 @@ interface UnappliedBatch {
   readonly candidates: readonly Candidate[];
 }
 
-/** It belongs to one leadership. */
+/** Each leadership has its own instance. */
 export class EvictionProposer {
   readonly #applier: Pick<Applier, 'store' | 'applied'>;
   readonly #sweep: ColdKeySweep;
@@ -48,7 +49,7 @@ export class EvictionProposer {
     this.#forgetApplied();
     if (!evictionSettingsOf(store.state.definitions).mayEvict) return undefined;
     store.usage.review(nowMs);
-    // The estimate assumes that every write creates its keys. Candidates that are not needed stay.
+    // The estimate assumes that every write creates its keys. Unused candidates are not evicted.
     const growthBytes = bundles.reduce((sum, { length }) => sum + length, work * RECORD_BYTES);
     const candidates = store.usage.isActive ? this.#choose(growthBytes, work) : [];
     this.#unapplied.push({ slot, growthBytes, candidates });

@@ -44,7 +44,7 @@ for (const policy of EVICTING) {
 }
 
 for (const policy of EVICTING.filter((each) => each.startsWith('volatile-'))) {
-  test(`${policy} spares keys without a deadline, and refuses writes when only those are left`, () => {
+  test(`${policy} spares keys without a TTL, and refuses writes when only those are left`, () => {
     const cache = cacheOf(300, policy);
     cache.write('HSET fields a 1', 'HEXPIRE fields 10 FIELDS 1 a');
     cache.fill('kept', 0, 280);
@@ -55,7 +55,7 @@ for (const policy of EVICTING.filter((each) => each.startsWith('volatile-'))) {
   });
 }
 
-test('volatile-ttl evicts the earliest deadlines of all its databases', () => {
+test('volatile-ttl evicts the keys that expire first in all its databases', () => {
   const cache = new Cache();
   cache.write('CONFIG SET maxmemory 20400 maxmemory-policy volatile-ttl');
   cache.fill('late', 0, 40, ' EX 3000');

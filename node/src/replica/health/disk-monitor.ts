@@ -72,7 +72,7 @@ export class DiskMonitor implements LogSpace {
     for (const id of this.#members) if (id !== self) this.#outbox.send(id, { kind: 'full' });
   }
 
-  /** True while only deletes may be proposed: the disk of the leader is full, or those of too many others. */
+  /** True while only deletes may be proposed, because the leader's disk or too many other disks are full. */
   get full(): boolean {
     return this.#options.log.full || this.#lacksQuorumWithSpace;
   }

@@ -22,9 +22,9 @@ export class ClusterVersionUpgrade {
   readonly supports = (peer: ReplicaId): number => this.#supported.get(peer) ?? 0;
 
   /**
-   * True if this replica has raised a cluster from the oldest version, which it was bootstrapped with, while
-   * all members ran this release. Every release raises that version as soon as all members have connected,
-   * so a cluster that has worked under an earlier release no longer has it.
+   * True if this replica has raised the cluster from the oldest version, with which it was bootstrapped,
+   * while all members ran this release. Every release raises the version as soon as all members have
+   * connected, so a cluster that has run under an earlier release is no longer at the oldest version.
    */
   get isNewCluster(): boolean {
     return this.#isNewCluster;

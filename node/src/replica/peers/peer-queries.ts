@@ -55,7 +55,7 @@ export class PeerQueries implements PeerQueryApi {
     else if (this.#open.get(id)?.peer === peer) this.#end(id, words);
   }
 
-  /** The time is the core's, in which a pause of this process does not count against a peer. */
+  /** Uses the core's `PatientClock`, so that a pause of this process does not count against a peer. */
   tick(): void {
     this.#abandon(({ sentMs }) => this.#core.patientMs - sentMs >= QUERY_MS_MAX);
   }

@@ -34,7 +34,7 @@ interface ReadRound {
 const NO_QUORUM = 'timed out waiting for a quorum';
 
 export class PendingReads {
-  /** Is told the work of each read just before its reply is delivered. */
+  /** Receives the work done by each read, just before its reply is delivered. */
   onExecuted: WorkListener | undefined;
   #queued: Read[] = [];
   /** Reads whose round failed. They wait for the next tick, because an immediate retry would fail too. */

@@ -24,8 +24,8 @@ const SNAPSHOT_INTERVAL_MS = 10_000;
 const SNAPSHOT_DATA_BYTES_MAX = 256 * MIB;
 
 /**
- * Shorter scripts and transactions (some milliseconds) are covered by the snapshots that the log's size
- * causes.
+ * Scripts and transactions with less work than this (a few milliseconds) are left to the regular snapshots,
+ * which the growth of the log triggers.
  */
 const LONG_WORK_MIN = 1_000;
 /** Replaying less work than this (about a second) is not worth a snapshot. */

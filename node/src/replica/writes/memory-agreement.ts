@@ -3,8 +3,8 @@
  * replica states in its hello what it can afford. The leader proposes the smallest figures in front of its
  * next batch, so the commands of that batch already run under them.
  *
- * A figure counts for lowering a limit even after its link has gone down. Raising it needs a link to every
- * member, because an absent member may be small, or may have been restarted with less memory.
+ * A member's figure can lower a limit even after the link to that member has gone down. Raising a limit needs
+ * a link to every member, because an absent member may be small, or may have been restarted with less memory.
  *
  * An upgrade must not make a working cluster refuse requests, and nothing in its state shows how large its
  * data or its scripts become in the course of a month. So only a new cluster enforces these limits without
@@ -114,7 +114,7 @@ export class MemoryAgreement {
     this.#reviewQuotaFlag();
   }
 
-  /** Somebody who restarts the replicas with another flag must learn why nothing changes. */
+  /** An operator who restarts the replicas with a different quota flag must be told why it has no effect. */
   #reviewQuotaFlag(): void {
     const { definitions, growth } = this.#options.applier.store.state;
     const { quotaBytes = growth.quotaBytes } = evictionSettingsOf(definitions);

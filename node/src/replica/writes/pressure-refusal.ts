@@ -7,7 +7,7 @@ import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { Failure } from '../replica-api.ts';
 
-/** It begins like the refusal of Redis, which some clients look for. */
+/** The text begins like the Redis error, because some clients match on it. */
 const LOW_ON_MEMORY = new ErrorReply(
   "OOM command not allowed when used memory > 'maxmemory'. This replica is low on memory: try again later",
 );

@@ -7,7 +7,7 @@ import { INTERNAL, runsScript } from '../../kv/wrappers/internal-codes.ts';
 import { PACKED, somePackedCode } from '../../kv/wrappers/multi-exec.ts';
 import { isWrapper } from '../../kv/wrappers/wrapped-commands.ts';
 
-/** `args` stands before the command's first argument, and is left at any of them. */
+/** The cursor `args` must be before the command's first argument. It may be left at any argument. */
 export function mayRunScript(code: number, args: ArgumentCursor): boolean {
   switch (code) {
     case INTERNAL.inDatabase:

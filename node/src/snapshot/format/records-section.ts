@@ -5,8 +5,8 @@
  *     create sequence 6 ·
  *     expiry time ms 8, all bits of the double, 0 for none · key · value
  *
- * The types are those of `kv/heap/value-type.ts`, a string is 0. The value of a large collection only says
- * how many elements follow in the section behind (`elements-section.ts`). Since version 4, the same holds
+ * The types are those of `kv/heap/value-type.ts`, where a string is 0. The value of a large collection only
+ * says how many elements follow in a later section (`elements-section.ts`). Since version 4, the same holds
  * for a long string, whose elements are its pieces.
  */
 import { elementPlaces, withoutPages } from '../../kv/collections/collection-value.ts';

@@ -139,7 +139,7 @@ class DiskFile implements File {
   }
 
   write(offset: number, chunks: readonly Uint8Array[], done: Done): void {
-    // Whole blocks need no padding, so they can take the path of an append whatever follows them.
+    // Whole blocks need no padding, so they can be written like an append even if data follows them.
     if (areZeroBlocks(offset, chunks)) this.append(offset, chunks, done);
     else this.#serialize(() => this.#write(offset, chunks, done));
   }

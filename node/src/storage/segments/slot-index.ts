@@ -16,7 +16,8 @@ import type { Slot } from '../../paxos/ballot.ts';
 import type { BufferedWrites } from '../write-buffer.ts';
 
 /**
- * A stretch ends with the entry that makes it this long. Reading 64 KiB costs about as much as reading 4 KiB.
+ * A stretch ends as soon as an entry brings it to this size. Reading 64 KiB costs about as much as reading 4
+ * KiB.
  */
 const STRETCH_BYTES = 64 * 1024;
 
