@@ -77,7 +77,7 @@ import { watchLimitsFor } from './watch/limits.ts';
 
 /** The size of one log segment, which holds a second or two of writes at full speed. */
 const SEGMENT_BYTES = 32 * 1024 * 1024;
-/** How often the disk is measured, and refused writes are looked for. */
+/** How often the replica measures the disk and checks whether writes are being refused. */
 const CAPACITY_REVIEW_MS = 1_000;
 const CLUSTER_ID_BYTES = 16;
 /** The data directory is damaged or in use: a restart does not help. */
@@ -488,7 +488,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   logStart(own, started.recovered.cutBytes);
   copyCheck.record();
   watchCapacity(running);
-  // Whoever closes a part takes it out of its list: a halt closes these long before the shutdown.
+  // A part is removed from its list when it is closed, because a halt closes these long before the shutdown.
   const clientServers = started.failure === undefined ? makeClientServers(served, started) : [];
   const peerLinks = started.failure === undefined && links !== undefined ? [links] : [];
   const adminServer = makeAdminServer(started);

@@ -1,7 +1,7 @@
 /** Decides which replica sends a backup, and whether the backup is kept. */
 import type { Endpoint } from '../client/endpoint.ts';
 
-/** Takes turns among the replicas while backups fail, however the order of the replicas changes. */
+/** Rotates through the replicas while backups fail, even if the order of the replicas changes. */
 export class BackupSources {
   /** The sources since the last good backup; the most recent one is last. */
   #tried: Endpoint[] = [];
@@ -20,8 +20,8 @@ export class BackupSources {
 }
 
 /**
- * Whether one other digest has more votes than that of the backup. `votes` has the digest of each replica
- * that reported one.
+ * Whether any single other digest has more votes than the backup's `digest`. `votes` has the digest of each
+ * replica that reported one.
  */
 export function isOutvoted(digest: string, votes: readonly string[]): boolean {
   const count = (wanted: string): number => votes.filter((vote) => vote === wanted).length;

@@ -63,7 +63,10 @@ export class LogFollower {
     this.#events = events;
   }
 
-  /** Whether it could read a file that it wrote. Under KMS, the right to write does not imply that. */
+  /**
+   * Whether this process has read back a file that it wrote. With KMS encryption, permission to write does
+   * not imply permission to read.
+   */
   get hasReadBack(): boolean {
     return this.#hasReadBack;
   }

@@ -15,8 +15,8 @@ import { decodeEntries } from './format.ts';
 /** A replica streams a backup continuously, and its own timeout for a stalled reader is shorter than this. */
 const SILENCE_MS = 60_000;
 /**
- * A replica that has not applied the slot of a backup this long after the backup was written is not compared
- * with it.
+ * How long to wait, after a backup is written, for a replica to apply the backup's slot. A replica that takes
+ * longer is not compared with the backup.
  */
 const CONTENT_WAIT_MS = 5_000;
 

@@ -1,6 +1,6 @@
 /**
- * Streams one backup from a replica to the archive, and proves it by loading it and comparing it with the
- * data of the replicas.
+ * Streams one backup from a replica to the archive. Then verifies the backup by loading it and comparing it
+ * with the data of the replicas.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { ArchivedBackup, RunningBackup } from '../../src/admin-api/archive-status.ts';

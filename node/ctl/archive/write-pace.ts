@@ -5,14 +5,20 @@
 import { BACKUP_BYTES_PER_SECOND_MIN, BACKUP_WINDOW_MS } from '../../src/admin-api/backup-pace.ts';
 import { bytesText } from '../../src/cli/output.ts';
 
-/** Buffers between the two hide a part of the replica's window. */
+/**
+ * Shorter than the replica's window, because the buffers between the replica and the archiver hide part of a
+ * delay.
+ */
 const SUSPECT_MS = 0.8 * BACKUP_WINDOW_MS;
-/** More than those buffers hold: if so much arrives after a slow write, the replica has tolerated it. */
+/**
+ * This exceeds the size of those buffers. If this much data arrives after a slow write, the replica did not
+ * abort the backup because of that write.
+ */
 const BUFFERED_BYTES_MAX = 64 * 1024 * 1024;
 const LIMIT = `a replica aborts a backup that is read at less than ${bytesText(BACKUP_BYTES_PER_SECOND_MIN)}/s for ${BACKUP_WINDOW_MS / 1_000} s`;
 
 export class WritePace {
-  /** The writes since the last look at the rate. */
+  /** The total size and duration of the writes since the rate was last checked. */
   #stretch = { bytes: 0, ms: 0 };
   #slow: { readonly text: string; readonly atByte: number } | undefined;
   #bytes = 0;

@@ -16,7 +16,7 @@ const RETRY_TIMEOUT_MS = 30_000;
 const RETRY_DELAY_MS = 200;
 
 /**
- * An attempt returns a failure that is worth a retry. One that it throws is retried only if its exit code is
+ * An attempt requests a retry by returning its failure. A thrown failure is retried only if its exit code is
  * `unreachable`.
  */
 type Attempt<Result> = (endpoint: ClientEndpoint) => Promise<Result | CommandFailure>;

@@ -73,7 +73,7 @@ export const PREPARE: Command = {
     const [directory, file, pod] = [path.resolve(required('dir')), required('orders'), required('pod')];
     const address = required('address');
     parseMemberAddress('--address', placeOf(address, pod));
-    // Before `takeNext`: the directory that it moves into place is not a copy.
+    // This must run before `takeNext`, so that the directory moved into place is not marked as a copy.
     await checkVolumeClaim({ directory, file, pod, note: (text) => output.note(text), signal });
     takeNext(directory);
     for (;;) {

@@ -49,7 +49,10 @@ export class ClusterDatabases {
   }
 }
 
-/** For readers: during an upgrade, it also finds databases that are empty and accept no writes yet. */
+/**
+ * A probe for commands that only read. During an upgrade, it also finds databases that are empty and do not
+ * accept writes yet.
+ */
 export function httpProbe(transport: Transport): DatabaseProbe {
   return async (database) => {
     try {

@@ -25,8 +25,9 @@ import type { Position } from './replication-link.ts';
 import { START_OVER, type TranslatorState, unfollowable } from './translator.ts';
 
 /**
- * A hash: `session` is that of the paxosctl that writes; `checkpoint` is absent while the copy is no state of
- * the source. It is in the target of a copy of one database, and otherwise in database 0.
+ * The hash that stores the state of the copy. The field `session` identifies the paxosctl process that is
+ * writing. The field `checkpoint` is absent while the copy does not match any state of the source. The hash
+ * is in the target database if a single database is copied, and otherwise in database 0.
  */
 export const STATE_KEY = 'paxosctl-import:state';
 const DELETED = 'ERR the state of the copy is deleted';
@@ -73,7 +74,7 @@ export class Copy {
   /** The database of `STATE_KEY`. */
   readonly #home: number;
   #batch = new CommandBatch();
-  /** By the number of commands of the batch that lead to them. */
+  /** The checkpoints of the batch, keyed by the number of its commands that precede each checkpoint. */
   #checkpoints = new Map<number, Checkpoint>();
   #isChanged = false;
   /** The write of the previous batch, which is in flight while the next batch is filled. */
@@ -155,7 +156,10 @@ export class Copy {
     return commandIn(this.#home, words);
   }
 
-  /** `SWAPDB` takes the state to the other database. The end of the transaction creates it anew. */
+  /**
+   * `SWAPDB` moves `STATE_KEY` to the other database, so it must be deleted there. The end of the transaction
+   * recreates it in its own database.
+   */
   #removeSwappedState(write: RedisCommand): DatabaseCommand[] {
     if (write[0] !== 'SWAPDB') return [];
     const swapped = namedDatabases(write);
@@ -232,7 +236,8 @@ export class Copy {
     const id = await this.#session.id();
     const opening = [
       this.#atHome('EVAL', REQUIRE_SESSION, '1', STATE_KEY, id),
-      // If a write fails and is not rolled back, it stays away, even if we die before we learn of that.
+      // Delete the checkpoint first. If a write fails and is not rolled back, the checkpoint stays deleted,
+      // even if this process dies before it learns of the failure.
       this.#atHome('HDEL', STATE_KEY, 'checkpoint'),
     ];
     // The session is set again because the source's flushes and swaps remove it.

@@ -275,14 +275,18 @@ export class Follower {
   }
 }
 
-/** Returns the choice with which a copy continues. Throws `CommandFailure` if the user's contradicts it. */
+/**
+ * Returns the database choice with which an existing copy continues. Throws `CommandFailure` if the user's
+ * choice contradicts the stored one.
+ */
 function continuedChoice(given: DatabaseChoice, found: Checkpoint): DatabaseChoice {
   const stored = choiceOf(found);
   if (stored === 'all') {
     if (given === 'all') return given;
     throw refused('the cluster holds a copy of all databases', 'omit the database');
   }
-  // A copy of database 0 needs no option, as in release 0.2.0, which may have begun it.
+  // A copy of database 0 continues without an option, because release 0.2.0 needed none and may have started
+  // the copy.
   const choice = given === 'all' ? { source: undefined, target: 0 } : given;
   if ((choice.source ?? 0) === stored.source) return choice;
   throw refused(`the cluster holds a copy of database ${stored.source}`, 'specify that database');

@@ -1,7 +1,7 @@
 /**
- * While a Redis is followed, only that Redis may expire keys: a write that extends a key's life can reach us
- * after its old expiry time. Expiry times are therefore shifted centuries into the future, and restored at
- * the switch. See docs/internals/decisions/0045.
+ * While paxosctl follows a Redis server, only that server may expire keys, because a write that extends a
+ * key's TTL can arrive after the old expiry time. Expiry times are therefore shifted centuries into the
+ * future, and restored at the switch. See docs/internals/decisions/0045.
  */
 import type { Reply } from '../../src/redis/reply.ts';
 import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';

@@ -45,13 +45,15 @@ export async function readOnce(source: Source, connection: SourceConnection): Pr
 
 type ScannedDatabase = Pick<CopiedDatabase, 'source' | 'target'>;
 
-/** The chosen database, or database 0, is scanned even if `INFO` omits it, as that of a proxy may. */
+/** The chosen database, or database 0, is scanned even if `INFO` omits it, which can happen with a proxy. */
 function databasesToScan({ choice }: Source, listed: readonly CopiedDatabase[]): ScannedDatabase[] {
   if (choice !== 'all') return [{ source: choice.source ?? 0, target: choice.target }];
   return [{ source: 0, target: 0 }, ...listed.filter(({ source }) => source !== 0)];
 }
 
-/** Database 0 must come first, if at all. It needs no `SELECT`, which some sources refuse. */
+/**
+ * If the list includes database 0, it must come first. It then needs no `SELECT`, which some sources refuse.
+ */
 async function* scannedDatabases(
   connection: SourceConnection,
   databases: readonly ScannedDatabase[],

@@ -1,7 +1,7 @@
 /**
- * Turns what a Redis sends to its replicas into commands for PaxosKV: in the chosen databases, with held
- * expiry times, and without the syntax of later releases. Redis sends only writes that had an effect, so
- * their conditions held and can be dropped.
+ * Translates the replication stream of a Redis server into commands for PaxosKV. It maps the chosen
+ * databases, shifts expiry times (see `held-deadlines.ts`), and removes the syntax of later Redis releases.
+ * Redis sends only writes that had an effect, so their conditions were met and can be dropped.
  */
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { isDeletionPolicy } from '../../src/kv/commands/stream/references.ts';

@@ -49,7 +49,8 @@ export async function checkVolumeClaim(
 }
 
 /**
- * The operator reports every claim until it is deleted, so a volume that has recorded one now has another.
+ * Handles a claim that the operator has not reported. The operator reports every claim until the claim is
+ * deleted, so a volume with a recorded claim must now belong to a different one.
  */
 function forgetClaim(directory: string): string {
   const file = path.join(path.dirname(directory), CLAIM_NAME);

@@ -1,6 +1,6 @@
 /**
- * A value in the RDB format, in any encoding of Redis up to 8.8 and Valkey up to 9.1, as the parts that
- * `import` sets.
+ * Converts an RDB value into the parts that `import` writes. It supports every encoding of Redis up to 8.8
+ * and Valkey up to 9.1.
  */
 import { CREATED_KEY_BYTES_MAX } from '../../src/kv/limits.ts';
 import { BULK_BYTES_MAX } from '../../src/replica/request-limits.ts';

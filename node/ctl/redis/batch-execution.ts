@@ -42,8 +42,8 @@ export interface Range {
 }
 
 /**
- * Commands that surround those of a part in its transaction. An error then rolls it back or, before cluster
- * version 4, skips the rest of it.
+ * Commands that run before and after the commands of a part, in the same transaction. With a frame, an error
+ * rolls back the transaction or, before cluster version 4, skips the rest of it.
  */
 export interface Frame {
   readonly opening: readonly DatabaseCommand[];
@@ -243,8 +243,8 @@ function asRollback(
 }
 
 /**
- * A command may cost more outside of a transaction than within one. Its frame takes a transaction before it
- * and another after it.
+ * Executes a command outside of a transaction, where its cost limit is higher. The opening and closing
+ * commands of the frame run in separate transactions before and after it.
  */
 async function executeAlone(session: RedisSession, frame: Frame, command: DatabaseCommand): Promise<Reply[]> {
   const before = await executeTransaction(session, frame, frame.opening);

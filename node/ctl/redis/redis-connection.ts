@@ -72,7 +72,8 @@ export class RedisConnection {
     this.#replies = [];
     this.#expected = commands.length;
     const text = encodeCommands(commands);
-    // The replica is silent while it executes a transaction, and a command takes far longer than its bytes.
+    // The replica sends nothing while it executes a transaction, and executing a command takes far longer
+    // than transferring it.
     this.#socket.setTimeout(
       this.#connections.timeoutMs + transferMs(text.length + COMMAND_BYTES * commands.length),
     );

@@ -71,9 +71,9 @@ export class RedisSession {
   }
 
   /**
-   * Whether the cluster accepts `PXKV.ROLLBACKONERROR`. It is asked until it does, since its version may rise
-   * but never falls. The question has a transaction of its own: a refusal of a real one would not prove that
-   * an earlier attempt, at another replica, was refused too.
+   * Whether the cluster accepts `PXKV.ROLLBACKONERROR`. Only a positive result is cached, because the cluster
+   * version can rise but never falls. The check uses a separate transaction: if a real transaction were
+   * refused, that would not prove that an earlier attempt at another replica was refused too.
    */
   async canRollBack(): Promise<boolean> {
     this.#canRollBack ||= await this.#client.repeat<boolean>(async (endpoint) => {
@@ -116,7 +116,8 @@ export class RedisSession {
 
   /**
    * Executes a command outside of the session, as any client would, and returns its reply, which may be an
-   * error. It is never sent a second time if it may have been executed. Throws `CommandFailure` then.
+   * error. If the command may already have been executed, this throws `CommandFailure` instead of resending
+   * it.
    */
   async atMostOnce(command: DatabaseCommand): Promise<Reply> {
     return await this.#client.repeat(async (endpoint) => {
@@ -162,7 +163,8 @@ export class RedisSession {
     if (reason === WRONG_PASSWORD)
       throw new CommandFailure(EXIT.refused, `${address} refused: ${reason}`, PASSWORD_HINT);
     if (reason === undefined && connection.database !== database) {
-      // It is not pipelined with the request, which would otherwise run in the wrong database if it fails.
+      // `SELECT` is not pipelined with the request. If it failed, the request would run in the wrong
+      // database.
       const [reply] = (await connection.send([['SELECT', String(database)]])) ?? [];
       if (reply === undefined) throw new CommandFailure(EXIT.unreachable, `${address} does not respond`);
       if (reply instanceof ErrorReply)

@@ -1,2 +1,2 @@
-/** Marks the answer to a probe that the liveness thread has given, because the main thread is busy. */
+/** Marks a probe response that the liveness thread sent because the main thread was busy. */
 export const BUSY_HEADER = 'paxoskv-busy';

@@ -5,8 +5,8 @@ export interface Usage {
   /** The size of the data, as the quota counts it. */
   readonly dataBytes: number;
   /**
-   * The largest data size since the newest snapshot, which the replica must hold when it restarts. It may be
-   * absent from a start until the next snapshot.
+   * The largest data size since the newest snapshot, which the replica must hold when it restarts. After the
+   * replica starts, this field may be absent until the next snapshot.
    */
   readonly peakDataBytes?: number;
   /** The data size that the smallest member can hold, or 0 until the cluster has agreed on it. */

@@ -127,7 +127,7 @@ export class HttpClient {
     }
   }
 
-  /** A server gets TLS only by a restart, so it still has none while a connection to it stays open. */
+  /** Enabling TLS requires a restart, so a server with an open plaintext connection still has no TLS. */
   #hasIdleFallback({ host, port }: HttpTarget): boolean {
     const agent = this.#agents?.fallback;
     return agent?.freeSockets[agent.getName({ host, port })]?.some(({ destroyed }) => !destroyed) === true;

@@ -1,7 +1,7 @@
 /**
- * `GET /v1/backup`: the state as one snapshot, chunk by chunk, as fast as the client takes it. While it goes
- * out the replica serves on; what changes meanwhile is copied first, so a client that stops reading is cut
- * off.
+ * `GET /v1/backup` streams the state as one snapshot, as fast as the client reads it. The replica keeps
+ * serving requests in the meantime, and copies data before modifying it. Because these copies take memory, a
+ * client that stops reading is disconnected.
  *
  * With the header `PaxosKV-Content-Check: true`, the backup is taken at the slot of a new content check, so
  * that it can be compared with the data of all replicas. The response has the same header if that was

@@ -37,7 +37,7 @@ export function addLogEntriesRoute(routes: Express, log: ReadableLog, replica: R
         const { cluster = '', applied } = replica.status();
         response.set({ 'Cache-Control': 'no-store', 'PaxosKV-Cluster': cluster });
         if (isConfirmed) response.set({ 'PaxosKV-Slot': applied, 'PaxosKV-Time': timeMs });
-        // Until then, the disk may hold a value of an older ballot for an applied slot.
+        // Until the log is durable, the disk may hold a value of an older ballot for an applied slot.
         log.whenDurable(() => void setImmediate(sendEntries, log, from, applied, response));
       };
       if (timeMs === undefined) answer(false);

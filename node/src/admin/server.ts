@@ -53,7 +53,10 @@ export interface AdminServerOptions extends ProcessFacts {
   /** Undefined if TLS is disabled. */
   readonly tls: Tls | undefined;
   readonly observer: Observer | undefined;
-  /** Separate from those of clients, so that clients can't block operators. No limit by default. */
+  /**
+   * The connection limit. It is separate from that of the client ports, so that clients cannot lock out
+   * operators. By default there is no limit.
+   */
   readonly limiter?: ConnectionLimiter;
   readonly console: ConsoleParts;
   /** Answers probes while the main thread is busy. Without it, they wait like any other request. */

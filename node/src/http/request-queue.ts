@@ -33,8 +33,9 @@ const CALLS_WAITING_MAX = 1024;
 const CALLS_WAITING_BYTES_SOFT_MAX = 4 * 1024 * 1024;
 
 /**
- * Requests that have already been started still become calls. `BodyReader` bounds the large ones, and this
- * limit the small ones, which clients could hold back and then complete together. Beyond it they get 503.
+ * The hard limit, beyond which requests get status 503. It is needed because requests that have already
+ * started still become calls. `BodyReader` bounds the large requests. This limit bounds the small ones, which
+ * clients could leave unfinished and then complete all at once.
  */
 export const CALLS_WAITING_BYTES_MAX = 16 * 1024 * 1024;
 

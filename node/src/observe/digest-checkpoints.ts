@@ -1,8 +1,8 @@
 /**
- * Digests that somebody who only scrapes can compare. Two replicas are never scraped at the same slot, so
- * each also keeps its digest at the last slot that is a multiple of some interval: when two name the same
- * slot, the digests must be the same. A short interval is soon reached on a quiet cluster, a long one stays
- * the same from scrape to scrape on a busy one; so there are several.
+ * Exposes digests that a monitoring system can compare by scraping alone. Two replicas are never scraped at
+ * the same slot, so each replica also keeps its digest at the last slot that is a multiple of an interval. If
+ * two replicas report the same slot, their digests must be equal. There are several intervals: a quiet
+ * cluster reaches a short one soon, and on a busy cluster a long one stays the same between scrapes.
  *
  * The newest content check is one more checkpoint, with `interval="contents"`, so the same alert rule
  * compares it.

@@ -1,6 +1,6 @@
 /**
- * Which line of the log an event becomes, and how much it matters. `docs/reference/logs.md` lists them; a
- * test keeps it in step.
+ * Maps each replica event to the name and level of its log message. `docs/reference/logs.md` lists them, and
+ * a test keeps that page up to date.
  */
 import type { Level } from '../logging/level.ts';
 import type { NoticeName, ReplicaEvent } from '../events/replica-events.ts';

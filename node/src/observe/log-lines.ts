@@ -6,7 +6,10 @@ import { ballotText, replicaText } from '../paxos/ballot.ts';
 import { LINE_LEVELS, LINE_NAMES, lineNameOf } from './event-lines.ts';
 import type { Observer, ReplicaEvent } from '../events/replica-events.ts';
 
-/** For a quick check of frequent events. The two kinds with several names are rare, and not in it. */
+/**
+ * The level rank of each event kind, for a quick check of frequent events. The two kinds that have several
+ * names are rare, and are omitted.
+ */
 const KIND_RANKS: ReadonlyMap<string, number> = new Map(
   Object.entries(LINE_NAMES).map(([kind, name]) => [kind, RANK[LINE_LEVELS[name]]]),
 );

@@ -1,7 +1,8 @@
 /**
- * Replica events → Prometheus. Between scrapes everything is counted in plain numbers; prom-client gets
- * them when somebody asks. Names follow etcd's where it has the same thing (`has_leader`,
- * `log_fsync_duration_seconds`), so that its alerts carry over. `docs/reference/metrics.md` lists them all.
+ * Converts replica events to Prometheus metrics. Events are counted in plain numbers, which are copied to
+ * prom-client at each scrape. Where etcd has an equivalent metric (`has_leader`,
+ * `log_fsync_duration_seconds`), the name follows etcd's, so that its alerts can be reused.
+ * `docs/reference/metrics.md` lists all metrics.
  */
 import { Counter, Gauge, Registry } from 'prom-client';
 import { type Ballot, type ReplicaId, replicaText, sameBallot } from '../paxos/ballot.ts';

@@ -1,9 +1,9 @@
 /**
  * Stops a replica that is loading more than its memory can hold, as after a restart with a lower limit. The
- * kernel would otherwise kill it at every start, without a word in its log.
+ * kernel would otherwise kill it at every start, without any message in its log.
  *
- * The shares of the budget are conservative, and real memory near the limit is normal for a moment. So the
- * replica stops only if both show that it is too small.
+ * The memory budget is conservative, and it is normal for resident memory to approach the limit briefly. The
+ * replica therefore stops only if it exceeds the budget and its resident memory leaves no room either.
  */
 import type { Store } from '../kv/store.ts';
 import { INTERNAL } from '../kv/wrappers/internal-codes.ts';

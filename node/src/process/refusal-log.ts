@@ -4,7 +4,10 @@
  */
 import { REFUSAL_ADVICE, type RefusalCause, type WritesRefused } from '../admin-api/capacity.ts';
 
-/** An episode that starts within this time after the last one ends only after as long without a refusal. */
+/**
+ * If an episode starts within this time after the previous one, it ends only after this much time has passed
+ * without a refusal.
+ */
 const CALM_MS = 60_000;
 
 export type RefusalNotice = (name: 'writes-refused' | 'writes-resumed', text: string) => void;

@@ -1,4 +1,4 @@
-/** Looks after the memory while the snapshot is loaded and the log is replayed, before the replica ticks. */
+/** Manages memory while the snapshot is loaded and the log is replayed, before the replica's ticks start. */
 import { setFlagsFromString } from 'node:v8';
 import type { MemoryBudget } from '../memory/budget.ts';
 import type { MemoryGuard } from '../memory/guard.ts';
@@ -10,8 +10,9 @@ const PROPORTIONAL_FLAG = 'external-memory-accounted-in-global-limit';
 const HAS_PROPORTIONAL_FLAG = process.versions.v8.startsWith('13.');
 
 /**
- * Returns the function that ends this. Loading allocates buffers fast, but they hold data, so collections
- * find little to free. A replica with memory to spare therefore makes fewer of them.
+ * Starts guarding the memory, and returns a function that stops it. Loading allocates buffers quickly, but
+ * they hold live data, so garbage collections free little. A replica with memory to spare therefore collects
+ * less often.
  */
 export function guardStartup(guard: MemoryGuard, budget: MemoryBudget): () => void {
   const collectsLess = HAS_PROPORTIONAL_FLAG && budget.garbageBytes > 0;

@@ -1,6 +1,6 @@
 /**
- * Checks that this release can read a data directory, without writing to it. A start cannot do that by
- * itself: it removes leftover files before it reads the log, and it repairs the end of the log and counts the
+ * Checks that this release can read a data directory, without writing to it. The normal startup cannot do
+ * that: it removes leftover files before it reads the log, and it repairs the end of the log and records the
  * start before it reads the snapshot.
  */
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';

@@ -62,9 +62,7 @@ export function connectionBounds(clientsBytes: number): ConnectionBounds {
 /** The reply bytes that a socket may buffer while memory is scarce. It is also its high-water mark. */
 export const UNSENT_BYTES_MIN = 16 * KIB;
 
-/**
- * Reads of a new connection that run at the same time, before the server knows how long their replies are.
- */
+/** The limit for concurrent reads of a new connection, until the server knows how long its replies are. */
 export const FIRST_READS_MAX = 8;
 
 /**

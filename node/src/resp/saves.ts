@@ -34,8 +34,8 @@ export class Saves {
   }
 
   /**
-   * The time for LASTSAVE. Every write is on disk, so it is the present. Tools poll it to learn when their
-   * save has succeeded, so it stands still until then.
+   * The time that LASTSAVE reports. Every write is on disk, so this is normally the current time. Tools poll
+   * LASTSAVE to learn when their save has succeeded, so the time does not advance until then.
    */
   get savedAtMs(): number {
     return this.#running.size > 0 || this.hasLastFailed ? this.#requestedAtMs : this.#clock();

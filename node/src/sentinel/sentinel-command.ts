@@ -40,7 +40,7 @@ const REFUSED: ReadonlyMap<string, string> = new Map([
 ]);
 
 interface Subcommand {
-  /** Its only argument is the name of the master. Otherwise it has none. */
+  /** If true, the only argument is the name of the master. If false, the subcommand takes no arguments. */
   readonly takesName: boolean;
   readonly run: (state: SentinelState) => Reply;
 }

@@ -11,7 +11,10 @@ export const HANDSHAKE_RECORD = 22;
 const HANDSHAKES_MAX = 2_048;
 /** The time that a plaintext client has to read the error. */
 const ANSWER_MS = 1_000;
-/** A server has no event for the beginning of its close, which would wait for silent connections. */
+/**
+ * How often to check whether the server is closing. No event signals that, and closing would otherwise wait
+ * for silent connections.
+ */
 const CLOSE_CHECK_MS = 200;
 
 /** What happens to a client without TLS. */

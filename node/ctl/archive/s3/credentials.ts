@@ -23,16 +23,19 @@ export interface CredentialPlaces extends ProviderSettings {
 
 /** Temporary keys are renewed this long before they expire. */
 const RENEW_MS = 5 * 60_000;
-/** Between attempts to renew keys that are still valid. */
+/** The interval between attempts to renew keys that are still valid. */
 const RENEW_AGAIN_MS = 30_000;
 
 export class CredentialSource {
   readonly #places: CredentialPlaces;
   #kept: ProvidedKeys | undefined;
   #renewAtMs = 0;
-  /** From then on, the identity of the machine is never used. */
+  /**
+   * True once a profile or a web identity has supplied keys. From then on, the identity of the machine is
+   * never used.
+   */
   #hadOwnKeys = false;
-  /** Concurrent requests share it. */
+  /** The renewal in progress, which concurrent requests share. */
   #renewal: Promise<ProvidedKeys> | undefined;
 
   constructor(places: CredentialPlaces) {

@@ -10,7 +10,10 @@ export const ENCRYPTION_OPTIONS: readonly OptionSpec[] = [
   { name: 's3-sse-bucket-key', help: 'use an S3 Bucket Key, which avoids most requests to KMS' },
 ];
 
-/** For the requests that create an object. S3 refuses them in all others. Throws `InvalidInput`. */
+/**
+ * Returns the encryption headers for requests that create an object. S3 rejects these headers in all other
+ * requests. Throws `InvalidInput`.
+ */
 export function encryptionHeaders(line: CommandLine): Readonly<Record<string, string>> {
   const [type, keyId] = [line.text('s3-sse'), line.text('s3-sse-kms-key-id')];
   const hasBucketKey = line.has('s3-sse-bucket-key');

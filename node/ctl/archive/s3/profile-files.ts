@@ -1,6 +1,6 @@
 /**
- * Reads from the profile files what the SDK does not expose: whether the user has set one up, and the keys in
- * spellings that the AWS CLI and earlier releases accept, such as names in upper case.
+ * Reads two things from the AWS profile files that the SDK does not expose: whether the user has set up a
+ * profile, and keys in spellings that the AWS CLI and earlier releases accept, such as upper-case names.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -15,7 +15,10 @@ export function profileName(environment: Environment): string {
   return environment['AWS_PROFILE'] ?? 'default';
 }
 
-/** By the names of their variables. Undefined unless the file of credentials has both keys of the profile. */
+/**
+ * Returns the profile's keys, indexed by the names of their environment variables. Returns undefined unless
+ * the credentials file has both the access key ID and the secret key.
+ */
 export function storedKeys(environment: Environment): Environment | undefined {
   const text = textIn(fileOf(environment, 'AWS_SHARED_CREDENTIALS_FILE'));
   const section = sectionOf(text, profileName(environment)) ?? '';
@@ -26,7 +29,7 @@ export function storedKeys(environment: Environment): Environment | undefined {
   return keys['AWS_ACCESS_KEY_ID'] && keys['AWS_SECRET_ACCESS_KEY'] ? keys : undefined;
 }
 
-/** What shows that the user means the keys to come from a profile; undefined if nothing does. */
+/** Describes the evidence that the user intends to use a profile, or returns undefined if there is none. */
 export function signOfProfile(environment: Environment): string | undefined {
   for (const name of ['AWS_SHARED_CREDENTIALS_FILE', 'AWS_CONFIG_FILE'] as const) {
     const file = fileOf(environment, name);

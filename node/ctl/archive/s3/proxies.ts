@@ -19,7 +19,9 @@ export interface Proxy {
 }
 
 export interface TunnelOptions extends https.RequestOptions {
-  /** Gets the connection to the proxy, which Node.js gives the request only when the tunnel is complete. */
+  /**
+   * Receives the socket to the proxy. Node.js attaches it to the request only once the tunnel is established.
+   */
   readonly onTunnel?: (socket: Duplex) => void;
 }
 

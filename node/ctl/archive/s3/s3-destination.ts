@@ -26,7 +26,7 @@ export class S3Destination implements Destination {
   readonly #prefix: string;
   readonly #encryption: Readonly<Record<string, string>>;
 
-  /** `prefix` is empty or ends with a slash. `encryption` has the headers that ask for it. */
+  /** `prefix` is empty or ends with a slash. `encryption` holds the headers for server-side encryption. */
   constructor(bucket: Bucket, prefix: string, encryption: Readonly<Record<string, string>>) {
     this.url = `s3://${bucket.address.name}/${prefix}`.slice(0, -1);
     this.#bucket = bucket;
@@ -126,7 +126,10 @@ export class S3Destination implements Destination {
     }
   }
 
-  /** The archiver writes a small log file first, so this also protects the files that travel in parts. */
+  /**
+   * Stores an object and checks that the server confirms the requested encryption. The archiver writes a
+   * small log file first, so this check also protects multipart uploads.
+   */
   async #put(key: string, body: Buffer): Promise<void> {
     const { headers } = await this.#bucket.send('PUT', key, { headers: this.#encryption, body });
     const wanted = this.#encryption[ENCRYPTION_HEADER];

@@ -11,17 +11,17 @@ import type { Transport } from './transport.ts';
 
 export interface ProviderSettings {
   readonly environment: Environment;
-  /** Of the token service, unless the profile has its own. */
+  /** The region of the token service, unless the profile specifies its own. */
   readonly region: string;
   readonly transport: Transport;
 }
 
 export interface ProvidedKeys {
-  /** By the names of their variables, such as `AWS_ACCESS_KEY_ID`. */
+  /** The keys, indexed by the names of their environment variables, such as `AWS_ACCESS_KEY_ID`. */
   readonly values: Environment;
   /** 0 for keys from a file, which may change at any time. */
   readonly usableUntilMs: number;
-  /** From the endpoint of a container or the instance profile. */
+  /** Whether the keys come from the container credentials endpoint or the instance profile. */
   readonly isOfMachine: boolean;
 }
 
@@ -58,7 +58,7 @@ export async function providedKeys(
     const [, reason] = PROVIDER_FAILURE.exec(String(line)) ?? [];
     if (reason !== undefined && !NOT_SET_UP.test(reason)) reasons.add(reason.replace(/\.$/, ''));
   };
-  // A provider never reads a file of keys twice, so each call makes a new one.
+  // A provider never rereads a credentials file, so each call creates a new provider.
   const provider = defaultProvider({
     ignoreCache: true,
     // In the SDK, a profile takes precedence over a web identity.

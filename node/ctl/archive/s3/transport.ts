@@ -1,4 +1,4 @@
-/** Sends requests to S3 and to token services: with time limits, and again after failures that may pass. */
+/** Sends requests to S3 and to token services, with timeouts and with retries after transient failures. */
 import http, { type OutgoingHttpHeaders } from 'node:http';
 import https from 'node:https';
 import type { Duplex } from 'node:stream';
@@ -17,7 +17,10 @@ const RETRY_DELAYS_MS = [100, 400, 1_500, 4_000];
 const SILENCE_MS = 20_000;
 /** A server may take minutes to assemble the parts of a large file, and sends spaces during that time. */
 const REQUEST_MS = 10 * 60_000;
-/** These count whatever the status is: the request that completes an upload reports them with status 200. */
+/**
+ * The error codes of transient failures. They apply regardless of the HTTP status, because the request that
+ * completes an upload reports them with status 200.
+ */
 const PASSING_CODES = new Set([
   'InternalError',
   'ServiceUnavailable',

@@ -13,7 +13,10 @@ const REFUSALS: Readonly<Record<RefusalCause, Pick<Finding, 'code' | 'document'>
   memory: { code: 'memory-low', document: 'operate/memory.md#near-the-limit' },
 };
 
-/** Disks and quotas stop the whole cluster, and the leader knows best. Memory stops a single replica. */
+/**
+ * A full disk or quota stops writes in the whole cluster, so the leader's status is used for these causes. A
+ * lack of memory stops writes only on the affected replica.
+ */
 export function refusedWrites(view: ClusterView): Finding[] {
   const shared = refusalOf(leadingStatus(view));
   const ofCluster = shared === undefined || shared.cause === 'memory' ? [] : [refusalFinding(shared)];

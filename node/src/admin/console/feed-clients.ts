@@ -5,8 +5,8 @@ import type { Secret } from '../../auth/secret.ts';
 /** Each stream receives one message per second, of up to 100 KB in a large cluster. */
 export const STREAMS_MAX = 16;
 /**
- * Two messages of a large cluster. A console with more unread data misses messages, each of which has the
- * whole state.
+ * Room for two messages of a large cluster. A console with more unread data misses messages, which is
+ * harmless because each message contains the whole state.
  */
 const UNSENT_BYTES_MAX = 256 * 1024;
 /** Messages, one a second, that a console may miss before it is disconnected. */

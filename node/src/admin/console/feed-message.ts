@@ -27,7 +27,7 @@ export type ShownStatus = Omit<
 
 export type ShownReplica = Omit<ReplicaView, 'status'> & {
   readonly report: ShownStatus | undefined;
-  /** Between the replica that serves the page and this one. */
+  /** The round-trip time between the replica that serves the page and this replica. */
   readonly roundTripMs: number | undefined;
 };
 

@@ -35,7 +35,7 @@ test('only what comes out of a text field as it went in is offered to be edited,
   assert.equal(isEditable(Buffer.from([0xff])), false);
 });
 
-test('a key that expires is saved with what is left of its lifetime, by the clock of the replica', async (t) => {
+test('a key that expires is saved with its remaining TTL, by the clock of the replica', async (t) => {
   const { KeyStore } = await moduleOf<{ KeyStore: new () => { put: Change; aheadMs: number } }>(
     'key-store.js',
   );

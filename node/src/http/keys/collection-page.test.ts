@@ -29,7 +29,7 @@ async function serve(t: TestContext) {
   return { run, pages, url, store: replica.store };
 }
 
-test('elements of each type come as JSON, with deadlines, infinite scores and binary bytes', async (t) => {
+test('elements of each type come as JSON, with expiry times, infinite scores and binary bytes', async (t) => {
   const { run, pages } = await serve(t);
   const elementsOf = async (key: string): Promise<unknown> =>
     (await Array.fromAsync(pages(key)))[0]?.elements;

@@ -18,7 +18,7 @@ async function itemsOf(server: RunningHttpServer): Promise<unknown> {
   return ((await response.json()) as { items: unknown }).items;
 }
 
-test('PUT gives a key the deadline that a listing tells, however far ahead, and keeps its conditions', async (t) => {
+test('PUT sets the expiry time that a listing reports, however far ahead, and keeps its conditions', async (t) => {
   const server = await runHttpServer(t);
   for (const [index, expiresAtMs] of DEADLINES.entries()) {
     const response = await put(server, `expiresAtMs=${expiresAtMs}`);
@@ -38,7 +38,7 @@ test('PUT gives a key the deadline that a listing tells, however far ahead, and 
   assert.deepEqual(await itemsOf(server), []);
 });
 
-test('a put of a transaction takes the same deadline, and has one result', async (t) => {
+test('a put in a transaction accepts the same expiry time, and has one result', async (t) => {
   const server = await runHttpServer(t);
   const [expiresAtMs] = DEADLINES;
   const success = [{ put: { key: 'a', value: '1', expiresAtMs } }, { get: { key: 'a' } }];

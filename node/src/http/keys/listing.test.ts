@@ -99,7 +99,7 @@ test('an empty store has an empty page', async (t) => {
   assert.deepEqual(await page(server, '/v1/kv?prefix=none'), { revision: 0, items: [] });
 });
 
-test('deadlines come with the values when they are asked for, on every page', async (t) => {
+test('expiry times are listed with the values on request, on every page', async (t) => {
   const server = await runHttpServer(t);
   const execute = (...args: string[]) =>
     server.replica.store.executor.execute(INTERNAL.put, args, { nowMs: 1_000, random: 0 });

@@ -11,7 +11,7 @@ import { sendJsonBody } from '../transport/responses.ts';
 const PIECE_BYTES = 48 * 1024;
 
 export class LongValues {
-  /** By the base64 of their placeholders. */
+  /** The long values, keyed by the base64 encoding of their placeholders. */
   readonly #values = new Map<string, string>();
 
   /** Returns a short value unchanged. A placeholder is invalid UTF-8, so it is encoded like a long value. */

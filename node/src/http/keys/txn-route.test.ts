@@ -62,7 +62,7 @@ test('when all conditions hold the first branch is done under one revision, else
   assert.deepEqual(await done(server, move), { succeeded: false, revision: 2, results: [] });
 });
 
-test('bytes that are no text go in and come out as base64, and a lifetime is kept', async (t) => {
+test('binary data is sent and returned as base64, and a TTL is kept', async (t) => {
   const server = await runHttpServer(t);
   const key = { key: '/wA=', keyEncoding: 'base64' };
   const reply = await done(server, {
@@ -142,7 +142,7 @@ test('a transaction that would read too much is refused as a whole', async (t) =
   assert.equal(server.replica.store.keyspace.find('a'), undefined);
 });
 
-test('a deadline in the far future, as Redis allows, is returned like any other', async (t) => {
+test('an expiry time in the far future, as Redis allows, is returned like any other', async (t) => {
   const { url, replica } = await runHttpServer(t);
   const set = commandByName('SET');
   assert.ok(set !== undefined);

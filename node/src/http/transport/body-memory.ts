@@ -13,7 +13,7 @@ const SPARE_SHARE = 1 / 4;
 const GROWTH_SHARE = 1 / 2;
 /** How often the progress of the senders is checked. A pause of this process counts as one interval. */
 const REVIEW_INTERVAL_MS = 250;
-/** A sender that delivers less in an interval, which is 1 MiB/s, is slow. */
+/** A sender is slow if it delivers fewer bytes than this in one interval. This corresponds to 1 MiB/s. */
 const PROGRESS_BYTES_MIN = 256 * 1024;
 /** A slow sender that does not fit the spare part may delay others for this many intervals, which is 30 s. */
 const SLOW_INTERVALS_MAX = 120;

@@ -81,7 +81,7 @@ class IncomingBody implements LargeBody {
     this.request.resume();
   }
 
-  /** From now on the body counts against `memory`. A complete one still does if its client disconnects. */
+  /** Starts counting the body against `memory`. A complete body still counts after its client disconnects. */
   becomeLarge(memory: BodyMemory): void {
     if (this.isLarge) return;
     this.isLarge = true;

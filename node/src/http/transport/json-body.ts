@@ -21,7 +21,8 @@ export function parseJsonBody(body: Buffer, example: string): unknown {
     new InvalidInput('the content', body.toString('utf8', 0, 100), rule, options);
   if (body.length > ITEMS_MAX && hasTooManyItems(body))
     throw invalid(`must have at most ${ITEMS_MAX} elements and members`);
-  // Each invalid byte becomes three. Short bodies have always been accepted with them.
+  // Decoding replaces each invalid byte with a character of three bytes. Short bodies may contain invalid
+  // bytes, because they have always been accepted.
   if (body.length > OLDER_BULK_BYTES_MAX && !isUtf8(body)) throw invalid('must be valid UTF-8');
   try {
     return JSON.parse(body.toString('utf8'));

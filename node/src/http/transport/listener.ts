@@ -179,7 +179,7 @@ export class HttpListener {
     return descriptor < 0 ? undefined : descriptor;
   }
 
-  /** Serves a connection that another thread has accepted, and decrypts if it is `encrypted`. */
+  /** Serves a connection that another thread has accepted. If `encrypted` is set, that thread decrypts it. */
   adopt(connection: Duplex & { readonly encrypted: boolean }): void {
     const { tls, server } = this.#options;
     if (!connection.encrypted) tls?.plaintext?.add(server, connection);

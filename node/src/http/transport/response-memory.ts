@@ -9,7 +9,7 @@ import type { CutReason, Observer } from '../../events/replica-events.ts';
 import { type ReplyHolder, ReplyMemory } from '../../flow/reply-memory.ts';
 import { busy, sendProblem } from './problem.ts';
 
-/** The limit of a port that shares none. */
+/** The limit for a port that does not share its `ReplyMemory` with other ports. */
 const UNREAD_BYTES_DEFAULT = 256 * 1024 * 1024;
 
 /**
@@ -30,7 +30,7 @@ export type NextPiece = () => string | undefined | { readonly message: string };
 export class ResponseMemory {
   readonly #memory: ReplyMemory;
   readonly #observer: Observer | undefined;
-  /** Stands for all responses that have not been made yet. It holds nothing, so it is never cut. */
+  /** Represents all future responses. It holds no memory, so it is never disconnected. */
   readonly #coming: ReplyHolder = {
     memoryBytes: 0,
     socket: null,
@@ -50,8 +50,9 @@ export class ResponseMemory {
   }
 
   /**
-   * Returns true if a write may enter the log. Otherwise `resume` is called when it may. One whose response
-   * holds values would hold up the log while memory is exhausted, and later writes must not overtake it.
+   * Returns true if a write may enter the log. Otherwise `resume` is called when it may. While memory is
+   * exhausted, a write that returns values would stall the log, so it waits here. Later writes must not
+   * overtake it.
    */
   admitsWrite(returnsValues: boolean, resume: () => void): boolean {
     const isFirst = this.#waiting.length === 0;

@@ -41,7 +41,10 @@ export interface Options extends TracesSettings {
   /** The address that the sockets bind to. */
   readonly listenHost: string;
   readonly listenPorts: Ports;
-  /** The replicas of a new cluster, with or without this one; only this one by default; empty with `join`. */
+  /**
+   * The replicas of a new cluster, which need not include this one. The default is this replica alone. The
+   * list is empty with `join`.
+   */
   readonly peers: readonly PeerAddress[];
   /** An unjoined replica waits until it is added to a cluster or told to bootstrap one. */
   readonly join: boolean;

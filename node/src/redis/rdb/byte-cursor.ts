@@ -1,7 +1,7 @@
 /** Bytes that do not follow their format. The message is meant for users. */
 export class MalformedData extends Error {}
 
-/** A reader of a file meets this at the end of every chunk, so it is created only once. */
+/** A file reader gets this error at the end of every chunk, so a single instance is reused. */
 export const END_OF_INPUT = new MalformedData('the input is cut off or damaged');
 
 /** A read position in a buffer. Its methods throw `END_OF_INPUT` if the buffer is too short. */

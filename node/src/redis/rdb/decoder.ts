@@ -1,7 +1,8 @@
 /**
  * A decoder of RDB data is a generator that does no I/O, so that `paxosctl` can feed it from a file or a
- * socket, and `RESTORE` from a payload. Besides its items it yields reads, which its driver runs and answers,
- * and announcements of memory, at which its driver may abandon it. Invalid data throws `MalformedData`.
+ * socket, and `RESTORE` from a payload. Besides decoded items, it yields `Read` and `Allocation` values. The
+ * driver runs each `Read` and passes back the result. An `Allocation` announces memory use, and lets the
+ * driver abandon the decoder. Invalid data throws `MalformedData`.
  */
 import type { ByteCursor } from './byte-cursor.ts';
 
@@ -12,7 +13,7 @@ export type Read<Result = unknown> = (cursor: ByteCursor) => Result;
 export class Allocation {
   /** The number of strings that it needs for one item. */
   readonly texts: number;
-  /** It may hold these until it ends. */
+  /** The number of bytes that the decoder may hold until it finishes. */
   readonly bytes: number;
 
   constructor(texts: number, bytes: number) {

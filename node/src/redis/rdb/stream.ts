@@ -28,7 +28,7 @@ const RECORD = new Allocation(0, 320);
 export interface RdbStream {
   readonly blocks: readonly Block[];
   readonly length: number;
-  /** As in `1526919030474-55`, like the other ids that do not belong to an entry. */
+  /** A text such as `1526919030474-55`. All IDs except those of entries have this form. */
   readonly lastId: string;
   /** Missing before Redis 7.0. */
   readonly counters: { readonly highestDeletedId: string; readonly added: string } | undefined;

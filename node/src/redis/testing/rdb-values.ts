@@ -37,7 +37,10 @@ export function listpack(items: readonly (string | number)[], count = items.leng
   return text(`${little(body.length + 7, 4)}${little(count, 2)}${body}\xff`);
 }
 
-/** A compressed string: `start`, then 264 bytes per repetition that repeat its last two, then `end`. */
+/**
+ * Builds a compressed string: `start`, then its last two bytes repeated to fill 264 bytes per repetition,
+ * then `end`.
+ */
 export function compressed(start: string, repetitions: number, end = ''): string {
   const data = literal(start) + '\xe0\xff\x01'.repeat(repetitions) + literal(end);
   return `\xc3${length(data.length)}${length(start.length + 264 * repetitions + end.length)}${data}`;

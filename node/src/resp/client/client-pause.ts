@@ -8,7 +8,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 export class ClientPause {
   /** Undefined while clients are not paused. */
   mode: PauseMode | undefined;
-  /** Monotonic. */
+  /** The end of the pause, on the monotonic clock. */
   #endMs = 0;
   #timer: NodeJS.Timeout | undefined;
   readonly #held = new Set<() => void>();

@@ -125,7 +125,8 @@ function get(caller: Caller, args: readonly string[]): ClientReply {
     globs.push(new Glob(pattern.toLowerCase()));
   }
   const { definitions } = caller.server.replica;
-  // A wildcard matches only the settings that databases have, since there may be thousands of others.
+  // Per-database settings that are named explicitly are always returned. A wildcard matches only those that
+  // have been set, since there may be thousands of others.
   const named = args
     .slice(1)
     .map(settingName)

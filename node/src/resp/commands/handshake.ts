@@ -18,7 +18,7 @@ export const HELLO_FIRST = new ErrorReply(
     'option can be used to authenticate the client and select the RESP protocol version at the same time',
 );
 
-/** What is undefined stays unchanged. */
+/** An undefined field leaves the connection's setting unchanged. */
 export interface HelloRequest {
   readonly protocol: Protocol | undefined;
   readonly name: string | undefined;

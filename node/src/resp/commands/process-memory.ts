@@ -9,7 +9,8 @@ export interface ProcessMemory {
 
 export function processMemory(): ProcessMemory {
   const { heapUsed, heapTotal, external, rss } = process.memoryUsage();
-  // V8 also counts buffers that have never been written. More than is resident would look like swapping.
+  // V8 also counts buffers that have never been written. A value above the resident size would suggest that
+  // the process is swapping.
   const usedBytes = Math.min(heapUsed + external, rss);
   return { usedBytes, peakBytes: heapTotal + external, residentBytes: rss };
 }

@@ -1,6 +1,6 @@
 /**
- * Subscribing, and asking who has subscribed. `PUBLISH` is in `kv/commands/pubsub/publish.ts`, since the log
- * can hold it.
+ * The commands that manage and list subscriptions. `PUBLISH` is in `kv/commands/pubsub/publish.ts`, because
+ * it can go through the log.
  */
 import { PATTERN_TOO_LONG } from '../../kv/commands/support/scan-options.ts';
 import { matchesChannel, tooManyPatterns } from '../../kv/commands/pubsub/channel-patterns.ts';

@@ -44,7 +44,10 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
   #awaitsMemory = false;
   /** The size of the unfinished request and transaction, when input was last needed. */
   #growingBytes = 0;
-  /** The memory of a large request that the replica holds, and the number of replies until its own. */
+  /**
+   * The memory of a large request that the replica holds, and the number of replies up to that request's
+   * reply.
+   */
   #inFlightBytes = 0;
   #repliesUntilLarge = 0;
   #isYielding = false;
@@ -119,7 +122,7 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
     if (requestBytes > LARGE_REQUEST_BYTES && !this.#hasLargeRequest) {
       this.#hasLargeRequest = memory.beginLargeRequest(this, requestBytes);
       this.#awaitsMemory = !this.#hasLargeRequest;
-      // It must not hold up those for which it waits.
+      // A waiting request gives up its turn to grow, or it would block the requests that it is waiting for.
       if (this.#awaitsMemory) memory.growing.end(this);
     }
     if (growingBytes > GROWING_BYTES_MIN) this.#awaitsMemory ||= !memory.growing.mayGrow(this);

@@ -34,7 +34,9 @@ export class Connection implements DispatcherOwner {
   /** Calls `work()` once at the end of the turn. */
   readonly #schedule: (connection: Connection) => void;
   readonly #parser = new RequestParser(() => requestLimitsOf(this.#server.replica));
-  /** The input that follows the parser's. It is read ahead only for a client that would deadlock. */
+  /**
+   * Input that has not been passed to the parser yet. It is read ahead only for a client that would deadlock.
+   */
   readonly #backlog = new ByteQueue();
   readonly #replies = new ReplyQueue();
   readonly #output: OutputBuffer;

@@ -21,7 +21,9 @@ export class GrowingRequests {
   readonly #waiting = new Set<GrowingHolder>();
   #timer: NodeJS.Timeout | undefined;
 
-  /** `all` is the memory of all requests, of which those beside the oldest may use `shareBytes`. */
+  /**
+   * `all` is the memory of all requests. The requests other than the oldest may together use `shareBytes`.
+   */
   constructor(all: { readonly bytes: number }, shareBytes: number) {
     this.#all = all;
     this.#shareBytes = shareBytes;

@@ -53,7 +53,7 @@ test('MGET returns the values of its moment, whatever happens to the keys while 
   assert.ok(text === `*62\r\n${values.map(bulk).join('')}_\r\n_\r\n`);
 });
 
-test('KEYS returns the keys of its moment, although deadlines and keys change between its two passes', () => {
+test('KEYS returns a consistent result although keys and expiry times change between its two passes', () => {
   const client = new Caller();
   const keys = numbers(10_000).map((index) => `key:${String(index).padStart(20, '0')}`);
   for (const key of keys) client.words('SET', key, '1');

@@ -74,8 +74,9 @@ export class CommandQueue implements Iterable<Queued> {
   }
 
   /**
-   * What version 3 accepts keeps its encoding. Older replicas must understand it, and a session recognizes a
-   * repeated transaction by it, even after an upgrade.
+   * A transaction within the limits of cluster version 3 keeps the encoding of that version. Older replicas
+   * must understand it, and a session recognizes a retried transaction by its encoding, even after an
+   * upgrade.
    */
   get #isLong(): boolean {
     return this.#commands.length > VERSION_3_COMMAND_KEYS_MAX || this.bytes > OLDER_REQUEST_BYTES_MAX;

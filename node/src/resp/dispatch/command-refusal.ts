@@ -44,7 +44,10 @@ export function refuseUnknownSubcommand(
     : unknownSubcommand(facts.name, given);
 }
 
-/** Besides data commands, these keep nothing of their arguments, or pass them to a data command. */
+/**
+ * The commands other than data commands that accept large values. They either do not retain their arguments,
+ * or pass them to a data command.
+ */
 const TAKES_LARGE_VALUES: ReadonlySet<string> = new Set(['echo', 'ping', 'pxkv.once', 'watch']);
 
 /**

@@ -346,7 +346,7 @@ export class Dispatcher implements ReplySink, Caller {
     }
   }
 
-  /** Later writes would overtake one that travels in pieces, so they wait for its outcome. */
+  /** A large write is sent in pieces. Later writes would overtake it, so they wait for its outcome. */
   #write(code: number, args: readonly string[], token: number): void {
     if (mayBeUploaded(encodedBytes(args))) {
       this.#awaitsOutcome = true;

@@ -192,7 +192,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
       const text = this.#take(room);
       this.#write(text);
       if (this.#replies.ready() === undefined || this.#room <= 0) return false;
-      // A stream returns less than it may when it has worked for long enough.
+      // A stream returns less text than there is room for when it has worked for long enough in this turn.
       if (text.length < room || this.#server.diagnostics.output.bytes >= endBytes) return true;
     }
   }

@@ -33,7 +33,7 @@ export class ReplyStream {
     if (this.#read !== undefined) this.#read.onLost = (error) => this.#fail(error);
   }
 
-  /** Whether the stream needs the data of an earlier moment, which the store keeps only within a limit. */
+  /** Whether the stream reads an earlier state of the data, which the store retains only up to a limit. */
   get isReading(): boolean {
     return this.#read !== undefined;
   }
@@ -52,7 +52,7 @@ export class ReplyStream {
     return Math.max(this.#read.heldBytes, this.#resultBytes) + Math.max(this.#pieceBytes, PART_BYTES);
   }
 
-  /** Returns the next text, up to `room` bytes. It returns less after a step that has produced none. */
+  /** Returns the next text, up to `room` bytes. It stops early after a step that has produced no text. */
   take(room: number): string {
     this.#hasBegun = true;
     let text = '';
