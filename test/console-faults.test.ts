@@ -98,7 +98,7 @@ test('the console reports an election while it lasts', async (t) => {
   await consoleSaysHealthy(cluster, follower);
 });
 
-test('the console reports a change of the members while it is under way, and the progress of a learner', async (t) => {
+test('the console reports a change of the members while it is in progress, and the progress of a learner', async (t) => {
   const cluster = await RealCluster.startUnjoined(t, 4, { program });
   const operator = new RealOperator(cluster);
   await operator.found(0);

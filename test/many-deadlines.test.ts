@@ -12,7 +12,7 @@ import { RespConnection } from './testing/resp-connection.ts';
 const KEYS = 20_000;
 const PIPELINE = 1_000;
 
-test('when many keys end in one moment, all of them are absent as soon as the first is', async (t) => {
+test('when many keys expire at the same time, all of them are absent as soon as the first is', async (t) => {
   const cluster = await RealCluster.start(t);
   const redis = await RespConnection.open(cluster.address(await cluster.leader()).redisPort);
   t.after(() => redis.close());

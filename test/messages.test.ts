@@ -80,7 +80,7 @@ test('messages at three replicas', async (suite) => {
     },
   );
 
-  await suite.test('tell of deadlines, of clients that have waited, and of writes over HTTP', async (t) => {
+  await suite.test('report expirations, clients that have waited, and writes over HTTP', async (t) => {
     const [subscriber, writer, waiter] = await clientsOf(t, cluster);
     await writer.ask('CONFIG SET notify-keyspace-events KA');
     await subscriber.ask('SUBSCRIBE __keyspace@0__:k');
@@ -173,7 +173,7 @@ test('caches at three replicas', async (suite) => {
     await reader.through('invalidate list');
   });
 
-  await suite.test("work in node-redis, until a key's deadline", async (t) => {
+  await suite.test('work in node-redis, until a key expires', async (t) => {
     const [writer] = await clientsOf(t, cluster, 'SET colour blue');
     const url = `redis://127.0.0.1:${cluster.address(1).redisPort}`;
     const client = await createClient({ url, RESP: 3, clientSideCache: { maxEntries: 10 } }).connect();

@@ -27,7 +27,7 @@ test('paxosctl handles keys of every type', async (t) => {
     assert.equal(await out('watch jobs --from 1 --limit 1 --prev'), '2 put "jobs" (list)\n');
   });
 
-  await t.test('import restores an export, with deadlines, groups and pending entries', async () => {
+  await t.test('import restores an export, with expiry times, groups and pending entries', async () => {
     const exported = await out('export');
     await execute(cluster, ['FLUSHALL', 'SET cart taken']);
     assert.equal(

@@ -11,7 +11,7 @@ import { RealCluster } from './testing/real-cluster.ts';
 
 const CENTURY_MS = Date.UTC(2126, 0, 1);
 
-test('paxosctl import restores an export: bytes, deadlines and keys of any name; it can be repeated', async (t) => {
+test('paxosctl import restores an export: bytes, TTLs and keys of any name; it can be repeated', async (t) => {
   const cluster = await RealCluster.start(t, 1);
   const run = (args: readonly string[], options: RunOptions = {}) => paxosctlAt(cluster, [0], args, options);
   const base = `http://127.0.0.1:${cluster.address(0).httpPort}/v1/kv?`;

@@ -238,7 +238,7 @@ function checkpointAt(offset: number): Checkpoint {
 type Story = (t: TestContext, cluster: RealCluster, ours: RespConnection) => Promise<void>;
 
 const STORIES: Readonly<Record<string, Story>> = {
-  async 'a deadline that passes while the copy lags ends only the keys that it ended in Redis'(
+  async 'an expiry time that passes while the copy lags removes only the keys that expired in Redis'(
     t,
     cluster,
     ours,

@@ -54,7 +54,7 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
     );
   });
 
-  await t.test('import restores an export of commands, with the deadlines of fields', async () => {
+  await t.test('import restores an export of commands, with the expiry times of fields', async () => {
     await ours.pipeline([...allEncodings(), ['HPEXPIREAT', 'hash16', String(LATER_MS), 'FIELDS', '1', 'x']]);
     const before = succeeded(await run(['export'])).out;
     const file = path.join(directory, 'commands');
@@ -212,7 +212,7 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
     assert.equal(child.exitCode, EXIT.unknown);
   });
 
-  await t.test('an RDB file is imported with all encodings, deadlines, groups and functions', async () => {
+  await t.test('an RDB file is imported with all encodings, expiry times, groups and functions', async () => {
     await redis.pipeline([...allEncodings(), ...snapshotExtras(), ...randomLoad(1, 1), ['SAVE']]);
     const { out } = succeeded(await run(['import', dump]));
     const keys = await assertSameContents(ours, redis);

@@ -123,7 +123,7 @@ for (const [title, family] of Object.entries(FAMILIES)) {
     return caller;
   };
 
-  test(`a runaway script leaves ${title}, their listeners and a snapshot under way as if it had called nothing`, () => {
+  test(`a runaway script leaves ${title}, their listeners and a snapshot in progress as if it had called nothing`, () => {
     const property = fc.property(
       commands,
       fc.option(commands, { freq: 2 }),

@@ -9,8 +9,8 @@ const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' })
 /** The page uses the browser's time zone, whereas logs use UTC. */
 const ZONE = TIME.resolvedOptions().timeZone;
 /**
- * The peer in the sentences that `recent-events.ts` composes. All other text quotes messages of the log,
- * whose ids must stay: they may be arguments of a command.
+ * Matches the peer id in the sentences that `recent-events.ts` composes. All other text is quoted from log
+ * messages, whose ids must not be replaced with names because they may be arguments of a command.
  */
 const PEER = /(?<=^(?:has a new leader:|connected to|lost its connection to) )[0-9a-f]{12}\b/;
 

@@ -1,4 +1,4 @@
-/** Lists the keys of a database by prefix, page by page. Sends no request before the user does. */
+/** Lists the keys of a database by prefix, page by page. Sends no request until the user asks for keys. */
 import { byId, make, setHidden, setText } from './elements.js';
 import { keyText } from './byte-text.js';
 import { TYPE_NAMES } from './collection-view.js';

@@ -57,8 +57,8 @@ export const ANSWERS_MIN = 300;
  */
 const LOAD_LONGER_MS_MAX = 60_000;
 /**
- * The time allowed for recovery, which covers several elections and every timeout. The longest is
- * that of an upload whose sender has died, behind which others wait.
+ * The time allowed for recovery, which covers several elections and every timeout. The longest timeout is for
+ * an upload whose sender has died, which blocks other uploads until then.
  */
 const RECOVERY_MS_MAX = UPLOAD_IDLE_MS_MAX + 5_000;
 /** The cluster must then stay stable for long enough to reveal a latent conflict between candidates. */

@@ -4,7 +4,7 @@
  * does not tell them apart, but their timing does: kubectl exits after an error, and waits after a prompt.
  */
 
-/** How long kubectl must go on running after a text for that text to be shown. */
+/** Output is shown only if kubectl is still running this long after printing it. */
 const WAITING_MS = 500;
 /** Only the end of a long output is kept, because it contains the reason for the failure. */
 const CHARACTERS_MAX = 4_096;
@@ -39,7 +39,10 @@ export class KubectlStderr {
     return this.#held.trim();
   }
 
-  /** The reason of a failure if kubectl was so slow to exit that its error has been shown. */
+  /**
+   * The text that was last shown. It is the reason for a failure if kubectl exited so slowly that its error
+   * was treated as a prompt.
+   */
   get lastShown(): string {
     return this.#lastShown.trim();
   }

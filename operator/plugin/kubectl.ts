@@ -29,7 +29,9 @@ export const KUBECTL_OPTIONS: readonly OptionSpec[] = [
 
 /** Leaves time for a login in the browser. */
 const REQUEST_MS_MAX = 120_000;
-/** After a prompt of a credential plugin. A device code is commonly valid for this long. */
+/**
+ * The time limit after a credential plugin has shown a prompt. A device code is commonly valid for this long.
+ */
 const LOGIN_MS_MAX = 900_000;
 /** A credential plugin, or a browser that it has opened, can keep standard error open after the exit. */
 const STDERR_LINGER_MS = 1_000;

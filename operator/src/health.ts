@@ -9,7 +9,7 @@ export type Check = () => string | undefined;
 
 const REQUEST_TIMEOUT_MS = 10_000;
 
-/** Longer than two silent watches. */
+/** Longer than two consecutive watches that time out without receiving data. */
 const INFORMER_AGE_MAX_MS = 300_000;
 
 export interface HealthServerOptions {

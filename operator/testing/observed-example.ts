@@ -158,7 +158,7 @@ export function notBootstrapped(count = 3, changes: Partial<Observed> = {}): Obs
   };
 }
 
-/** With other answers of replicas; undefined: no answer. */
+/** Overrides the reports of replicas, by ordinal. Undefined means that the replica does not respond. */
 export function answering(
   observed: Observed,
   answers: Readonly<Record<number, Partial<ReplicaReport> | undefined>>,

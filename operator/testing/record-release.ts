@@ -1,12 +1,13 @@
 /**
- * Records what the operator of an earlier release makes of a cluster, as `earlier-objects.json`: its objects,
- * with who owns which field, and the requests by which a process of it that has just started writes them
- * again. So a test can put the present operator in its place, and it back.
+ * Records the objects that an earlier release of the operator creates for a cluster in
+ * `earlier-objects.json`. The file includes field ownership, and the requests with which that release
+ * reapplies the objects after a restart. Tests use it to simulate an upgrade to the current operator and a
+ * rollback.
  *
  *   node_modules/.bin/node operator/testing/record-release.ts 0.1.0
  *
- * The release's own operator runs against its own stand-in for an API server. Its cluster has been as large
- * as five: two volumes are kept.
+ * The operator of that release runs against the fake API server of the same release. The cluster was scaled
+ * down from five replicas, so it has two retained volumes.
  */
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

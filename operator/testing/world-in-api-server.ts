@@ -37,7 +37,7 @@ interface SetFields {
 
 export class WorldInApiServer {
   readonly world: World;
-  /** What the operator has last sent. The model has no data, so all its replicas share them. */
+  /** The settings that the operator last sent. The model has no data, so all its replicas share them. */
   managedSettings: Readonly<Record<string, string>> = {};
   readonly #server: FakeApiServer;
   readonly #namespace: string;

@@ -18,7 +18,7 @@ const VALUE_BYTES = 64 * 1024;
 const UNFINISHED_BODIES = 300;
 const BODY_BYTES = MIB;
 
-test('a leader that is left alone with writes under way', { skip }, async (t) => {
+test('a leader that is left alone with writes in flight', { skip }, async (t) => {
   const { cluster, prometheus } = await watchedCluster(t);
   const leader = await cluster.leader();
   const connection = await RespConnection.open(cluster.address(leader).redisPort);

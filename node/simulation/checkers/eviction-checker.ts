@@ -1,6 +1,7 @@
 /**
- * Checks every eviction against the naive store, and applies it there. The naive store cannot know which key
- * a sample yields, so a real store applies the same log, and shows which keys went after which command.
+ * Checks every eviction against the naive store, and applies it there. The naive store cannot predict which
+ * keys sampling selects, so a real store applies the same log and shows which keys were evicted after each
+ * command.
  */
 import type { ChangeListener } from '../../src/kv/database/changes/change-listener.ts';
 import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
@@ -21,7 +22,7 @@ interface Eviction {
 
 export class EvictionChecker {
   evictions = 0;
-  /** The number of `kv.evict` commands since the last eviction that have left an excess. */
+  /** The number of consecutive `kv.evict` commands after which a database was still over a limit. */
   #futileOffers = 0;
   readonly #model: NaiveStore;
   readonly #applier: Applier;
@@ -55,7 +56,10 @@ export class EvictionChecker {
     });
   }
 
-  /** Follows what the real store did after the command at this position, which counts from 1. */
+  /**
+   * Replays the evictions and expirations that the real store performed after the command at this position,
+   * which counts from 1.
+   */
   afterCommand(position: number, code: number, afterEach: () => void): void {
     const model = this.#model;
     if (!this.#revisions.has(position)) return;

@@ -1,6 +1,6 @@
 /**
- * WholeOrNothing: from version 4 on, no limit of ours fails one command of a transaction whose other commands
- * take effect.
+ * WholeOrNothing: from version 4 on, if a command of a transaction fails because of a PaxosKV limit, none of
+ * the other commands of that transaction takes effect.
  */
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
@@ -9,8 +9,8 @@ import type { Operation } from './history.ts';
 import { Violation } from './violation.ts';
 
 /**
- * The limits that the workload reaches, told by their texts so that the check does not rely on how the store
- * marks them.
+ * The errors of the limits that the workload reaches. They are matched by text, so that the check does not
+ * rely on how the store marks them.
  */
 const LIMIT_TEXTS = /^(OOM|MISCONF|BUSY) |ran out of its budget|bit offset is not/;
 
@@ -19,7 +19,7 @@ export function isCausedByLimit(reply: unknown): reply is ErrorReply {
 }
 
 /**
- * What a client got for its transaction, whether it was sent in a session or not. Undefined for other
+ * Returns the outcome of a transaction, whether or not it was sent in a session. Returns undefined for other
  * requests.
  */
 function transactionOutcome({ code, args, outcome }: Operation): unknown {

@@ -1,4 +1,4 @@
-/** What clients ask of collections, consumer groups, bitmaps and whole values. */
+/** Generates client calls for collections, consumer groups, bitmaps and whole values. */
 import { PIECE_BYTES } from '../../src/kv/database/strings/string-pieces.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';

@@ -1,4 +1,4 @@
-/** Puts the calls of a client into databases, and draws the calls that concern several of them. */
+/** Assigns the calls of a client to databases, and generates the calls that involve several databases. */
 import { knownCommand } from '../../src/kv/execution/registry.ts';
 import { inDatabase } from '../../src/kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';

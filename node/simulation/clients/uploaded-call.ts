@@ -1,7 +1,7 @@
 /**
- * Sends one write in tiny pieces, so that pieces meet elections, crashes and snapshots. The simulated client
- * runs the replica's `Uploader` itself, because the history must know the number of every request in the log.
- * Each step is then checked against the naive store like any other operation.
+ * Sends one write in tiny pieces, so that elections, crashes and snapshots happen between the pieces. The
+ * simulated client runs the replica's `Uploader` itself, because the history must know the number of every
+ * request in the log. Each step is then checked against the naive store like any other operation.
  */
 import { UPLOAD_LOST } from '../../src/kv/commands/internal/uploads.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
@@ -13,13 +13,16 @@ import type { Random } from '../random.ts';
 import type { Call } from './session-client.ts';
 
 const MIB = 1024 * 1024;
-/** Every replica can afford the largest, but some not two of them, so that uploads wait for each other. */
+/**
+ * The memory that an upload reserves. Every replica has room for the largest value, but some do not have room
+ * for two such uploads, so uploads sometimes wait for each other.
+ */
 const MEMORY_CHOICES = [1, 1, 1, 9 * MIB];
 const PIECES_CHOICES = [1, 3, 10];
 const TURN_MS = 3;
 
 export interface UploadConnection {
-  /** The ids of uploads consist of these two, so they must differ between any two calls. */
+  /** An upload id consists of `client` and `number`, so this pair must be unique for each call. */
   readonly client: number;
   readonly number: number;
   isOpen(): boolean;

@@ -264,7 +264,7 @@ export class Client implements ReplySink {
 
   #watchConnection(process: number): void {
     this.#time.schedule(500, () => {
-      // An upload watches the connection itself. If both went on afterwards, the client would act twice.
+      // An upload monitors the connection itself. If this timer also resumed the client, it would act twice.
       if (process !== this.#process || this.#open.size === 0 || this.#acts) return;
       if (this.#isConnected) return this.#watchConnection(process);
       this.#connect();
@@ -433,8 +433,8 @@ export class Client implements ReplySink {
   }
 
   /**
-   * Changes of several kinds, and then a command that may reach a limit. Some of these make the data larger
-   * only in a script.
+   * Returns two random changes, followed by a command that may reach a limit. Some of these transactions
+   * increase the data size only inside a script.
    */
   #drawNearLimits(key: string): Call[] {
     const change = (): Call =>

@@ -30,7 +30,7 @@ function stories(tell: (story: SmallStory, random: Random) => void): void {
   assert.ok(told >= 3, `${told} stories`);
 }
 
-test('when all clocks are set back, keys keep their lifetimes through restarts and changes of leader', () => {
+test('when all clocks are set back, keys keep their TTLs through restarts and changes of leader', () => {
   stories((story, random) => {
     const { cluster } = story;
     story.ask(story.leader(), 'SET', 'before', '1', 'PX', String(LIFETIME_MS));
@@ -52,7 +52,7 @@ test('when all clocks are set back, keys keep their lifetimes through restarts a
   });
 });
 
-test('one clock that runs ahead ends no key early, whichever replica leads', () => {
+test('one clock that runs ahead expires no key early, whichever replica leads', () => {
   stories((story, random) => {
     const { cluster } = story;
     random.pick([story.leader(), ...cluster.machines]).clock.jump(2 * HOUR_MS);
@@ -62,7 +62,7 @@ test('one clock that runs ahead ends no key early, whichever replica leads', () 
   });
 });
 
-test('clocks set forward and back leave the time of the log ahead, and keys with their lifetimes', () => {
+test('clocks set forward and back leave the log time ahead, and keys keep their TTLs', () => {
   stories((story) => {
     const { machines } = story.cluster;
     for (const { clock } of machines) clock.jump(HOUR_MS);

@@ -40,7 +40,10 @@ import { planUpgrades } from '../faults/upgrades.ts';
  * caught up.
  */
 const MOURNING_MS = 6_000;
-/** A content digest costs as much as many slots do, so only the multiples of this slot number get one. */
+/**
+ * A content digest is as expensive as applying many slots, so it is computed only for slots that are
+ * multiples of this number.
+ */
 const CONTENTS_EVERY_SLOTS = 32;
 
 export class Cluster implements FaultTargets, MachineOwner, Surroundings {

@@ -133,7 +133,7 @@ export class Machine {
     return this.#process;
   }
 
-  /** Undefined as the replica is. */
+  /** Undefined whenever `replica` is undefined. */
   get liveness(): SimulatedLivenessThread | undefined {
     return this.#started === undefined ? undefined : this.#liveness;
   }
@@ -334,7 +334,7 @@ export class Machine {
 
   #chooseMemory(random: Random): MemoryBudget {
     this.affordableScriptBytes = random.pick(AFFORDABLE_SCRIPT_MIB_CHOICES) * 2 ** 20;
-    // Only a workload that expects a quota gets a safe one that it can reach.
+    // The safe quota is low enough to be reached only if the workload expects a quota.
     const quotaBytes = this.#owner.options.dataQuotaBytes ?? 2 ** 32;
     this.dataBytes = Math.ceil(quotaBytes * random.pick(SAFE_QUOTA_FACTORS));
     return {
@@ -402,7 +402,10 @@ function ballotOf({ replica }: Machine): Ballot {
   return replica?.core.promised ?? BALLOT_NONE;
 }
 
-/** Queued turns would run back to back, and keep a real event loop from reading its sockets. */
+/**
+ * Defers a turn, and asserts that it is not already queued. Several queued turns would run back to back and
+ * keep a real event loop from reading its sockets.
+ */
 function deferOnce(process: Process): (turn: () => void) => void {
   const queued = new Set<() => void>();
   return (turn) => {

@@ -70,7 +70,7 @@ export class Placement {
   wipesBeforeStart(place: number): boolean {
     const why = this.#retired.get(place);
     if (why === undefined) return false;
-    // The peers that remember what such a disk has forgotten may be gone by the next start.
+    // A refused disk is not started again, because the peers that can detect it may be gone by then.
     if (why === 'removed' && !this.#startedAgain.has(place)) {
       this.#startedAgain.add(place);
       return false;

@@ -1,8 +1,8 @@
 /**
- * One life of a replica's process, as the world sees it: everything that would call into the replica
- * (a frame, a completion of its disk, a tick) goes through `run`. While the process is paused such
- * calls wait, as they do for a process that got SIGSTOP or whose main thread is blocked. Once it has
- * ended they are forgotten. A restart is a new `Process`, so nothing of an old life can reach the new one.
+ * One run of a replica's process, from start to exit. Every call into the replica (a frame, a disk
+ * completion, a tick) goes through `run`. While the process is paused, these calls wait, as they do when a
+ * real process receives SIGSTOP or its main thread is blocked. After the process exits, they are dropped. A
+ * restart creates a new `Process`, so no call for the old process can reach the new one.
  */
 import type { Run, Scheduled, Time } from './time.ts';
 

@@ -138,7 +138,7 @@ test('a file that grew without a sync ends anywhere between its two lengths, los
   assert.deepEqual([...seen].toSorted(), ['1', '1,0,0', '1,0,2', '1,2', '1,2,0', '1,2,2']);
 });
 
-test('a write under way at a crash may be torn, and its completion never comes', () => {
+test('a write in progress at a crash may be torn, and its completion never comes', () => {
   for (const kind of ['power', 'kill'] as const) {
     const seen = new Set<string>();
     for (let seed = 0; seed < 300; seed += 1) {

@@ -115,7 +115,10 @@ export class CopiedDirectories {
     trace.event(`the directory of ${machine.place} is an old copy`);
   }
 
-  /** What the marks in the machine's directory tell a process that starts. */
+  /**
+   * Returns what a starting process learns from the marks in its directory. Undefined unless the replica is
+   * quarantined.
+   */
   find(machine: Machine): CopiedDirectory | undefined {
     const id = this.#world.placement.idAt(machine.place);
     if (id === undefined || !this.#quarantined.has(id)) return undefined;
@@ -130,7 +133,7 @@ export class CopiedDirectories {
     this.#quarantined.delete(this.#world.placement.idAt(place) ?? 0);
   }
 
-  /** Those whose members may still be needed. */
+  /** The configurations whose members may still be needed. */
   get #configurations(): Configuration[] {
     const { configurations, last } = this.#world.chosen;
     return configurations.from(Math.max(2, last - 2 * (configurations.newest?.alpha ?? 0)));
@@ -144,7 +147,8 @@ export class CopiedDirectories {
   }
 
   /**
-   * Every quorum must keep a voter that remembers. A copy in which the replica is the only voter asks nobody.
+   * Whether the replica may start from an old copy. Every quorum must keep a voter that has lost no state. A
+   * replica that was ever the only voter is excluded, because a copy from that time would consult no peer.
    */
   #mayForget(id: ReplicaId): boolean {
     const past = this.#world.chosen.configurations.from(2).map(votersOf);

@@ -92,7 +92,8 @@ export class MembershipChanger {
     };
     plan.ask(asked.admin, (answer) => {
       this.#note(plan, place, answer);
-      // A completed change decides all earlier ones; a refusal says nothing about them.
+      // Once a change completes, no earlier change is still pending. A refusal says nothing about earlier
+      // changes.
       const isRefused = answer.kind === 'refused' && answer.code !== 'unknown-outcome';
       if (number === this.#asked && plan.act !== 'leadership transferred') {
         this.#surroundings.changeIsOpen = answer.kind !== 'done' && (wasOpen || !isRefused);

@@ -85,8 +85,8 @@ function overwrite(bits: string, offset: number, part: string): string {
 }
 
 /**
- * The workload's few elements have registers far apart: two bytes for a run of zeros alternate with one for a
- * register.
+ * Decodes a sparse HyperLogLog. The workload adds few elements, whose registers are far apart, so the
+ * encoding alternates between a two-byte run of zeros and a one-byte register value.
  */
 function registersOf(value: string): Map<number, number> {
   const bytes = Buffer.from(value, 'latin1');

@@ -1,7 +1,9 @@
-/** The settings of eviction, and what they allow. Which of the allowed keys goes is up to the real store. */
+/**
+ * The eviction settings, and which keys they allow to be evicted. The real store chooses among those keys.
+ */
 import { OK, type Reply } from '../../src/redis/reply.ts';
 
-/** What a setting counts for besides its name and value. */
+/** The overhead of a setting in addition to its name and value. */
 const SETTING_BYTES = 96;
 
 export class NaiveEviction {

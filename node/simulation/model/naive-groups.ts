@@ -21,7 +21,10 @@ export const GROUP_COMMANDS: ReadonlyMap<number, string> = new Map([
   [551, 'XACKDEL'],
 ]);
 
-/** What the stream, the group and the consumer count for in the quota, and each pending entry. */
+/**
+ * The sizes that count towards the quota: for the stream with its group and consumer, and for each pending
+ * entry.
+ */
 const STREAM_BYTES = 74;
 const GROUP_BYTES = 84;
 const PENDING_BYTES = 72;

@@ -40,7 +40,7 @@ export class NaiveScripts {
   /** The memory budget that the log has set for version 4. */
   budgetBytes = 32 * MIB;
   #batchHasRunaway = false;
-  /** From version 4 on, a runaway leaves the script fewer steps for 160 s. */
+  /** From version 4 on, a script that runs out of steps gets fewer of them for the next 160 s. */
   #throttled = { untilMs: 0, steps: STEPS };
 
   get bytes(): number {

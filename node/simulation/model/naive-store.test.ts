@@ -12,7 +12,7 @@ function performer(store: NaiveStore) {
   return (nowMs: number, name: string, ...args: string[]) => store.perform({ name, args }, nowMs);
 }
 
-test('SET keeps its conditions and its deadline', () => {
+test('SET honors its conditions and its expiry time', () => {
   const perform = performer(new NaiveStore());
   assert.equal(perform(0, 'SET', 'a', '1', 'NX', 'PX', '100'), OK);
   assert.equal(perform(10, 'SET', 'a', '2', 'NX'), null);
@@ -31,7 +31,7 @@ test('SET keeps its conditions and its deadline', () => {
   assert.deepEqual(perform(10, 'SET', 'a', '5', 'NX', 'XX'), new ErrorReply('ERR syntax error'));
 });
 
-test('a key past its deadline lives until the log expires it, earliest first', () => {
+test('a key past its expiry time remains until the log expires it, earliest first', () => {
   const store = new NaiveStore();
   const perform = performer(store);
   perform(0, 'SET', 'late', '1', 'PX', '20');
@@ -46,7 +46,7 @@ test('a key past its deadline lives until the log expires it, earliest first', (
   assert.equal(store.revision, 5);
 });
 
-test('INCRBY counts in 64 bits and keeps the deadline', () => {
+test('INCRBY counts in 64 bits and keeps the expiry time', () => {
   const perform = performer(new NaiveStore());
   assert.equal(perform(0, 'INCRBY', 'a', '-3'), -3);
   assert.equal(perform(0, 'PEXPIRE', 'a', '100'), 1);

@@ -68,7 +68,9 @@ export interface NaiveCommand {
   readonly args: readonly string[];
 }
 
-/** One change of one key, as watchers hear of it; a flush or a swap is one change of all. */
+/**
+ * One change of one key, as watchers receive it. A flush or a swap is a single change that affects all keys.
+ */
 export interface NaiveChange {
   readonly revision: number;
   readonly kind: 'put' | 'delete' | 'expire' | 'evict' | 'clear' | 'swap';
@@ -183,7 +185,7 @@ export class NaiveStore {
   #quotaBytes = 0;
   #safeQuotaBytes = Infinity;
   #diskFull = false;
-  /** The present transaction began when there was room. */
+  /** True if the current transaction began while there was free space. */
   #mayGrow = false;
   /** The databases that were full when the present transaction began. */
   #fullAtStart: readonly number[] | undefined;
@@ -259,7 +261,8 @@ export class NaiveStore {
   }
 
   #refuseGrowth(commands: readonly NaiveCommand[]): Reply | undefined {
-    // From version 4 on, a worker can take its job from a full store, unless that is far over the safe quota.
+    // From version 4 on, `LMOVE` is allowed in a full store so that workers can take jobs from a queue,
+    // unless the data size is far above the safe quota.
     const refusesMoves = this.agreedVersion < 4 || this.bytes > (this.#safeQuotaBytes * 17) / 16;
     const grows = (name: string): boolean => GROWING.has(name) || (name === 'LMOVE' && refusesMoves);
     const refusal = commands.some(({ name }) => grows(name)) ? this.#lackOfSpace() : undefined;
@@ -274,7 +277,7 @@ export class NaiveStore {
     return undefined;
   }
 
-  /** The refusal for all databases. */
+  /** Returns the error for a lack of space that affects all databases, if there is one. */
   #lackOfSpace(): Reply | undefined {
     if (this.#mayGrow) return undefined;
     if (this.#diskFull) return this.agreedVersion < 3 ? OLDER_DISK_FULL : DISK_FULL;
@@ -300,7 +303,7 @@ export class NaiveStore {
       .some(({ deadlineMs }) => this.eviction.allows(database, deadlineMs !== undefined));
   }
 
-  /** The databases that have keys to evict and a reason to do so. */
+  /** The databases that are affected by an exceeded limit and have keys that can be evicted. */
   get crowdedDatabases(): number[] {
     const limitBytes = Math.min(this.#quotaBytes || Infinity, Math.floor(this.#safeQuotaBytes * 0.95));
     const isOver = this.bytes + this.uploads.bytesFitting(limitBytes - this.#keptBytes()) > limitBytes;

@@ -1,4 +1,6 @@
-/** Requests in pieces, as plainly as possible: a list of texts that grow. */
+/**
+ * A minimal model of requests that are uploaded in pieces: a list of strings to which pieces are appended.
+ */
 import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
 
 export const BEGIN_UPLOAD_CODE = 230;
@@ -20,10 +22,10 @@ export class NaiveUploads {
   #uploads: Upload[] = [];
   /** The stamps of the previous batch and of the one before it. */
   #stamps = [0, 0];
-  /** The uploads that began in the previous batch. Its stamp is where their time starts. */
+  /** The uploads that began in the previous batch. Their idle time starts at the timestamp of that batch. */
   readonly #new = new Set<Upload>();
 
-  /** What has arrived of the uploads that would fit into that room. */
+  /** Returns the bytes received so far for all uploads whose full size is at most `roomBytes`. */
   bytesFitting(roomBytes: number): number {
     return this.#uploads.reduce((sum, { bytes, text }) => sum + (bytes <= roomBytes ? text.length : 0), 0);
   }

@@ -107,7 +107,7 @@ test('all links come up, and without faults every frame arrives once and in orde
   assert.equal(lab.peer(2).received.length, 0);
 });
 
-test('send() says false to strangers, to itself and when too much is under way', () => {
+test('send() returns false for unknown peers, for itself and when too many frames are in flight', () => {
   const lab = new Lab(1, 2, { capacityFrames: 3 });
   assert.equal(lab.peer(0).send(999, 1), false);
   assert.equal(lab.peer(0).send(100, 1), false);

@@ -1,6 +1,7 @@
 /**
- * The links between the replicas of a run: connections on virtual time, with every fault that the seed asks
- * for. Places are numbered from 0 and keep their paths (delay, cuts, clogs); who lives at a place may change.
+ * The links between the replicas of a run: connections in virtual time, with the faults that the seed
+ * selects. A place is a position in the network, numbered from 0. It keeps its paths (delay, cuts, clogs)
+ * even if another replica takes it over.
  *
  * ```
  *   Link (a pair of places)   generation: which connection it is; a new one is a new generation
@@ -9,9 +10,9 @@
  *     Lane (ordinary, bulk)   frames in flight, order, what is held
  * ```
  *
- * A link may be broken long before a side hears of it: what that side sends meanwhile is lost, though
- * `send` says true. Frames of an older generation never arrive on a newer one; those of a crashed
- * sender still do until the receiver hears that the link is down.
+ * A link may break long before a side is notified. Frames that this side sends meanwhile are lost, although
+ * `send` returns true. Frames of an older generation never arrive on a newer one. Frames from a crashed
+ * sender still arrive until the receiver is notified that the link is down.
  */
 import assert from 'node:assert/strict';
 import type { LinkListener, Links } from '../../src/link/links.ts';
@@ -138,7 +139,7 @@ export class Network {
     const path = this.#path(from, to);
     path.clogs += 1;
     this.#time.schedule(durationMs, () => {
-      if (path.clogs === 0) return; // calm() was faster.
+      if (path.clogs === 0) return; // calm() has already ended the clog.
       path.clogs -= 1;
       this.#release(path);
       this.#tryConnect(from, to);

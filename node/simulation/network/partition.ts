@@ -22,9 +22,9 @@ export function drawPartition(random: Random, placeCount: number, hit?: number):
     }
     case 'isolated':
       return { shape, cuts: bothWays([first], places.slice(1)) };
-    case 'deaf': // Sends and hears nothing: must not raise ballots for ever.
+    case 'deaf': // The replica can send but not receive. It must not keep raising its ballot.
       return { shape, cuts: places.slice(1).map((place) => [place, first]) };
-    case 'mute': // Hears and is not heard: must not believe that it leads.
+    case 'mute': // The replica can receive but not send. It must not believe that it leads.
       return { shape, cuts: places.slice(1).map((place) => [first, place]) };
     case 'chain': // Two replicas reach all others but not each other. They must not compete forever.
       return { shape, cuts: bothWays([first], [second]) };

@@ -4,20 +4,20 @@
  *     cluster 3 [alpha 2]     replicas A, B, C, each knowing the configuration as slot 1
  *     spare D                 a fresh replica, with links to all others
  *     tick [A] 700            time passes, for all or for one
- *     campaign A              A's clock runs on until it wants to lead
- *     pass 300                time passes, everything is delivered and written at once; only news is told
+ *     campaign A              A's clock advances until it starts an election
+ *     pass 300                time passes with instant delivery and writes; prints only notable events
  *     deliver A B [n]         what A has sent to B arrives, all of it or the first n messages
- *     deliver all             everything arrives, and what is said meanwhile
+ *     deliver all             all messages arrive, including those sent in response
  *     drop A B [n]            what A has sent to B is lost
- *     cut A B · mend A B      the link between them breaks silently · is made anew
- *     persist A               A's writes are on disk: what speaks for them leaves
+ *     cut A B · mend A B      the link between them breaks silently · is reestablished
+ *     persist A               A's writes become durable, and the messages that waited for them are sent
  *     crash A · restart A     A loses what was not on disk · starts again
  *     disk A 3 in 1.B x=1     while A is down: its disk holds this acceptance
  *     copy A · restore A      A's disk is copied · while A is down: the copy replaces its disk
  *     propose A x=1 · read A  requests
  *     configure A ABC D       A proposes other members: voters, and perhaps learners
- *     transfer A B            A is to hand the lead to B
- *     show A                  what A holds
+ *     transfer A B            A is asked to transfer leadership to B
+ *     show A                  prints A's state
  */
 import assert from 'node:assert/strict';
 import type { Ballot, ReplicaId } from '../../src/paxos/ballot.ts';

@@ -9,7 +9,7 @@ export class ScenarioDisk {
   #promised: Ballot = BALLOT_NONE;
   #chosen: Slot = 0;
   #entries = new Map<Slot, Entry>();
-  /** Its marks say that it is a copy. */
+  /** True if the disk is marked as a copy. */
   isCopy = false;
 
   copy(): ScenarioDisk {

@@ -9,7 +9,7 @@ import { type ContainerStatus, statusOf } from './read-objects.ts';
 
 /** The time allowed to schedule the pod, attach a volume and pull an image. */
 const START_PATIENCE_MS = 120_000;
-/** Before the scheduler's reason for finding no node is reported. */
+/** How long a pod may remain unscheduled before the scheduler's reason is reported. */
 const SCHEDULING_PATIENCE_MS = 20_000;
 
 function archivePodsOf({ archivePods = [] }: ClusterObjects, component: ArchiveComponent): LooseObject[] {

@@ -73,7 +73,10 @@ function isReadyAtOnce(deployment: LooseObject): boolean {
   return probe !== undefined && probe.httpHeaders === undefined;
 }
 
-/** Only fields that the API server stores as they were given, without defaults or other notation. */
+/**
+ * Returns the settings for comparison. It includes only fields that the API server stores unchanged, without
+ * adding defaults or normalizing them.
+ */
 function settingsOf(deployment: LooseObject | OwnedObject): string {
   const { image, args } = containerOf(deployment) ?? {};
   const destination = templateOf(deployment)?.metadata?.annotations?.[DESTINATION_ANNOTATION];

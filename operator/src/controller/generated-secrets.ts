@@ -53,7 +53,7 @@ interface Replacement {
 
 export class GeneratedSecrets {
   readonly #tools: SecretTools;
-  /** The last stored values, by the name of the Secret. Null means that the first one could not be stored. */
+  /** The last stored values, keyed by Secret name. Null means that the initial value could not be stored. */
   readonly #memory = new ClusterMemory<string | null>();
 
   constructor(tools: SecretTools) {

@@ -426,7 +426,7 @@ type Decided = Pick<
   | 'podUser'
 >;
 
-/** For objects that do not depend on any of these. */
+/** Placeholder values for generating objects that do not depend on any of these fields. */
 const NOTHING_DECIDED: Decided = {
   podCount: 0,
   voterCount: 0,

@@ -37,8 +37,8 @@ export interface ObservedTls extends ClusterTls {
   /** Why the pods do not get the settings of the spec. */
   readonly obstacle?: TlsObstacle | undefined;
   /**
-   * The authorities with which the operator verifies pods. Unlike `authority`, they go with the Secret, so
-   * the operator does not restart pods that could not start again.
+   * The authorities with which the operator verifies pods. Unlike `authority`, this becomes undefined when
+   * the Secret is deleted, so the operator does not restart pods that could not start again.
    */
   readonly trusted?: string | undefined;
   /** What to do if pods with an earlier Secret, which is gone or unusable, do not answer. */
@@ -106,7 +106,9 @@ export class LiveTls {
     };
   }
 
-  /** Also after `tls.managed` has left the spec, for as long as a pod needs the certificate. */
+  /**
+   * Remains true after `tls.managed` is removed from the spec, for as long as a pod needs the certificate.
+   */
   #isManaged(): boolean {
     const { metadata, spec, status } = this.#cluster;
     const isMounted = this.#present.some(
@@ -167,7 +169,10 @@ export class LiveTls {
     return undefined;
   }
 
-  /** Without their Secret, the operator cannot tell whether such pods have a certificate that it trusts. */
+  /**
+   * Returns advice for pods that were started with an earlier Secret that is now missing or unusable. Without
+   * that Secret, the operator cannot tell whether it trusts their certificate.
+   */
   async #unverifiable(secretName: string): Promise<string | undefined> {
     const { pods } = this.#workload;
     const mountedBy = (pod: LooseObject): string => tlsOfPod(pod)?.secretName ?? secretName;

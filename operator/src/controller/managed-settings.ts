@@ -1,6 +1,7 @@
 /**
- * Brings the settings of the spec into the cluster. The leader reports the managed settings that it has, so
- * nothing is sent while they match, and those of a restored backup are replaced as well.
+ * Applies the settings in the spec to the cluster. The leader reports its current managed settings, and the
+ * operator sends a request only if they differ from the spec. This also replaces the settings of a restored
+ * backup.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { ReplicaFailure } from '../replica-client/replica-client.ts';

@@ -25,7 +25,7 @@ export interface ClusterWriter {
   applyObjects(decision: Decision & { readonly podCount: number }): Promise<readonly ApplyRefusal[]>;
   /** Sends the users in the spec to the leader, and returns the status with the result for each user. */
   applyUsers(status: RecordedStatus): Promise<RecordedStatus>;
-  /** Gives the leader the settings of the spec, and returns the status with what became of them. */
+  /** Sends the settings in the spec to the leader, and returns the status with the result. */
   applySettings?(status: RecordedStatus): Promise<RecordedStatus>;
   /** Forwards a pending backup request to the archiver. */
   requestBackup?(status: RecordedStatus): Promise<void>;
@@ -74,7 +74,7 @@ export async function reconcileCluster(
   if (isComplete && actionEvent !== undefined) writer.recordEvent(actionEvent);
   if (!isDeepStrictEqual(nextStatus, observed.status))
     await writer.writeStatus(nextStatus, observed.resourceVersion);
-  // These tell of changes in the status, which the next reconcile no longer sees.
+  // These events report changes in the status, which the next reconcile can no longer detect.
   for (const event of events) if (event !== actionEvent) writer.recordEvent(event);
   if (failure !== undefined) throw failure.error;
   await writer.requestBackup?.(status);

@@ -15,8 +15,9 @@ import { ordinalOf } from '../plan/observed.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 
 /**
- * Whether the operator or a StatefulSet has set the label. Objects with sync options are skipped: these
- * protect them too, and Argo CD would restore the label of an object that it manages.
+ * Whether the operator or a StatefulSet has set the tracking label. Objects with sync options are skipped,
+ * because those options already protect them, and Argo CD would restore the label of an object that it
+ * manages.
  */
 export function hasArgoCdLabel({ metadata: { labels = {}, annotations = {} } }: LooseObject): boolean {
   const tracked = labels[TRACKING_LABEL];

@@ -90,7 +90,7 @@ function healthOf(all: readonly ShownCondition[], shown: readonly ShownCondition
   const available = all.find(({ type }) => type === 'Available');
   if (available?.status === 'False') return 'down';
   if (available?.status !== 'True') return 'unknown';
-  // That condition is a warning. The reason names it if it affects the cluster.
+  // `MemorySufficient` is only a warning. If low memory affects the cluster, `reason` reports it.
   const isFine =
     shown.every(({ type }) => type === 'MemorySufficient') && (reason === '' || reason === 'Serving');
   return isFine ? 'serves' : 'impaired';

@@ -33,7 +33,10 @@ const SERIES_AGE_MS = 50 * 60_000;
 const UNSENT_MAX = 500;
 /** For each object, with a separate limit for warnings, so that normal events do not displace them. */
 const BURST = 25;
-/** One more Event is allowed after this time: with a hundred busy clusters, seven requests per second. */
+/**
+ * One more Event is allowed after each such interval. For a hundred busy clusters, that is seven requests per
+ * second.
+ */
 const REFILL_MS = 15_000;
 const TRIES_MAX = 5;
 const BACKOFF: BackoffPolicy = { initialMs: 500, maxMs: 10_000, jitter: 'equal' };

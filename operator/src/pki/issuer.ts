@@ -15,7 +15,7 @@ import {
 } from './renewal.ts';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
-/** Certificates are valid from this long ago, for machines whose clocks are behind. */
+/** Certificates are backdated by this much, for machines whose clocks are behind. */
 const BACKDATING_MS = 3_600_000;
 
 /** Values to set in one of the two Secrets. */

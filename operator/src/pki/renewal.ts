@@ -24,7 +24,10 @@ export const CERTIFICATE_LIFETIME_MS = 90 * DAY_MS;
 export const AUTHORITY_LIFETIME_MS = 3_650 * DAY_MS;
 /** Kubelets need two minutes to update mounted Secrets. The rest is for restarts of applications. */
 const OVERLAP_MS = HOUR_MS;
-/** If the authority is still lost this shortly before the certificate expires, a new one does less harm. */
+/**
+ * If the authority is still missing when the certificate has only this long left, creating a new authority
+ * does less harm than letting the certificate expire.
+ */
 const LAST_RESORT_MS = DAY_MS;
 /** A key in the replicas' Secret, with the time of its last change. */
 export const CHANGED_AT_KEY = 'changed-at';

@@ -34,7 +34,7 @@ function isLogAboutToFollow(report: ArchiverReport | undefined): boolean {
   return report?.errors.log === null && (report.backups.at(-1)?.slot ?? 0) > (report.log?.slot ?? Infinity);
 }
 
-/** Until an archiver with new settings works, the archive that counts is that of its predecessor. */
+/** Until an archiver with new settings works, the status describes the archive of the previous archiver. */
 function reportInForce(archiver: ObservedArchiver | undefined): ArchiverReport | undefined {
   return archiver?.predecessor ?? archiver?.report;
 }

@@ -125,7 +125,7 @@ export interface ObservedVolume extends ObjectIdentity {
     | {
         /** The claim requests the size already, and the storage is being enlarged. */
         readonly grows: boolean;
-        /** Follows the name of the claim: `has 10Gi of 20Gi`. */
+        /** The text that follows the claim's name in a message, such as `has 10Gi of 20Gi`. */
         readonly message: string;
       }
     | undefined;

@@ -61,7 +61,10 @@ function troubleOf(pod: ObservedPod, observed: Observed): Summary | undefined {
   return { reason: reasonOf(waitingReason), message: `${name}: ${waitingReason}${detail}` };
 }
 
-/** A pod that is late without an error of its own. Only events say why, and it may only be slow. */
+/**
+ * Reports a pod that has not started in time but shows no error. Only Kubernetes events have the reason, and
+ * the pod may just be slow.
+ */
 export function unstartedPod({ name, pods, statefulSet, status, nowMs }: Observed): Summary | undefined {
   const late = pods.find(
     ({ neverStarted, deleting, createdMs }) =>
@@ -87,7 +90,7 @@ function reasonOf(waitingReason: string): string {
   return reason === 'Error' || reason === 'Completed' ? 'CrashLoopBackOff' : reason;
 }
 
-/** A replica that was removed ends on purpose. */
+/** The exit of a removed replica is intentional. */
 function failureOf({ name, lastFailure }: ObservedPod): PodFailure | undefined {
   const isRemoval = lastFailure?.container === REPLICA_CONTAINER && lastFailure.exitCode === EXIT_REMOVED;
   return lastFailure === undefined || isRemoval ? undefined : { ...lastFailure, pod: name };

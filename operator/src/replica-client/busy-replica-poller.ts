@@ -6,7 +6,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ReplicaReport } from '../plan/observed.ts';
 
-/** The pause between two requests. It is the most that a report can miss before the next long command. */
+/**
+ * The pause between two requests. A report can miss at most this much activity before the next long command
+ * begins.
+ */
 const POLL_PAUSE_MS = 100;
 
 /** Resolves with undefined if the request fails or has no answer after `timeoutMs`. */

@@ -159,7 +159,7 @@ export class ReplicaClient {
       const { headers } = await this.#probes.send(targetOf({ ...endpoint, secret: undefined }), request);
       return headers[BUSY_HEADER] !== undefined;
     } catch {
-      // A replica that does not answer a probe either is down, whatever the error.
+      // If the probe also fails, the replica is considered down, regardless of the error.
       return false;
     }
   }

@@ -79,7 +79,10 @@ export function archivePodSpec(
   };
 }
 
-/** Those of the archive replace those of `spec.pod.env`, also the ones in lower case, which would win. */
+/**
+ * The archive's environment variables override those in `spec.pod.env`. Lowercase variants are removed too,
+ * because they would take precedence.
+ */
 function variablesOf(
   ofReplicas: DesiredStateInput['spec']['pod']['env'],
   { variables }: ArchiveAccess,
@@ -90,16 +93,16 @@ function variablesOf(
 }
 
 /**
- * Of an archiver, so that another pod with the same claim finds its node. The value of a label has at most
- * 63 characters.
+ * The label of an archiver pod, which lets another pod with the same claim be scheduled on the same node. A
+ * label value has at most 63 characters.
  */
 export function claimLabel(claimName: string): Readonly<Record<string, string>> {
   return { 'paxoskv.dev/archive-claim': claimName.slice(-63).replace(/^[-.]+/, '') };
 }
 
 /**
- * Only one node can mount a ReadWriteOnce volume. Not required, since the archiver may be gone with its
- * cluster, or its node may have failed.
+ * An affinity for the archiver's node, because only one node can mount a ReadWriteOnce volume. It is only a
+ * preference, since the archiver may have been deleted with its cluster, or its node may have failed.
  */
 export function besideArchiver(claim: string): object {
   const podAffinityTerm = {

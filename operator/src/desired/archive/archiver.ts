@@ -32,8 +32,8 @@ export interface Succession {
   /** The old pod runs until the new one is ready. */
   readonly overlaps: boolean;
   /**
-   * The new pod starts beside the one that has its claim. It is ready only when its destination has a backup,
-   * and it has written a log file there and read it back.
+   * The new pod starts on the node of the pod that uses the same claim. It becomes ready only when its
+   * destination has a backup, and it has written a log file there and read it back.
    */
   readonly provesItself: boolean;
 }

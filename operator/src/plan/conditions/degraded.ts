@@ -14,7 +14,7 @@ export function degradation(
   quorum: Condition,
 ): Condition {
   const type = 'Degraded';
-  // A limit that is held back harms nothing, and must not hide a fault.
+  // A postponed memory limit does no harm, and must not hide a fault.
   const held = waiting.find(({ reason }) => reason === LIMIT_BELOW_DATA);
   const stuck = [step, ...waiting].find((each) => each?.needsPerson === true && each !== held);
   if (stuck !== undefined) return { type, status: 'True', reason: stuck.reason, message: stuck.message };

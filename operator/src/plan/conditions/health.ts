@@ -37,7 +37,10 @@ export function withHealth(status: RecordedStatus, observed: Observed): Recorded
   };
 }
 
-/** A new spec gets a new deadline: Flux would roll back the very change that repairs a stalled cluster. */
+/**
+ * A new spec restarts the progress deadline. Otherwise, Flux would roll back a change that repairs a stalled
+ * cluster.
+ */
 function lasts({ reason, sinceMs }: RecordedCondition, { status, generation, nowMs }: Observed): boolean {
   if (!PASSING_REASONS.has(reason)) return true;
   const last = status.conditions.find(({ type }) => type === 'Stalled');

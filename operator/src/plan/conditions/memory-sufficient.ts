@@ -6,7 +6,7 @@ import type { MemorySettings, ReplicaReport } from '../observed.ts';
 import { failureSummary, OOM_KILLED, recentFailures } from '../pod-trouble.ts';
 import { holdMemoryLimit, safeQuotaOf } from '../steps/memory-limit.ts';
 
-/** As in the rule for new resources. */
+/** The same minimum as in the validation rule for newly set memory values. */
 const REQUEST_BYTES_MIN = 1_000_000;
 
 type Finding = Omit<Condition, 'type'>;

@@ -48,8 +48,8 @@ export function classText({ storageClassName }: { readonly storageClassName?: st
 }
 
 /**
- * Only a claim that is older than the template can be obsolete. A newer one differs from it too if Kubernetes
- * has filled in the default class.
+ * Only a claim that is older than the template can be obsolete. A newer claim may also differ from the
+ * template, but only because Kubernetes has filled in the default class.
  */
 function isObsolete(
   { pending, clusterId }: ObservedVolume,

@@ -11,7 +11,7 @@ export function labelLeader(observed: Observed, view: ClusterView): Action[] {
     .map((pod) => ({ kind: 'labelLeader', pod: { name: pod.name, uid: pod.uid }, leads: leads(pod.name) }));
 }
 
-/** Otherwise the leader's Service selects all ready pods. */
+/** Whether the leader's pod is ready. If it is not, the leader's Service selects all ready pods. */
 export function isLeaderReachable(observed: Observed, view: ClusterView | undefined): boolean {
   return observed.pods.some(
     ({ name, labelledLeader, ready, deleting }) =>

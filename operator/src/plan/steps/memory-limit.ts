@@ -15,7 +15,10 @@ export function safeQuotaOf(limitBytes: number): number {
   return memoryBudget({ memoryBytes: limitBytes }).dataBytes;
 }
 
-/** Going back to a limit that a replica runs with, after a higher one has failed, lowers nothing. */
+/**
+ * Returning to the limit that a ready replica still runs with, after a higher limit has failed, does not
+ * count as lowering it.
+ */
 export function isLimitLowered({ limit, templateLimit, readyLimit = Infinity }: MemorySettings): boolean {
   return limit !== undefined && templateLimit !== undefined && limit < Math.min(templateLimit, readyLimit);
 }

@@ -132,8 +132,8 @@ function replaced(
 }
 
 /**
- * Retires the new cluster instead: the seed may have converted its directory already, and then starts with an
- * empty one.
+ * Cancels a recovery by retiring the new cluster instead of the old one. If the seed has already converted
+ * its directory, it then restarts with an empty one.
  */
 function cancel(observed: Observed, latch: RecoveryLatch): Step {
   const why = `a quorum of cluster ${latch.fromCluster} is back, so the operator cancels the recovery`;

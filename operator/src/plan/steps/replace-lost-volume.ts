@@ -1,7 +1,7 @@
 /**
  * Replaces a member that lost its volume. Its pod now runs a new replica with another id. The new replica
- * joins as a learner and copies the data; then the old member is removed, and the new one gets its vote. In
- * this order, because both votes together would make the quorum larger while one of them is lost.
+ * joins as a learner and copies the data. The old member is then removed, and the new one is promoted to a
+ * voter. Promoting it before the removal would enlarge the quorum while one of the voters is lost.
  */
 import type { Step } from '../decision.ts';
 import type { Observed } from '../observed.ts';

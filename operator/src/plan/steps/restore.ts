@@ -27,7 +27,10 @@ export function restore(observed: Observed, clusterId: string | undefined): Step
   return { ...failed(message), restore: { phase: 'Failed', message } };
 }
 
-/** Takes the place of the bootstrap when all replicas are empty. */
+/**
+ * Called instead of the bootstrap when all replicas are empty. Reports a failure if they should hold restored
+ * data.
+ */
 export function refuseEmptyCluster({ spec, status, name }: Observed): Step | undefined {
   const claims = `the claims with the label paxoskv.dev/cluster=${name}`;
   if (status.restore?.phase === 'Completed')

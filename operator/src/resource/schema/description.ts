@@ -18,7 +18,7 @@ export interface Rule<Value> {
   /** Whether `cel` also reads `oldSelf`, which is an optional value then. */
   readonly optionalOldSelf?: true;
   holds(value: Value): boolean;
-  /** Follows the name of the field: "must be 1, 3, 5 or 7". */
+  /** The text that follows the field's name in an error message, such as "must be 1, 3, 5 or 7". */
   readonly must: string;
   /** The invalid field of a record; by default the record itself. */
   readonly field?: string;

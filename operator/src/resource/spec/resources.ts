@@ -53,7 +53,7 @@ function notAbove(name: keyof Amounts): Rule<{ readonly requests?: Amounts; read
     `!isQuantity(string(self.requests.${field})) || !isQuantity(string(self.limits.${field})) || ` +
     `quantity(string(self.requests.${field})).compareTo(quantity(string(self.limits.${field}))) <= 0`;
   return {
-    // CEL cannot read `cpu`, so only the operator reports that one.
+    // CEL cannot read `cpu`, so only the operator checks this rule for it.
     ...(name === 'cpu' ? {} : { cel }),
     holds: ({ requests, limits }) => {
       const [request, limit] = [requests?.[name], limits?.[name]];

@@ -82,7 +82,10 @@ export const PLAINTEXT_NEEDS_RELEASE: Rule<{ readonly image: string; readonly tl
   field: 'tls.allowPlaintext',
 };
 
-/** Transition rules of the whole spec. Clients cannot all change at the moment when the pods do. */
+/**
+ * Transition rules for the whole spec. They are needed because clients cannot all switch their TLS settings
+ * at the same moment as the pods.
+ */
 export const TLS_TRANSITIONS: readonly Transition[] = [
   {
     cel: `has(oldSelf.tls) || !has(self.tls) || ${isSet('self.tls.allowPlaintext')}`,

@@ -303,7 +303,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     must: 'must be an object name',
   },
 
-  // --- Life ---
+  // --- Lifecycle ---
   {
     what: 'an update strategy of its own',
     spec: { updateStrategy: { type: 'RollingUpdate' } },
