@@ -13,6 +13,7 @@ import { contentDigestOf } from '../../src/snapshot/format/content-digest.ts';
 import type { SnapshotSizes } from '../../src/snapshot/keeper.ts';
 import { VERSION, SINCE, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
 import { ChosenLog } from '../checkers/agreement-checker.ts';
+import { checkVersionIsSupported } from '../checkers/supported-version.ts';
 import { Violation } from '../checkers/violation.ts';
 import { Placement, type RetirementKind } from './placement.ts';
 import { type RequestTimeouts, stopCleanly } from '../faults/clean-stop.ts';
@@ -369,7 +370,10 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     for (let slot = (this.#appliedBy.get(machine.place) ?? 0) + 1; slot <= through; slot += 1) {
       const entry = replica.core.window.get(slot);
       assert(entry !== undefined, 'the entry that was just applied must be in memory');
+      const configuration = this.chosen.configurations.newest;
       const isFirst = this.chosen.note(machine.place, entry);
+      if (isFirst && entry.value.kind === 'configuration')
+        checkVersionIsSupported(configuration, entry.value.configuration, this.machines);
       // The first configuration comes from the bootstrap, not from a vote.
       if (isFirst && entry.ballot.round > 0) this.#voteChecker.checkChosen(entry);
       const busyMs = this.#slowSlots.drawMs(slot, this.#time.now);

@@ -46,6 +46,10 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     replace: 'effects.dropFrom(effectsMark);',
     by: '',
     why: 'subscribers get the messages of a transaction that was rolled back',
+    seenBy: {
+      file: TESTS,
+      name: 'a transaction or a script that is rolled back publishes none of its messages',
+    },
   },
   {
     name: 'atomic: rollback keeps definitions',

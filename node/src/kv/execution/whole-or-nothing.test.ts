@@ -275,6 +275,28 @@ test('a rollback restores users, settings, scripts and functions, and their list
   assert.deepEqual([caller.call('FCALL ann 0'), notified], [1, 1]);
 });
 
+function publishing(payload: string, ending = ''): Words {
+  return ['EVAL', `redis.call('PUBLISH', 'news', '${payload}') ${ending}`, '0'];
+}
+
+test('a transaction or a script that is rolled back publishes none of its messages', () => {
+  const caller = new Caller();
+  const published: string[] = [];
+  const { effects } = caller.store;
+  effects.listener = (released) => {
+    for (const effect of released) if (effect.kind === 'message') published.push(effect.message.payload);
+  };
+  send(caller, transaction([publishing('before')]));
+  assert.match(messageOf(send(caller, transaction([publishing('in a transaction'), RUNAWAY]))), ROLLED_BACK);
+  assert.match(
+    messageOf(send(caller, queued(publishing('in a script', RUNAWAY[1])))),
+    /ran out of its budget/,
+  );
+  send(caller, queued(publishing('after')));
+  effects.release();
+  assert.deepEqual(published, ['before', 'after']);
+});
+
 test('the quota is checked once: a transaction that starts below it runs whole', () => {
   const caller = new Caller();
   caller.words('SET', 'long', 'x'.repeat(100_000));

@@ -1,0 +1,20 @@
+/** VersionIsSupported: the cluster version rises only when the release of every member supports it. */
+import type { Configuration } from '../../src/paxos/configuration.ts';
+import type { Machine } from '../cluster/machine.ts';
+import { Violation } from './violation.ts';
+
+/** Checks the configuration that was just chosen against the one before it. */
+export function checkVersionIsSupported(
+  previous: Configuration | undefined,
+  { version, members }: Configuration,
+  machines: readonly Machine[],
+): void {
+  if (previous === undefined || version <= previous.version) return;
+  const older = machines.find(
+    ({ id, supports }) => supports < version && members.some((member) => member.id === id),
+  );
+  if (older === undefined) return;
+  throw new Violation(
+    `VersionIsSupported: version ${version} was chosen, but replica ${older.place} supports only ${older.supports}`,
+  );
+}
