@@ -23,7 +23,7 @@ function findingOf({ observed, clusterId, view }: ClusterState): Finding {
   if (held?.needsPerson === true) return { status: 'False', reason: held.reason, message: held.message };
   const { request = 0 } = observed.memory;
   if (request > 0 && request < REQUEST_BYTES_MIN) {
-    const message = `spec.resources.requests.memory reserves only ${request} bytes, since the suffix m means thousandths of a byte. For megabytes, write M or Mi`;
+    const message = `spec.resources.requests.memory reserves only ${request} bytes. A plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, write M or Mi`;
     return { status: 'False', reason: 'RequestTooSmall', message };
   }
   if (clusterId === undefined)
