@@ -1,7 +1,7 @@
 /**
  * Messages between replicas, byte by byte. One frame of a link is one message. All integers are
  * little-endian; a ballot is round 6 · replica 6; an entry is its log record (see `wal-record.ts`), whose
- * checksum is checked here before anything is believed.
+ * checksum is verified here before any of its fields is used.
  *
  *     kind                fields
  *     1  preVote          ballot

@@ -3,7 +3,7 @@
  *
  *     offset  bytes  field
  *     0       4      length of the body (kind byte and what follows it, without the padding)
- *     4       4      CRC-32 of the body, begun with the length, so that a changed length is seen too
+ *     4       4      CRC-32 of the body, seeded with the length, so that a corrupt length is detected too
  *     8       1      kind: 1 header, 2 joined, 3 promise, 4 entry, 5 chosen, 6 batch, 7 trimmed, 8 start,
  *                    9 skipped
  *     9       …      fields of the kind, below
@@ -19,8 +19,8 @@
  *     trimmed  segment number 6 · slot 6
  *     skipped  slot 6
  *
- * A batch record stands before the records that are written with one write and one sync; what its
- * fields are for is told in `storage/segments/segment-scan.ts`.
+ * A batch record precedes the records that are written with one write and one sync.
+ * `storage/segments/segment-scan.ts` explains its fields.
  *
  * An entry's record is also what travels on a link: the follower writes the bytes that it received.
  */

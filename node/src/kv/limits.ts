@@ -63,8 +63,8 @@ export const LIST_KEYS_MAX = 10_000;
 export const LIST_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
- * JSON carries a longer value as base64. Escapes can make a text six times as long, which for the longest
- * values exceeds the longest string.
+ * JSON carries a longer value as base64. Escaping can make a string six times as long, so the largest values
+ * would exceed the maximum string length of V8.
  */
 export const JSON_TEXT_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -98,7 +98,9 @@ export const WHOLE_REQUEST_BYTES_MAX = 1280 * 1024;
 /** The memory of a decoded argument beyond its bytes: the header of its string, and its array slots. */
 export const DECODED_ARGUMENT_BYTES = 40;
 
-/** The pieces of a large request are dropped when the log has advanced this long without a further one. */
+/**
+ * The pieces of a large request are dropped if no further piece arrives for this long, measured in log time.
+ */
 export const UPLOAD_IDLE_MS_MAX = 15_000;
 
 /** The number of records kept for closed views that are freed in one turn, in a fraction of a millisecond. */

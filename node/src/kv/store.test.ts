@@ -126,7 +126,7 @@ test('a key whose expiry time the log has come to is absent for every command, a
   );
 });
 
-test('of keys that end together none is seen any more, however many are left to be deleted', () => {
+test('keys that expire together are all absent at once, however many remain to be deleted', () => {
   const store = new Store();
   const heard: string[] = [];
   for (let index = 0; index < 500; index += 1) run(store, 'SET', `lock/${index}`, 'mine', 'PX', '10');

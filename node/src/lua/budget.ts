@@ -2,20 +2,21 @@
  * What the current run may still spend. Every replica must end a script at the same point, so costs depend
  * only on the script and its input, and may change only with the version that the members agree on.
  *
- * Memory is counted twice. `bytes` limits what a script allocates, garbage included, which only cluster
- * version 3 does. The footprint adds the overhead of the host, and is limited by what the machines can
- * afford.
+ * Memory is counted in two ways. `bytes` counts everything that a script allocates, including garbage, and is
+ * limited only in cluster version 3. The footprint adds the overhead of the host, and is limited by what the
+ * machines can afford.
  *
- * When the real garbage collector runs differs between replicas, so the footprint follows a rule of its own:
- * what one iteration of a loop has allocated is given back at its end, unless it may still be
- * reachable. Every operation that stores a value where it outlives the iteration must call `keepAllocated`.
+ * The real garbage collector runs at different times on each replica, so the footprint follows a
+ * deterministic rule: the memory that a loop iteration has allocated is subtracted when the iteration ends,
+ * unless it may still be reachable. Every operation that stores a value where it outlives the iteration must
+ * call `keepAllocated`.
  */
 import { noteProgress } from '../liveness/progress-counter.ts';
 
 /** Aborts a run. It is not a `LuaError`, so `pcall` does not catch it. */
 export class BudgetExceeded extends Error {
   readonly resource: 'steps' | 'memory';
-  /** The steps or bytes that the script could not have stayed within. */
+  /** The limit that the script has exceeded, in steps or bytes. */
   readonly limit: number;
 
   constructor(resource: 'steps' | 'memory', bytesMax: number = UNLIMITED) {
@@ -50,7 +51,7 @@ const footprint = {
   nextCheckBytes: UNLIMITED,
   /** The part of `bytes` that the host holds for the run. The rest belongs to values of Lua. */
   heldBytes: 0,
-  /** The part of the values of Lua that is never given back. It is unlimited if nothing is. */
+  /** The memory of Lua values that is never reclaimed. It is infinite if the run reclaims no garbage. */
   keptBytes: UNLIMITED,
   /** Overhead counts once no more than this many steps are left. */
   overheadFromSteps: UNLIMITED,
@@ -201,7 +202,7 @@ export function spendScan(length: number): void {
 
 /** Call this before creating a string of this length. */
 export function spendString(length: number): void {
-  // With a limit on allocations, the error must name that one.
+  // If allocations are limited, the error must report that limit instead of the string length.
   if (budget.bytesMax === UNLIMITED) checkStringLength(length);
   spendBytes(STRING_HEADER_BYTES + length);
   spendScan(length);

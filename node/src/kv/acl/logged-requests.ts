@@ -58,7 +58,7 @@ export function requestsIn(
       let selected = namesDatabase(code) ? Number(args[0]) : database;
       for (const inner of wrapped) {
         yield* requestsIn(commandOf, inner, selected);
-        // If it fails, the transaction of a user is rolled back, so no later command runs elsewhere.
+        // A failed SELECT rolls back a user's transaction, so no later command runs in an unchecked database.
         if (inner.code === INTERNAL.select) selected = Number(inner.args[0]);
       }
     },

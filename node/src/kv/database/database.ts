@@ -126,13 +126,14 @@ export class Database implements Keyspace {
 
   revisionOf(record: KeyRecord | undefined): number {
     if (record === undefined) return 0;
-    // One transaction can give a key the same revision in two databases, which a swap must not confuse.
+    // A swap counts as a change of the key, because one transaction can give keys of the same name in two
+    // databases the same revision.
     return Math.max(record.modifyRevision, this.#storage.replacedAt);
   }
 
   usageOf({ id }: KeyRecord): number | undefined {
     if (!this.#scripts.isReading) return undefined;
-    // After a flush or a change of policy, the marks begin at the end of the batch.
+    // After a flush or a change of policy, usage marks are not created until the end of the batch.
     return (
       this.#storage.records.usage?.usageOf(id) ?? (this.evictionPolicy.endsWith('-lfu') ? COUNTER_INITIAL : 0)
     );

@@ -1,14 +1,14 @@
 /**
- * Remembers deleted keys, for `WATCH`: a key that was absent when it was watched, and is absent now, may have
- * been created and deleted in between, and then `EXEC` must fail. It has been if it was created after the
- * watch, so what counts is the revision of its creation. (Below version 3 it is that of its deletion, which
- * says the same until keys can be absent before they are deleted.)
+ * Remembers deleted keys for `WATCH`. A key that was absent when it was watched and is absent now may have
+ * been created and deleted in between, in which case `EXEC` must fail. That is the case if the key was
+ * created after the watch, so the history stores its creation revision. (Before version 3, it stores the
+ * deletion revision. That is equivalent there, because an expired key exists until it is deleted.)
  *
- * The history is a table of fixed size, so it costs the same for ever. A bucket holds the hash and the
- * revision of the last deleted key that fell into it, and the newest revision of any other key that did. It
- * never forgets one; it may take another key's for this one's, when two other keys of the same bucket came
- * and went while the watch lasted (one in 10^8 for ten of them). `EXEC` then returns nil unnecessarily, as it
- * may: clients try again.
+ * The history is a fixed-size table, so its memory never grows. A bucket holds the hash and revision of the
+ * last deleted key that mapped to it, and the newest revision of all its other keys. A deletion is never
+ * missed, but a false positive occurs if two other keys of the same bucket are created and deleted during the
+ * watch (a probability of 1 in 10^8 with ten such keys in the store). `EXEC` then returns nil unnecessarily,
+ * which is allowed because clients retry.
  *
  * One table serves all databases, because the hashes are those of qualified keys.
  *

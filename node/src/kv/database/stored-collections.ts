@@ -75,7 +75,7 @@ export class StoredCollections implements CollectionStorage {
 
   removeEmptied(record: KeyRecord, freedBytes: number): void {
     this.#work.charge(1);
-    // Minus zero is no integer for V8, which would discard all optimized code that uses the totals.
+    // Avoid adding -0. V8 stores it as a double, and would deoptimize all code that uses the totals.
     if (freedBytes !== 0) this.#storage.records.addElementBytes(-freedBytes);
     this.#storage.journal?.countFreed(freedBytes);
     this.#writer.remove(record, 'detached');

@@ -9,7 +9,10 @@ export type Arguments<Count extends number, Known extends string[] = []> = Known
   ? readonly [...Known, ...string[]]
   : Arguments<Count, [...Known, string]>;
 
-/** The arguments that a syntax guarantees: those before its first optional part or uneven choice. */
+/**
+ * The arguments that are always present according to a syntax. They end at the first optional part, or at the
+ * first choice whose alternatives may have different numbers of words.
+ */
 export type ArgumentsOf<Syntax extends string> = Syntax extends `${string} ${infer Parameters}`
   ? readonly [...Mandatory<`${Parameters} `>, ...string[]]
   : readonly string[];

@@ -156,7 +156,7 @@ function costOf(item: Decoded): number {
   return isRow(item) ? COST.sortedChange + COST.change + bytesOf(item) * COST.hashedByte : COST.lookup;
 }
 
-/** A row takes its place in the new value. Its name is also held while duplicates are searched. */
+/** A row uses memory in the new value. Its name is also held during the search for duplicates. */
 function heldBytesOf(item: Decoded, type: ValueType): number {
   if (item instanceof Allocation) return item.bytes;
   if (!isRow(item)) return 0;

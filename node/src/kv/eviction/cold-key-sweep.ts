@@ -1,6 +1,6 @@
 /**
- * Finds the keys that were used least, by the usage marks of this replica. Only the leader does, and the
- * result reaches the state through the log, so it may depend on anything.
+ * Finds the least used keys according to this replica's usage marks. Only the leader runs this search, and
+ * its result is replicated through the log, so it need not be deterministic.
  *
  * A small sample shows how cold the coldest keys are. A cursor then passes through the keys in creation
  * order, and takes those that are as cold. Such keys are neighbours in the indexes and in the heap, so they
@@ -32,7 +32,7 @@ interface SampledKey {
 /** Keys are named by their creation sequence numbers. */
 interface SweepPosition {
   cursor: number;
-  /** Earlier candidates that were not needed, the next one last. They go before those at the cursor. */
+  /** A stack of earlier candidates that were not needed. They are tried before the keys at the cursor. */
   readonly unused: number[];
 }
 
@@ -45,9 +45,12 @@ interface Search {
 
 /** The number of cold keys that a sample should have. */
 const COLD_SAMPLES = 8;
-/** The cursor takes this many keys for each of those, so databases give up keys as they have cold ones. */
+/**
+ * The cursor takes up to this many keys for each cold key in the sample, so each database loses keys in
+ * proportion to its share of the cold keys.
+ */
 const RUN_KEYS = 64;
-/** After this many other keys in a row, the cursor jumps to a cold key of the sample. */
+/** After skipping this many keys in a row, the cursor jumps to a cold key of the sample. */
 const MISSES_MAX = 256;
 /** A sample of less than one key in this many is drawn without a walk through the creation order. */
 const SPARSE_SAMPLE_FROM = 256;
@@ -80,7 +83,10 @@ export class ColdKeySweep {
     return search.candidates;
   }
 
-  /** Called once the batch with these candidates has been applied. It has used them from the front. */
+  /**
+   * Called once the batch with these candidates has been applied. A batch uses its candidates in order, so
+   * the unused ones are at the end.
+   */
   release(candidates: readonly Candidate[], databases: Databases): void {
     for (const { createSequence } of candidates) this.#taken.delete(createSequence);
     for (const { database, createSequence } of candidates.toReversed()) {

@@ -25,17 +25,17 @@ export interface EvictionGroup {
 }
 
 /**
- * Eviction starts at this share of the safe quota. The rest is for the time in which a large excess is
- * reduced, or in which the leader's candidates are on their way.
+ * Eviction starts at this share of the safe quota. The remainder absorbs writes while a large excess is being
+ * evicted, or while the leader's candidates are in flight.
  */
 const SAFE_QUOTA_SHARE = 0.95;
 
 const NO_LIMITS: readonly EvictionLimit[] = [];
 
 /**
- * Returns the limits that `growthBytes` more may exceed, as far as eviction can help. `excessBytes` is how
- * much each requires. The quotas of databases come first, because what they free also counts for the whole
- * store.
+ * Returns the limits that the data may exceed after growing by `growthBytes`, omitting those with no
+ * evictable keys. `excessBytes` computes how much to evict for each. Database quotas come first, because
+ * evicting for them also frees room in the whole store.
  */
 export function reachedLimits(store: EvictionScope, growthBytes = 0): readonly EvictionLimit[] {
   const { state, quota } = store;
@@ -63,9 +63,9 @@ function reachedDatabaseQuotas({ state, databases }: EvictionScope, growthBytes:
 /**
  * Returns how much must be evicted for a limit, which is negative while there is room.
  *
- * The limit of the whole store leaves out what databases have yet to evict for their own quotas, so that
- * other caches do not pay for that. It includes the pieces of a large request from their arrival, so that
- * room is made gradually and before the request runs, unless the request would not fit even then.
+ * The excess of the whole store excludes what databases must still evict for their own quotas, so that other
+ * databases do not lose keys for it. It includes the pieces of a large request as they arrive, so that room
+ * is made gradually before the request runs. A request that would not fit even after eviction is not counted.
  */
 export function excessBytes(store: EvictionScope, { bytes, database }: EvictionLimit): number {
   if (database !== undefined) return database.storage.usedBytes - bytes;

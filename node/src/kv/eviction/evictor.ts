@@ -40,7 +40,10 @@ interface EvictorScope extends EvictionScope {
 
 /** One step takes about a millisecond. A write pays for one step, and for more if it is large. */
 const STEP_KEYS_MAX = 500;
-/** No key is smaller than twice this size, so a write pays for more than the room that its arguments take. */
+/**
+ * A write may evict one more key for this many bytes of its arguments. Every key takes at least twice this
+ * size, so the write can free more room than its arguments need.
+ */
 const ARGUMENT_BYTES_PER_KEY = 56;
 /** The number of keys that one `kv.evict` pays for. */
 export const BACKLOG_KEYS_MAX = 2_500;
@@ -114,7 +117,8 @@ export class Evictor {
       const candidates = store.state.evictionCandidates;
       const keys = candidates === undefined ? 0 : this.#free(bytes, fromCandidates(group, candidates));
       if (keys > 0) return keys;
-      // The next batch brings more candidates, which are a better choice than any that the state allows.
+      // The next batch brings more candidates, which are a better choice than keys selected from replicated
+      // state alone.
       if (!isOverSafeQuota(store)) {
         if (excess <= waitingBytes) return 0;
         bytes -= waitingBytes;

@@ -108,8 +108,8 @@ function sampleOf({ policy, databases }: EvictionGroup, count: number, random: R
 }
 
 /**
- * Returns about that share of the keys that have an expiry time. Replicas visit them in different orders, so
- * each key's lot depends only on its creation sequence number.
+ * Returns a random sample of about `share` of the keys that have an expiry time. Replicas visit the keys in
+ * different orders, so whether a key is chosen depends only on the seed and its creation sequence number.
  */
 function shareOfExpiring(
   databases: readonly NumberedDatabase[],

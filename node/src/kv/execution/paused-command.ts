@@ -82,7 +82,10 @@ export class PausedRead implements MomentReader {
   }
 }
 
-/** Until its last step, reads see the pages as they were before it, and no other write may be executed. */
+/**
+ * Until the write's last step, reads see the pages as they were before the write, and no other write may be
+ * executed.
+ */
 export class PausedWrite {
   readonly #steps: Steps;
   readonly #history: PageHistory;

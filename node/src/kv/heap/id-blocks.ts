@@ -25,7 +25,10 @@ export class IdBlocks {
   readonly #isRetired: boolean[] = [];
   #pieces = 0;
 
-  /** The number of ids that fit, not counting one piece, which any order may have only just started. */
+  /**
+   * The number of ids that fit. One piece is not counted, because even a dense order may have a nearly empty
+   * newest piece.
+   */
   get capacity(): number {
     return Math.max(0, this.#pieces - 1) * BLOCKS * BLOCK;
   }

@@ -216,7 +216,8 @@ export class IdOrder<Place extends string | number> {
   }
 
   /**
-   * Short readers share a generation behind an older reader, which delays reclaiming their garbage anyway.
+   * While an older generation exists, successive short readers reuse the newest one. The older reader delays
+   * the reclaiming of their garbage anyway.
    */
   #openGeneration(): Generation {
     const newest = this.#generations.at(-1);

@@ -41,8 +41,8 @@ const HEADER_UNITS = 8;
 const HEADER_BYTES = HEADER_UNITS * UNIT;
 
 /**
- * In a small store a slab is an eighth of all there is, within these bounds. The upper one is 1.5 MiB, from
- * which the C library maps allocations directly (see `bin/replica-runtime.mjs`).
+ * In a small store, a slab is an eighth of the heap, within these bounds. The upper bound is 1.5 MiB, the
+ * size at which the C library starts to map allocations directly (see `bin/replica-runtime.mjs`).
  */
 const SLAB_UNITS_MIN = 1024;
 const SLAB_UNITS_MAX = 196_608;
@@ -53,8 +53,8 @@ const SLAB_SHARE = 8;
  */
 const SMALL_SLAB_SHARE = 64;
 /**
- * Once the heap has reached this size (768 MiB), new slabs are large. The spare and the slab that is being
- * compacted then take little beside it.
+ * Once the heap has reached this size (768 MiB), new slabs are large. The spare slab and the slab that is
+ * being compacted are then small relative to the heap.
  */
 const LARGE_FROM_UNITS = 96 * 1024 * 1024;
 /**
@@ -76,7 +76,10 @@ const SPARE_UNITS_MAX = 4 * 131_072;
 
 /** Compaction starts when gaps exceed 1/12 of the heap. */
 const GAPS_SHARE = 12;
-/** Over the budget, gaps and room may take 1/24 of the heap. Reclaiming the rest costs ever more. */
+/**
+ * Over the budget, gaps and room may take 1/24 of the heap. Below that share, compaction becomes increasingly
+ * expensive.
+ */
 const WASTE_SHARE = 24;
 /** A growing value gets 1/16 of its size as room. */
 const ROOM_SHARE = 16;

@@ -12,7 +12,10 @@ import type { ElementMeter } from '../work/element-meter.ts';
 import type { ChannelMessage } from './channel-message.ts';
 
 export interface Keyspace {
-  /** The cluster version at the current slot. A command must apply exactly as in the release that had it. */
+  /**
+   * The cluster version at the current slot. A command must apply exactly as in the release that introduced
+   * that version.
+   */
   readonly agreedVersion: number;
   /** The number of this database. */
   readonly database: number;

@@ -53,8 +53,8 @@ const AFTER_LOADING = withServerVariables(FUNCTION_FIELDS, ({ api, libraries }) 
 export const FUNCTION_GLOBALS: ByVersion<LuaTable> = (version) => AFTER_LOADING(version).globals;
 
 /**
- * A body cannot catch the error of reading an absent name. So one that was loaded under an earlier version
- * does not read the names of a later one, and still registers the same functions.
+ * A library body cannot catch the error from reading an undefined name. A body that loaded under an earlier
+ * version therefore never reads names that later versions add, and still registers the same functions.
  */
 const WHILE_LOADING = withServerVariables(LOADING_FIELDS, ({ api }) => {
   for (const fields of Object.values(api)) protectGlobals(fields);

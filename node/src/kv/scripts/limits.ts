@@ -10,7 +10,7 @@ export const SCRIPT_BUDGET_BYTES_DEFAULT = 32 * MIB;
 
 /**
  * The lowest budget of a cluster that is exempt from the memory budget. It is the 256 MiB that release 0.2.0
- * allowed, and room for the records of changed keys, which count for more now.
+ * allowed, plus room for the records of changed keys, which are charged more than in that release.
  */
 export const SCRIPT_BUDGET_BYTES_EXEMPT = 288 * MIB;
 

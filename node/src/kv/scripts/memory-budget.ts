@@ -15,9 +15,10 @@ export function footprintBytesMax({ state, scripts }: StoreScope): number {
 }
 
 /**
- * Release 0.2.0 did not count the overhead of the host, which can double the size of small tables. A larger
- * budget would admit its scripts too, but would let one that builds strings take twice the memory it could.
- * The overhead counts beyond the steps of that release, where it could otherwise grow a hundred times more.
+ * Returns the number of steps during which the host's overhead is not charged. Release 0.2.0 did not count
+ * this overhead, which can double the size of small tables. A larger budget would also admit the scripts of
+ * that release, but would let a script that builds strings use twice as much memory as before. Beyond that
+ * release's step limit the overhead is charged, because it could otherwise grow a hundredfold.
  */
 export function stepsWithoutOverhead({ state }: StoreScope): number {
   return state.agreedVersion >= SINCE.scriptMemory && isExemptFromBudget(state)

@@ -76,8 +76,8 @@ export function runScript(
   const outcome = withinBudget(client, script, context, (): Reply => {
     const reply = replyOfRun(script, invocation, client);
     if (!(reply instanceof ErrorReply) || store.state.agreedVersion < SINCE.wholeUnits) return reply;
-    // A script may handle these errors. If it fails after one of them, a limit has cut it or its transaction
-    // short.
+    // A script may catch the error of a limit. If it fails afterwards, the failure is attributed to the
+    // limit.
     if (limits.wasReached) throw new LimitReached(limitError(reply.message.replace(/\.$/, '')));
     if (client.refusedGrowth !== undefined && store.units.isInTransaction)
       throw new LimitReached(client.refusedGrowth);

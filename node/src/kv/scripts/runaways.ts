@@ -30,11 +30,14 @@ const HARMLESS_SHARE = 1 / 256;
 /** Covers the entries that were proposed together with a short runaway. */
 const THROTTLE_MS_MIN = 1_000;
 /**
- * The span begins when the script is proposed, so it includes the run. After that, other clients get this
- * many times the duration of the run, in case the script is sent again as soon as it has failed.
+ * Throttling begins when the script is proposed, so it includes the run. It then lasts this many times the
+ * duration of the run, so that other clients get time even if the script is resent immediately.
  */
 const REST_FACTOR = 3;
-/** However large the budget is, a script that has been repaired from outside may soon run in full again. */
+/**
+ * Caps the throttling after a run, so that a script soon gets its full budget again once the cause of its
+ * failure is fixed, however large the budget is.
+ */
 const REST_MS_MAX = 120_000;
 
 /** An entry lapses when the budget changes, so that raising the budget takes effect at once. */
@@ -85,7 +88,7 @@ export function recordRunaway(store: StoreScope, nowMs: number): void {
   else state.definitions.set('setting', SETTING, text);
 }
 
-/** The list stays in the state after it has expired, so the last one is kept in parsed form. */
+/** Caches the last parsed list, because the list stays in the state even after it has expired. */
 let parsed: { readonly text: string; readonly list: readonly Throttled[] } | undefined;
 const NONE: readonly Throttled[] = [];
 

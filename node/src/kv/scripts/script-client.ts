@@ -223,7 +223,7 @@ export class ScriptClient {
     spendSteps(steps * command.scriptStepFactor);
     if (isOlder) spendBytes(Math.max(0, store.quota.usedBytes - bytes) + store.units.undoBytes - undoBytes);
     else {
-      // A command that was refused for the steps that are left ends the script like the budget itself.
+      // If the command needed more steps than are left, the script ends as if it had exhausted its budget.
       if (isOverWorkBudget(reply)) spendSteps(budget.steps + 1);
       spendHeld(commandOverheadBytes(command, args) + this.#unpaidChangesBytes());
     }

@@ -13,7 +13,7 @@ const VALKEY_FIELDS = { SERVER_NAME: 'paxoskv' };
 /** Returns the value for a cluster version. */
 export type ByVersion<Value> = (version: number) => Value;
 
-/** The variables that lead to the server. */
+/** The global variables through which a script accesses the server. */
 export interface ServerVariables {
   /** Those that the body of a library can use as well. */
   readonly api: Readonly<Record<string, LuaTable>>;

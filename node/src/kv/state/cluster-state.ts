@@ -11,7 +11,10 @@ import { Uploads } from './uploads.ts';
 import { Waits } from './waits.ts';
 
 export class ClusterState {
-  /** The cluster version at the current slot. Commands apply exactly as in the release that had it. */
+  /**
+   * The cluster version at the current slot. Commands apply exactly as in the release that introduced that
+   * version.
+   */
   agreedVersion = VERSION;
   /** The log's time: the stamp of the newest batch that has been applied or is being applied. */
   timeMs = 0;

@@ -28,7 +28,10 @@ interface Upload {
   originals?: readonly string[];
 }
 
-/** One item of a snapshot: id, bytes, memory, idle time, its log time, and the next of the received bytes. */
+/**
+ * One item of a snapshot: id, bytes, memory, idle time, its log time, and the next chunk of the received
+ * bytes.
+ */
 export type UploadImage = readonly string[];
 
 /** The uploads at one moment. Their bytes stay in memory until `close`. */
@@ -49,7 +52,7 @@ export class Uploads {
     return this.#byId.size;
   }
 
-  /** Returns what has arrived of the uploads whose whole size is at most `bytesMax`. */
+  /** Returns the bytes received so far for the uploads whose total size is at most `bytesMax`. */
   receivedBytes(bytesMax = Infinity): number {
     let sum = 0;
     for (const { bytes, received } of this.#byId.values())
@@ -90,7 +93,9 @@ export class Uploads {
     return true;
   }
 
-  /** The sender offers the arguments that the bytes encode, to save itself a copy of them. */
+  /**
+   * The sending replica supplies the original arguments, so that it need not decode a second copy of them.
+   */
   lend(id: string, originals: readonly string[]): void {
     const upload = this.#byId.get(id);
     if (upload !== undefined) upload.originals = originals;

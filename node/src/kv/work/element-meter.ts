@@ -10,7 +10,10 @@ import type { WorkMeter } from './work-meter.ts';
 const VISITS_PER_WORK = 32;
 /** So is stepping over this many packed elements. */
 const SKIPS_PER_WORK = 128;
-/** Comparing this many bytes of a name costs as much as a step. A longer name differs in its length. */
+/**
+ * Comparing this many bytes of a name costs as much as stepping over one element. A name that is too long to
+ * be packed is rejected by its length, without a comparison.
+ */
 const SKIPPED_BYTES = 32;
 const PACKED_NAME_BYTES_MAX = 64;
 

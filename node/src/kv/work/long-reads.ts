@@ -85,7 +85,7 @@ export function answerEach<Item>(
   const first: (string | null)[] = [];
   for (let bytes = 0; first.length < items.length; bytes += first.at(-1)?.length ?? 0) {
     if (bytes * COST.byte > STEP_COST) {
-      // The texts so far are read again, so that a reply that waits for its turn holds no memory.
+      // The strings read so far are dropped and read again later, so that a queued reply holds no memory.
       const parts = inBatches(items.values().map(read), lookupCost, PART_COST);
       return answerLazily(STEP_COST + items.length * COST.lookup, new LazyList(items.length, parts));
     }

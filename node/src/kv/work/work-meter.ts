@@ -7,8 +7,9 @@ import { noteProgress } from '../../liveness/progress-counter.ts';
 export class WorkMeter {
   #counted = 0;
   /**
-   * The work before the last `restartCount`, and the work that only this replica has done. V8 stores minus
-   * zero as a fraction. With 0, the first fraction would discard the optimized code of all commands.
+   * The work before the last `restartCount`, and the work that only this replica has done. It starts at -0 so
+   * that V8 stores it as a double. With 0, the first fractional value would deoptimize the code of all
+   * commands.
    */
   #uncounted = -0;
 

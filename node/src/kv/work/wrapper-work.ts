@@ -1,6 +1,6 @@
 /**
- * The work of a command that wraps others. A wrapped command pays for itself when it is executed, so this is
- * only what the wrapper does besides, which it also does if it executes nothing.
+ * The work of a command that wraps others. A wrapped command is charged when it is executed, so this covers
+ * only the wrapper's own work, which is done even if no command is executed.
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { WorkMeter } from './work-meter.ts';

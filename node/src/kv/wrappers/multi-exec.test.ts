@@ -61,7 +61,7 @@ test('EXEC fails when a watched key was written, even with the same value', () =
   assert.ok(!survives(store, 'a', () => store.expiry.expireDue(2_000, 1)));
 });
 
-test('EXEC goes through when a watched key had ended before, and is only deleted meanwhile', () => {
+test('EXEC goes through when a watched key had expired before, and is only deleted meanwhile', () => {
   const store = new Store();
   run(store, 'SET', 'lock', '1', 'PX', '10');
   store.state.timeMs = CONTEXT.nowMs + 10;

@@ -47,7 +47,7 @@ function packedArgumentsIn(code: number, args: readonly string[]): number {
 
 /** Yields the encoding in pieces of `pieceBytes`. Only the last one may be shorter. */
 export function* piecesOf(args: readonly string[], pieceBytes: number): Generator<string, void> {
-  // The extra room takes a length that reaches beyond the piece.
+  // The extra bytes hold a length prefix that crosses the end of the piece.
   const piece = Buffer.allocUnsafeSlow(pieceBytes + LENGTH_BYTES);
   let filled = 0;
   for (const arg of args) {

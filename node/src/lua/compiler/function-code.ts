@@ -24,8 +24,8 @@ const OPTIMIZED_OPERATIONS_MAX = 32_000;
 const INLINED_OPERATION_BYTES = 8;
 const INLINED_OPERATIONS_MAX = 64;
 /**
- * V8 may parse a function at any of its calls. The first levels fit in the room that is kept for library
- * functions.
+ * The native stack that V8's parser uses per nesting level. It counts for every call, because V8 may parse
+ * the function at any of them. The first levels fit in the stack reserved for library functions.
  */
 const LEVEL_BYTES = 1536;
 const FREE_LEVELS = 64;

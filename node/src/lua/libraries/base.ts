@@ -118,7 +118,10 @@ export function succeeded(results: Results): Results {
   return [true, ...values];
 }
 
-/** As in Redis 7, an error reply is caught as its text, and any other table together with its field `err`. */
+/**
+ * As in Redis 7, a caught error reply is returned as its text. Any other table is returned together with its
+ * field `err`.
+ */
 function pcall(args: Arguments): Results {
   spendList(args.length);
   const outcome = protectedCall(anyArgument(args, 0), args.slice(1));

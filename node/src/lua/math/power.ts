@@ -19,7 +19,7 @@ const bits = new DataView(new ArrayBuffer(8));
 /** C's `ldexp`. */
 export function timesPowerOfTwo(value: number, exponent: number): number {
   let result = value;
-  // The odd part goes first, so that only the last product can be too small for all of its bits.
+  // Apply the remainder modulo 1000 first, so that only the last multiplication can underflow and lose bits.
   for (let left = Math.max(-3000, Math.min(3000, exponent)); left !== 0;) {
     const part = left % 1000 || Math.sign(left) * 1000;
     bits.setUint32(0, (part + 1023) << 20);

@@ -349,7 +349,10 @@ export class Sequence {
     this.#abandon(this.#root, this.#height);
   }
 
-  /** A long entry that is replaced again and again must not leave all its versions until a view closes. */
+  /**
+   * Frees a leaf at once if possible. Otherwise, every replaced version of a long entry would stay in memory
+   * until the open views close.
+   */
   #discard(page: number, height: number): void {
     if (height > 0 || !this.#pages.removeIfUnseen(page)) this.#abandon(page, height);
   }

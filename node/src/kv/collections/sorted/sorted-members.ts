@@ -185,7 +185,8 @@ export class ManyMembers implements SortedMembers {
     const removed = to - from;
     const kept = length - removed;
     const memberBytes = (this.#bytes - length * MEMBER_BYTES) / 2;
-    // Measuring would slow down each pop, so it is skipped when the bytes cannot outweigh the numbers.
+    // Measuring the bytes would slow down each pop, so it is skipped when the member counts alone decide the
+    // result.
     if (memberBytes * COST.hashedByte < Math.abs(removed - kept) * COST.sortedChange) return removed <= kept;
     const removedBytes =
       removed <= kept

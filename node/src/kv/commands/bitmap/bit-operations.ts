@@ -84,7 +84,10 @@ function storeCombined(
   return length;
 }
 
-/** Returns the offset from which the result is known to be 0 without anything being read, if there is one. */
+/**
+ * Returns the offset from which the result must be 0, judging by the source lengths alone, or undefined if
+ * there is none.
+ */
 function zerosFrom(operation: Operation, lengths: readonly number[]): number | undefined {
   if (operation === 'AND') return lengths.reduce((least, each) => Math.min(least, each));
   return operation === 'DIFF' || operation === 'ANDOR' ? lengths[0] : undefined;

@@ -23,7 +23,10 @@ import { matchingWork, PATTERN_TOO_LONG, TOO_MANY_STEPS } from '../support/scan-
 /** The error of version 3. */
 const KEYS_TOO_LARGE = limitError(`ERR the names are over the limit of ${REPLY_BYTES_MAX} bytes, use SCAN`);
 
-/** Two readers hold about this many bytes for each key of the database, and the marks one bit. */
+/**
+ * The approximate memory per key of the database: the share of the two readers, plus one bit that marks a
+ * match.
+ */
 const HELD_BYTES_PER_KEY = 1 / 4;
 
 /** Lists the keys for a transaction or a script, which cannot pause. */

@@ -9,7 +9,7 @@ function withSicily(): Caller {
   return client;
 }
 
-describe('places', () => {
+describe('members of a geospatial index', () => {
   it('have the distances, texts and coordinates that Redis gives them', () => {
     const client = withSicily();
     assert.equal(client.call('GEODIST sicily Palermo Catania'), '166274.1516');
@@ -58,7 +58,7 @@ describe('places', () => {
     }
   });
 
-  it('are stored with their place or their distance', () => {
+  it('are stored with their position or their distance', () => {
     const client = withSicily();
     assert.equal(client.call('GEOSEARCHSTORE near sicily FROMLONLAT 15 37 BYRADIUS 100 km'), 1);
     assert.deepEqual(client.call('GEOPOS near Catania'), client.call('GEOPOS sicily Catania'));

@@ -295,7 +295,8 @@ function readAll(
   // The fields may fit into a reply although the values do not, so the bytes count only toward the cost.
   if (!sparesLongValues(keyspace) || bytes <= count * SHORT_ENTRY_BYTES_MAX)
     return answerRange(keyspace, count, 0, read, cost + (bytes * COST.byte) / Math.max(1, length), details);
-  // Only reading shows whether the fields or the values are long, so the reply is made in parts.
+  // The hash has long entries, but whether its fields or its values are long is unknown until they are read.
+  // The reply is therefore built in parts.
   const shortCost = count * (cost + SHORT_ENTRY_BYTES_MAX * COST.byte);
   return answerLazily(shortCost, readInParts(count, shortCost, read, details));
 }

@@ -88,7 +88,10 @@ function raiseDense(bytes: Pick<StringEditor, 'get' | 'set'>, { register, count 
   return true;
 }
 
-/** A working copy of a value. If it is corrupted, its methods refuse the command, so change no key before. */
+/**
+ * A working copy of a value. Its methods refuse the command if the value is corrupt, so call them before
+ * changing any key.
+ */
 export class HyperLogLog {
   #bytes: Buffer;
   #length: number;

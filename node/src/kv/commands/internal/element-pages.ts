@@ -36,8 +36,8 @@ export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
 /** A page ends once it exceeds this size, because it is converted to JSON in one turn of the event loop. */
 const PAGE_BYTES_MAX = 1024 * 1024;
 /**
- * A page may have this size with any memory budget. Only the long values of its elements may exceed it,
- * because everything else becomes one JSON text, which escapes can make six times as long.
+ * A page of this size is allowed under any memory budget. Only long element values may take it above this
+ * size, because everything else becomes one JSON string, which escaping can make six times as long.
  */
 const REFUSED_BYTES_MIN = 32 * PAGE_BYTES_MAX;
 /** The base64 of a larger page would exceed the longest string that a client in JavaScript can parse. */

@@ -68,7 +68,10 @@ function* pairsIn(args: readonly string[]): Iterable<readonly [name: string, tex
     yield [settingName(reader.next()), reader.next()];
 }
 
-/** A managed setting accepts its present value, for programs that insist on one. */
+/**
+ * Setting a managed setting to its current value succeeds, because some programs always set the value that
+ * they need.
+ */
 function set(store: StoreScope, changes: Changes): Reply {
   const managed = managedSettingsOf(store.state.definitions);
   for (const [name, value] of changes) {
@@ -133,8 +136,9 @@ function refuseFewerDatabases({ databases }: StoreScope, value: string | undefin
 }
 
 /**
- * Older releases accept the fixed value of a parameter beside other settings, and that must keep working
- * during an upgrade. Only the server knows the present `maxmemory`, so it refuses any other.
+ * Older releases let `CONFIG SET` name a fixed parameter among other settings if its value stays the same,
+ * and that must keep working during an upgrade. Only the server knows the current `maxmemory`, so the server
+ * refuses any other value for it.
  */
 function versionOfSettings(args: readonly string[]): number {
   let version = 0;

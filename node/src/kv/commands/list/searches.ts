@@ -117,8 +117,8 @@ function startSearch(keyspace: Keyspace, list: ListElements, steps: Steps): Repl
 }
 
 /**
- * Returns the most bytes that passing over an element costs. A long element is read, and charged for, only if
- * it has the length of the one that is searched for. Older versions charge for all of it.
+ * Returns the maximum number of bytes that are charged for skipping an element. A long element is read and
+ * charged only if it is as long as the search target. Older versions charge for the whole element.
  */
 function passedBytesMax({ agreedVersion }: Keyspace): number {
   return agreedVersion < SINCE.chargedBytes ? Number.POSITIVE_INFINITY : SHORT_ENTRY_BYTES_MAX;

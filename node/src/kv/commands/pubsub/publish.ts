@@ -1,7 +1,8 @@
 /**
- * `PUBLISH` as a command of the log, which it is in a transaction, in a script, or after an unanswered write
- * of its connection. Each replica delivers the message to its own subscribers. A script gets the number of
- * receivers from the replicated counts. Otherwise the reply in the log is 0, which the connection replaces.
+ * `PUBLISH` as a logged command. It goes through the log in a transaction, in a script, or when its
+ * connection has a write in flight. Each replica delivers the message to its own subscribers. A script gets
+ * the number of receivers from the replicated counts. Otherwise the reply in the log is 0, which the
+ * connection replaces.
  */
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';

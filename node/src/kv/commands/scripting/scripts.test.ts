@@ -109,7 +109,7 @@ describe('a script', () => {
     assert.equal(caller.call('GET a'), '40000');
   });
 
-  it("has the log's time, and new chance for each command", () => {
+  it("has the log's time, and a new random number for each command", () => {
     const caller = new ScriptCaller();
     assert.deepEqual(caller.run("return redis.call('TIME')"), ['1800000000', '0']);
     caller.call('SADD s a b c');

@@ -33,7 +33,10 @@ export function consumerNamed({ stream, group }: OpenGroup, name: string, nowMs:
   return group.createConsumer(name, nowMs);
 }
 
-/** Marks the consumer as seen, and saves the stream. It was active if it got entries to acknowledge. */
+/**
+ * Marks the consumer as seen, and saves the stream. `isActive` means that the consumer received entries to
+ * acknowledge.
+ */
 export function endDelivery(
   { stream, group }: OpenGroup,
   consumer: Consumer,
@@ -62,7 +65,10 @@ export function deliveredEntriesMax(keyspace: Keyspace): number {
   return Math.max(1, Math.floor(freeBytes(keyspace) / 2 / HEAP_BYTES.record));
 }
 
-/** Limits what one command delivers. At the limit it replies with what it has, and the next gets the rest. */
+/**
+ * Limits what one command delivers. At the limit, the command returns the entries so far, and the next
+ * command gets the rest.
+ */
 export class DeliveryBudget {
   readonly #keyspace: Keyspace;
   #entries: number;

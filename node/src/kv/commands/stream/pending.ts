@@ -67,7 +67,10 @@ interface PendingRange {
   readonly consumerName: string | undefined;
 }
 
-/** Reads `[IDLE milliseconds] start end count [consumer]`. Without `IDLE`, two more are ignored. */
+/**
+ * Reads `[IDLE milliseconds] start end count [consumer]`. Without `IDLE`, up to two extra arguments are
+ * ignored.
+ */
 function readRange(reader: ArgumentReader): PendingRange {
   if (reader.remaining < 3 || reader.remaining > 6) refuse(SYNTAX_ERROR);
   const idleMsMin = reader.accept('IDLE') ? reader.integer() : 0;

@@ -1,4 +1,4 @@
-/** Converts TTLs and expiry times into deadlines, which are Unix times in milliseconds. */
+/** Converts TTL and expiry arguments into absolute expiry times, in Unix milliseconds. */
 import { addIntegers, type Integer, multiplyIntegers, parseInteger } from '../../../redis/integer.ts';
 import type { ErrorReply } from '../../../redis/reply.ts';
 import { invalidExpireTime, NOT_AN_INTEGER } from '../../error-replies.ts';
@@ -17,7 +17,7 @@ export const DEADLINE_KINDS = {
   PXAT: { unitMs: 1, absolute: true },
 } as const satisfies Record<string, DeadlineKind>;
 
-/** Returns undefined if the deadline overflows 64 bits. The amount may be negative or lie in the past. */
+/** Returns undefined if the expiry time overflows 64 bits. The amount may be negative or lie in the past. */
 export function deadlineMs(amount: Integer, kind: DeadlineKind, nowMs: number): number | undefined {
   const milliseconds = multiplyIntegers(amount, kind.unitMs);
   if (milliseconds === undefined) return undefined;
@@ -46,7 +46,7 @@ export function ttlMs(deadline: number, nowMs: number): number {
 export const EXPIRE_CONDITIONS = ['NX', 'XX', 'GT', 'LT'] as const;
 export type ExpireCondition = (typeof EXPIRE_CONDITIONS)[number];
 
-/** `current` is 0 if there is no deadline, which counts as later than any other. */
+/** `current` is 0 if there is no expiry time, which counts as an infinite TTL. */
 export function meetsCondition(condition: ExpireCondition, current: number, proposed: number): boolean {
   switch (condition) {
     case 'NX':

@@ -2,7 +2,10 @@
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace, StringPatch } from '../../keyspace/keyspace.ts';
 
-/** Neighboring fields share a block of this size, and a watch remembers little for a changed one. */
+/**
+ * A block is large enough for neighboring bit fields to share it, and small enough that a watch keeps few old
+ * bytes for each changed block.
+ */
 const BLOCK_BYTES = 128;
 
 interface Block {

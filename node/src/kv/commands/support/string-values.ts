@@ -50,7 +50,7 @@ export function requireLengths(keyspace: Keyspace, texts: readonly string[]): vo
   for (const { length } of texts) requireLength(keyspace, length);
 }
 
-/** Resolves an offset that counts from the end if it is negative. One before the start becomes 0. */
+/** Resolves an offset that counts from the end if it is negative. The result is never below 0. */
 export function offsetFromStart(offset: Integer, length: number): number {
   return Math.max(0, offset < 0 ? length + Number(offset) : Number(offset));
 }

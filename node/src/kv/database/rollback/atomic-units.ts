@@ -86,8 +86,8 @@ export class AtomicUnits implements AtomicUnitLimits {
   }
 
   /**
-   * What the changes of the current transaction or script take of its memory budget: the journal, and the new
-   * data and the old values as far as there is no room for them. It is the same on every replica.
+   * The part of the memory budget that the changes of the current transaction or script use: the journal,
+   * plus any new data and old values that exceed the room under the quota. It is the same on every replica.
    */
   get changesBytes(): number {
     const { journal } = this.#shared.databases;
@@ -116,7 +116,9 @@ export class AtomicUnits implements AtomicUnitLimits {
     return (this.#transaction ?? this.#quota).fullDatabases;
   }
 
-  /** Fixes `growthRefusal` and `fullDatabases` for a script. It is undefined if all databases have space. */
+  /**
+   * Captures `growthRefusal` and `fullDatabases` for a script. It is undefined if all databases have space.
+   */
   get growthRefusals(): GrowthRefusals | undefined {
     const refusal = this.growthRefusal;
     if (refusal !== undefined) return () => refusal;

@@ -24,8 +24,9 @@ const PATCH_BYTES = 100;
 const REVERTED_BYTES = 256;
 
 /**
- * A version becomes a checkpoint if the changes up to the next one cost this many times its length to revert.
- * Those changes outlive the checkpoint, and their `heldBytes` include its memory.
+ * A version becomes a checkpoint if reverting the changes between it and the next checkpoint costs this many
+ * times as much as copying it. Those changes outlive the checkpoint, and their `heldBytes` include its
+ * memory.
  */
 const CHECKPOINT_SPACING = 4;
 
