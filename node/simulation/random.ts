@@ -51,7 +51,8 @@ export class Random {
 
   /** A whole number from `min` to `max`, both included. */
   integer(min: number, max: number): number {
-    assert.ok(Number.isInteger(min) && Number.isInteger(max) && min <= max, `no integer in ${min}..${max}`);
+    if (!(Number.isInteger(min) && Number.isInteger(max) && min <= max))
+      assert.fail(`no integer in ${min}..${max}`);
     return min + Math.floor(this.next() * (max - min + 1));
   }
 

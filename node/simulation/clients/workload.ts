@@ -170,9 +170,9 @@ export class Client implements ReplySink {
     if (operation === undefined) throw new Error(`AnsweredOnce: request ${token} of client ${this.#number}`);
     this.#open.delete(token);
     operation.outcome = outcome;
-    const status = this.#machine?.replica?.clients.status();
-    operation.slotAtReturn = status?.applied ?? 0;
-    operation.revisionAtReturn = status?.revision;
+    const applier = this.#machine?.replica?.applier;
+    operation.slotAtReturn = applier?.applied ?? 0;
+    operation.revisionAtReturn = applier?.store.state.revision;
     this.#session.settled(operation, outcome);
     if (outcome instanceof Failure) {
       if (outcome.kind === 'notDone') this.#noteRefused(operation);
@@ -286,7 +286,7 @@ export class Client implements ReplySink {
     const operation = this.#history.call({ ...request, request: 0, calledAtMs: this.#time.now });
     operation.outcome = replica.clients.readStale(code, args);
     operation.slotAtReturn = replica.clients.staleness.slot;
-    operation.revisionAtReturn = replica.clients.status().revision;
+    operation.revisionAtReturn = replica.applier.store.state.revision;
     if (operation.outcome instanceof Failure) return this.#noteRefused(operation);
     this.#history.answered += 1;
     this.#history.stale += 1;

@@ -387,10 +387,10 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     const { replica } = machine;
     if (replica === undefined) throw new Violation('a replica reported a state before it had started');
     this.#appliedBy.set(machine.place, through);
-    const { digest } = replica.clients.status();
-    this.chosen.noteDigest(machine.place, through, digest.value);
+    const { digest } = replica.applier;
+    this.chosen.noteDigest(machine.place, through, digest);
     this.#trace.number(through);
-    this.#trace.text(digest.value);
+    this.#trace.text(digest);
     if (through % CONTENTS_EVERY_SLOTS === 0) this.#noteContents(machine);
   }
 

@@ -48,7 +48,7 @@ export class Time {
 
   /** Runs `run` once, `delayMs` from now, never before this call has returned. */
   schedule(delayMs: number, run: Run): Scheduled {
-    assert.ok(delayMs >= 0 && delayMs < Infinity, `invalid delay of ${delayMs} ms`);
+    if (!(delayMs >= 0 && delayMs < Infinity)) assert.fail(`invalid delay of ${delayMs} ms`);
     const slot = this.#free.pop() ?? this.#runs.length;
     if (slot >= this.#heap.length) this.#grow();
     this.#sequence += 1;

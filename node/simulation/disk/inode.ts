@@ -4,6 +4,7 @@
  * content is kept, because a crash may restore it.
  */
 import { bytesOf } from '../../src/codec/bytes.ts';
+import { isZero } from '../../src/storage/segments/zeros.ts';
 import type { Random } from '../random.ts';
 
 export const SECTOR_BYTES = 512;
@@ -31,6 +32,10 @@ export class Inode {
 
   read(offset: number, length: number): Uint8Array {
     return this.#data.slice(offset, Math.min(offset + length, this.#size));
+  }
+
+  holdsZeros(offset: number, length: number): boolean {
+    return isZero(this.#data, offset, Math.min(offset + length, this.#size));
   }
 
   /** Writes the first `bytesMax` bytes of the chunks, one chunk after the other. */
@@ -112,7 +117,9 @@ export class Inode {
       return;
     }
     const start = sector * SECTOR_BYTES;
-    const old = start < this.#durableSize ? this.#data.slice(start, start + SECTOR_BYTES) : undefined;
+    // A `Buffer` of this size comes from a pool, which is much cheaper than `slice`.
+    const old =
+      start < this.#durableSize ? Buffer.from(this.#data.subarray(start, start + SECTOR_BYTES)) : undefined;
     this.#unsynced.set(sector, old);
   }
 

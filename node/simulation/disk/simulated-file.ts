@@ -1,7 +1,6 @@
 /** An open file on a simulated disk. Its operations complete in order, each after a random latency. */
 import assert from 'node:assert/strict';
 import { bytesOf } from '../../src/codec/bytes.ts';
-import { isZero } from '../../src/storage/segments/zeros.ts';
 import type { Done, File } from '../../src/storage/files/files.ts';
 import type { Disk, Mount } from './disk.ts';
 import type { Inode } from './inode.ts';
@@ -65,8 +64,8 @@ export class SimulatedFile implements File {
   }
 
   append(offset: number, chunks: readonly Uint8Array[], done: Done): void {
-    const behind = this.inode.read(offset + bytesOf(chunks), PADDING_BYTES_MAX);
-    assert(isZero(behind, 0, behind.length), `${this.name} holds data after the bytes appended at ${offset}`);
+    const isEnd = this.inode.holdsZeros(offset + bytesOf(chunks), PADDING_BYTES_MAX);
+    assert(isEnd, `${this.name} holds data after the bytes appended at ${offset}`);
     this.write(offset, chunks, done);
   }
 

@@ -163,9 +163,7 @@ export class Network {
   }
 
   #path(from: number, to: number): Path {
-    const path = this.#paths[from * this.placeCount + to];
-    assert.ok(path, `no path ${from}-${to}`);
-    return path;
+    return this.#paths[from * this.placeCount + to] ?? assert.fail(`no path ${from}-${to}`);
   }
 
   // Frames.

@@ -7,6 +7,7 @@ import type { ReplicaId } from '../paxos/ballot.ts';
 import { Paxos } from '../paxos/paxos.ts';
 import { Backups } from '../snapshot/backup.ts';
 import { SNAPSHOT_SIZES, SnapshotKeeper } from '../snapshot/keeper.ts';
+import type { Applier } from './apply/applier.ts';
 import { ApplyLoop } from './apply/apply-loop.ts';
 import { ContentChecks } from './apply/content-checks.ts';
 import { WaitingReads } from './blocking/waiting-reads.ts';
@@ -51,6 +52,8 @@ export interface AssembledReplica {
   readonly admin: ClusterAdmin;
   /** For inspection only: the loop alone steps the core. */
   readonly core: Omit<Paxos, 'step' | 'applied'>;
+  /** For inspection only, and much cheaper than a full status. */
+  readonly applier: Pick<Applier, 'applied' | 'digest' | 'store'>;
   readonly peerRegistry: PeerRegistry;
   readonly peerQueries: PeerQueries;
   readonly versionUpgrade: ClusterVersionUpgrade;
@@ -91,6 +94,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     router,
     admin,
     core,
+    applier,
     peerRegistry,
     peerQueries: parts.peerQueries,
     versionUpgrade,

@@ -21,7 +21,13 @@
  */
 const BUCKETS = 65_536;
 
-/** A point-in-time copy of the table. A bucket whose `newest` is 0 is unused. */
+/** The number of consecutive buckets that an image includes or omits together. */
+const BLOCK_BUCKETS = 64;
+
+/**
+ * A point-in-time copy of the table, in bucket order. It omits blocks that were never written, so a position
+ * is not a bucket number. A bucket whose `newest` is 0 is unused.
+ */
 export interface DeletionsImage {
   readonly hashes: Int32Array;
   readonly newest: Float64Array;
@@ -32,10 +38,12 @@ export class DeletionHistory {
   readonly #hashes = new Int32Array(BUCKETS);
   readonly #newest = new Float64Array(BUCKETS);
   readonly #others = new Float64Array(BUCKETS);
+  /** 1 for each block that has been written. */
+  readonly #written = new Uint8Array(BUCKETS / BLOCK_BUCKETS);
 
   /** Revisions may be added in any order. */
   add(hash: number, revision: number): void {
-    const bucket = hash & (BUCKETS - 1);
+    const bucket = this.#bucketToWrite(hash);
     const newest = this.#newest[bucket] as number;
     if (this.#hashes[bucket] === hash) {
       this.#newest[bucket] = Math.max(newest, revision);
@@ -56,16 +64,37 @@ export class DeletionHistory {
     return this.#hashes[bucket] === hash && (this.#newest[bucket] as number) > revision;
   }
 
-  /** Takes three memory copies (a fraction of a millisecond), so it can be called at any time. */
+  /** Takes less than a millisecond even for a full table, so it can be called at any time. */
   image(): DeletionsImage {
-    return { hashes: this.#hashes.slice(), newest: this.#newest.slice(), others: this.#others.slice() };
+    const starts: number[] = [];
+    for (let block = this.#written.indexOf(1); block >= 0; block = this.#written.indexOf(1, block + 1))
+      starts.push(block * BLOCK_BUCKETS);
+    const length = starts.length * BLOCK_BUCKETS;
+    const hashes = new Int32Array(length);
+    const newest = new Float64Array(length);
+    const others = new Float64Array(length);
+    let position = 0;
+    for (const start of starts) {
+      for (let bucket = start; bucket < start + BLOCK_BUCKETS; bucket += 1, position += 1) {
+        hashes[position] = this.#hashes[bucket] as number;
+        newest[position] = this.#newest[bucket] as number;
+        others[position] = this.#others[bucket] as number;
+      }
+    }
+    return { hashes, newest, others };
   }
 
   /** The hash selects the bucket. Like all restore methods, this requires a new table. */
   restore(hash: number, newest: number, others: number): void {
-    const bucket = hash & (BUCKETS - 1);
+    const bucket = this.#bucketToWrite(hash);
     this.#hashes[bucket] = hash;
     this.#newest[bucket] = newest;
     this.#others[bucket] = others;
+  }
+
+  #bucketToWrite(hash: number): number {
+    const bucket = hash & (BUCKETS - 1);
+    this.#written[Math.floor(bucket / BLOCK_BUCKETS)] = 1;
+    return bucket;
   }
 }
