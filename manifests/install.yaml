@@ -3589,7 +3589,7 @@ spec:
                   minimum: 0
                   maximum: 9007199254740991
                 reason:
-                  description: 'The REASON column: Serving, or a comma-separated list of the impact on clients and its causes.'
+                  description: 'The REASON column: Serving, or how clients are affected and why, as a comma-separated list.'
                   type: string
                   maxLength: 1024
                 message:
@@ -3712,7 +3712,7 @@ spec:
                       format: date-time
                       maxLength: 40
                 refusedRecovery:
-                  description: The last recovery request that the operator rejected. It has no effect until the annotation changes.
+                  description: The last recovery request that the operator rejected. The operator does not retry it until you change the annotation.
                   type: object
                   required:
                     - request
@@ -3800,7 +3800,7 @@ spec:
                         description: Whether its pod is ready.
                         type: boolean
                 dataQuota:
-                  description: 'The data quota in effect: engine.dataQuota, or what the memory of the smallest member allows.'
+                  description: 'The data quota in effect: the configured quota or the amount of data that fits in the memory of the smallest member, whichever is lower.'
                   type: string
                   maxLength: 32
                 usage:
@@ -4056,12 +4056,12 @@ spec:
                       format: date-time
                       maxLength: 40
                     restorableUntil:
-                      description: The latest point in time known to be restorable. The archive may be up to five minutes ahead.
+                      description: The latest point in time known to be restorable. It may lag the archive by up to five minutes.
                       type: string
                       format: date-time
                       maxLength: 40
                     gaps:
-                      description: Gaps in the archived log before restorableFrom.
+                      description: The number of gaps in the archived log before restorableFrom.
                       type: integer
                       format: int64
                       minimum: 0

@@ -35,7 +35,7 @@ export function metricsOf(status: ArchiveStatus, totals: Archiver['totals']): Re
     running === null ? 0 : (Number(running.phase === 'verifying') + running.bytes / running.totalBytes) / 2;
   gauge(
     'backup_progress_ratio',
-    'Progress of the running backup: writing up to 0.5, then verifying.',
+    'Progress of the running backup: 0 to 0.5 while it is written, 0.5 to 1 while it is verified.',
     progress,
   );
   gauge(

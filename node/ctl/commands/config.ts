@@ -15,7 +15,7 @@ type SettingRow = Readonly<Record<'name' | 'value' | 'source', string>>;
 const COLUMNS = [{ field: 'name' }, { field: 'value' }, { field: 'source' }];
 const FORCE: OptionSpec = {
   name: 'force',
-  help: 'also change a managed setting; a running operator restores it',
+  help: 'also change a managed setting; a running operator reverts the change',
 };
 
 export const CONFIG_GET: Command = {

@@ -37,8 +37,8 @@ export const IMPORT: Command = {
     },
     ...SOURCE_OPTIONS,
     { name: 'switch', help: 'with --from: follow until the writes have stopped, then finish the copy' },
-    { name: 'once', help: 'with --from: copy without following, also into a cluster with keys' },
-    { name: 'keep', help: 'finish a copy in its current state if the source is lost' },
+    { name: 'once', help: 'with --from: copy once, without following; the cluster may already have keys' },
+    { name: 'keep', help: 'finish an interrupted copy of Redis with the data that has arrived so far' },
     {
       name: 'split-transactions',
       help: 'apply a transaction that is too large in parts, instead of stopping',

@@ -13,7 +13,7 @@ export const MEMBER_TRUST: Command = {
   notes:
     'A replica that starts from a copy of its directory is quarantined until it has heard from every voter and has caught up. ' +
     'Use this command only if a voter cannot be started. It is safe if the copy was made after the replica last ran, as in a move to another disk. ' +
-    'If the copy is older, acknowledged writes can be lost: in that case, replace the missing voters and never start them on their old directories.',
+    'If the replica ran after the copy was made, acknowledged writes can be lost. In that case, replace the missing voters and never start them on their old directories.',
   options: [{ name: 'yes', help: 'accept that acknowledged writes can be lost' }],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { connections, operands, line, output, signal } = invocation;

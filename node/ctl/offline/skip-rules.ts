@@ -6,7 +6,7 @@ export const SKIP_OPTIONS: readonly OptionSpec[] = [
   {
     name: 'on-failure',
     value: 'ACTION',
-    help: 'if a command fails: stop (drop it and all after it) or skip (drop only it)',
+    help: 'if a command in the log cannot be applied: stop (drop it and all later commands) or skip (drop only it)',
   },
   {
     name: 'skip',

@@ -76,7 +76,7 @@ export class DigestCheckpoints extends DigestHistory {
     };
     gauge(
       'paxoskv_digest_checkpoint_slot',
-      'Last applied slot that is a multiple of the interval (in slots); for "contents", the slot of the last content check',
+      'Last applied slot that is a multiple of the interval label; for interval="contents", the slot of the last content check',
       ({ slot }) => slot,
     );
     gauge(

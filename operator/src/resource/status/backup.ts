@@ -51,9 +51,9 @@ export const BACKUP_STATUS = record('The archive, as the archiver last reported 
     time('The start of the period that can be restored. The period ends at restorableUntil.'),
   ),
   restorableUntil: optional(
-    time('The latest point in time known to be restorable. The archive may be up to five minutes ahead.'),
+    time('The latest point in time known to be restorable. It may lag the archive by up to five minutes.'),
   ),
-  gaps: optional(integer('Gaps in the archived log before restorableFrom.', AMOUNT)),
+  gaps: optional(integer('The number of gaps in the archived log before restorableFrom.', AMOUNT)),
   request: optional(
     record('The last backup requested with the annotation paxoskv.dev/backup.', {
       id: required(

@@ -51,7 +51,7 @@ export const STATUS = record(
   {
     observedGeneration: optional(integer('The generation of the spec that this status describes.', SLOTS)),
     reason: optional(
-      text('The REASON column: Serving, or a comma-separated list of the impact on clients and its causes.', {
+      text('The REASON column: Serving, or how clients are affected and why, as a comma-separated list.', {
         charactersMax: 1_024,
       }),
     ),
@@ -89,7 +89,7 @@ export const STATUS = record(
     ),
     refusedRecovery: optional(
       record(
-        'The last recovery request that the operator rejected. It has no effect until the annotation changes.',
+        'The last recovery request that the operator rejected. The operator does not retry it until you change the annotation.',
         {
           request: required(text("The annotation's value, possibly truncated.", { charactersMax: 1_025 })),
           message: required(text('A human-readable message.', { charactersMax: 32_768 })),
@@ -106,9 +106,10 @@ export const STATUS = record(
       list('All members, both voters and learners.', MEMBER, { itemsMax: MEMBERS_MAX, keys: ['id'] }),
     ),
     dataQuota: optional(
-      text('The data quota in effect: engine.dataQuota, or what the memory of the smallest member allows.', {
-        charactersMax: 32,
-      }),
+      text(
+        'The data quota in effect: the configured quota or the amount of data that fits in the memory of the smallest member, whichever is lower.',
+        { charactersMax: 32 },
+      ),
     ),
     usage: optional(USAGE_STATUS),
     podFailures: optional(POD_FAILURES),
