@@ -113,11 +113,16 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     why: 'a follower applies a value that it has not accepted',
   },
   {
+    // A quorum must report two values for one slot, and the newer one must be chosen without its knowledge.
     name: 'lower ballot adopted',
     file: CANDIDATE,
     replace: 'compareBallots(entry.ballot, known.ballot) > 0',
     by: 'compareBallots(entry.ballot, known.ballot) < 0',
     why: 'of two values for a slot, only the one with the highest ballot can have been chosen',
+    seenBy: {
+      file: 'simulation/scenario.test.ts',
+      name: 'the scenario highest ballot has its recorded outcome',
+    },
   },
   {
     // No run produces a hole. In every ballot, an acceptor accepts slots in order from its chosen mark on, so
@@ -185,11 +190,13 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     why: 'a new leader does not learn of values that another quorum has chosen',
   },
   {
+    // Another leader must be elected and acknowledge a write while a single round is in flight.
     name: 'read without a round begun after it',
     file: READ_ROUNDS,
     replace: 'this.#waiting.push({ id, follower });',
     by: '(this.#round === undefined ? this.#waiting : this.#inFlight).push({ id, follower });',
     why: 'the round may predate a write that was acknowledged before the read arrived',
+    seenBy: { file: 'simulation/scenario.test.ts', name: 'the scenario read round has its recorded outcome' },
   },
   {
     name: 'read without a round',

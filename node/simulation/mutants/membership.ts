@@ -28,11 +28,16 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     why: 'a new leader does not learn of values that the next configuration has chosen',
   },
   {
+    // The leader must fail during a membership change that the next candidate has not learned of.
     name: 'phase 1 not extended to a configuration that it finds',
     file: CANDIDATE,
     replace: 'return configurations.withValues(chosen, recoveredValues(preparing, chosen));',
     by: 'return configurations;',
     why: 'a new leader does not learn of values that a newly discovered configuration has chosen',
+    seenBy: {
+      file: 'simulation/scenario.test.ts',
+      name: 'the scenario configuration found has its recorded outcome',
+    },
   },
   {
     name: 'old members choose beyond their last slot',
@@ -91,18 +96,28 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     why: 'the change is reported as complete while the old members are still needed',
   },
   {
+    // A new leader must be elected and write within the drift of one lease, while the old leader reads.
     name: 'lease without a margin',
     file: LEASE,
     replace: 'this.#usableMs = durationMs * (1 - LEASE_DRIFT_SHARE);',
     by: 'this.#usableMs = durationMs;',
     why: 'a leader with a slow clock relies on its lease after it has expired at the acceptors',
+    seenBy: {
+      file: 'src/paxos/lease.test.ts',
+      name: 'the lease counts from when the heartbeat was sent, and ends a fifth before its length',
+    },
   },
   {
+    // A new leader must be elected and write within the delay of one response, while the old leader reads.
     name: 'lease counted from its answer',
     file: LEASE,
     replace: 'if (sentAtMs > progress.leaseSentAtMs) progress.leaseSentAtMs = sentAtMs;',
     by: 'progress.leaseSentAtMs = Math.max(sentAtMs, progress.heardAtMs);',
     why: 'the acceptor counts from the heartbeat, which may be long before its response arrives',
+    seenBy: {
+      file: 'src/paxos/lease.test.ts',
+      name: 'the lease counts from when the heartbeat was sent, and ends a fifth before its length',
+    },
   },
   {
     // The candidate's preVote must have been granted a round trip before the lease, while the acceptors heard
@@ -125,11 +140,16 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     why: 'a leader serves reads under a lease that no acceptor honours',
   },
   {
+    // The acceptor must restart and help to elect a new leader within one lease, while the old leader reads.
     name: 'restarted acceptor forgets its lease',
     file: LEADER_STICKINESS,
     replace: 'if (promised.round > 0) this.#lease.waitOnce(nowMs);',
     by: 'if (promised.round < 0) this.#lease.waitOnce(nowMs);',
     why: 'the acceptor helps to elect another leader during the lease of the old one',
+    seenBy: {
+      file: 'src/paxos/lease.test.ts',
+      name: 'a replica that has just started waits one lease: what it granted it does not know',
+    },
   },
   {
     // A quorum must be paused for longer than a lease, resume, and lose its leader before the next heartbeat.

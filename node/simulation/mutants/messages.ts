@@ -31,11 +31,16 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     why: 'a resent batch is delivered twice',
   },
   {
+    // The leader must fail after a broadcast that reached a subscriber, but not the publisher's replica.
     name: 'message sent again to the next leader',
     file: 'src/replica/pubsub/pending-messages.ts',
     replace: 'else this.#endBatch(0);',
     by: 'else this.#inFlight = undefined;',
     why: 'some subscribers have already received the message from the first leader',
+    seenBy: {
+      file: 'src/replica/pubsub/pending-messages.test.ts',
+      name: 'an unconfirmed message is not sent to the next leader, and reports no receivers',
+    },
   },
   {
     name: 'subscriber counts not logged for a script',

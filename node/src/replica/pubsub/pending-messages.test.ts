@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { REPEAT_MS } from '../../pubsub/limits.ts';
+import { StoreReplica } from '../testing/store-replica.ts';
+import { PendingMessages } from './pending-messages.ts';
+
+const FIRST = { round: 1, replica: 1 };
+const SECOND = { round: 2, replica: 2 };
+
+/** Publishes one message and sends it to the first leader. */
+function published() {
+  const clock = { nowMs: 0 };
+  const sent = [];
+  const replies = [];
+  const peers = {
+    send: (leader, batch) => sent.push({ leader, batch }) > 0,
+    nowMs: () => clock.nowMs,
+    wake: () => undefined,
+  };
+  const pending = new PendingMessages(7, peers, new StoreReplica().broker);
+  const sink = { settle: (_token, reply) => replies.push(reply) };
+  pending.add({ isSharded: false, channel: 'news', payload: 'hello' }, sink, 0);
+  pending.work(FIRST);
+  return { pending, clock, sent, replies, leaders: () => sent.map(({ leader }) => leader) };
+}
+
+test('an unconfirmed message is sent again to the same leader', () => {
+  const { pending, clock, sent, replies, leaders } = published();
+  clock.nowMs += REPEAT_MS;
+  pending.work(FIRST);
+  assert.deepEqual(leaders(), [1, 1]);
+  assert.deepEqual(sent[1].batch, sent[0].batch);
+  assert.deepEqual(replies, []);
+});
+
+test('an unconfirmed message is not sent to the next leader, and reports no receivers', () => {
+  const { pending, clock, replies, leaders } = published();
+  clock.nowMs += REPEAT_MS;
+  pending.work(SECOND);
+  assert.deepEqual(leaders(), [1]);
+  assert.deepEqual(replies, [0]);
+});
+
+test('a message that its leader has declined is sent to the next leader', () => {
+  const { pending, sent, replies, leaders } = published();
+  pending.declined(sent[0].batch);
+  pending.work(FIRST);
+  pending.work(SECOND);
+  assert.deepEqual(leaders(), [1, 2]);
+  assert.deepEqual(replies, []);
+});
