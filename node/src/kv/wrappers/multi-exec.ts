@@ -36,7 +36,7 @@ export interface Commands extends Iterable<QueuedCommand> {
 
 export interface Transaction {
   readonly watches: readonly Watch[];
-  /** The store's revision when the first key was watched. It is arbitrary if no key was watched. */
+  /** The store's revision when the first absent key was watched. It is arbitrary if there was none. */
   readonly storeRevision: number;
   readonly commands: Commands;
 }

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { MessageBatch } from '../../codec/pubsub-message.ts';
 import { REPEAT_MS } from '../../pubsub/limits.ts';
+import type { Peers } from '../../pubsub/peers.ts';
+import type { Outcome, ReplySink } from '../replica-api.ts';
 import { StoreReplica } from '../testing/store-replica.ts';
 import { PendingMessages } from './pending-messages.ts';
 
@@ -10,15 +13,15 @@ const SECOND = { round: 2, replica: 2 };
 /** Publishes one message and sends it to the first leader. */
 function published() {
   const clock = { nowMs: 0 };
-  const sent = [];
-  const replies = [];
-  const peers = {
-    send: (leader, batch) => sent.push({ leader, batch }) > 0,
+  const sent: { leader: number; batch: MessageBatch }[] = [];
+  const replies: Outcome[] = [];
+  const peers: Peers = {
+    send: (leader, batch) => sent.push({ leader, batch: batch as MessageBatch }) > 0,
     nowMs: () => clock.nowMs,
     wake: () => undefined,
   };
   const pending = new PendingMessages(7, peers, new StoreReplica().broker);
-  const sink = { settle: (_token, reply) => replies.push(reply) };
+  const sink: ReplySink = { settle: (_token, reply) => void replies.push(reply) };
   pending.add({ isSharded: false, channel: 'news', payload: 'hello' }, sink, 0);
   pending.work(FIRST);
   return { pending, clock, sent, replies, leaders: () => sent.map(({ leader }) => leader) };
@@ -29,7 +32,7 @@ test('an unconfirmed message is sent again to the same leader', () => {
   clock.nowMs += REPEAT_MS;
   pending.work(FIRST);
   assert.deepEqual(leaders(), [1, 1]);
-  assert.deepEqual(sent[1].batch, sent[0].batch);
+  assert.deepEqual(sent[1], sent[0]);
   assert.deepEqual(replies, []);
 });
 
@@ -43,7 +46,7 @@ test('an unconfirmed message is not sent to the next leader, and reports no rece
 
 test('a message that its leader has declined is sent to the next leader', () => {
   const { pending, sent, replies, leaders } = published();
-  pending.declined(sent[0].batch);
+  pending.declined(sent[0]?.batch ?? assert.fail('nothing was sent'));
   pending.work(FIRST);
   pending.work(SECOND);
   assert.deepEqual(leaders(), [1, 2]);
