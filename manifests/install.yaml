@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 56bee13ddb7ed102447295ec2e8f0dde5f2e78847ad3a371262a28d258fbfb3e
+# sha256 of the chart's files: d4383505eefebe830b8d8a086ddb4a6cad61338218c622dc7c5fe44cad14bfa1
 ---
 apiVersion: v1
 kind: Namespace
