@@ -8,6 +8,8 @@ import type { TestContext } from 'node:test';
 import { eventually, inTime } from '../../../node/src/testing/eventually.ts';
 
 const COMMAND_MS_MAX = 300_000;
+/** By default, npm retries a stalled request only after five minutes, when the command has already timed out. */
+const REGISTRY_REQUEST_MS_MAX = 30_000;
 
 export interface Running {
   readonly pid: number;
@@ -33,8 +35,8 @@ export class Project {
 
   /** Standard output of a command that must succeed. */
   run(command: string): string {
-    const { status, stdout, stderr } = this.attempt(command);
-    assert.equal(status, 0, `${command}\n${stdout}${stderr}`);
+    const { status, stdout, stderr, error } = this.attempt(command);
+    assert.equal(status, 0, `${command}\n${stdout}${stderr}${error?.message ?? ''}`);
     return stdout.trim();
   }
 
@@ -71,6 +73,7 @@ export class Project {
       PATH: [path.dirname(this.node), path.join(this.directory, 'node_modules/.bin'), ...folders].join(':'),
       XDG_CACHE_HOME: path.join(this.directory, 'cache'),
       npm_config_prefer_offline: 'true',
+      npm_config_fetch_timeout: String(REGISTRY_REQUEST_MS_MAX),
       npm_config_audit: 'false',
       npm_config_update_notifier: 'false',
     };
