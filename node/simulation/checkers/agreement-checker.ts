@@ -3,7 +3,8 @@
  * is compared with what was applied at that slot earlier.
  */
 import type { Entry } from '../../src/paxos/entry.ts';
-import type { Slot } from '../../src/paxos/ballot.ts';
+import { type Ballot, BALLOT_NONE, type Slot } from '../../src/paxos/ballot.ts';
+import type { Configuration } from '../../src/paxos/configuration.ts';
 import { Configurations } from '../cluster/configurations.ts';
 import { Violation } from './violation.ts';
 
@@ -12,6 +13,7 @@ export class ChosenLog {
   readonly #batches = new Set<Slot>();
   readonly #digests = new Map<Slot, string>();
   readonly #contents = new Map<Slot, string>();
+  readonly #ballots = new Map<Configuration, Ballot>();
   readonly configurations = new Configurations();
 
   get last(): Slot {
@@ -33,6 +35,11 @@ export class ChosenLog {
     return this.#digests.get(slot);
   }
 
+  /** The ballot in which one of `configurations` was first seen to be chosen. */
+  ballotOf(configuration: Configuration): Ballot {
+    return this.#ballots.get(configuration) ?? BALLOT_NONE;
+  }
+
   /** True when no replica had applied the slot before. */
   note(place: number, entry: Entry): boolean {
     const bytes = valueOf(entry);
@@ -48,6 +55,7 @@ export class ChosenLog {
       if (entry.value.kind === 'commands') this.#batches.add(entry.slot);
       else if (entry.value.kind === 'configuration') {
         this.configurations.note(entry.slot, entry.value.configuration);
+        this.#ballots.set(entry.value.configuration, entry.ballot);
       }
       return true;
     }

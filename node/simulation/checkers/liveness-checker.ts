@@ -45,7 +45,7 @@ export class LivenessChecker implements ReplySink {
     const operation = this.#operations[token];
     if (operation === undefined) throw new Error(`AnsweredOnce: there is no last write ${token}`);
     operation.outcome = outcome;
-    operation.slotAtReturn = this.#machines[token]?.replica?.clients.status().applied ?? 0;
+    operation.slotAtReturn = this.#machines[token]?.replica?.applier.applied ?? 0;
     if (outcome instanceof Failure) return;
     this.#history.answered += 1;
     this.#history.acknowledge(operation.slotAtReturn);

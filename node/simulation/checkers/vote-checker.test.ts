@@ -106,6 +106,28 @@ test('a vote for a slot that was chosen before does not bind', () => {
   heard([[B, accepted(low, 1)]], chosen).checkMemory(B, remembers(low));
 });
 
+test('a heartbeat reply binds its sender only above the slots that it knows to be chosen', () => {
+  const voteChecker = heard([]);
+  const reply = { ballot: low, round: 1, mark: 2, clockMs: 0, leaseGranted: false };
+  voteChecker.hear(B, encodeMessage({ kind: 'heartbeatReply', ...reply }), 1);
+  voteChecker.hear(C, encodeMessage(accepted(low, 2)), 1);
+  voteChecker.checkMemory(B, remembers(low, 0, [entry(2, low)]));
+  assert.throws(() => voteChecker.checkMemory(B, remembers(low)), /ToldIsKept: .* slot 2/);
+  assert.throws(
+    () => voteChecker.checkMemory(C, remembers(low, 0, [entry(2, low)])),
+    /ToldIsKept: .* slot 1/,
+  );
+});
+
+test('LeadsByQuorum: an outdated leader need not know a configuration of a higher ballot', () => {
+  const chosen = logOf(A, B, C);
+  const value = { kind: 'configuration', configuration: configuration([B, C], 4) } as const;
+  for (const slot of [2, 3]) chosen.note(0, entry(slot, high));
+  chosen.note(0, { slot: 4, ballot: high, value });
+  heard([[C, promise(low)]], chosen).checkLeads(low, 1);
+  assert.throws(() => heard([], chosen).checkLeads(low, 1), /LeadsByQuorum/);
+});
+
 test('LeadsByQuorum: promises are counted by their senders, and only those of voters', () => {
   const own: PeerMessage = { kind: 'prepare', ballot: low, first: 1, handedOver: BALLOT_NONE };
   const told = [

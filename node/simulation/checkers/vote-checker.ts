@@ -49,8 +49,8 @@ export class VoteChecker {
     this.#chosen = chosen;
   }
 
-  /** Records a frame that `from` sends. */
-  hear(from: ReplicaId, frame: Uint8Array): void {
+  /** Records a frame that `from` sends while it knows that all slots up to `chosen` are chosen. */
+  hear(from: ReplicaId, frame: Uint8Array, chosen: Slot = 0): void {
     const kind = sentKind(frame);
     if (kind !== 'prepare' && kind !== 'promise' && kind !== 'accepted' && kind !== 'heartbeatReply') return;
     const message = decodeMessage(frame);
@@ -62,7 +62,8 @@ export class VoteChecker {
       case 'heartbeatReply':
         this.#checkPromise(from, message.ballot);
         this.#noteBallot(from, message.ballot);
-        return this.#noteMark(from, message.ballot, message.mark);
+        // The mark of a heartbeat reply includes chosen slots that are not on the sender's disk yet.
+        return this.#noteMark(from, message, message.kind === 'heartbeatReply' ? chosen : 0);
       default:
         return undefined;
     }
@@ -115,12 +116,15 @@ export class VoteChecker {
 
   /**
    * `chosen` is the chosen mark of the new leader. The leader needs promises from a quorum of every chosen
-   * configuration that applies above that mark, including those that it had to discover in phase 1.
+   * configuration that applies above that mark, including those that it had to discover in phase 1. It
+   * cannot know a configuration that was chosen in a higher ballot, and that ballot prevents it from getting
+   * any other value chosen.
    */
   checkLeads(ballot: Ballot, chosen: Slot): void {
     // A leader does not send its own promise when there are no other voters.
     const promised = new Set(this.#promises.get(ballotText(ballot))).add(ballot.replica);
     for (const configuration of this.#chosen.configurations.from(chosen + 1)) {
+      if (compareBallots(this.#chosen.ballotOf(configuration), ballot) > 0) return;
       if (isMajority(configuration, promised)) continue;
       const voters = [...votersOf(configuration)].map(replicaText).join(' ');
       const names = [...promised].map(replicaText).join(' ');
@@ -154,14 +158,14 @@ export class VoteChecker {
 
   /**
    * The replica has accepted everything up to `mark` in `ballot`. Slots that are already chosen are ignored,
-   * because other replicas hold them.
+   * because other replicas hold them. These include the slots up to `chosen`, which may not be applied yet.
    */
-  #noteMark(id: ReplicaId, ballot: Ballot, mark: Slot): void {
+  #noteMark(id: ReplicaId, { ballot, mark }: { ballot: Ballot; mark: Slot }, chosen: Slot): void {
     const told = this.#toldBy(id);
     const known = told.marks.get(ballotText(ballot)) ?? 0;
     if (mark <= known) return;
     told.marks.set(ballotText(ballot), mark);
-    for (let slot = Math.max(known, this.#chosen.last) + 1; slot <= mark; slot += 1) {
+    for (let slot = Math.max(known, chosen, this.#chosen.last) + 1; slot <= mark; slot += 1) {
       told.accepted.set(slot, ballot);
     }
   }

@@ -254,8 +254,8 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     checkHeldByQuorum(holders, this.placement.lost, from, this.chosen);
   }
 
-  sends(replica: ReplicaId, frame: Uint8Array): void {
-    this.#voteChecker.hear(replica, frame);
+  sends(replica: ReplicaId, frame: Uint8Array, chosen: Slot): void {
+    this.#voteChecker.hear(replica, frame, chosen);
   }
 
   /**

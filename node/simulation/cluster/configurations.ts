@@ -60,6 +60,11 @@ export class Configurations {
     return active === undefined ? later : [active, ...later];
   }
 
+  /** True if `id` was ever the only voter. A copy of its disk from that time needs no peer to lead. */
+  wasOnlyVoter(id: ReplicaId): boolean {
+    return this.#chosen.some(({ configuration }) => isMajority(configuration, new Set([id])));
+  }
+
   #check(slot: Slot, last: ChosenConfiguration, configuration: Configuration): void {
     const before = last.configuration;
     if (configuration.alpha !== before.alpha) throw new Violation(`AlphaFixed: slot ${slot} changes alpha`);

@@ -8,7 +8,13 @@ import type { Links } from '../../src/link/links.ts';
 import { type MemoryBudget, memoryBudget } from '../../src/memory/budget.ts';
 import { NO_PRESSURE } from '../../src/memory/pressure.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
-import { type Ballot, BALLOT_NONE, compareBallots, type ReplicaId } from '../../src/paxos/ballot.ts';
+import {
+  type Ballot,
+  BALLOT_NONE,
+  compareBallots,
+  type ReplicaId,
+  type Slot,
+} from '../../src/paxos/ballot.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
 import { SINCE, VERSION } from '../../src/paxos/cluster-version.ts';
 import type { Neighbours } from '../../src/replica/peers/peer-registry.ts';
@@ -61,7 +67,7 @@ export interface MachineOwner {
   /** A removed member's link to this machine has been kept long enough. */
   part(machine: Machine, peer: ReplicaId): void;
   /** The replica is sending a frame. */
-  sends(replica: ReplicaId, frame: Uint8Array): void;
+  sends(replica: ReplicaId, frame: Uint8Array, chosen: Slot): void;
   /**
    * The process has exited on its own, for example after a disk error or because it rejected its directory.
    */
@@ -245,7 +251,7 @@ export class Machine {
       // The process crashed in the middle of this turn, although the turn still runs to its end.
       if (this.#mute) return true;
       if (!pass()) return false;
-      this.#owner.sends(self, frame);
+      this.#owner.sends(self, frame, this.replica?.core.chosen ?? 0);
       const kind = sentKind(frame);
       if (kind !== undefined) this.#trigger?.note(kind);
       return true;

@@ -151,8 +151,7 @@ export class CopiedDirectories {
    * replica that was ever the only voter is excluded, because a copy from that time would consult no peer.
    */
   #mayForget(id: ReplicaId): boolean {
-    const past = this.#world.chosen.configurations.from(2).map(votersOf);
-    if (past.some((voters) => voters.size === 1 && voters.has(id))) return false;
+    if (this.#world.chosen.configurations.wasOnlyVoter(id)) return false;
     const forgetful = new Set(this.#forgotten.keys()).add(id);
     return this.#configurations
       .map(votersOf)
@@ -208,7 +207,7 @@ export class CopiedDirectories {
     return {
       settle: (token, outcome) => {
         operation.outcome = outcome;
-        operation.slotAtReturn = replica?.clients.status().applied ?? 0;
+        operation.slotAtReturn = replica?.applier.applied ?? 0;
         if (outcome instanceof Failure && outcome.kind === 'notDone')
           requestCounts.set(process, Math.min(requestCounts.get(process) ?? 0, request - 1));
         sink.settle(token, outcome);

@@ -56,9 +56,10 @@ export class DiskLosses {
     this.#machine(place).disk.wipe();
   }
 
-  /** A rollback is allowed only if all other replicas are running and would detect it. */
+  /** A rollback is allowed only if all other replicas are running and would detect it before the disk is used. */
   mayRollBack(place: number): boolean {
     const id = this.#placement.idAt(place);
+    if (id === undefined || this.#chosen.configurations.wasOnlyVoter(id)) return false;
     return this.#placement.rolledBack.size === 0 && this.#copies?.wouldBeNoticed(place, id) === true;
   }
 

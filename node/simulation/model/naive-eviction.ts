@@ -28,7 +28,6 @@ export class NaiveEviction {
   }
 
   quotaOf(database: number): number {
-    if (this.#settings.size === 0) return Infinity;
     return Number(this.#settings.get(`db${database}-maxmemory`) ?? 0) || Infinity;
   }
 
