@@ -121,7 +121,7 @@ test('a heartbeat reply binds its sender only above the slots that it knows to b
 
 test('LeadsByQuorum: an outdated leader need not know a configuration of a higher ballot', () => {
   const chosen = logOf(A, B, C);
-  const value = { kind: 'configuration', configuration: configuration([B, C], 4) } as const;
+  const value = { kind: 'configuration', configuration: configuration([B, C], 4, [], [A]) } as const;
   for (const slot of [2, 3]) chosen.note(0, entry(slot, high));
   chosen.note(0, { slot: 4, ballot: high, value });
   heard([[C, promise(low)]], chosen).checkLeads(low, 1);
