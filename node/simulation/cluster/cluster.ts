@@ -8,6 +8,7 @@ import type { MemoryFigures } from '../../src/replica/writes/memory-agreement.ts
 import type { Observer } from '../../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Member } from '../../src/paxos/configuration.ts';
+import type { Entry } from '../../src/paxos/entry.ts';
 import type { CopiedDirectory } from '../../src/replica/members/quarantine-monitor.ts';
 import { contentDigestOf } from '../../src/snapshot/format/content-digest.ts';
 import type { SnapshotSizes } from '../../src/snapshot/keeper.ts';
@@ -318,6 +319,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   }
 
   #retired(machine: Machine, why: RetirementKind): void {
+    this.#noteUnapplied();
     const { removed } = this;
     this.placement.retire(machine.place, why, removed.includes(machine.id ?? 0));
     this.#trace.event(`replica ${machine.place} exits permanently: ${why}`);
@@ -326,6 +328,29 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     this.#time.schedule(0, () => {
       if (machine.process === process) machine.crash('kill');
     });
+  }
+
+  /**
+   * A removal is complete when its last slot is chosen, which a replica can know before any replica has
+   * applied that slot. Such slots are checked against the votes like applied ones.
+   */
+  #noteUnapplied(): void {
+    for (const { place, replica } of this.machines) {
+      if (replica === undefined) continue;
+      for (const entry of replica.core.window.from(this.chosen.last + 1)) {
+        if (entry.slot !== this.chosen.last + 1 || entry.slot > replica.core.chosen) break;
+        this.#noteChosen(place, entry);
+      }
+    }
+  }
+
+  #noteChosen(place: number, entry: Entry): void {
+    const configuration = this.chosen.configurations.newest;
+    if (!this.chosen.note(place, entry)) return;
+    if (entry.value.kind === 'configuration')
+      checkVersionIsSupported(configuration, entry.value.configuration, this.machines);
+    // The first configuration comes from the bootstrap, not from a vote.
+    if (entry.ballot.round > 0) this.#voteChecker.checkChosen(entry);
   }
 
   observe(machine: Machine): Observer {
@@ -370,12 +395,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     for (let slot = (this.#appliedBy.get(machine.place) ?? 0) + 1; slot <= through; slot += 1) {
       const entry = replica.core.window.get(slot);
       assert(entry !== undefined, 'the entry that was just applied must be in memory');
-      const configuration = this.chosen.configurations.newest;
-      const isFirst = this.chosen.note(machine.place, entry);
-      if (isFirst && entry.value.kind === 'configuration')
-        checkVersionIsSupported(configuration, entry.value.configuration, this.machines);
-      // The first configuration comes from the bootstrap, not from a vote.
-      if (isFirst && entry.ballot.round > 0) this.#voteChecker.checkChosen(entry);
+      this.#noteChosen(machine.place, entry);
       const busyMs = this.#slowSlots.drawMs(slot, this.#time.now);
       if (busyMs > 0) machine.liveness?.block(busyMs, true);
     }
