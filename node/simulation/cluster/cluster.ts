@@ -59,6 +59,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   /** True while the operator has requested a change and does not know its outcome. */
   changeIsOpen = false;
   readonly #founders: number;
+  #wasFormed = false;
   readonly #losses: DiskLosses;
   readonly #slowSlots: SlowSlots;
   readonly copies: CopiedDirectories;
@@ -122,12 +123,16 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     this.#losses.begin(this.#random.fork('copies'));
   }
 
-  /** True once every initial member has the cluster on disk. Faults may begin from then on. */
+  /**
+   * True once every initial member has had the cluster on disk. Faults may begin from then on, and they do
+   * not make it false again.
+   */
   get isFormed(): boolean {
-    return this.machines.slice(0, this.#founders).every((machine) => {
+    this.#wasFormed ||= this.machines.slice(0, this.#founders).every((machine) => {
       const status = machine.replica?.clients.status();
       return status?.cluster !== undefined && status.role !== 'stranger';
     });
+    return this.#wasFormed;
   }
 
   /** The replica with the highest ballot among those that believe they lead. */

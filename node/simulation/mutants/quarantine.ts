@@ -45,4 +45,15 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
     why: 'the copy votes below a ballot that it promised to a voter that it has not heard from',
     seenBy: { file: TESTS, name: 'a copy answers no leader until every voter has reported its promise' },
   },
+  {
+    name: 'copy ignores a removed voter without skipping rounds',
+    file: PAXOS,
+    replace: '.round + ROUNDS_SKIPPED',
+    by: '.round',
+    why: 'the copy votes below a ballot that it promised to a removed voter that is still a candidate',
+    seenBy: {
+      file: TESTS,
+      name: 'a copy that does without the report of a removed voter refuses the ballots that it may have used',
+    },
+  },
 ];

@@ -21,6 +21,7 @@ import {
   Quarantine,
   QUARANTINE_PROBE,
   type QuarantineStatus,
+  ROUNDS_SKIPPED,
 } from './quarantine.ts';
 import { PatientClock } from './patient-clock.ts';
 import { ReadIndex } from './read-index.ts';
@@ -336,6 +337,7 @@ export class Paxos {
     if (this.#leaderStickiness.boundUntilMs > this.#nowMs)
       return this.#election.shorten(this.#leaderStickiness.boundUntilMs);
     this.#delayElection();
+    if (this.#quarantine?.awaitsOnlyRemoved(this.#nowMs) === true) this.#skipRounds(this.#quarantine, out);
     if (this.#quarantine?.mayCampaign(this.#nowMs) === false) return;
     if (this.#acceptor.configurations.isVoterFrom(this.#acceptor.chosen + 1, this.#self)) this.#preVote(out);
   }
@@ -419,6 +421,16 @@ export class Paxos {
       this.#promise(promised, out);
     }
     this.#quarantine.noteReport(peer);
+  }
+
+  /**
+   * A removed voter that does not answer may only be cut off, and may still count on a forgotten promise. No
+   * vote in a higher ballot can break that promise.
+   */
+  #skipRounds(quarantine: Quarantine, out: StepBuilder): void {
+    this.#follow(undefined, out);
+    this.#promise({ round: this.#nextBallot().round + ROUNDS_SKIPPED, replica: this.#self }, out);
+    quarantine.noteRoundsSkipped();
   }
 
   #preVote(out: StepBuilder): void {

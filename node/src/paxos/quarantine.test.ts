@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Ballot, BALLOT_NONE, type ReplicaId } from './ballot.ts';
 import type { Message, Step } from './message.ts';
-import { CoreUnderTest, heartbeat, ofKind, prepare, restored } from './testing/core-under-test.ts';
+import { CoreUnderTest, heartbeat, lead, ofKind, prepare, restored } from './testing/core-under-test.ts';
 import { A, B, C, commands, configuration } from './testing/members.ts';
 
 const FIRST: Ballot = { round: 1, replica: A };
@@ -11,6 +11,15 @@ const FIRST: Ballot = { round: 1, replica: A };
 function copy(voters: readonly ReplicaId[] = [A, B, C]): CoreUnderTest {
   const configurations = [{ from: 2, configuration: { ...configuration(voters), version: 3 } }];
   return new CoreUnderTest(B, restored({ promised: FIRST, configurations }), () => 0, false, true);
+}
+
+/** B, on a copy in which the removal of A applies from slot 10 on and is complete when slot 11 is chosen. */
+function copyDuringRemoval(remaining: readonly ReplicaId[], chosen: number): CoreUnderTest {
+  const configurations = [
+    { from: 2, configuration: configuration([A, ...remaining], 2) },
+    { from: 10, configuration: configuration(remaining, 2, [], [A]) },
+  ];
+  return new CoreUnderTest(B, restored({ promised: FIRST, chosen, configurations }), () => 0, false, true);
 }
 
 function report(replica: CoreUnderTest, from: ReplicaId, promised = FIRST): void {
@@ -144,6 +153,46 @@ test('a copy that is the only voter leads only if no connected peer knows more',
     const step = replica.hear(C, { kind: 'promise', ballot, chosen, part: 0, parts: 1, entries: [] });
     assert.deepEqual([replica.core.role, kindsTo(C, step).includes('fetch')], [role, sent]);
   }
+});
+
+test('a copy is elected without a removed voter that exited before the copy knew its removal to be complete', () => {
+  for (const others of [[], [C]]) {
+    const replica = copyDuringRemoval([B, ...others], 9);
+    for (const voter of others) report(replica, voter);
+    replica.tick(3_900);
+    assert.deepEqual(replica.core.quarantine?.unheard, [A]);
+    replica.tick(1_000);
+    if (others.length > 0) lead(replica, others);
+    replica.persist();
+    assert.equal(replica.core.role, 'leader');
+  }
+});
+
+test('a copy that does without the report of a removed voter refuses the ballots that it may have used', () => {
+  const replica = copyDuringRemoval([B, C], 9);
+  report(replica, C);
+  replica.tick(5_000);
+  assert.deepEqual(replica.core.quarantine?.unheard, []);
+  assert.deepEqual(kindsTo(C, replica.hear(C, heartbeat(2, C, 9, 10))), ['refuse']);
+  assert.deepEqual(kindsTo(A, replica.hear(A, heartbeat(1_000, A, 9, 10))), ['refuse']);
+});
+
+test('a copy keeps waiting for a removed voter that still has a vote, and for every remaining voter', () => {
+  const [early, alone] = [copyDuringRemoval([B, C], 8), copyDuringRemoval([B, C], 9)];
+  report(early, C);
+  for (const replica of [early, alone]) replica.tick(10_000);
+  assert.deepEqual([early.core.quarantine?.unheard, early.core.promised], [[A], FIRST]);
+  assert.deepEqual([alone.core.quarantine?.unheard, alone.core.promised], [[A, C], FIRST]);
+});
+
+test('a copy that follows a leader does not depose it to do without a removed voter', () => {
+  const replica = copyDuringRemoval([B, C], 9);
+  report(replica, C);
+  for (let beat = 0; beat < 100; beat += 1) {
+    replica.hear(C, heartbeat(2, C, 9, 10));
+    replica.tick(100);
+  }
+  assert.deepEqual(replica.core.promised, { round: 2, replica: C });
 });
 
 test('the quarantine ends with all reports and a new slot, or by force, but not within a lease of the start', () => {

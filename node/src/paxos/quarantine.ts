@@ -4,7 +4,8 @@
  *
  * - Forgotten promises: the replica votes on nothing until every other voter has reported its promised
  *   ballot. A candidate stores its ballot before it asks for promises, so no forgotten promise is higher than
- *   these. A quorum of reports is not enough, because it may not include the candidate.
+ *   these. A quorum of reports is not enough, because it may not include the candidate. A removed voter may
+ *   have exited. If it does not report, the replica skips all rounds that this voter could have used.
  * - Forgotten entries: the replica promises only to a candidate that waits for the promises of all voters.
  *   This ends when it has applied a slot that was proposed after its start, and so holds everything that it
  *   may have accepted before.
@@ -21,8 +22,14 @@ import type { Prepare } from './message.ts';
 import type { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
 
-/** How long a sole voter waits for peers. A running peer dials at least every two seconds. */
+/** How long a replica waits for peers that may not exist. A running peer dials at least every two seconds. */
 const PEER_WAIT_MS = 4_000;
+
+/**
+ * An election raises the round by one. To get this far ahead of all remaining voters, a removed voter would
+ * have had to hold elections for days, none of which reached any of them.
+ */
+export const ROUNDS_SKIPPED = 1_000_000;
 
 export interface QuarantineStatus {
   /** The voters that have not reported their promised ballots yet. */
@@ -101,7 +108,26 @@ export class Quarantine {
 
   mayCampaign(nowMs: number): boolean {
     if (!this.knowsPromises) return false;
-    return !this.isSoleVoter || nowMs - (this.#startedMs ?? nowMs) >= PEER_WAIT_MS;
+    return !this.isSoleVoter || this.#hasWaitedForPeers(nowMs);
+  }
+
+  /**
+   * True if the only missing reports are those of voters that vote on no further slot. Such a voter exits
+   * when its removal is complete, and without a leader this replica may never learn that it is.
+   */
+  awaitsOnlyRemoved(nowMs: number): boolean {
+    const { configurations, chosen } = this.#acceptor;
+    const unheard = this.#unheard;
+    return (
+      unheard.length > 0 &&
+      unheard.every((id) => !configurations.isVoterFrom(chosen + 1, id)) &&
+      this.#hasWaitedForPeers(nowMs)
+    );
+  }
+
+  /** This replica has promised a ballot above any that the unheard voters could have used. */
+  noteRoundsSkipped(): void {
+    for (const id of this.#unheard) this.#heard.add(id);
   }
 
   awaits(peer: ReplicaId): boolean {
@@ -131,6 +157,10 @@ export class Quarantine {
     }
     if (nowMs < this.#startedMs + this.#timing.leaseMs) return false;
     return this.#isForced || (this.knowsPromises && !this.#needsNewSlot);
+  }
+
+  #hasWaitedForPeers(nowMs: number): boolean {
+    return nowMs - (this.#startedMs ?? nowMs) >= PEER_WAIT_MS;
   }
 
   /** A voter that is being removed counts until its removal is complete, because it may still campaign. */
