@@ -1,6 +1,7 @@
 /** Explains why pods do not run, and remembers how they last failed. */
 import { pendingText } from './conditions/storage-ready.ts';
 import type { PlannedEvent } from './decision.ts';
+import { EXIT_DAMAGED, EXIT_REMOVED } from './exit-codes.ts';
 import type { Observed, ObservedPod, PodFailure, RecordedStatus, Summary } from './observed.ts';
 
 export const OOM_KILLED = 'OOMKilled';
@@ -13,13 +14,12 @@ const CREATION_MS = 45_000;
 const STARTING = new Set(['ContainerCreating', 'PodInitializing']);
 const SCHEDULING = new Set(['Pending', 'Unschedulable']);
 const REPLICA_CONTAINER = 'node';
-const EXIT_REMOVED = 4;
 
 /** Exit codes of a replica: see `node/src/main.ts`. */
 const EXIT_MEANINGS: Readonly<Record<number, string>> = {
   1: 'the disk failed or cannot be used',
   2: 'the replica rejects its settings, or its data does not fit its memory limit',
-  3: 'the data directory is damaged or in use',
+  [EXIT_DAMAGED]: 'the data directory is damaged or in use',
   [EXIT_REMOVED]: 'the replica was removed from the cluster',
   5: 'the disk holds older data than before, or a newer process has the same replica id',
   6: 'the release is too old for the version that the cluster has agreed on',

@@ -6,9 +6,8 @@
 import type { Step } from '../decision.ts';
 import type { Observed, ObservedPod, Orders } from '../observed.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { EXIT_REMOVED } from '../exit-codes.ts';
 
-/** The exit code of a replica that was removed from its cluster: see `node/src/main.ts`. */
-export const EXIT_REMOVED = 4;
 /** A pod younger than this may have received the previous content of the ConfigMap from the kubelet. */
 const ORDER_PATIENCE_MS = 20_000;
 /** Each recovery adds one entry. At this limit, the entries take about 4 KiB. */

@@ -65,6 +65,13 @@ suite('recover()', () => {
     assert.equal(seedOf(withoutAnswers), 'demo-0');
   });
 
+  test('chooses a damaged survivor as the seed only if all are damaged', () => {
+    const damaged = { running: false, ready: false, exitCode: 3 };
+    const request = ordered('demo=demo-0,demo-1,demo-2', silent);
+    assert.equal(seedOf(withPods(request, { 0: damaged, 1: damaged })), 'demo-2');
+    assert.equal(seedOf(withPods(request, { 0: damaged, 1: damaged, 2: damaged })), 'demo-0');
+  });
+
   test('refuses to recover a cluster that was never bootstrapped', () => {
     const unknown = { ...ordered('demo=demo-0'), status: NO_STATUS };
     assert.match(recover(unknown, LOST)?.message ?? '', /was never bootstrapped/);

@@ -9,6 +9,7 @@
  * can replace this one, and the operator cancels it if the old quorum returns.
  */
 import type { Action, Step } from '../decision.ts';
+import { EXIT_DAMAGED } from '../exit-codes.ts';
 import { type Observed, type ObservedPod, ordinalOf, type RecoveryLatch } from '../observed.ts';
 import { type QuorumFinding, quorumRunbook } from '../quorum.ts';
 import { reportsOf } from '../cluster-view.ts';
@@ -68,10 +69,15 @@ function wasLostBefore({ status, nowMs }: Observed): boolean {
   return said?.status === 'False' && said.reason === 'QuorumLost' && nowMs - said.sinceMs >= LOST_BEFORE_MS;
 }
 
-/** The survivor with the most data. The recovery adds what only the others have accepted. */
+/**
+ * The survivor with the most data. The recovery adds what only the others have accepted. If none responds, an
+ * undamaged one is preferred, because a directory whose cluster id is unreadable cannot be the seed.
+ */
 function bestOf(survivors: readonly string[], observed: Observed, clusterId: string): string {
   const [best] = reportsOf(observed, clusterId).toSorted(([, left], [, right]) => right.chosen - left.chosen);
-  return best?.[0] ?? survivors[0] ?? '';
+  const isDamaged = (name: string): boolean =>
+    observed.pods.some((pod) => pod.name === name && pod.exitCode === EXIT_DAMAGED);
+  return best?.[0] ?? survivors.find((name) => !isDamaged(name)) ?? survivors[0] ?? '';
 }
 
 function start(latch: RecoveryLatch): Step {
