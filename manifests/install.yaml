@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: d4383505eefebe830b8d8a086ddb4a6cad61338218c622dc7c5fe44cad14bfa1
+# sha256 of the chart's files: f51e3cb130ab81fd89ae9569e5e6cd6298b14284c71e6997339d2dc4ac11d119
 ---
 apiVersion: v1
 kind: Namespace
@@ -1688,7 +1688,7 @@ spec:
                       message: must be absent unless the type is LoadBalancer
                       fieldPath: .loadBalancerSourceRanges
                     - rule: self.type != 'NodePort' || !has(self.external) || (has(self.nodePorts) && has(self.nodePorts.redis) && has(self.nodePorts.cluster))
-                      message: must have redis and cluster if a Service of the type NodePort has an external address
+                      message: must have the fields redis and cluster if type is NodePort and external is set
                       fieldPath: .nodePorts
                   default:
                     type: ClusterIP
@@ -1819,7 +1819,7 @@ spec:
                       message: must be absent unless the type is LoadBalancer
                       fieldPath: .loadBalancerSourceRanges
                     - rule: self.type != 'NodePort' || !has(self.external) || (has(self.nodePorts) && has(self.nodePorts.redis) && has(self.nodePorts.cluster))
-                      message: must have redis and cluster if a Service of the type NodePort has an external address
+                      message: must have the fields redis and cluster if type is NodePort and external is set
                       fieldPath: .nodePorts
                 readService:
                   description: Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable.
@@ -1948,7 +1948,7 @@ spec:
                       message: must be absent unless the type is LoadBalancer
                       fieldPath: .loadBalancerSourceRanges
                     - rule: self.type != 'NodePort' || !has(self.external) || (has(self.nodePorts) && has(self.nodePorts.redis) && has(self.nodePorts.cluster))
-                      message: must have redis and cluster if a Service of the type NodePort has an external address
+                      message: must have the fields redis and cluster if type is NodePort and external is set
                       fieldPath: .nodePorts
                 sentinel:
                   description: Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Requires release 0.3.0 or later.
@@ -2454,7 +2454,7 @@ spec:
                           message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                   x-kubernetes-validations:
                     - rule: '[has(self.secretName), has(self.certManager), (has(self.managed) && self.managed)].exists_one(given, given)'
-                      message: 'must have either secretName or certManager or managed: true'
+                      message: 'must have exactly one of secretName, certManager and managed: true'
                 inheritedMetadata:
                   description: Labels and annotations for all objects of the cluster, including pods and volume claims. A change restarts the pods one at a time.
                   type: object
@@ -3589,7 +3589,7 @@ spec:
                   minimum: 0
                   maximum: 9007199254740991
                 reason:
-                  description: 'The REASON column: Serving, or how clients are affected and why, as a comma-separated list.'
+                  description: The REASON column of kubectl get pxc. It is Serving, or a comma-separated list of how clients are affected and why.
                   type: string
                   maxLength: 1024
                 message:

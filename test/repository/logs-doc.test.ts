@@ -82,9 +82,11 @@ test('docs/reference/logs.md lists what programs tell by themselves, with its le
     .flatMap((file) => [...readFileSync(path.join(root, file), 'utf8').matchAll(TOLD)])
     .map(([, level, event, exit, ended]) => `${event ?? ended} ${exit === undefined ? level : 'error'}`);
   assert.ok(told.length >= 8, told.join());
-  const rows = ['Events of both programs', 'Events of a replica', 'Events of the operator'].flatMap(
-    rowsBelow,
-  );
+  const rows = [
+    'Events of replicas and the operator',
+    'Events of a replica',
+    'Events of the operator',
+  ].flatMap(rowsBelow);
   const observed = new Set([
     ...EVENT_EXAMPLES.map((event) => rowOf(logLines, event).event),
     ...RUNTIME_EVENT_EXAMPLES.map((event) => rowOf(runtimeLogLines, event).event),

@@ -12,8 +12,8 @@ export const MEMBER_TRUST: Command = {
   summary: 'Let a replica vote although its directory is a copy; can lose writes',
   notes:
     'A replica that starts from a copy of its directory is quarantined until it has heard from every voter and has caught up. ' +
-    'Use this command only if a voter cannot be started. It is safe if the copy was made after the replica last ran, as in a move to another disk. ' +
-    'If the replica ran after the copy was made, acknowledged writes can be lost. In that case, replace the missing voters and never start them on their old directories.',
+    'Use this command only if a voter cannot be started. The command is safe if the copy was made after the replica last ran, as in a move to another disk. ' +
+    'If the replica ran after the copy was made, acknowledged writes can be lost. In that case, replace every voter that cannot be started, and never start it on its old directory.',
   options: [{ name: 'yes', help: 'accept that acknowledged writes can be lost' }],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { connections, operands, line, output, signal } = invocation;

@@ -56,7 +56,7 @@ export class DiskLosses {
     this.#machine(place).disk.wipe();
   }
 
-  /** A rollback is allowed only if all other replicas are running and would detect it before the disk is used. */
+  /** A rollback is allowed only if all other replicas are running and would detect it in time. */
   mayRollBack(place: number): boolean {
     const id = this.#placement.idAt(place);
     if (id === undefined || this.#chosen.configurations.wasOnlyVoter(id)) return false;

@@ -45,7 +45,7 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ['paxoskv_applied_slot', 'Highest slot applied to the store', (status) => status.applied],
   [
     'paxoskv_durable_slot',
-    'Highest slot up to which every entry is either chosen or both accepted in the current ballot and synced to disk',
+    'Highest slot that this replica has synced to disk in the current ballot or knows to be chosen, without gaps',
     (status) => status.durable,
   ],
   ['paxoskv_revision', 'Revision of the store', (status) => status.revision],

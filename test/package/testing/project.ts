@@ -8,7 +8,7 @@ import type { TestContext } from 'node:test';
 import { eventually, inTime } from '../../../node/src/testing/eventually.ts';
 
 const COMMAND_MS_MAX = 300_000;
-/** By default, npm retries a stalled request only after five minutes, when the command has already timed out. */
+/** By default, npm retries a stalled request only after five minutes, when the command has timed out. */
 const REGISTRY_REQUEST_MS_MAX = 30_000;
 
 export interface Running {

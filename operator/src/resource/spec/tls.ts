@@ -65,7 +65,7 @@ export const TLS = record(
         holds: ({ secretName, certManager, managed }) =>
           [secretName !== undefined, certManager !== undefined, managed === true].filter(Boolean).length ===
           1,
-        must: 'must have either secretName or certManager or managed: true',
+        must: 'must have exactly one of secretName, certManager and managed: true',
       },
     ],
   },

@@ -51,9 +51,12 @@ export const STATUS = record(
   {
     observedGeneration: optional(integer('The generation of the spec that this status describes.', SLOTS)),
     reason: optional(
-      text('The REASON column: Serving, or how clients are affected and why, as a comma-separated list.', {
-        charactersMax: 1_024,
-      }),
+      text(
+        'The REASON column of kubectl get pxc. It is Serving, or a comma-separated list of how clients are affected and why.',
+        {
+          charactersMax: 1_024,
+        },
+      ),
     ),
     message: optional(text('A human-readable explanation of `reason`.', { charactersMax: 32_768 })),
     conditions: optional(

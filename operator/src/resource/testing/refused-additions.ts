@@ -75,7 +75,7 @@ export const REFUSED_ADDITIONS = [
     'an external address with random node ports',
     { type: 'NodePort', external: { host: 'a' } },
     'nodePorts',
-    'must have redis and cluster',
+    'must have the fields redis and cluster',
   ),
   service(
     'an external host with a port',

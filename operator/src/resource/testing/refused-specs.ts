@@ -426,13 +426,13 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'TLS without a certificate',
     spec: { tls: {} },
     path: 'spec.tls',
-    must: 'must have either secretName or certManager',
+    must: 'must have exactly one of secretName, certManager',
   },
   {
     what: 'a managed certificate and one of its own',
     spec: { tls: { secretName: 'mine', managed: true } },
     path: 'spec.tls',
-    must: 'must have either secretName or certManager or managed: true',
+    must: 'must have exactly one of secretName, certManager and managed: true',
   },
   {
     what: 'plaintext beside TLS in an old release',
@@ -444,7 +444,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'two certificates',
     spec: { tls: { secretName: 'mine', certManager: { issuerRef: { name: 'ca' } } } },
     path: 'spec.tls',
-    must: 'must have either secretName or certManager',
+    must: 'must have exactly one of secretName, certManager',
   },
   {
     what: 'TLS without a certificate',
