@@ -27,7 +27,7 @@ const run = promisify(execFile);
 const skip =
   process.env['KUBECONFIG'] === undefined && 'no KUBECONFIG: npm run test:e2e finds or makes a cluster';
 
-test('the commands of the README create a cluster that is available', { skip }, async (t) => {
+test('the commands of the README create a cluster that is ready', { skip }, async (t) => {
   const [, commands] =
     /^## Kubernetes\n.*?^```sh\n(.*?)^```/ms.exec(readFileSync(path.join(ROOT, 'README.md'), 'utf8')) ?? [];
   assert.ok(commands !== undefined, 'the README has commands under "Kubernetes"');
@@ -39,7 +39,7 @@ test('the commands of the README create a cluster that is available', { skip }, 
   const env = { ...process.env, KUBECACHEDIR: scratchFolder(t) };
   try {
     const { stdout } = await run('sh', ['-e', '-c', commands], { cwd: ROOT, env });
-    assert.match(stdout, /^minimal +\d\/3 +True /m);
+    assert.match(stdout, /^minimal +3\/3 +True /m);
   } catch (error) {
     await printEvidence(HOME);
     console.log((await kubectl(['describe', `${DEFINITION},pods`, '-l', CLUSTER_MARK])).stdout);

@@ -64,7 +64,7 @@ export class DeletionHistory {
     return this.#hashes[bucket] === hash && (this.#newest[bucket] as number) > revision;
   }
 
-  /** Takes less than a millisecond even for a full table, so it can be called at any time. */
+  /** Copies at most 1.25 MiB, so it can be called at any time. */
   image(): DeletionsImage {
     const starts: number[] = [];
     for (let block = this.#written.indexOf(1); block >= 0; block = this.#written.indexOf(1, block + 1))
