@@ -72,7 +72,7 @@ story(
     await operator.ready(1);
     await operator.leads(OPERATOR_IMAGE);
     await observedAnew(world, memory);
-    await memory.tell('another one, that starts with all of them,');
+    await memory.tell('in a new process that starts with all of them');
 
     assert.ok(memory.highest < MEMORY_BYTES_MAX, `the operator had ${mebibytes(memory.highest)}`);
     await mustHaveHadEnough(world);
