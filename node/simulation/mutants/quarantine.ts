@@ -56,4 +56,15 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
       name: 'a copy that does without the report of a removed voter refuses the ballots that it may have used',
     },
   },
+  {
+    name: 'removed candidate gets promises until its removal is complete',
+    file: 'src/paxos/acceptor.ts',
+    replace: 'removedAt(this.#chosen + 1)',
+    by: 'removedAt(this.settled + 1)',
+    why: 'a removed voter is elected with a promise that a copy has forgotten, and replaces a chosen value',
+    seenBy: {
+      file: 'src/paxos/elections.test.ts',
+      name: 'a candidate gets no promise once its removal has taken effect, even before it is complete',
+    },
+  },
 ];

@@ -6,6 +6,7 @@
  *     tick [A] 700            time passes, for all or for one
  *     campaign A              A's clock advances until it starts an election
  *     pass 300                time passes with instant delivery and writes; prints only notable events
+ *     pass 300 AB             the same, but only the clocks of A and B advance
  *     deliver A B [n]         what A has sent to B arrives, all of it or the first n messages
  *     deliver all             all messages arrive, including those sent in response
  *     drop A B [n]            what A has sent to B is lost
@@ -39,7 +40,11 @@ const COMMANDS: Readonly<Record<string, (world: World, words: readonly string[])
   tick: (world, words) =>
     world.tick(words.length === 1 ? world.all : [world.replica(id(words[0]))], number(words.at(-1))),
   campaign: (world, words) => world.campaign(world.replica(id(words[0]))),
-  pass: (world, words) => world.pass(number(words[0])),
+  pass: (world, words) =>
+    world.pass(
+      number(words[0]),
+      words[1] === undefined ? world.all : ids(words[1]).map((each) => world.replica(each)),
+    ),
   deliver: (world, words) => {
     if (words[0] === 'all') world.deliverAll();
     else world.deliver(id(words[0]), id(words[1]), countMax(words[2]));

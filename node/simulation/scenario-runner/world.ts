@@ -101,11 +101,11 @@ export class World {
   }
 
   /** Advances time while messages and writes complete immediately. Only notable events are printed. */
-  pass(durationMs: number): void {
+  pass(durationMs: number, replicas: readonly ScenarioReplica[]): void {
     this.#isQuiet = true;
     this.#settle();
     for (let passedMs = 0; passedMs < durationMs; passedMs += TICK_STEP_MS) {
-      for (const replica of this.#replicas) this.#tickOnce(replica, TICK_STEP_MS);
+      for (const replica of replicas) this.#tickOnce(replica, TICK_STEP_MS);
       this.#settle();
     }
     this.#isQuiet = false;

@@ -88,12 +88,13 @@ export class Acceptor {
   }
 
   /**
-   * Whether this replica may make a promise to `candidate`. It may not while it is unjoined, or if the
-   * candidate is known to be removed. An unknown candidate may lead, because a lagging replica does not know
-   * yet which members have been promoted.
+   * Whether this replica may make a promise to `candidate`. It may not while it is unjoined, or once the
+   * removal of the candidate has taken effect. A quorum knows this before the removal is complete, so a copy
+   * need not recover its promises to that candidate (invariant RemovedIsNotElected). An unknown candidate may
+   * lead, because a lagging replica does not know yet which members have been promoted.
    */
   mayPromiseTo(candidate: ReplicaId): boolean {
-    return this.configurations.known && !this.isRemovalComplete(candidate);
+    return this.configurations.known && !this.configurations.removedAt(this.#chosen + 1).includes(candidate);
   }
 
   /**

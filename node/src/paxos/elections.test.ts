@@ -292,6 +292,19 @@ test('a removed candidate gets no promise; an unknown one does, as it may have b
   assert.deepEqual(toOthers(voter, voter.hear(D, prepared).messagesAfterSync).length, 1);
 });
 
+test('a candidate gets no promise once its removal has taken effect, even before it is complete', () => {
+  const configurations = [
+    { from: 2, configuration: configuration([A, B, C], 4) },
+    { from: 10, configuration: configuration([A, B], 4, [], [C]) },
+  ];
+  const prepared = { kind: 'prepare', ballot: ballot(2, C), first: 2, handedOver: BALLOT_NONE } as const;
+  const promisesWith = (chosen: number): number => {
+    const voter = new CoreUnderTest(A, restored({ configurations, chosen }));
+    return ofKind(voter.hear(C, prepared).messagesAfterSync, 'promise').length;
+  };
+  assert.deepEqual([8, 9, 12].map(promisesWith), [1, 0, 0]);
+});
+
 test('a follower asks around soon after the link to its leader breaks', () => {
   const replica = new CoreUnderTest(B, restored({ promised: ballot(1, A) }));
   replica.tick(TIMING.leaseMs);

@@ -163,7 +163,10 @@ export class Quarantine {
     return nowMs - (this.#startedMs ?? nowMs) >= PEER_WAIT_MS;
   }
 
-  /** A voter that is being removed counts until its removal is complete, because it may still campaign. */
+  /**
+   * A voter that is being removed counts until its removal is complete, because it may still be elected. From
+   * then on, a quorum refuses it: see `Acceptor.mayPromiseTo`.
+   */
   get #unheard(): ReplicaId[] {
     const { configurations, settled } = this.#acceptor;
     return configurations.otherVotersFrom(settled + 1, this.#self).filter((id) => this.awaits(id));
