@@ -61,7 +61,8 @@ export function performanceParts(run: RecordedRun): Record<string, string> {
   const loads = { ...WRITES, ...READS };
   const rates = (systems: readonly ShownSystem[]) => columnsOf(run, systems, ['operationsPerSecond']);
   const commands = markdownTable('Operations per second', COMMANDS, rates(['paxoskv', 'valkey', 'redis']));
-  const commandsSetting = 'Each command is sent by 50 clients. Each data type has one large collection:';
+  const commandsSetting =
+    'Each command is sent by 50 clients. They all use the same large hash or sorted set:';
   return {
     throughput: markdownTable('Operations per second', loads, [
       ...rates(['paxoskv', 'etcd', 'valkey', 'redis']),
