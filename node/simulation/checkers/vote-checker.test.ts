@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { encodeMessage, type PeerMessage } from '../../src/codec/message.ts';
 import { type Ballot, BALLOT_NONE } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
+import { heartbeat } from '../../src/paxos/testing/core-under-test.ts';
 import { configuration } from '../../src/paxos/testing/members.ts';
 import { ChosenLog } from './agreement-checker.ts';
 import { checkHeldByQuorum, type Holder } from './quorum-durability.ts';
@@ -117,6 +118,12 @@ test('a heartbeat reply binds its sender only above the slots that it knows to b
     () => voteChecker.checkMemory(C, remembers(low, 0, [entry(2, low)])),
     /ToldIsKept: .* slot 1/,
   );
+});
+
+test('the last vote of a leader is the last slot that it has announced as chosen', () => {
+  const voteChecker = heard([[A, accepted(low, 3)]]);
+  voteChecker.hear(A, encodeMessage(heartbeat(2, A, 5, 6)), 5);
+  assert.equal(voteChecker.lastAccepted(A), 5);
 });
 
 test('LeadsByQuorum: an outdated leader need not know a configuration of a higher ballot', () => {

@@ -33,6 +33,8 @@ export interface Memory {
 
 interface Told {
   promised: Ballot;
+  /** The highest chosen mark that the replica had while it sent a frame. */
+  chosen: Slot;
   /** By ballot: the highest mark that was reported in it. */
   readonly marks: Map<string, Slot>;
   /** For each slot, the ballot in which the replica reported accepting it before it was chosen. */
@@ -51,6 +53,8 @@ export class VoteChecker {
 
   /** Records a frame that `from` sends while it knows that all slots up to `chosen` are chosen. */
   hear(from: ReplicaId, frame: Uint8Array, chosen: Slot = 0): void {
+    const told = this.#toldBy(from);
+    told.chosen = Math.max(told.chosen, chosen);
     const kind = sentKind(frame);
     if (kind !== 'prepare' && kind !== 'promise' && kind !== 'accepted' && kind !== 'heartbeatReply') return;
     const message = decodeMessage(frame);
@@ -109,9 +113,13 @@ export class VoteChecker {
     this.#toldBy(id).accepted.clear();
   }
 
-  /** The last slot that `id` has reported accepting, in any ballot. */
+  /**
+   * The last slot that `id` has reported accepting, in any ballot. A leader reports its own vote only by
+   * announcing that the slot is chosen.
+   */
   lastAccepted(id: ReplicaId): Slot {
-    return Math.max(0, ...this.#toldBy(id).marks.values());
+    const { chosen, marks } = this.#toldBy(id);
+    return Math.max(chosen, ...marks.values());
   }
 
   /**
@@ -194,7 +202,7 @@ export class VoteChecker {
   #toldBy(id: ReplicaId): Told {
     let told = this.#told.get(id);
     if (told === undefined) {
-      told = { promised: BALLOT_NONE, marks: new Map(), accepted: new Map() };
+      told = { promised: BALLOT_NONE, chosen: 0, marks: new Map(), accepted: new Map() };
       this.#told.set(id, told);
     }
     return told;
