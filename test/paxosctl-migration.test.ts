@@ -277,8 +277,9 @@ const STORIES: Readonly<Record<string, Story>> = {
     for (let round = 0; round < 2; round += 1) {
       const next = migration.begin(...options);
       const ended = Promise.race([following.ended, next.ended]);
+      // Each write waits for its acknowledgement, so that a slow cluster cannot fall behind the backlog.
       do await migration.redis.ask('EVAL', inParts, '0');
-      while (typeof (await Promise.race([ended, call(migration.redis, 'WAIT', '1', '200')])) === 'number');
+      while (typeof (await Promise.race([ended, call(migration.redis, 'WAIT', '1', '0')])) === 'number');
       assert.match((await ended).error, /another paxosctl has taken over/);
       following = next;
     }
