@@ -190,7 +190,9 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
 }
 
 function awaitRecovery(cluster: Cluster, time: Time, history: History): void {
-  within(time, RECOVERY_MS_MAX, 500, () => notRecovered(cluster, history));
+  // A sync that began on a slow disk can last for a minute, long after the fault has ended.
+  const busyMs = Math.max(...cluster.machines.map((machine) => machine.disk.busyMs));
+  within(time, busyMs + RECOVERY_MS_MAX, 500, () => notRecovered(cluster, history));
   time.runUntil(time.now + STEADY_MS);
   within(time, SPREAD_MS_MAX, 20, () => notRecovered(cluster, history));
   cluster.checkHeld(1);
@@ -318,6 +320,7 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
     return `Liveness: replica ${lingering.place} was removed, and its process still runs`;
   if (history.acknowledged > last)
     return 'AcknowledgedIsKept: the log ends before the last acknowledged slot';
+  if (history.uploadsInFlight > 0) return 'Liveness: an upload has not ended';
   const late = history.operations.findLast(
     (operation) => operation.outcome === undefined && isAlive(cluster, operation.process),
   );

@@ -34,6 +34,8 @@ export class History {
   replayed = 0;
   /** The number of requests whose session no longer existed. */
   sessionsGone = 0;
+  /** An upload that waits for memory asks repeatedly, and has no open operation in between. */
+  uploadsInFlight = 0;
 
   get acknowledged(): Slot {
     return this.#acknowledged;

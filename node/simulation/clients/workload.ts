@@ -250,8 +250,12 @@ export class Client implements ReplySink {
         this.#uploadSteps.set(this.#token + 1, done);
         this.#call('log', call);
       },
-      ended: () => this.#endActing(),
+      ended: () => {
+        this.#history.uploadsInFlight -= 1;
+        this.#endActing();
+      },
     };
+    this.#history.uploadsInFlight += 1;
     uploadCall(this.#drawWrite(), connection, this.#random, this.#time);
   }
 

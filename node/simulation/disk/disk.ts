@@ -69,6 +69,7 @@ export class Disk {
    */
   overwritesTakeSpace: 'write' | 'sync' | undefined;
   #stalls = true;
+  #busyUntilMs = 0;
   /** The next operation of that kind fails with EIO; the process must not survive that. */
   failNext: 'write' | 'sync' | undefined;
   /** Notified of each completed write and sync before the process is. */
@@ -150,6 +151,11 @@ export class Disk {
     return bytes;
   }
 
+  /** The time until all operations that have begun are complete. */
+  get busyMs(): number {
+    return Math.max(0, this.#busyUntilMs - this.#time.now);
+  }
+
   get snapshotSlowness(): number {
     return this.#options.snapshotSlowness;
   }
@@ -170,6 +176,7 @@ export class Disk {
   }
 
   schedule(delayMs: number, run: () => void): void {
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, this.#time.now + delayMs);
     this.#time.schedule(delayMs, run);
   }
 
