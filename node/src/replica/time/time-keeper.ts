@@ -130,7 +130,7 @@ export class TimeKeeper {
     if (isAhead === this.#isAhead) return;
     this.#isAhead = isAhead;
     const text = isAhead
-      ? `log time is ${Math.round(aheadMs / 1_000)} s ahead of the clocks of a majority, which were set back: relative TTLs last 1% longer, keys with an absolute expiry time expire early, and log time runs 1 % slower until the clocks agree`
+      ? `log time is ${Math.round(aheadMs / 1_000)} s ahead of the clocks of a majority, which were set back: until they agree, log time runs 1% slower, so relative TTLs last slightly longer, and keys with an absolute expiry time expire early`
       : 'log time agrees with the clocks of a majority again';
     this.#options.observe({ kind: 'notice', name: isAhead ? 'log-time-ahead' : 'log-time-agrees', text });
   }
