@@ -275,15 +275,15 @@ export class SnapshotFetcher {
   }
 
   #publish(transfer: Transfer, part: SnapshotPart, header: SnapshotHeader): void {
-    const { clock, core, snapshots } = this.#parts;
+    const { core, failed, snapshots } = this.#parts;
     const { slot, restore } = transfer;
     snapshots.publish(part, (error) => {
       if (this.#closed) return;
-      this.#transfer = undefined;
       if (error !== undefined) {
-        this.#notBeforeMs = clock.nowMs() + SNAPSHOT_SPACE_RETRY_MS;
-        return this.#parts.failed('receiving a snapshot', error);
+        failed('receiving a snapshot', error);
+        return this.#startOverLater(transfer);
       }
+      this.#transfer = undefined;
       // The replica may have been elected or have caught up meanwhile. The file then remains as an ordinary
       // snapshot.
       if (slot <= core.chosen || core.role === 'leader') return;
@@ -347,12 +347,20 @@ export class SnapshotFetcher {
   }
 
   #failed(transfer: Transfer, error: Error): void {
-    const { clock, failed, snapshots } = this.#parts;
     if (this.#closed) return;
-    failed('receiving a snapshot', error);
+    this.#parts.failed('receiving a snapshot', error);
     // Other operations in flight fail too, but the file must be closed only once.
     if (transfer.isFinished) return;
     transfer.isFinished = true;
+    this.#startOverLater(transfer);
+  }
+
+  /**
+   * The file is removed, because it must not be resumed: after a failed sync, reads may return data that no
+   * later sync makes durable.
+   */
+  #startOverLater(transfer: Transfer): void {
+    const { clock, failed, snapshots } = this.#parts;
     this.#notBeforeMs = clock.nowMs() + SNAPSHOT_SPACE_RETRY_MS;
     const discarded = (discardError: Error | undefined): void => {
       this.#transfer = undefined;

@@ -16,11 +16,17 @@ import { Paxos } from '../paxos/paxos.ts';
 import { configuration } from '../paxos/testing/members.ts';
 import { TIMING } from '../paxos/timing.ts';
 import { toPromise } from '../storage/to-promise.ts';
+import type { File } from '../storage/files/files.ts';
 import { MemoryFiles } from '../storage/files/memory-files.ts';
 import type { SnapshotPart } from './snapshot-part.ts';
 import { Snapshots } from './snapshots.ts';
 import { Applier } from '../replica/apply/applier.ts';
-import { SNAPSHOT_GIVE_UP_MS, SNAPSHOT_PIECES_IN_FLIGHT_MAX, SNAPSHOT_REPEAT_MS } from './limits.ts';
+import {
+  SNAPSHOT_GIVE_UP_MS,
+  SNAPSHOT_PIECES_IN_FLIGHT_MAX,
+  SNAPSHOT_REPEAT_MS,
+  SNAPSHOT_SPACE_RETRY_MS,
+} from './limits.ts';
 import { Outbox } from '../replica/peers/outbox.ts';
 import { SnapshotFetcher } from './fetcher.ts';
 import type { SnapshotParts } from './parts.ts';
@@ -61,6 +67,7 @@ class World {
   fetcher: SnapshotFetcher | undefined;
   snapshots: Snapshots | undefined;
   nowMs = 0;
+  failed = (what: string, error: Error): void => assert.fail(`${what}: ${error.message}`);
 
   async partsOf(self: ReplicaId, files: MemoryFiles): Promise<SnapshotParts> {
     const snapshots = await toPromise<Snapshots>((done) => Snapshots.open(files, done));
@@ -87,7 +94,7 @@ class World {
       memory: this.memory,
       memoryPressure: { isHigh: false },
       cluster: () => CLUSTER,
-      failed: (what, error) => assert.fail(`${what}: ${error.message}`),
+      failed: (what, error) => this.failed(what, error),
     };
   }
 
@@ -353,6 +360,27 @@ test('a damaged snapshot, or one of another cluster, is dropped and leaves nothi
   const notices = world.events.map((event) => (event.kind === 'notice' ? event.text : '')).filter(Boolean);
   assert.match(notices[0] ?? '', /^dropped .* at slot 51 .*: it belongs to cluster ffff/);
   assert.match(notices[1] ?? '', /^dropped .* at slot 50 .*: a snapshot is damaged at byte/);
+});
+
+// After a failed sync, the kernel may serve pages that no later sync writes to the disk.
+test('a snapshot whose last sync failed is fetched again from its beginning', async (t) => {
+  const world = new World();
+  await world.addServer(1, 50);
+  await world.startFetcher();
+  const failures: string[] = [];
+  world.failed = (what, error) => void failures.push(`${what}: ${error.message}`);
+  const file = await toPromise<File>((done) => new MemoryFiles().create('any', done));
+  const sync = t.mock.method(Object.getPrototypeOf(file) as File, 'sync');
+  sync.mock.mockImplementationOnce((done) => done(Object.assign(new Error('no space'), { code: 'ENOSPC' })));
+  world.servers.get(1)?.offer(LAGGARD, 1);
+  await world.run();
+  assert.deepEqual(failures, ['receiving a snapshot: no space']);
+  assert.deepEqual(world.installed, []);
+  assert.deepEqual([...world.files.images().keys()], []);
+  await world.later(SNAPSHOT_SPACE_RETRY_MS);
+  world.servers.get(1)?.offer(LAGGARD, 1);
+  await world.run();
+  assert.deepEqual(world.installed, [{ slot: 50, digest: storeAt(50).state.digest.text }]);
 });
 
 test('an offer of what is chosen here already is ignored', async () => {
