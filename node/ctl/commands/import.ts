@@ -28,7 +28,7 @@ export const IMPORT: Command = {
     {
       name: 'to-database',
       value: 'NUMBER',
-      help: 'target database for the keys of --database, or of database 0',
+      help: 'database to import into; --database (default 0) selects the source',
     },
     {
       name: 'from',

@@ -45,7 +45,7 @@ export const RECOVER: Command = {
   summary: 'Create a new cluster after the loss of a quorum, or when all replicas halt',
   notes:
     'Can lose acknowledged writes: if a quorum can still start, start it instead. Stop all replicas, and specify ALL readable directories, because each may hold writes that the others lack. These directories are not modified. Without --force, only reports what it would keep and what may be lost.\n' +
-    'If no replica can apply an entry of the log, choose --on-failure. Specify all directories in this case too, or at least the one that paxosctl status reports: a replica that halted earlier lacks later writes. A transaction or script is dropped as a whole. If any replica has applied the entry, replace the halted replicas instead.',
+    'If no replica can apply an entry of the log, choose --on-failure. Specify all directories in this case too. If you specify only one, use that of the replica that got furthest in the log, because the others may lack acknowledged writes. paxosctl status names that replica. A transaction or script is dropped as a whole. If any replica has applied the entry, replace the halted replicas instead.',
   options: [
     {
       name: 'dir',
