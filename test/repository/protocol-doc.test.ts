@@ -261,7 +261,8 @@ test('docs/internals/protocol.md tells the limits and versions in force', () => 
     `without a link for ${LINK_TIMING.yieldMs} ms`,
     `sectors of ${SECTOR_BYTES} bytes`,
     `fewer than ${BATCH_RECORD_BYTES} bytes are left`,
-    `at most ${EXPIRE_KEYS_MAX.toLocaleString('en')} (${EXPIRE_KEYS_MAX_BEFORE.toLocaleString('en')} below`,
+    `at most ${EXPIRE_KEYS_MAX.toLocaleString('en')} of these keys`,
+    `Before cluster version 3, the limit is ${EXPIRE_KEYS_MAX_BEFORE.toLocaleString('en')}.`,
     segmentName(1),
   ];
   const text = document.replaceAll(/\s+/g, ' ');
