@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: f51e3cb130ab81fd89ae9569e5e6cd6298b14284c71e6997339d2dc4ac11d119
+# sha256 of the chart's files: c80ad88df9be780e0954f7c049d3e7cce316584d0f7f41ddc7860f99497a342a
 ---
 apiVersion: v1
 kind: Namespace
@@ -373,7 +373,7 @@ spec:
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
                       message: 'must not request more ephemeral-storage than its limit: lower the request or raise the limit'
                     - rule: '!has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.limits.memory)) || quantity(string(self.limits.memory)).compareTo(quantity(''128Mi'')) >= 0'
-                      message: 'must be at least 128Mi: a replica cannot start with less'
+                      message: 'must be at least 128Mi: the container cannot start with less'
                       fieldPath: .limits.memory
                   default:
                     requests:
@@ -2402,7 +2402,7 @@ spec:
                       description: Whether the operator issues and renews the certificate, using its own CA. Clients find ca.crt in the binding Secret.
                       type: boolean
                     secretName:
-                      description: A Secret in the same namespace with tls.crt, tls.key and ca.crt. The certificate must be valid for *.<name>-peers.<namespace>.svc and the Services, and allow both server and client authentication.
+                      description: A Secret in the same namespace with tls.crt, tls.key and ca.crt. The certificate must be valid for *.<name>-peers.<namespace>.svc and for the DNS names of the Services. It must allow both server and client authentication.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
@@ -2454,7 +2454,7 @@ spec:
                           message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                   x-kubernetes-validations:
                     - rule: '[has(self.secretName), has(self.certManager), (has(self.managed) && self.managed)].exists_one(given, given)'
-                      message: 'must have exactly one of secretName, certManager and managed: true'
+                      message: 'must have exactly one certificate source: set secretName, set certManager, or set managed to true'
                 inheritedMetadata:
                   description: Labels and annotations for all objects of the cluster, including pods and volume claims. A change restarts the pods one at a time.
                   type: object
@@ -3016,7 +3016,7 @@ spec:
                         - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''1Mi'')) >= 0'
                           message: 'must be at least 1Mi: to derive the quota from the memory limit, omit the field'
                     leaseReads:
-                      description: Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or a machine freezes.
+                      description: Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.
                       type: boolean
                       default: false
                   default:
@@ -3095,7 +3095,7 @@ spec:
                               - volatile-ttl
                   x-kubernetes-validations:
                     - rule: '!has(self.count) || !has(self.overrides) || self.overrides.all(each, each.index < self.count)'
-                      message: must name only databases below count, since they are numbered from 0
+                      message: must use only indexes lower than count, because databases are numbered from 0
                       fieldPath: .overrides
                 backup:
                   description: Scheduled backups and a log archive, for point-in-time recovery to any time since the oldest backup. A change does not restart the replicas. The files are kept if you remove this field or delete the cluster.
@@ -3192,7 +3192,7 @@ spec:
                                   type: boolean
                               x-kubernetes-validations:
                                 - rule: self.type == 'aws:kms' || (!has(self.kmsKeyId) && !has(self.bucketKey))
-                                  message: must have the type aws:kms if it has kmsKeyId or bucketKey
+                                  message: must have the type aws:kms if kmsKeyId or bucketKey is set
                             proxy:
                               description: An HTTP proxy for requests to S3 and AWS STS.
                               type: object
@@ -3347,7 +3347,7 @@ spec:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
                           message: 'must not request more ephemeral-storage than its limit: lower the request or raise the limit'
                         - rule: '!has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.limits.memory)) || quantity(string(self.limits.memory)).compareTo(quantity(''128Mi'')) >= 0'
-                          message: 'must be at least 128Mi: a replica cannot start with less'
+                          message: 'must be at least 128Mi: the container cannot start with less'
                           fieldPath: .limits.memory
                       default:
                         requests:
@@ -3454,7 +3454,7 @@ spec:
                                       type: boolean
                                   x-kubernetes-validations:
                                     - rule: self.type == 'aws:kms' || (!has(self.kmsKeyId) && !has(self.bucketKey))
-                                      message: must have the type aws:kms if it has kmsKeyId or bucketKey
+                                      message: must have the type aws:kms if kmsKeyId or bucketKey is set
                                 proxy:
                                   description: An HTTP proxy for requests to S3 and AWS STS.
                                   type: object
@@ -3589,7 +3589,7 @@ spec:
                   minimum: 0
                   maximum: 9007199254740991
                 reason:
-                  description: The REASON column of kubectl get pxc. It is Serving, or a comma-separated list of how clients are affected and why.
+                  description: The REASON column of kubectl get pxc. It is Serving for a healthy cluster. Otherwise, it shows the effect on clients and then the cause, separated by commas.
                   type: string
                   maxLength: 1024
                 message:

@@ -122,7 +122,7 @@ podTemplate: null
 engine:
   # -- The maximum total size of all keys and values, including 112 bytes of overhead per key. It can be at most a third of storage.size. When the data exceeds this quota, the cluster evicts keys according to its eviction policy. If no key can be evicted, the cluster rejects writes that add data. If the memory limit allows less data than this quota, the lower amount applies. While this field is set, CONFIG SET cannot change maxmemory.
   dataQuota: null
-  # -- Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or a machine freezes.
+  # -- Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.
   leaseReads: false
 # -- The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings. Requires release 0.3.0 or later. Fields: count, evictionPolicy, evictionSamples, overrides.
 databases: null

@@ -18,7 +18,7 @@ testAlerts('clients', [
     labels: CLUSTER_LABELS,
     summary: 'Clients of shop/demo-peers do not know the outcome of their writes',
     description:
-      '30 commands in 15 minutes ended with an unknown outcome: they may or may not have taken effect. This happens when a leader fails during a command. Investigate if it continues.',
+      '30 commands in 15 minutes ended with an unknown outcome: they may or may not have taken effect. This typically happens when the cluster makes no progress while a write is pending. Investigate if it continues.',
   },
   ...['unread-answers', 'slow-subscriber', 'missed-messages'].map((reason) => ({
     name: cut.name,

@@ -15,7 +15,7 @@ export const CLIENT_ALERTS: readonly Alert[] = [
     expr: 'sum by (namespace, job, paxoskv_dev_cluster) (increase(paxoskv_unknown_outcomes_total[15m])) > 0',
     summary: `Clients of ${CLUSTER} do not know the outcome of their writes`,
     description:
-      '{{ $value | printf "%.0f" }} commands in 15 minutes ended with an unknown outcome: they may or may not have taken effect. This happens when a leader fails during a command. Investigate if it continues.',
+      '{{ $value | printf "%.0f" }} commands in 15 minutes ended with an unknown outcome: they may or may not have taken effect. This typically happens when the cluster makes no progress while a write is pending. Investigate if it continues.',
   },
   {
     name: 'PaxosKVClientsCut',

@@ -46,7 +46,7 @@ export function registerClusterMetrics(registry: Registry, clusters: () => reado
   });
   gauge(
     'asks_for_monitor',
-    '1 when the spec requests a monitor, so Prometheus should scrape the replicas',
+    '1 if the spec requests a ServiceMonitor or a PodMonitor for the replicas',
     [],
     (made, cluster) => {
       const { namespace, name, asksForMonitor } = cluster;

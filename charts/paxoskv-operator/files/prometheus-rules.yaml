@@ -298,7 +298,7 @@ groups:
           severity: warning
         annotations:
           summary: Clients of {{ $labels.namespace }}/{{ $labels.job }} do not know the outcome of their writes
-          description: '{{ $value | printf "%.0f" }} commands in 15 minutes ended with an unknown outcome: they may or may not have taken effect. This happens when a leader fails during a command. Investigate if it continues.'
+          description: '{{ $value | printf "%.0f" }} commands in 15 minutes ended with an unknown outcome: they may or may not have taken effect. This typically happens when the cluster makes no progress while a write is pending. Investigate if it continues.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVUnknownOutcomes.md
       - alert: PaxosKVClientsCut
         expr: (sum by (namespace, job, paxoskv_dev_cluster, pod, instance, reason) (increase(paxoskv_clients_closed_total{reason=~"too-many|memory|large-request|unread-answers|slow-subscriber|missed-messages"}[15m])) or sum by (namespace, job, paxoskv_dev_cluster, pod, instance, reason) (label_replace(increase(paxoskv_http_busy_total[15m]), "reason", "http-$1", "limit", "(.*)"))) > 10

@@ -72,7 +72,7 @@ export const availability: PanelRow = {
       normal:
         'Only `ok`, and `client error` if clients send invalid commands. The other outcomes are 0, except briefly during an election.',
       ifNot:
-        'Commands are `not done` if there is no leader, quorum, disk space or quota left, or if too many requests are queued. The outcome is `unknown` if the leader fails during a command. Clients that must know the outcome should use sessions (docs/concepts/exactly-once.md).',
+        'Commands are `not done` if there is no leader, quorum, disk space or quota left, or if too many requests are queued. The outcome is `unknown` if the cluster makes no progress while a write is pending. Clients that must know the outcome should use sessions (docs/concepts/exactly-once.md).',
       queries: OUTCOMES.map(([outcome, legend]): Query => {
         const counted = sum(rate(ofPods('paxoskv_commands_total', `outcome="${outcome}"`)));
         return { expression: `${counted} or on() vector(0)`, legend };

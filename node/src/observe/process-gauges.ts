@@ -58,7 +58,7 @@ export function registerMachineGauges(registry: Registry, sources: MachineSource
   });
   new Gauge({
     name: 'paxoskv_heap_limit_bytes',
-    help: 'Limit for nodejs_heap_size_used_bytes, excluding the young generation; the process crashes if it is exceeded',
+    help: 'Maximum size of the old generation of the JavaScript heap; the process crashes if it needs more',
     registers,
   }).set(heapLimitBytes());
   const memory: Gauge = new Gauge({

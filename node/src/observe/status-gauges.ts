@@ -45,7 +45,7 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ['paxoskv_applied_slot', 'Highest slot applied to the store', (status) => status.applied],
   [
     'paxoskv_durable_slot',
-    'Highest slot that this replica has synced to disk in the current ballot or knows to be chosen, without gaps',
+    'Highest slot up to which every entry is either synced to disk in the current ballot or known to be chosen',
     (status) => status.durable,
   ],
   ['paxoskv_revision', 'Revision of the store', (status) => status.revision],

@@ -88,7 +88,7 @@ export const CLIENT_COMMAND = containerCommand({
     subcommand({
       syntax: 'UNPAUSE',
       summary: 'Resume the paused clients of this replica',
-      difference: 'Also ends a pause of all commands',
+      difference: '`CLIENT PAUSE ALL` does not delay it, so it can end that pause too',
       since: 4,
       run: ({ server }) => {
         server.pause.end();

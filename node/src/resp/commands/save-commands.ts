@@ -37,7 +37,8 @@ export const SAVE_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
     syntax: 'LASTSAVE',
     summary: 'Return when the data was last saved',
-    difference: 'The current time, unless a requested save has not succeeded yet',
+    difference:
+      'Normally the current time. After `SAVE` or `BGSAVE`, it stops advancing until a save succeeds',
     group: 'server',
     since: 3,
     flags: ['loading', 'stale', 'fast'],

@@ -76,7 +76,7 @@ export const DATABASES = record(
       {
         cel: '!has(self.count) || !has(self.overrides) || self.overrides.all(each, each.index < self.count)',
         holds: ({ count = DATABASES_MAX, overrides = [] }) => overrides.every(({ index }) => index < count),
-        must: 'must name only databases below count, since they are numbered from 0',
+        must: 'must use only indexes lower than count, because databases are numbered from 0',
         field: 'overrides',
       },
     ],

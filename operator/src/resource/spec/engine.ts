@@ -19,7 +19,7 @@ export const ENGINE = record("The replicas' settings. A change restarts the pods
   ),
   leaseReads: defaulted(
     boolean(
-      "Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or a machine freezes.",
+      "Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.",
     ),
     false,
   ),

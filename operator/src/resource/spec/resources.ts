@@ -39,7 +39,7 @@ export const RESOURCES = record(
       {
         cel: `!has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.limits.memory)) || quantity(string(self.limits.memory)).compareTo(quantity('${MEMORY_LIMIT_MIN}')) >= 0`,
         holds: ({ limits }) => limits?.memory === undefined || notBelow(limits.memory, MEMORY_LIMIT_MIN),
-        must: `must be at least ${MEMORY_LIMIT_MIN}: a replica cannot start with less`,
+        must: `must be at least ${MEMORY_LIMIT_MIN}: the container cannot start with less`,
         field: 'limits.memory',
       },
     ],

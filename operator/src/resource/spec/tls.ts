@@ -24,7 +24,7 @@ export const TLS = record(
     ),
     secretName: optional(
       objectName(
-        'A Secret in the same namespace with tls.crt, tls.key and ca.crt. The certificate must be valid for *.<name>-peers.<namespace>.svc and the Services, and allow both server and client authentication.',
+        'A Secret in the same namespace with tls.crt, tls.key and ca.crt. The certificate must be valid for *.<name>-peers.<namespace>.svc and for the DNS names of the Services. It must allow both server and client authentication.',
       ),
     ),
     certManager: optional(
@@ -65,7 +65,7 @@ export const TLS = record(
         holds: ({ secretName, certManager, managed }) =>
           [secretName !== undefined, certManager !== undefined, managed === true].filter(Boolean).length ===
           1,
-        must: 'must have exactly one of secretName, certManager and managed: true',
+        must: 'must have exactly one certificate source: set secretName, set certManager, or set managed to true',
       },
     ],
   },

@@ -52,7 +52,7 @@ export const STATUS = record(
     observedGeneration: optional(integer('The generation of the spec that this status describes.', SLOTS)),
     reason: optional(
       text(
-        'The REASON column of kubectl get pxc. It is Serving, or a comma-separated list of how clients are affected and why.',
+        'The REASON column of kubectl get pxc. It is Serving for a healthy cluster. Otherwise, it shows the effect on clients and then the cause, separated by commas.',
         {
           charactersMax: 1_024,
         },

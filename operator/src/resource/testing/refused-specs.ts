@@ -426,13 +426,13 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'TLS without a certificate',
     spec: { tls: {} },
     path: 'spec.tls',
-    must: 'must have exactly one of secretName, certManager',
+    must: 'must have exactly one certificate source',
   },
   {
     what: 'a managed certificate and one of its own',
     spec: { tls: { secretName: 'mine', managed: true } },
     path: 'spec.tls',
-    must: 'must have exactly one of secretName, certManager and managed: true',
+    must: 'must have exactly one certificate source: set secretName, set certManager, or set managed to true',
   },
   {
     what: 'plaintext beside TLS in an old release',
@@ -444,7 +444,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'two certificates',
     spec: { tls: { secretName: 'mine', certManager: { issuerRef: { name: 'ca' } } } },
     path: 'spec.tls',
-    must: 'must have exactly one of secretName, certManager',
+    must: 'must have exactly one certificate source',
   },
   {
     what: 'TLS without a certificate',
@@ -550,7 +550,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'a quota for a database that does not exist',
     spec: { databases: { count: 2, overrides: [{ index: 2, quota: '1Mi' }] } },
     path: 'spec.databases.overrides',
-    must: 'must name only databases below count',
+    must: 'must use only indexes lower than count',
   },
   {
     what: 'a lease in words',
