@@ -11,7 +11,8 @@ import { requireReachable } from '../../src/net/reachable-host.ts';
 const ADDRESS_FORM = 'HOST[:PEERPORT][,redis=N][,cluster=N][,http=N][,admin=N]';
 export const ADDRESS_HELP =
   `ADDRESS: ${ADDRESS_FORM}\n` +
-  'PEERPORT defaults to 7379, the others to PEERPORT −1000, −2000, +1000 and +2000.';
+  'PEERPORT defaults to 7379. The other ports default to offsets from PEERPORT: redis −1000, cluster ' +
+  '−2000, http +1000, admin +2000.';
 
 const PEER_PORT = 7_379;
 /** The default offsets from the peer port. */

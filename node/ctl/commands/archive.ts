@@ -20,7 +20,7 @@ export const ARCHIVE: Command = {
   options: [
     { name: 'to', value: 'URL', help: 's3://BUCKET/PREFIX or a directory' },
     { name: 'schedule', value: 'CRON', help: 'when to make backups, in UTC', fallback: '0 0 * * *' },
-    { name: 'keep', value: 'N', help: 'keep this many backups, and the log since the oldest', fallback: '7' },
+    { name: 'keep', value: 'N', help: 'keep N backups, and the log since the oldest of them', fallback: '7' },
     {
       name: 'keep-days',
       value: 'N',

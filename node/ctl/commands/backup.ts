@@ -25,7 +25,9 @@ export const BACKUP: Command = {
   operands: [{ name: 'FILE', isFile: true }],
   summary: 'Write a consistent backup of all data from a running cluster',
   notes:
-    'The backup includes every write that was acknowledged before the command started. If that cannot be guaranteed, the command prints a warning. FILE appears when it is complete and synced; until then it is FILE.part. If FILE is -, writes to standard output.',
+    'The backup includes every write that was acknowledged before the command started. If that cannot be ' +
+    'guaranteed, the command prints a warning. The backup is written to FILE.part, and renamed to FILE ' +
+    'once it is complete and synced to disk. If FILE is -, writes to standard output.',
   options: [
     {
       name: 'replica',

@@ -17,13 +17,14 @@ export const BOOTSTRAP: Command = {
   operands: [],
   summary: 'Create a cluster from one or more replicas with empty directories',
   notes:
-    '--endpoints must name exactly one of them. To add replicas later, use member add. If you give --cluster, the command can be repeated safely.',
+    '--endpoints must name exactly one of these replicas. To add replicas later, use member add. If you ' +
+    'give --cluster, the command can be repeated safely.',
   options: [
     { name: 'cluster', value: 'ID', help: 'ID of the new cluster, 32 hexadecimal digits (default: random)' },
     {
       name: 'member',
       value: 'ID=ADDRESS',
-      help: 'initial member, if there are several (repeatable); see member add for ADDRESS',
+      help: 'to start with several members, repeat for each one; see member add for ADDRESS',
       repeatable: true,
     },
   ],

@@ -23,7 +23,8 @@ export const CONFIG_GET: Command = {
   operands: [{ name: 'PATTERN', optional: true }],
   summary: 'Show the settings of the cluster, and where each value comes from',
   notes:
-    'SOURCE: default, flag (--data-quota), set (CONFIG SET or paxosctl) or managed (the PaxosCluster). ' +
+    'The SOURCE column shows "default", "flag" (from --data-quota), "set" (by CONFIG SET or paxosctl) or ' +
+    '"managed" (by the operator, from the PaxosCluster resource). ' +
     'Per-database settings are listed only if they are set.',
   examples: ["'*maxmemory*'"],
   options: [],
@@ -63,7 +64,8 @@ export const CONFIG_UNSET: Command = {
   operands: [{ name: 'NAME', variadic: true }],
   summary: 'Reset settings to their defaults',
   notes:
-    'The default of maxmemory is --data-quota, and the default policy of a database is maxmemory-policy.',
+    'maxmemory defaults to the --data-quota flag of the replicas. The eviction policy of a database ' +
+    'defaults to the value of maxmemory-policy.',
   options: [FORCE],
   run: (invocation) =>
     change(

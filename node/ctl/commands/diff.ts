@@ -32,7 +32,8 @@ export const DIFF: Command = {
   operands: [],
   summary: 'Compare the logs of replicas or directories, slot by slot',
   notes:
-    'Compares the slots that at least two logs record as chosen, ignoring ballots. Exits with 1 if values differ, or with 5 if a replica does not respond.',
+    'Compares the slots that at least two logs record as chosen (committed). Compares only the values, not ' +
+    'the ballots. Exits with 1 if values differ, or with 5 if a replica does not respond.',
   options: [
     {
       name: 'dir',
@@ -40,7 +41,11 @@ export const DIFF: Command = {
       help: 'compare data directories instead of running replicas (repeatable)',
       repeatable: true,
     },
-    { name: 'from', value: 'SLOT', help: 'first slot (default: the lowest that two logs hold)' },
+    {
+      name: 'from',
+      value: 'SLOT',
+      help: 'first slot (default: the lowest slot that is in at least two logs)',
+    },
     { name: 'limit', value: 'N', help: 'compare at most N slots' },
     { name: 'all', help: 'also print equal slots' },
   ],

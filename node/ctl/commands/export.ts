@@ -109,8 +109,17 @@ export const EXPORT: Command = {
   operands: [{ name: 'FILE', optional: true, isFile: true }],
   summary: 'Write keys, values and expiry times as JSON lines or Redis commands',
   notes:
-    'Writes keys of all types and all databases to FILE or to standard output. Reads up to 1000 keys or elements at a time, so the result is not a point-in-time copy. For a consistent copy, use backup. If elements may be missing or repeated because a collection changed during the export, reports its key and exits with 1. Scripts, functions and users are not exported: only a backup contains them.\n' +
-    'Each JSON line has the form {"key":…,"value":…}. It also has "db" if the database is not 0, "expiresAtMs" if the key expires, and "keyEncoding":"base64" or "valueEncoding":"base64" for bytes that are not UTF-8. A collection has "type" and "elements" as in the HTTP API, and "more":true if the next line continues it. A stream is exported with its groups and pending entries. The export omits consumers without pending entries, and pending entries whose stream entry was deleted.',
+    'Writes keys of all types and all databases to FILE or to standard output. Reads up to 1000 keys or ' +
+    'elements at a time, so the result is not a point-in-time copy. For a consistent copy, use paxosctl ' +
+    'backup. A change to a collection during the export can cause missing or repeated elements. If that ' +
+    'may have happened, the command reports the key and exits with 1. Scripts, functions and users are not ' +
+    'exported: only a backup contains them.\n' +
+    'Each JSON line has the form {"key":…,"value":…}. It also has "db" if the database is not 0, ' +
+    '"expiresAtMs" if the key expires, and "keyEncoding":"base64" or "valueEncoding":"base64" for bytes ' +
+    'that are not UTF-8. A line for a collection has "type" and "elements", as in the HTTP API. If the ' +
+    'collection continues on the next line, the line also has "more":true. A stream is exported with its ' +
+    'groups and pending entries. The export omits consumers that have no pending entries. It also omits ' +
+    'pending entries whose stream entry was deleted.',
   options: [
     { name: 'prefix', value: 'PREFIX', help: 'export only the keys with this prefix' },
     BASE64,

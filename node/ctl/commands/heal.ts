@@ -20,7 +20,10 @@ export const HEAL: Command = {
   operands: [],
   summary: 'Replace members that have lost their disk',
   notes:
-    'List all replicas that should be voters in --endpoints. If one of them has an empty directory and the address of an existing member, heal adds it, removes the old member, and promotes the new one. It also promotes any other learner in the list.\n' +
+    'In --endpoints, list all replicas that should be voters. If a listed replica has an empty directory ' +
+    'and runs at the address of an existing member, heal replaces that member: it adds the new replica, ' +
+    'removes the old member, and promotes the new replica. It also promotes any other learner in the ' +
+    'list.\n' +
     'Requires a quorum. Never removes a member merely because it is unreachable. Exits with 1 if the cluster is not fully repaired within --wait.',
   options: [
     { name: 'wait', value: 'TIME', help: 'how long to try', fallback: '60s' },

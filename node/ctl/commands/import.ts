@@ -9,10 +9,17 @@ export const IMPORT: Command = {
   operands: [{ name: 'FILE', optional: true, isFile: true }],
   summary: 'Import keys from a file, or copy a running Redis',
   notes:
-    'Reads FILE or standard input: the output of export, a Redis RDB file, or Redis commands (one per line, or in RESP). Validates the whole file before it sets the first key. Skips keys that have expired. After an interruption, run it again. A file of commands is then executed again from the start.\n' +
-    'Needs access to the Redis port, except for JSON lines with only strings in database 0. A collection from JSON or RDB is built under a temporary key paxosctl-import:… and renamed when it is complete. If the import is killed, its temporary keys expire after an hour.\n' +
+    'Reads FILE or standard input. The input can be the output of paxosctl export, a Redis RDB file, or ' +
+    'Redis commands (one per line, or in RESP). Validates the whole file before it sets the first key. ' +
+    'Skips keys that have expired. If the import is interrupted, run it again. A file of Redis commands is ' +
+    'then executed again from the start.\n' +
+    'Needs access to the Redis port of the cluster, unless the input is JSON lines that contain only ' +
+    'strings in database 0. A collection from JSON or RDB is built under a temporary key paxosctl-import:… ' +
+    'and renamed when it is complete. If the import is killed, its temporary keys expire after an hour.\n' +
     'All databases keep their numbers, unless --database or --to-database is given.\n' +
-    'With --from, copies a Redis server into an empty cluster and replicates its writes until Ctrl-C. Running it again resumes the copy. Until a run with --switch completes the migration, keys expire only when the source expires them. See docs/start/migration.md.',
+    'With --from, copies a Redis server into an empty cluster and replicates its writes until Ctrl-C. ' +
+    'Running the command again resumes the copy. To complete the migration, run it with --switch. Until ' +
+    'then, keys expire only when the source expires them. See docs/start/migration.md.',
   options: [
     {
       name: 'existing',
@@ -28,7 +35,7 @@ export const IMPORT: Command = {
     {
       name: 'to-database',
       value: 'NUMBER',
-      help: 'database to import into; --database (default 0) selects the source',
+      help: 'import one source database into this database; select the source with --database (default 0)',
     },
     {
       name: 'from',
@@ -36,12 +43,15 @@ export const IMPORT: Command = {
       help: 'copy and follow redis[s]://[USER[:PASSWORD]@]HOST[:PORT][/DATABASE]',
     },
     ...SOURCE_OPTIONS,
-    { name: 'switch', help: 'with --from: follow until the writes have stopped, then finish the copy' },
+    {
+      name: 'switch',
+      help: 'with --from: follow the source until its writes have stopped, then finish the copy',
+    },
     { name: 'once', help: 'with --from: copy once, without following; the cluster may already have keys' },
     { name: 'keep', help: 'finish an interrupted copy of Redis with the data that has arrived so far' },
     {
       name: 'split-transactions',
-      help: 'apply a transaction that is too large in parts, instead of stopping',
+      help: 'if a transaction is too large, apply it in parts instead of stopping',
     },
   ],
   async run(invocation): Promise<ExitCode> {

@@ -17,7 +17,7 @@ import { isRefusal } from '../client/problem.ts';
 const IF_REVISION: OptionSpec = {
   name: 'if-revision',
   value: 'N',
-  help: 'only if the key is at this revision; 0: only if it does not exist',
+  help: 'require the key to be at this revision; 0 means that the key must not exist',
 };
 
 /** If VALUE is this, the value is read from standard input. */
@@ -29,7 +29,10 @@ export const GET: Command = {
   summary: 'Print the value of a key, or the elements of a collection',
   notes:
     'Prints the exact bytes of a string. Exits with 1 if the key does not exist.\n' +
-    'Prints a collection with one element per line. The parts of an element are separated by tabs, and are quoted like the keys that the list command prints. With --output json, each line holds one page of elements. Exits with 1 if elements may be missing or repeated because the collection changed while it was read.',
+    'Prints a collection with one element per line. The parts of an element, such as a hash field and its ' +
+    'value, are separated by tabs. Each part is quoted in the same way as a key in paxosctl list. With ' +
+    '--output json, each line holds one page of elements. A change to the collection during the read can ' +
+    'cause missing or repeated elements. If that may have happened, the command exits with 1.',
   options: [
     { name: 'limit', value: 'N', help: 'print at most N elements of a collection' },
     DATABASE,
@@ -71,7 +74,7 @@ export const PUT: Command = {
   name: 'put',
   operands: [{ name: 'KEY' }, { name: 'VALUE' }],
   summary: 'Set a key',
-  notes: 'If VALUE is -, reads it from standard input.',
+  notes: 'If VALUE is -, reads the value from standard input.',
   options: [
     { name: 'ttl', value: 'TIME', help: 'TTL of the key, such as 30s or 1500ms' },
     IF_REVISION,
@@ -95,7 +98,8 @@ export const DEL: Command = {
   operands: [{ name: 'KEY' }],
   summary: 'Delete a key, or all keys with a prefix',
   notes:
-    'Exits with 1 if the key does not exist. With --prefix but without --yes, only counts the keys and exits with 4. After an interruption, run it again.',
+    'Exits with 1 if the key does not exist. With --prefix but without --yes, only counts the keys and ' +
+    'exits with 4. If a deletion by prefix is interrupted, run the command again.',
   options: [
     IF_REVISION,
     { name: 'prefix', help: 'KEY is a prefix; "" matches every key' },

@@ -14,7 +14,10 @@ export const LIST: Command = {
   operands: [{ name: 'PREFIX', optional: true }],
   summary: 'List all keys, or those with a prefix, in byte order',
   notes:
-    'Prints one key per line: as a JSON string if it has control characters or starts with a double quote, as base64:… if it is not UTF-8. With --output json, each line is an object that includes the revision, and the type of a collection.',
+    'Prints one key per line. A key that has control characters or starts with a double quote is printed ' +
+    'as a JSON string. A key that is not UTF-8 is printed in base64, with the prefix "base64:".\n' +
+    'With --output json, each line is an object that includes the key and its revision. For a collection, ' +
+    'the object also includes the type.',
   options: [
     { name: 'limit', value: 'N', help: 'list at most N keys' },
     { name: 'types', help: 'print the type and a tab before each key' },

@@ -45,13 +45,14 @@ export const LOAD: Command = {
   operands: [],
   summary: 'Send random reads and writes, then check that no acknowledged write is lost',
   notes:
-    'Its keys start with paxosctl-load: and are deleted at the end. Exits with 1 if a write is lost, or with 5 if it cannot read all keys back.',
+    'Uses keys with the prefix "paxosctl-load:" and deletes them at the end. Exits with 1 if a write is ' +
+    'lost, or with 5 if it cannot read all keys back.',
   options: [
     { name: 'for', value: 'TIME', help: 'duration', fallback: '10s' },
     {
       name: 'clients',
       value: 'N',
-      help: 'connections, each with one request at a time',
+      help: 'number of connections, each with one request at a time',
       fallback: '16',
     },
     { name: 'door', value: 'PROTOCOL', help: 'resp or http', fallback: 'resp' },

@@ -36,7 +36,8 @@ export const LOG: Command = {
   operands: [{ name: 'FILE', optional: true }],
   summary: 'List the log files of all replicas, or print one file or directory',
   notes:
-    'Prints FILE of the replica that --replica names, or the whole log in --dir, whether or not a replica is running on that directory.\n' +
+    'With FILE, prints that log file from the replica given by --replica. With --dir, prints the whole log ' +
+    'in that directory, whether or not a replica is running on it.\n' +
     `KIND: ${KINDS.join(', ')}.`,
   options: [
     { name: 'replica', value: 'ID', help: 'replica to read FILE from (ID or ID prefix)' },

@@ -46,7 +46,11 @@ export const PREPARE: Command = {
   operands: [],
   summary: 'Prepare the directory of a replica in a pod, for the operator',
   notes:
-    'Runs before the replica starts. Renames the directory to removed-ID if its replica was removed, or to retired-ID if it belongs to a former cluster. If a directory named next exists beside it, that directory takes its place. Marks the directory as a copy if its volume belongs to a different claim than before. During a recovery from a lost quorum, waits and lets the pod of the new replica read the directory.',
+    'Runs before the replica starts. Renames the directory to removed-ID if its replica was removed, or to ' +
+    'retired-ID if it belongs to a former cluster. If a sibling directory named "next" exists, moves it ' +
+    'into the place of the replica directory. Marks the directory as a copy if its volume belongs to a ' +
+    'different PersistentVolumeClaim than before. During a recovery from a lost quorum, waits and lets the ' +
+    'pod of the new replica read the directory.',
   options: [
     { name: 'dir', value: 'DIR', help: 'directory of the replica' },
     { name: 'orders', value: 'FILE', help: 'instructions from the operator, as JSON' },

@@ -44,8 +44,15 @@ export const RECOVER: Command = {
   operands: [],
   summary: 'Create a new cluster after the loss of a quorum, or when all replicas halt',
   notes:
-    'Can lose acknowledged writes: if a quorum can still start, start it instead. Stop all replicas, and specify ALL readable directories, because each may hold writes that the others lack. These directories are not modified. Without --force, only reports what it would keep and what may be lost.\n' +
-    'If no replica can apply an entry of the log, choose --on-failure. Specify all directories in this case too. If you specify only one, use that of the replica that got furthest in the log, because the others may lack acknowledged writes. paxosctl status names that replica. A transaction or script is dropped as a whole. If any replica has applied the entry, replace the halted replicas instead.',
+    'Recovery can lose acknowledged writes. If a quorum of the replicas can still start, start them ' +
+    'instead. To recover, stop all replicas and specify ALL readable directories with --dir, because each ' +
+    'may hold writes that the others lack. These directories are not modified. Without --force, only ' +
+    'reports what it would keep and what may be lost.\n' +
+    'A replica halts when it cannot apply an entry of the log. If any replica has applied that entry, ' +
+    'replace the halted replicas instead of running recover. If none can apply it, use --on-failure to ' +
+    'choose which commands to drop. A transaction or script is dropped as a whole. Specify all directories ' +
+    'in this case too. If you specify only one, it must belong to the replica that got furthest in the ' +
+    'log, because the others may lack acknowledged writes. paxosctl status names that replica.',
   options: [
     {
       name: 'dir',
@@ -53,7 +60,7 @@ export const RECOVER: Command = {
       help: 'directory of a surviving replica, intact or damaged (repeatable)',
       repeatable: true,
     },
-    { name: 'into', value: 'DIR', help: 'directory of the new replica: empty or missing' },
+    { name: 'into', value: 'DIR', help: 'directory of the new replica; must be empty or not exist yet' },
     {
       name: 'address',
       value: 'ADDRESS',

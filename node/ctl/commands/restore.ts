@@ -41,7 +41,9 @@ export const RESTORE: Command = {
   operands: [{ name: 'FILE', isFile: true, optional: true }],
   summary: 'Create the directories of a new cluster from a backup or an archive',
   notes:
-    'Reads standard input if FILE is -. The directories must be empty, or left by an interrupted restore. The cluster and its replicas get new IDs, and all replicas are voters. Start each replica with the address that you give here, without --peers.',
+    'Reads standard input if FILE is -. Each directory must be empty or contain only what an interrupted ' +
+    'restore left behind. The cluster and its replicas get new IDs, and all replicas are voters. Start ' +
+    'each replica with the address that you gave in --address, and without --peers.',
   options: [
     {
       name: 'dir',

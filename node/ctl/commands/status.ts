@@ -39,8 +39,11 @@ export const STATUS: Command = {
   summary: 'Show the role, progress and readiness of every replica',
   notes:
     'Contacts --endpoints and discovers the other members from there. Exits with 1 if there is no leader.\n' +
-    'ROLE: a "learner" does not vote. A "deposed" leader has not yet noticed that it was replaced. "lost" means that a replica with a different disk responds at this address. A "halted" replica cannot apply an entry of the log.\n' +
-    'LAG: slots behind the leader. VERSION: the cluster version that the replicas have agreed on.\n' +
+    'ROLE: a "learner" does not vote. A "deposed" leader has not yet noticed that it was replaced. A ' +
+    'member is "lost" if a replica with a different disk responds at its address. A "halted" replica ' +
+    'cannot apply an entry of the log.\n' +
+    'LAG: how many slots (log positions) the replica is behind the leader.\n' +
+    'VERSION: the cluster version that the replicas have agreed on.\n' +
     'If a database other than 0 has keys, the last line shows the number of keys in each database.',
   options: [{ name: 'watch', help: 'refresh every second until Ctrl-C' }],
   async run(invocation: Invocation): Promise<ExitCode> {

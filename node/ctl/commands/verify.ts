@@ -27,7 +27,8 @@ export const VERIFY: Command = {
   operands: [],
   summary: 'Compare the data of all replicas, or check directories for damage',
   notes:
-    'Without --dir: every replica computes a digest of all its data at the same slot, and these are compared. Exits with 1 if they differ, or with 5 if a replica does not respond.\n' +
+    'Without --dir: every replica computes a digest of all its data at the same slot, and the command ' +
+    'compares the digests. Exits with 1 if they differ, or with 5 if a replica does not respond.\n' +
     'With --dir: checks every checksum of the log and the snapshots, and changes nothing. Exits with 1 if there is damage.',
   options: [
     {

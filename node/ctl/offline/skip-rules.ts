@@ -11,13 +11,13 @@ export const SKIP_OPTIONS: readonly OptionSpec[] = [
   {
     name: 'skip',
     value: 'SLOT[:N]',
-    help: 'drop command N of this slot, or all of its commands, without executing it (repeatable)',
+    help: 'do not execute command N of this slot; without N, skip the whole slot (repeatable)',
     repeatable: true,
   },
   {
     name: 'stop-at',
     value: 'SLOT[:N]',
-    help: 'drop this command or slot and everything after it, without executing it',
+    help: 'stop before this slot, or before its command N, and drop the rest of the log',
   },
 ];
 
