@@ -29,7 +29,8 @@ function relativePath(meaning: string) {
 const SERVER_URL = /^https?:[/][/][-\w.:\x5b\x5d]+[/]?$/;
 
 const ENCRYPTION = record(
-  "Server-side encryption of new files. Defaults to the bucket's setting. A restore ignores it, because S3 decrypts automatically.",
+  "Server-side encryption of new files. Defaults to the bucket's setting. A restore ignores this field, " +
+    'because S3 decrypts automatically.',
   {
     type: required(choice('AES256 uses S3-managed keys, and aws:kms uses a KMS key.', ['AES256', 'aws:kms'])),
     kmsKeyId: optional(
@@ -130,7 +131,9 @@ const S3 = record(
     ),
     serviceAccountName: optional(
       objectName(
-        "An alternative to access keys: a ServiceAccount that has a role through EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses its node's instance profile.",
+        'A ServiceAccount to use instead of access keys. Give it an IAM role through either EKS Pod ' +
+          "Identity or IAM Roles for Service Accounts (IRSA). If it has no role, the pod uses its node's " +
+          'instance profile.',
       ),
     ),
     authoritySecretName: optional(

@@ -49,13 +49,16 @@ export const BACKUP = record(
       7,
     ),
     keepDays: optional(
-      integer('Also keeps the files needed to restore any point in time within this many days.', {
+      integer('Also keeps the files needed to restore any point in time in the last keepDays days.', {
         min: 1,
         max: KEEP_DAYS_MAX,
       }),
     ),
     resources: defaulted(
-      { ...RESOURCES, meaning: 'Requests and limits of the archiver, as in a container.' },
+      {
+        ...RESOURCES,
+        meaning: 'Resource requests and limits of the archiver, the pod that stores the backups and the log.',
+      },
       { requests: { cpu: '50m', memory: '256Mi' } },
     ),
   },
@@ -64,7 +67,8 @@ export const BACKUP = record(
 export type BackupSpec = ValueOf<typeof BACKUP>;
 
 export const BOOTSTRAP = record(
-  'The initial data of a new cluster, which is empty by default. It has no effect once the cluster has data.',
+  'The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once ' +
+    'the cluster has data.',
   {
     recovery: required(
       record(

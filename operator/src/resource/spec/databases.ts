@@ -54,7 +54,8 @@ export const DATABASES = record(
     ),
     evictionPolicy: optional(
       choice(
-        'Which keys are evicted when a quota is reached, in databases that have no policy of their own. With the default, noeviction, writes are rejected instead.',
+        'Which keys are evicted when a quota is reached. This policy applies to databases that have no ' +
+          'policy of their own. The default is noeviction, which rejects writes instead of evicting keys.',
         POLICIES,
       ),
     ),

@@ -53,7 +53,9 @@ export const NETWORK_POLICY = record(
   {
     enabled: defaulted(
       boolean(
-        'Whether the operator creates a NetworkPolicy. It opens the peer ports to replicas, and the admin port to the operator and monitors.',
+        'Whether the operator creates a NetworkPolicy. The policy lets the replicas connect to each ' +
+          'other. It also lets the operator and the sources in networkPolicy.monitors connect to the admin ' +
+          'port.',
       ),
       true,
     ),
@@ -68,7 +70,9 @@ export const NETWORK_POLICY = record(
     ),
     monitors: optional(
       list(
-        'The sources that may connect to the admin port to read metrics. The operator is always allowed. The default allows pods in any namespace that have the label app.kubernetes.io/name set to prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.',
+        'The sources that may connect to the admin port to read metrics. The operator is always allowed. ' +
+          'By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is ' +
+          'prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.',
         PEER,
         { itemsMax: PEERS_MAX },
       ),

@@ -219,7 +219,9 @@ function mountsExist(field: 'containers' | 'initContainers'): Rule<Mounting> {
 }
 
 const POD_SPEC = openRecord(
-  "A partial pod spec. Containers, init containers and volumes are added, securityContext is merged, and other fields override the operator's. Settings that would break a replica are rejected.",
+  'A partial pod spec. Its containers, init containers and volumes are added to the pod that the ' +
+    'operator generates. Its securityContext is merged with the generated securityContext. Its other ' +
+    'fields override the generated values. Settings that would break a replica are rejected.',
   {
     containers: optional(list('Sidecars.', CONTAINER, { itemsMax: CONTAINERS_MAX, keys: ['name'] })),
     initContainers: optional(

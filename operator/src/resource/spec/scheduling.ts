@@ -99,7 +99,9 @@ export const SCHEDULING = record('Controls which nodes the pods run on.', {
   tolerations: optional(list('Taints that the pods tolerate.', TOLERATION, { itemsMax: TOLERATIONS_MAX })),
   topologySpreadConstraints: optional(
     list(
-      'How the pods are spread. Without a labelSelector, a constraint counts the pods of this cluster. By default, the pods spread over zones and nodes where possible; an empty list turns this off.',
+      'How the pods are spread. Without a labelSelector, a constraint counts the pods of this cluster. ' +
+        'By default, the pods spread over zones and nodes where possible; an empty list turns spreading ' +
+        'off.',
       CONSTRAINT,
       { itemsMax: CONSTRAINTS_MAX },
     ),

@@ -22,7 +22,8 @@ export const SENTINEL = record(
     ),
     secretName: optional(
       objectName(
-        'A Secret in the same namespace whose key "password" contains the password for Sentinel clients. By default, the port needs no password. It exposes no data.',
+        'A Secret in the same namespace whose key "password" contains the password for Sentinel clients. ' +
+          'By default, the Sentinel port needs no password. This port exposes no data.',
       ),
     ),
   },

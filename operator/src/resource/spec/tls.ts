@@ -19,7 +19,8 @@ export const TLS = record(
   {
     managed: optional(
       boolean(
-        'Whether the operator issues and renews the certificate, using its own CA. Clients find ca.crt in the binding Secret.',
+        'Whether the operator issues and renews the certificate, using its own CA. Clients find ca.crt ' +
+          'in the Secret that status.binding names.',
       ),
     ),
     secretName: optional(

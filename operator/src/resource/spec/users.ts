@@ -41,7 +41,9 @@ const USER = record('One user.', {
   ),
   secretName: optional(
     objectName(
-      'A Secret in the same namespace whose key "password" contains one password per line. By default, the operator creates <name>-user-<user> with a random password.',
+      'A Secret in the same namespace whose key "password" contains one password per line. By default, ' +
+        'the operator creates the Secret <name>-user-<user> with a random password, where <name> is the ' +
+        "cluster's name.",
     ),
   ),
 });

@@ -43,8 +43,8 @@ export const BACKUP_STATUS = record('The archive, as the archiver last reported 
           'Verifying',
         ]),
       ),
-      percent: required(integer('The progress of this phase, in steps of 10.', { min: 0, max: 100 })),
-      bytes: required(integer('The bytes processed in this phase, as of the last step.', AMOUNT)),
+      percent: required(integer('The progress of this phase, in steps of 10%.', { min: 0, max: 100 })),
+      bytes: required(integer('The bytes processed in this phase, as of the last 10% step.', AMOUNT)),
     }),
   ),
   restorableFrom: optional(

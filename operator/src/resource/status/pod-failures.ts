@@ -12,7 +12,7 @@ const POD_FAILURE = record('The most recent container failure in a pod.', {
   time: required(time('When the container terminated.')),
 });
 
-export const POD_FAILURES = list('The last failure of each existing pod that has had one.', POD_FAILURE, {
+export const POD_FAILURES = list('The last container failure, if any, of each existing pod.', POD_FAILURE, {
   itemsMax: PODS_MAX,
   keys: ['pod'],
 });

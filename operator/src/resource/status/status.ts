@@ -39,7 +39,7 @@ const MEMBER = record('One member of the cluster.', {
       'Learner',
     ]),
   ),
-  lag: optional(integer('How many slots the member is behind the leader.', SLOTS)),
+  lag: optional(integer('How many log entries (slots) the member is behind the leader.', SLOTS)),
   version: optional(text('The release that the member runs.', { charactersMax: 128 })),
   ready: required(boolean('Whether its pod is ready.')),
 });
@@ -52,7 +52,9 @@ export const STATUS = record(
     observedGeneration: optional(integer('The generation of the spec that this status describes.', SLOTS)),
     reason: optional(
       text(
-        'The REASON column of kubectl get pxc. It is Serving for a healthy cluster. Otherwise, it shows the effect on clients and then the cause, separated by commas.',
+        'The REASON column of kubectl get pxc. It is Serving for a healthy cluster. Otherwise, it lists ' +
+          "the effect on clients, if any, and then the cause or the operator's current action, as in " +
+          'QuorumLost,OOMKilled.',
         {
           charactersMax: 1_024,
         },
@@ -65,7 +67,8 @@ export const STATUS = record(
     clusterId: optional(clusterId('The id of the cluster: 32 hexadecimal digits.')),
     bootstrap: optional(
       record(
-        'The replica that bootstraps the cluster. The operator records its choice here before it starts the bootstrap.',
+        'The replica that bootstraps the cluster. The operator chooses this replica and records it here ' +
+          'before it starts the bootstrap.',
         {
           clusterId: required(clusterId('The id that the cluster gets.')),
           seed: required(replicaId),
@@ -77,7 +80,11 @@ export const STATUS = record(
     ),
     recovery: optional(
       record('The recovery from a lost quorum, if you requested one.', {
-        request: required(text('The annotation that started the recovery.', { charactersMax: 1_024 })),
+        request: required(
+          text('The value of the paxoskv.dev/recover annotation that started the recovery.', {
+            charactersMax: 1_024,
+          }),
+        ),
         fromCluster: required(clusterId('The id of the cluster that lost its quorum.')),
         toCluster: required(clusterId('The id of the new cluster.')),
         seedPod: required(podName('The pod of the first replica of the new cluster.')),
@@ -92,7 +99,8 @@ export const STATUS = record(
     ),
     refusedRecovery: optional(
       record(
-        'The last recovery request that the operator rejected. The operator does not retry it until you change the annotation.',
+        'The last recovery request that the operator rejected. The operator does not retry the request ' +
+          'until you change the paxoskv.dev/recover annotation.',
         {
           request: required(text("The annotation's value, possibly truncated.", { charactersMax: 1_025 })),
           message: required(text('A human-readable message.', { charactersMax: 32_768 })),
@@ -110,7 +118,8 @@ export const STATUS = record(
     ),
     dataQuota: optional(
       text(
-        'The data quota in effect: the configured quota or the amount of data that fits in the memory of the smallest member, whichever is lower.',
+        'The data quota in effect. It is the lower of two values: the configured quota, and the amount ' +
+          'of data that fits on the member with the least memory.',
         { charactersMax: 32 },
       ),
     ),

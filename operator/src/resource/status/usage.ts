@@ -5,15 +5,17 @@ const bytes = (meaning: string) => required(integer(meaning, { min: 0, max: Numb
 const column = (meaning: string) => optional(text(meaning, { charactersMax: 32 }));
 
 export const USAGE_STATUS = record(
-  "The cluster's resource usage. The operator updates the figures when one changes by 10%, at most twice a minute. Requires release 0.3.0 or later.",
+  "The cluster's resource usage. The operator updates the figures when any of them changes by 10%, but " +
+    'at most twice a minute. Requires release 0.3.0 or later.',
   {
     dataBytes: bytes('The size of the data, as the quota counts it.'),
     memoryBytes: bytes('The memory usage of the replica with the least free memory.'),
     memoryLimitBytes: bytes(
-      'The memory limit of the same replica, or the memory of its node if it has no limit.',
+      'The memory limit of the replica with the least free memory. If that replica has no limit, this is ' +
+        'the memory of its node.',
     ),
     diskBytes: bytes('The used space on the volume with the least free space.'),
-    diskSizeBytes: bytes('The size of that volume, or 0 if it is unknown.'),
+    diskSizeBytes: bytes('The size of the volume with the least free space, or 0 if the size is unknown.'),
     data: column('The human-readable data size, such as 120Mi.'),
     memory: column('Human-readable memory usage and limit, such as 310Mi/1Gi.'),
     disk: column('Human-readable disk usage and capacity, such as 1.2Gi/10Gi.'),
