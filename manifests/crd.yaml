@@ -1335,7 +1335,7 @@ spec:
                             message: must be absent unless the effect is NoExecute
                             fieldPath: .tolerationSeconds
                     topologySpreadConstraints:
-                      description: How the pods are spread. Without a labelSelector, a constraint counts the pods of this cluster. By default, the pods spread over zones and nodes where possible; an empty list turns this off.
+                      description: How the pods are spread. Without a labelSelector, a constraint counts the pods of this cluster. By default, the pods spread over zones and nodes where possible; an empty list turns spreading off.
                       type: array
                       maxItems: 8
                       x-kubernetes-list-type: atomic
@@ -1889,7 +1889,7 @@ spec:
                           message: must consist of letters, digits, dots, colons, hyphens and underscores
                       default: mymaster
                     secretName:
-                      description: A Secret in the same namespace whose key "password" contains the password for Sentinel clients. By default, the port needs no password. It exposes no data.
+                      description: A Secret in the same namespace whose key "password" contains the password for Sentinel clients. By default, the Sentinel port needs no password. This port exposes no data.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
@@ -1939,7 +1939,7 @@ spec:
                   type: object
                   properties:
                     enabled:
-                      description: Whether the operator creates a NetworkPolicy. It opens the peer ports to replicas, and the admin port to the operator and monitors.
+                      description: Whether the operator creates a NetworkPolicy. The policy lets the replicas connect to each other. It also lets the operator and the sources in networkPolicy.monitors connect to the admin port.
                       type: boolean
                       default: true
                     clients:
@@ -2102,7 +2102,7 @@ spec:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                     monitors:
-                      description: The sources that may connect to the admin port to read metrics. The operator is always allowed. The default allows pods in any namespace that have the label app.kubernetes.io/name set to prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
+                      description: The sources that may connect to the admin port to read metrics. The operator is always allowed. By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: atomic
@@ -2314,7 +2314,7 @@ spec:
                           - rule: '!self.matches(r''(^|\s)([<>#!]|nopass)'')'
                             message: 'must not contain password rules: passwords belong in the user''s Secret'
                       secretName:
-                        description: A Secret in the same namespace whose key "password" contains one password per line. By default, the operator creates <name>-user-<user> with a random password.
+                        description: A Secret in the same namespace whose key "password" contains one password per line. By default, the operator creates the Secret <name>-user-<user> with a random password, where <name> is the cluster's name.
                         type: string
                         maxLength: 253
                         x-kubernetes-validations:
@@ -2325,7 +2325,7 @@ spec:
                   type: object
                   properties:
                     managed:
-                      description: Whether the operator issues and renews the certificate, using its own CA. Clients find ca.crt in the binding Secret.
+                      description: Whether the operator issues and renews the certificate, using its own CA. Clients find ca.crt in the Secret that status.binding names.
                       type: boolean
                     secretName:
                       description: A Secret in the same namespace with tls.crt, tls.key and ca.crt. The certificate must be valid for *.<name>-peers.<namespace>.svc and for the DNS names of the Services. It must allow both server and client authentication.
@@ -2469,7 +2469,7 @@ spec:
                               - rule: self.matches(r'^[A-Za-z_][A-Za-z0-9_]*$')
                                 message: must have only letters, digits and "_", and not begin with a digit, such as NODE_OPTIONS
                               - rule: self != 'POD_NAME' && !self.startsWith('PAXOSCTL_')
-                                message: 'must not be POD_NAME or begin with PAXOSCTL_, which the operator sets: choose another name'
+                                message: 'must not be POD_NAME or begin with PAXOSCTL_, because the operator sets these variables: choose another name'
                           value:
                             description: The value of the variable.
                             type: string
@@ -2513,7 +2513,7 @@ spec:
                             - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                               message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                     spec:
-                      description: A partial pod spec. Containers, init containers and volumes are added, securityContext is merged, and other fields override the operator's. Settings that would break a replica are rejected.
+                      description: A partial pod spec. Its containers, init containers and volumes are added to the pod that the operator generates. Its securityContext is merged with the generated securityContext. Its other fields override the generated values. Settings that would break a replica are rejected.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                       properties:
@@ -2933,7 +2933,7 @@ spec:
                   type: object
                   properties:
                     dataQuota:
-                      description: The maximum total size of all keys and values, including 112 bytes of overhead per key. It can be at most a third of storage.size. When the data exceeds this quota, the cluster evicts keys according to its eviction policy. If no key can be evicted, the cluster rejects writes that add data. If the memory limit allows less data than this quota, the lower amount applies. While this field is set, CONFIG SET cannot change maxmemory.
+                      description: The maximum total size of all keys and values, including 112 bytes of overhead per key. The quota can be at most a third of storage.size. When the data exceeds this quota, the cluster evicts keys according to its eviction policy. If no key can be evicted, the cluster rejects writes that add data. If the memory limit allows less data than this quota, the lower amount applies. While this field is set, CONFIG SET cannot change maxmemory.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -2958,7 +2958,7 @@ spec:
                       minimum: 1
                       maximum: 1024
                     evictionPolicy:
-                      description: Which keys are evicted when a quota is reached, in databases that have no policy of their own. With the default, noeviction, writes are rejected instead.
+                      description: Which keys are evicted when a quota is reached. This policy applies to databases that have no policy of their own. The default is noeviction, which rejects writes instead of evicting keys.
                       type: string
                       enum:
                         - noeviction
@@ -3081,7 +3081,7 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             serviceAccountName:
-                              description: 'An alternative to access keys: a ServiceAccount that has a role through EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses its node''s instance profile.'
+                              description: A ServiceAccount to use instead of access keys. Give it an IAM role through either EKS Pod Identity or IAM Roles for Service Accounts (IRSA). If it has no role, the pod uses its node's instance profile.
                               type: string
                               maxLength: 253
                               x-kubernetes-validations:
@@ -3095,7 +3095,7 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             encryption:
-                              description: Server-side encryption of new files. Defaults to the bucket's setting. A restore ignores it, because S3 decrypts automatically.
+                              description: Server-side encryption of new files. Defaults to the bucket's setting. A restore ignores this field, because S3 decrypts automatically.
                               type: object
                               required:
                                 - type
@@ -3186,13 +3186,13 @@ spec:
                       maximum: 1000
                       default: 7
                     keepDays:
-                      description: Also keeps the files needed to restore any point in time within this many days.
+                      description: Also keeps the files needed to restore any point in time in the last keepDays days.
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 3650
                     resources:
-                      description: Requests and limits of the archiver, as in a container.
+                      description: Resource requests and limits of the archiver, the pod that stores the backups and the log.
                       type: object
                       properties:
                         requests:
@@ -3280,7 +3280,7 @@ spec:
                           cpu: 50m
                           memory: 256Mi
                 bootstrap:
-                  description: The initial data of a new cluster, which is empty by default. It has no effect once the cluster has data.
+                  description: The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once the cluster has data.
                   type: object
                   required:
                     - recovery
@@ -3343,7 +3343,7 @@ spec:
                                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                       message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                 serviceAccountName:
-                                  description: 'An alternative to access keys: a ServiceAccount that has a role through EKS Pod Identity or IAM roles for service accounts. Without a role, the pod uses its node''s instance profile.'
+                                  description: A ServiceAccount to use instead of access keys. Give it an IAM role through either EKS Pod Identity or IAM Roles for Service Accounts (IRSA). If it has no role, the pod uses its node's instance profile.
                                   type: string
                                   maxLength: 253
                                   x-kubernetes-validations:
@@ -3357,7 +3357,7 @@ spec:
                                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                       message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                 encryption:
-                                  description: Server-side encryption of new files. Defaults to the bucket's setting. A restore ignores it, because S3 decrypts automatically.
+                                  description: Server-side encryption of new files. Defaults to the bucket's setting. A restore ignores this field, because S3 decrypts automatically.
                                   type: object
                                   required:
                                     - type
@@ -3515,7 +3515,7 @@ spec:
                   minimum: 0
                   maximum: 9007199254740991
                 reason:
-                  description: The REASON column of kubectl get pxc. It is Serving for a healthy cluster. Otherwise, it shows the effect on clients and then the cause, separated by commas.
+                  description: The REASON column of kubectl get pxc. It is Serving for a healthy cluster. Otherwise, it lists the effect on clients, if any, and then the cause or the operator's current action, as in QuorumLost,OOMKilled.
                   type: string
                   maxLength: 1024
                 message:
@@ -3575,7 +3575,7 @@ spec:
                   type: string
                   maxLength: 32
                 bootstrap:
-                  description: The replica that bootstraps the cluster. The operator records its choice here before it starts the bootstrap.
+                  description: The replica that bootstraps the cluster. The operator chooses this replica and records it here before it starts the bootstrap.
                   type: object
                   required:
                     - clusterId
@@ -3605,7 +3605,7 @@ spec:
                     - startedAt
                   properties:
                     request:
-                      description: The annotation that started the recovery.
+                      description: The value of the paxoskv.dev/recover annotation that started the recovery.
                       type: string
                       maxLength: 1024
                     fromCluster:
@@ -3638,7 +3638,7 @@ spec:
                       format: date-time
                       maxLength: 40
                 refusedRecovery:
-                  description: The last recovery request that the operator rejected. The operator does not retry it until you change the annotation.
+                  description: The last recovery request that the operator rejected. The operator does not retry the request until you change the paxoskv.dev/recover annotation.
                   type: object
                   required:
                     - request
@@ -3713,7 +3713,7 @@ spec:
                           - Voter
                           - Learner
                       lag:
-                        description: How many slots the member is behind the leader.
+                        description: How many log entries (slots) the member is behind the leader.
                         type: integer
                         format: int64
                         minimum: 0
@@ -3726,11 +3726,11 @@ spec:
                         description: Whether its pod is ready.
                         type: boolean
                 dataQuota:
-                  description: 'The data quota in effect: the configured quota or the amount of data that fits in the memory of the smallest member, whichever is lower.'
+                  description: 'The data quota in effect. It is the lower of two values: the configured quota, and the amount of data that fits on the member with the least memory.'
                   type: string
                   maxLength: 32
                 usage:
-                  description: The cluster's resource usage. The operator updates the figures when one changes by 10%, at most twice a minute. Requires release 0.3.0 or later.
+                  description: The cluster's resource usage. The operator updates the figures when any of them changes by 10%, but at most twice a minute. Requires release 0.3.0 or later.
                   type: object
                   required:
                     - dataBytes
@@ -3753,7 +3753,7 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                     memoryLimitBytes:
-                      description: The memory limit of the same replica, or the memory of its node if it has no limit.
+                      description: The memory limit of the replica with the least free memory. If that replica has no limit, this is the memory of its node.
                       type: integer
                       format: int64
                       minimum: 0
@@ -3765,7 +3765,7 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                     diskSizeBytes:
-                      description: The size of that volume, or 0 if it is unknown.
+                      description: The size of the volume with the least free space, or 0 if the size is unknown.
                       type: integer
                       format: int64
                       minimum: 0
@@ -3788,7 +3788,7 @@ spec:
                       format: date-time
                       maxLength: 40
                 podFailures:
-                  description: The last failure of each existing pod that has had one.
+                  description: The last container failure, if any, of each existing pod.
                   type: array
                   maxItems: 64
                   x-kubernetes-list-type: map
@@ -3965,13 +3965,13 @@ spec:
                             - Writing
                             - Verifying
                         percent:
-                          description: The progress of this phase, in steps of 10.
+                          description: The progress of this phase, in steps of 10%.
                           type: integer
                           format: int32
                           minimum: 0
                           maximum: 100
                         bytes:
-                          description: The bytes processed in this phase, as of the last step.
+                          description: The bytes processed in this phase, as of the last 10% step.
                           type: integer
                           format: int64
                           minimum: 0

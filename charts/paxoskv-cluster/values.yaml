@@ -40,7 +40,7 @@ scheduling:
   affinity: null
   # -- Taints that the pods tolerate.
   tolerations: null
-  # -- How the pods are spread. Without a labelSelector, a constraint counts the pods of this cluster. By default, the pods spread over zones and nodes where possible; an empty list turns this off.
+  # -- How the pods are spread. Without a labelSelector, a constraint counts the pods of this cluster. By default, the pods spread over zones and nodes where possible; an empty list turns spreading off.
   topologySpreadConstraints: null
   # -- The PriorityClass of the pods.
   priorityClassName: null
@@ -90,11 +90,11 @@ monitoring:
   interval: 30s
 # Restricts connections to the replicas. The network plugin must enforce NetworkPolicies.
 networkPolicy:
-  # -- Whether the operator creates a NetworkPolicy. It opens the peer ports to replicas, and the admin port to the operator and monitors.
+  # -- Whether the operator creates a NetworkPolicy. The policy lets the replicas connect to each other. It also lets the operator and the sources in networkPolicy.monitors connect to the admin port.
   enabled: true
   # -- The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list denies all.
   clients: null
-  # -- The sources that may connect to the admin port to read metrics. The operator is always allowed. The default allows pods in any namespace that have the label app.kubernetes.io/name set to prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
+  # -- The sources that may connect to the admin port to read metrics. The operator is always allowed. By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
   monitors: null
 # Password authentication for clients.
 auth:
@@ -120,7 +120,7 @@ pod:
 podTemplate: null
 # The replicas' settings. A change restarts the pods one at a time.
 engine:
-  # -- The maximum total size of all keys and values, including 112 bytes of overhead per key. It can be at most a third of storage.size. When the data exceeds this quota, the cluster evicts keys according to its eviction policy. If no key can be evicted, the cluster rejects writes that add data. If the memory limit allows less data than this quota, the lower amount applies. While this field is set, CONFIG SET cannot change maxmemory.
+  # -- The maximum total size of all keys and values, including 112 bytes of overhead per key. The quota can be at most a third of storage.size. When the data exceeds this quota, the cluster evicts keys according to its eviction policy. If no key can be evicted, the cluster rejects writes that add data. If the memory limit allows less data than this quota, the lower amount applies. While this field is set, CONFIG SET cannot change maxmemory.
   dataQuota: null
   # -- Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.
   leaseReads: false
@@ -128,5 +128,5 @@ engine:
 databases: null
 # -- Scheduled backups and a log archive, for point-in-time recovery to any time since the oldest backup. A change does not restart the replicas. The files are kept if you remove this field or delete the cluster. Fields: destination, schedule, keep, keepDays, resources.
 backup: null
-# -- The initial data of a new cluster, which is empty by default. It has no effect once the cluster has data. Fields: recovery.
+# -- The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once the cluster has data. Fields: recovery.
 bootstrap: null

@@ -170,7 +170,7 @@ export class OperatorMetrics {
     );
     this.#polledCounter(
       'workqueue_retries_total',
-      'Keys that failed and are retried',
+      'Retries of keys whose reconcile failed',
       loops,
       ({ counts }) => counts.retries,
     );

@@ -36,6 +36,6 @@ test('docs/reference/metrics.md lists every metric of the archiver', () => {
   const file = path.join(import.meta.dirname, '../../../docs/reference/metrics.md');
   const [page, table] = [readFileSync(file, 'utf8'), metricsTable(DURING_FIRST_BACKUP, () => true)];
   if (process.env['RECORD'] === '1')
-    writeFileSync(file, page.replace(/(?<=table: archiver -->\n).*?(?=<!--)/s, table));
-  else assert.ok(page.includes(`${table}<!--`), 'stale: RECORD=1 npm test -- archive/metrics');
+    writeFileSync(file, page.replace(/(?<=table: archiver -->\n).*?(?=<!--)/s, `${table}\n`));
+  else assert.ok(page.includes(`${table}\n<!--`), 'stale: RECORD=1 npm test -- archive/metrics');
 });

@@ -27,7 +27,7 @@ export function metricsOf(status: ArchiveStatus, totals: Archiver['totals']): Re
   );
   gauge(
     'next_backup_timestamp_seconds',
-    'Time when the next backup is due. It stays in the past until that backup succeeds.',
+    'Time when the next backup is due. It is in the past while a backup is overdue.',
     seconds(nextBackupAt ?? undefined),
   );
   gauge('backup_running', '1 while a backup is written or verified.', Number(running !== null));
@@ -40,7 +40,7 @@ export function metricsOf(status: ArchiveStatus, totals: Archiver['totals']): Re
   );
   gauge(
     'restorable_from_timestamp_seconds',
-    'Start of the newest restorable window, or 0 if there is none.',
+    'Start of the most recent period that can be restored, or 0 if there is none.',
     seconds(window?.from),
   );
   gauge(

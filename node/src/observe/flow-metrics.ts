@@ -21,7 +21,7 @@ export function registerFlowMetrics(registry: Registry, sources: FlowSources): v
   });
   const rateLimit: Gauge = new Gauge({
     name: 'paxoskv_write_rate_limit',
-    help: 'Limit on writes while a follower lags, in units per second, or 0 if there is none; each changed key and each KiB costs one unit',
+    help: 'Write rate limit while a follower lags, in units per second; 0 means no limit. Each changed key and each KiB costs one unit',
     registers,
     collect: () => rateLimit.set(sources.writeRateLimit?.() ?? 0),
   });

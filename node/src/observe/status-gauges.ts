@@ -39,13 +39,13 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ],
   [
     'paxoskv_chosen_slot',
-    'Highest slot up to which this replica knows that all slots are chosen',
+    'End of the unbroken sequence of slots that this replica knows to be chosen',
     (status) => status.chosen,
   ],
   ['paxoskv_applied_slot', 'Highest slot applied to the store', (status) => status.applied],
   [
     'paxoskv_durable_slot',
-    'Highest slot up to which every entry is either synced to disk in the current ballot or known to be chosen',
+    'End of the unbroken sequence of slots that are chosen or were synced to disk in the current ballot',
     (status) => status.durable,
   ],
   ['paxoskv_revision', 'Revision of the store', (status) => status.revision],

@@ -16,7 +16,7 @@ export class WatchMetrics {
     this.#watches = gauge('paxoskv_watches', 'Open watches');
     this.#historyEvents = gauge(
       'paxoskv_watch_history_events',
-      'Changes in the watch history, from which a watch can start',
+      'Number of changes in the watch history; a watch can start from any of them',
     );
     this.#historyBytes = gauge('paxoskv_watch_history_bytes', 'Approximate memory of the watch history');
     this.#queuedBytes = gauge(

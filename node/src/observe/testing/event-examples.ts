@@ -9,6 +9,7 @@ const SLOT_NOTICES: ReadonlySet<NoticeName> = new Set([
   'apply-interrupted',
   'halted',
   'log-unreadable',
+  'script-too-large',
   'snapshot-dropped',
   'snapshot-given-up',
 ]);

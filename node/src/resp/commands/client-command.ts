@@ -81,14 +81,15 @@ export const CLIENT_COMMAND = containerCommand({
       syntax: 'PAUSE timeout [WRITE|ALL]',
       summary:
         'Delay all commands of Redis clients, or only their writes, for the given number of milliseconds',
-      difference: 'Covers both Redis ports of one replica. Other replicas, HTTP and expiry continue',
+      difference:
+        'Covers both Redis ports of one replica. Does not pause other replicas, the HTTP API or key expiry',
       since: 4,
       run: pause,
     }),
     subcommand({
       syntax: 'UNPAUSE',
       summary: 'Resume the paused clients of this replica',
-      difference: '`CLIENT PAUSE ALL` does not delay it, so it can end that pause too',
+      difference: 'Runs immediately, even during `CLIENT PAUSE ALL`',
       since: 4,
       run: ({ server }) => {
         server.pause.end();

@@ -82,7 +82,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   ...(['REPLICAOF', 'SLAVEOF'] as const).map((name) =>
     connectionCommand({
       syntax: `${name} host port`,
-      summary: 'With NO ONE, confirm that the server is a master',
+      summary: 'Confirm that the server is a master. Accepts only the arguments NO ONE',
       difference: 'Replicating from another server is not supported',
       group: 'server',
       since: 4,

@@ -19,13 +19,14 @@ export const TRACKING_SUBCOMMANDS: readonly Subcommand[] = [
   }),
   subcommand({
     syntax: 'CACHING (YES|NO)',
-    summary: 'With OPTIN or OPTOUT: track the keys of the next command, or do not',
+    summary: 'Choose whether the keys of the next command are tracked, in OPTIN or OPTOUT mode',
     since: 3,
     run: caching,
   }),
   subcommand({
     syntax: 'GETREDIR',
-    summary: 'Return the id of the client that gets the invalidations: 0 for this one, -1 without tracking',
+    summary:
+      'Return the id of the client that invalidations are redirected to, 0 if none, or -1 if tracking is off',
     run: ({ client }) => client.tracking?.options.redirect ?? -1,
   }),
   subcommand({

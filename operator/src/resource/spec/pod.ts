@@ -28,7 +28,7 @@ export const POD = record('Additions to the pods. A change restarts them one at 
               {
                 cel: "self != 'POD_NAME' && !self.startsWith('PAXOSCTL_')",
                 holds: (name) => !isOwnVariable(name),
-                must: 'must not be POD_NAME or begin with PAXOSCTL_, which the operator sets: choose another name',
+                must: 'must not be POD_NAME or begin with PAXOSCTL_, because the operator sets these variables: choose another name',
               },
             ],
           }),

@@ -25,7 +25,7 @@ export const OBJECT_COMMANDS: readonly Command[] = [
       {
         syntax: 'ENCODING key',
         summary: 'Return how Redis would store the value',
-        difference: 'Derived from the value',
+        difference: 'Computed from the current value, not from how it is stored',
         keys: [keyAt(2, 'RO')],
       },
       {
@@ -44,7 +44,7 @@ export const OBJECT_COMMANDS: readonly Command[] = [
       {
         syntax: 'FREQ key',
         summary: 'Return how often a key is used',
-        difference: 'Refused in transactions and scripts that may write',
+        difference: 'Refused in any transaction, and in a script that may write',
         keys: [keyAt(2, 'RO')],
       },
     ],
