@@ -52,14 +52,18 @@ test('every link between documents leads somewhere', () => {
   assert.deepEqual(broken, []);
 });
 
-/** The messages and consoles of releases 0.1.0 and 0.2.0 send their users to these sections. */
+/** The READMEs, messages and consoles of releases 0.1.0 and 0.2.0 send their users to these sections. */
 const PUBLISHED_SECTIONS = [
+  'kubernetes.md#connecting',
+  'kubernetes.md#installing-the-operator',
   'kubernetes.md#when-the-quorum-is-lost',
   'operations.md#a-replica-is-down',
+  'operations.md#exit-codes',
   'operations.md#reading-status',
   'operations.md#recovering-from-a-lost-quorum',
   'operations.md#replacing-a-replica',
   'operations.md#something-looks-wrong',
+  'operations.md#starting-a-replica',
   'security.md#replacing-things-step-by-step',
 ];
 

@@ -17,6 +17,7 @@ import { UNREAD_MS_MAX } from '../../node/src/http/transport/response-memory.ts'
 import * as data from '../../node/src/kv/limits.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../node/src/pubsub/limits.ts';
 import { STALL_MS_MAX } from '../../node/src/flow/limits.ts';
+import { LEADERLESS_GRACE_MS } from '../../node/src/replica/limits.ts';
 import { BULK_BYTES_MAX, REQUEST_BYTES_MAX } from '../../node/src/replica/request-limits.ts';
 import * as redis from '../../node/src/resp/limits.ts';
 import { IN_FLIGHT_MS_MAX } from '../../node/src/process/shutdown.ts';
@@ -62,7 +63,7 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     count(UNANSWERED_MAX),
     count(WAITING_MAX),
   ],
-  'All clients': [time(STALL_MS_MAX), time(IN_FLIGHT_MS_MAX)],
+  'All clients': [time(LEADERLESS_GRACE_MS), time(STALL_MS_MAX), time(IN_FLIGHT_MS_MAX)],
 };
 
 function count(value: number): string {
