@@ -279,9 +279,9 @@ export class SnapshotVerifier {
     const told = [readUint48(fields, 0), readUint48(fields, 6), readUint48(fields, 12)];
     const found = [this.#count, offset, this.#items];
     if (told.some((value, index) => value !== found[index])) {
-      throw new Corruption(
-        `it ends with ${found.join(', ')} chunks, bytes and items instead of ${told.join(', ')}`,
-      );
+      const describe = ([chunks, bytes, items]: number[]): string =>
+        `${chunks} chunks, ${bytes} bytes and ${items} items`;
+      throw new Corruption(`it holds ${describe(found)}, but its end marker records ${describe(told)}`);
     }
     if (this.#databases.length > 0) this.#checkMarkedRecords();
     if (this.#records !== header.store.keys) {
