@@ -35,7 +35,7 @@ export const IMPORT: Command = {
     {
       name: 'to-database',
       value: 'NUMBER',
-      help: 'import one source database into this database; select the source with --database (default 0)',
+      help: 'import one source database (0, unless --database selects another) into this database',
     },
     {
       name: 'from',
