@@ -13,8 +13,8 @@ export const MEMBER_TRUST: Command = {
   notes:
     'A replica that starts from a copy of its directory is quarantined: it does not vote until it has ' +
     'heard from every other voter and has caught up. ' +
-    'This command ends the quarantine. Use it only if a voter cannot be started. The command is safe if ' +
-    'the copy was made after the replica last ran, as in a move to another disk. ' +
+    'This command ends the quarantine. Use it only if another voter cannot be started. The command is ' +
+    'safe if the copy was made after the replica last ran, as in a move to another disk. ' +
     'If the replica ran after the copy was made, acknowledged writes can be lost. In that case, replace ' +
     'every voter that cannot be started, and never start such a voter on its old directory.',
   options: [{ name: 'yes', help: 'accept that acknowledged writes can be lost' }],
