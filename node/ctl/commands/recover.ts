@@ -50,9 +50,10 @@ export const RECOVER: Command = {
     'reports what it would keep and what may be lost.\n' +
     'A replica halts when it cannot apply an entry of the log. If any replica has applied that entry, ' +
     'replace the halted replicas instead of running recover. If none can apply it, use --on-failure to ' +
-    'choose which commands to drop. A transaction or script is dropped as a whole. Specify all directories ' +
-    'in this case too. If you specify only one, it must belong to the replica that got furthest in the ' +
-    'log, because the others may lack acknowledged writes. paxosctl status names that replica.',
+    'choose which commands to drop. A transaction or script is dropped as a whole. When all replicas have ' +
+    'halted, you should still specify all directories. If you can specify only one, choose the directory ' +
+    'of the replica that got furthest in the log, because the others may lack acknowledged writes. ' +
+    'paxosctl status names that replica.',
   options: [
     {
       name: 'dir',
