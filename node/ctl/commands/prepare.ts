@@ -47,10 +47,10 @@ export const PREPARE: Command = {
   summary: 'Prepare the directory of a replica in a pod, for the operator',
   notes:
     'Runs before the replica starts. Renames the directory to removed-ID if its replica was removed, or to ' +
-    'retired-ID if it belongs to a former cluster. If a sibling directory named "next" exists, moves it ' +
-    'into the place of the replica directory. Marks the directory as a copy if its volume belongs to a ' +
-    'different PersistentVolumeClaim than before. During a recovery from a lost quorum, waits and lets the ' +
-    'pod of the new replica read the directory.',
+    'retired-ID if its cluster was replaced by a recovery. ID is the ID of the replica. If a sibling ' +
+    'directory named "next" exists, moves it into the place of the replica directory. Marks the directory ' +
+    'as a copy if its volume belongs to a different PersistentVolumeClaim than before. While another pod ' +
+    'recovers the cluster from a lost quorum, waits and lets that pod read the directory.',
   options: [
     { name: 'dir', value: 'DIR', help: 'directory of the replica' },
     { name: 'orders', value: 'FILE', help: 'instructions from the operator, as JSON' },
