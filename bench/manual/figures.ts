@@ -62,7 +62,7 @@ export function performanceParts(run: RecordedRun): Record<string, string> {
   const rates = (systems: readonly ShownSystem[]) => columnsOf(run, systems, ['operationsPerSecond']);
   const commands = markdownTable('Operations per second', COMMANDS, rates(['paxoskv', 'valkey', 'redis']));
   const commandsSetting =
-    'Each command is sent by 50 clients. They all use the same large hash or sorted set:';
+    'Each command is sent by 50 clients. All clients use the same large hash or sorted set:';
   return {
     throughput: markdownTable('Operations per second', loads, [
       ...rates(['paxoskv', 'etcd', 'valkey', 'redis']),
@@ -80,7 +80,7 @@ export function performanceParts(run: RecordedRun): Record<string, string> {
     ),
     commands: commands === '' ? '' : `## Types and scripts\n\n${introduced(commandsSetting, commands)}`,
     bullmq: introduced(
-      `Each run adds ${count(run.jobs)} jobs in batches, and one worker completes them concurrently:`,
+      `Each run adds ${count(run.jobs)} jobs in batches, and one worker processes several jobs at a time:`,
       markdownTable(
         'Jobs per second',
         { bullmq_cold: 'First run on new servers', bullmq_warm: 'Fourth run' },

@@ -62,7 +62,7 @@ export function registerClusterMetrics(registry: Registry, clusters: () => reado
       if (archiverUp !== undefined) made.set({ namespace, name }, Number(archiverUp));
     },
   );
-  gauge('has_leader', '1 when the operator knows the leader', [], (made, cluster) => {
+  gauge('has_leader', '1 when the operator knows which replica is the leader', [], (made, cluster) => {
     const { namespace, name, hasLeader } = cluster;
     made.set({ namespace, name }, Number(hasLeader));
   });

@@ -40,7 +40,7 @@ export function metricsOf(status: ArchiveStatus, totals: Archiver['totals']): Re
   );
   gauge(
     'restorable_from_timestamp_seconds',
-    'Start of the most recent period that can be restored, or 0 if there is none.',
+    'Start of the most recent period in which any point in time can be restored, or 0 if there is none.',
     seconds(window?.from),
   );
   gauge(
@@ -52,7 +52,7 @@ export function metricsOf(status: ArchiveStatus, totals: Archiver['totals']): Re
   const { logBytes, gaps, failures } = totals;
   counter('log_bytes_total', 'Bytes of log files written.').inc(logBytes);
   counter('gaps_total', 'Number of times that the log was trimmed before it was archived.').inc(gaps);
-  const failed = counter('failures_total', 'Failed attempts.', 'task');
+  const failed = counter('failures_total', 'Failed attempts, by task (backup, log, retention).', 'task');
   for (const [task, count] of Object.entries(failures)) failed.inc({ task }, count);
   return registry;
 }

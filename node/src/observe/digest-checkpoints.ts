@@ -76,7 +76,7 @@ export class DigestCheckpoints extends DigestHistory {
     };
     gauge(
       'paxoskv_digest_checkpoint_slot',
-      'Last applied slot that is a multiple of the interval label; for interval="contents", the slot of the last content check',
+      'Last applied slot whose number is a multiple of the value of the interval label; for interval="contents", the slot of the last content check',
       ({ slot }) => slot,
     );
     gauge(

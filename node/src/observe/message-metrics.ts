@@ -22,7 +22,7 @@ const ROWS: readonly Row[] = [
   ],
   [
     'paxoskv_pubsub_unconfirmed_total',
-    'Pub/sub messages published on this replica that the leader did not confirm and that may have been lost',
+    'Pub/sub messages published on this replica but not confirmed by the leader; they may have been lost',
     ({ counts }) => counts.unconfirmed,
   ],
   [
