@@ -37,7 +37,7 @@ const CLUSTER = onlyOnClusterPort(
   containerCommand({
     syntax: 'CLUSTER subcommand [arg ...]',
     summary: 'Describe the cluster',
-    difference: 'On the cluster port only: one shard with all slots',
+    difference: 'Works only on the cluster port. Reports one shard that owns all hash slots',
     group: 'cluster',
     since: 2,
     flags: ['stale'],
@@ -86,7 +86,7 @@ export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
     syntax: 'READONLY',
     summary: 'Accept stale reads',
-    difference: 'On both ports',
+    difference: 'Works on both the Redis port and the cluster port',
     group: 'cluster',
     since: 2,
     flags: ['loading', 'stale', 'fast'],
@@ -98,7 +98,7 @@ export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
     syntax: 'READWRITE',
     summary: 'Return to linearizable reads',
-    difference: 'On both ports',
+    difference: 'Works on both the Redis port and the cluster port',
     group: 'cluster',
     since: 2,
     flags: ['loading', 'stale', 'fast'],

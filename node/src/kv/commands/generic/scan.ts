@@ -31,7 +31,7 @@ export const SCAN_COMMANDS: readonly Command[] = [
   command({
     syntax: 'KEYS pattern',
     summary: 'List the keys that match a pattern',
-    difference: 'In byte order, without blocking other clients',
+    difference: 'Returns the keys in byte order, and does not block other clients',
     group: 'generic',
     code: 40,
     since: 1,
