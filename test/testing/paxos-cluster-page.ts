@@ -10,7 +10,8 @@ import { STATUS } from '../../operator/src/resource/status/status.ts';
 const INTRODUCTION = `# PaxosCluster
 
 This page lists the fields of the \`PaxosCluster\` resource (\`paxoskv.dev/v1alpha1\`).
-[The operator](../kubernetes/operator.md) describes how to run a cluster.
+[The operator](../kubernetes/operator.md) describes how to run a cluster. In the descriptions below,
+\`<name>\` and \`<namespace>\` stand for the name and the namespace of the PaxosCluster.
 
 The API server rejects a spec that violates one of the rules below, with a message that explains how to
 correct it. \`kubectl explain pxc.spec\` prints the same descriptions.

@@ -49,7 +49,7 @@ const ENCRYPTION = record(
         cel: "self.type == 'aws:kms' || (!has(self.kmsKeyId) && !has(self.bucketKey))",
         holds: ({ type, kmsKeyId, bucketKey }) =>
           type === 'aws:kms' || (kmsKeyId === undefined && bucketKey === undefined),
-        must: 'must have the type aws:kms if kmsKeyId or bucketKey is set',
+        must: 'must have the type field set to aws:kms if kmsKeyId or bucketKey is set',
       },
     ],
   },

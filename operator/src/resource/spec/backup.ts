@@ -49,10 +49,11 @@ export const BACKUP = record(
       7,
     ),
     keepDays: optional(
-      integer('Also keeps the files needed to restore any point in time in the last keepDays days.', {
-        min: 1,
-        max: KEEP_DAYS_MAX,
-      }),
+      integer(
+        'The number of past days in which any point in time stays restorable. ' +
+          'The files for these days are kept even if the number of backups then exceeds backup.keep.',
+        { min: 1, max: KEEP_DAYS_MAX },
+      ),
     ),
     resources: defaulted(
       {

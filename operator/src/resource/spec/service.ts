@@ -105,7 +105,7 @@ export const SERVICE = record(
           type !== 'NodePort' ||
           external === undefined ||
           (nodePorts?.redis !== undefined && nodePorts.cluster !== undefined),
-        must: 'must have the fields redis and cluster if type is NodePort and external is set',
+        must: 'must have the fields redis and cluster if a NodePort Service has an external address',
         field: 'nodePorts',
       },
     ],

@@ -27,7 +27,7 @@ export const STORAGE = record(
     ),
     storageClassName: optional(
       objectName(
-        'The StorageClass of the volumes. If it is not set, the default StorageClass is used. It can be changed until the cluster is bootstrapped.',
+        'The StorageClass of the volumes. If it is not set, the default StorageClass is used. You can change this field until the cluster is bootstrapped.',
       ),
     ),
     retentionPolicy: section(

@@ -22,7 +22,7 @@ const USER = record('One user.', {
         {
           cel: "self != 'default'",
           holds: (name) => name !== 'default',
-          must: 'must not be default, which is the user of spec.auth',
+          must: 'must not be default: spec.auth configures the user with that name',
         },
       ],
     }),

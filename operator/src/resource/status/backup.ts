@@ -36,7 +36,7 @@ export const BACKUP_STATUS = record('The archive, as the archiver last reported 
   nextBackupAt: optional(time('When the next backup is due.')),
   running: optional(
     record('The backup in progress.', {
-      startedAt: required(time('When it started.')),
+      startedAt: required(time('When the backup started.')),
       phase: required(
         choice('The current phase. A backup is first written, and then read back to verify it.', [
           'Writing',
@@ -67,7 +67,7 @@ export const BACKUP_STATUS = record('The archive, as the archiver last reported 
           'Failed',
         ]),
       ),
-      backup: optional(text('The name of the backup, once it is Completed.', { charactersMax: 1_024 })),
+      backup: optional(text('The name of the backup, once the phase is Completed.', { charactersMax: 1_024 })),
       message: optional(MESSAGE),
     }),
   ),
@@ -77,12 +77,11 @@ export type BackupStatus = ValueOf<typeof BACKUP_STATUS>;
 
 export const RESTORE_STATUS = record('The restore requested in spec.bootstrap.recovery.', {
   phase: required(
-    choice('A failed restore is retried. Skipped means that the volumes already held a cluster.', [
-      'Running',
-      'Failed',
-      'Completed',
-      'Skipped',
-    ]),
+    choice(
+      'The state of the restore. A failed restore is retried. ' +
+        'Skipped means that the volumes already held a cluster.',
+      ['Running', 'Failed', 'Completed', 'Skipped'],
+    ),
   ),
   message: required(MESSAGE),
 });

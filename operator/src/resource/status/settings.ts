@@ -4,7 +4,7 @@ import { boolean, optional, record, required, text, type ValueOf } from '../sche
 export const SETTINGS_MESSAGE_CHARACTERS_MAX = 1_024;
 
 export const SETTINGS_STATUS = record('Whether spec.databases is in effect.', {
-  ready: required(boolean('Whether the cluster has all these settings.')),
+  ready: required(boolean('Whether the cluster has all the settings in spec.databases.')),
   message: optional(
     text('Why the settings are not in effect.', { charactersMax: SETTINGS_MESSAGE_CHARACTERS_MAX }),
   ),

@@ -41,7 +41,7 @@ const MEMBER = record('One member of the cluster.', {
   ),
   lag: optional(integer('How many log entries (slots) the member is behind the leader.', SLOTS)),
   version: optional(text('The release that the member runs.', { charactersMax: 128 })),
-  ready: required(boolean('Whether its pod is ready.')),
+  ready: required(boolean('Whether the pod of the member is ready.')),
 });
 
 export type MemberStatus = ValueOf<typeof MEMBER>;
@@ -68,10 +68,10 @@ export const STATUS = record(
     bootstrap: optional(
       record(
         'The replica that bootstraps the cluster. The operator chooses this replica and records it here ' +
-          'before it starts the bootstrap.',
+          'before the bootstrap starts.',
         {
           clusterId: required(clusterId('The id that the cluster gets.')),
-          seed: required(replicaId),
+          seed: required({ ...replicaId, meaning: 'The id of the chosen replica: 12 hexadecimal digits.' }),
         },
         {
           transitions: [{ cel: 'self == oldSelf', must: 'must not change: a cluster bootstraps only once' }],

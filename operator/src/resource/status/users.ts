@@ -8,9 +8,9 @@ export const USER_MESSAGE_CHARACTERS_MAX = 1_024;
 
 const USER = record('One user.', {
   name: required(text('The name of the user.', { charactersMax: USER_NAME_CHARACTERS_MAX })),
-  secretName: required(text('The Secret with its password.', { charactersMax: 253 })),
+  secretName: required(text('The Secret with the password of the user.', { charactersMax: 253 })),
   ready: required(boolean("Whether the user's rules and password are in effect.")),
-  message: optional(text('Why it is not ready.', { charactersMax: USER_MESSAGE_CHARACTERS_MAX })),
+  message: optional(text('Why the user is not ready.', { charactersMax: USER_MESSAGE_CHARACTERS_MAX })),
 });
 
 export type UserStatus = ValueOf<typeof USER>;
