@@ -181,7 +181,7 @@ spec:
                           message: must be at least 256Mi, to hold the log and two snapshots
                       default: 10Gi
                     storageClassName:
-                      description: The StorageClass of the volumes. If it is not set, the default StorageClass is used. It can be changed until the cluster is bootstrapped.
+                      description: The StorageClass of the volumes. If it is not set, the default StorageClass is used. You can change this field until the cluster is bootstrapped.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
@@ -295,9 +295,9 @@ spec:
                               optionalOldSelf: true
                   x-kubernetes-validations:
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
-                      message: 'must not request more memory than its limit: lower the request or raise the limit'
+                      message: 'must not set the memory request above the memory limit: lower the request or raise the limit'
                     - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
-                      message: 'must not request more ephemeral-storage than its limit: lower the request or raise the limit'
+                      message: 'must not set the ephemeral-storage request above the ephemeral-storage limit: lower the request or raise the limit'
                     - rule: '!has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.limits.memory)) || quantity(string(self.limits.memory)).compareTo(quantity(''128Mi'')) >= 0'
                       message: 'must be at least 128Mi: the container cannot start with less'
                       fieldPath: .limits.memory
@@ -1614,7 +1614,7 @@ spec:
                       message: must be absent unless the type is LoadBalancer
                       fieldPath: .loadBalancerSourceRanges
                     - rule: self.type != 'NodePort' || !has(self.external) || (has(self.nodePorts) && has(self.nodePorts.redis) && has(self.nodePorts.cluster))
-                      message: must have the fields redis and cluster if type is NodePort and external is set
+                      message: must have the fields redis and cluster if a NodePort Service has an external address
                       fieldPath: .nodePorts
                   default:
                     type: ClusterIP
@@ -1745,7 +1745,7 @@ spec:
                       message: must be absent unless the type is LoadBalancer
                       fieldPath: .loadBalancerSourceRanges
                     - rule: self.type != 'NodePort' || !has(self.external) || (has(self.nodePorts) && has(self.nodePorts.redis) && has(self.nodePorts.cluster))
-                      message: must have the fields redis and cluster if type is NodePort and external is set
+                      message: must have the fields redis and cluster if a NodePort Service has an external address
                       fieldPath: .nodePorts
                 readService:
                   description: Creates the Service <name>-read. It routes to the ready followers, or to the leader if no follower is ready. Reads from followers are also linearizable.
@@ -1874,7 +1874,7 @@ spec:
                       message: must be absent unless the type is LoadBalancer
                       fieldPath: .loadBalancerSourceRanges
                     - rule: self.type != 'NodePort' || !has(self.external) || (has(self.nodePorts) && has(self.nodePorts.redis) && has(self.nodePorts.cluster))
-                      message: must have the fields redis and cluster if type is NodePort and external is set
+                      message: must have the fields redis and cluster if a NodePort Service has an external address
                       fieldPath: .nodePorts
                 sentinel:
                   description: Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Requires release 0.3.0 or later.
@@ -2305,7 +2305,7 @@ spec:
                           - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                             message: must consist of lower-case letters, digits and dashes between them
                           - rule: self != 'default'
-                            message: must not be default, which is the user of spec.auth
+                            message: 'must not be default: spec.auth configures the user with that name'
                       rules:
                         description: The user's ACL rules, as in ACL SETUSER, such as "~orders:* +@all -@dangerous".
                         type: string
@@ -3118,7 +3118,7 @@ spec:
                                   type: boolean
                               x-kubernetes-validations:
                                 - rule: self.type == 'aws:kms' || (!has(self.kmsKeyId) && !has(self.bucketKey))
-                                  message: must have the type aws:kms if kmsKeyId or bucketKey is set
+                                  message: must have the type field set to aws:kms if kmsKeyId or bucketKey is set
                             proxy:
                               description: An HTTP proxy for requests to S3 and AWS STS.
                               type: object
@@ -3186,7 +3186,7 @@ spec:
                       maximum: 1000
                       default: 7
                     keepDays:
-                      description: Also keeps the files needed to restore any point in time in the last keepDays days.
+                      description: The number of past days in which any point in time stays restorable. The files for these days are kept even if the number of backups then exceeds backup.keep.
                       type: integer
                       format: int32
                       minimum: 1
@@ -3269,9 +3269,9 @@ spec:
                                   optionalOldSelf: true
                       x-kubernetes-validations:
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
-                          message: 'must not request more memory than its limit: lower the request or raise the limit'
+                          message: 'must not set the memory request above the memory limit: lower the request or raise the limit'
                         - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
-                          message: 'must not request more ephemeral-storage than its limit: lower the request or raise the limit'
+                          message: 'must not set the ephemeral-storage request above the ephemeral-storage limit: lower the request or raise the limit'
                         - rule: '!has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.limits.memory)) || quantity(string(self.limits.memory)).compareTo(quantity(''128Mi'')) >= 0'
                           message: 'must be at least 128Mi: the container cannot start with less'
                           fieldPath: .limits.memory
@@ -3380,7 +3380,7 @@ spec:
                                       type: boolean
                                   x-kubernetes-validations:
                                     - rule: self.type == 'aws:kms' || (!has(self.kmsKeyId) && !has(self.bucketKey))
-                                      message: must have the type aws:kms if kmsKeyId or bucketKey is set
+                                      message: must have the type field set to aws:kms if kmsKeyId or bucketKey is set
                                 proxy:
                                   description: An HTTP proxy for requests to S3 and AWS STS.
                                   type: object
@@ -3575,7 +3575,7 @@ spec:
                   type: string
                   maxLength: 32
                 bootstrap:
-                  description: The replica that bootstraps the cluster. The operator chooses this replica and records it here before it starts the bootstrap.
+                  description: The replica that bootstraps the cluster. The operator chooses this replica and records it here before the bootstrap starts.
                   type: object
                   required:
                     - clusterId
@@ -3586,7 +3586,7 @@ spec:
                       type: string
                       maxLength: 32
                     seed:
-                      description: 'The id of a replica: 12 hexadecimal digits.'
+                      description: 'The id of the chosen replica: 12 hexadecimal digits.'
                       type: string
                       maxLength: 12
                   x-kubernetes-validations:
@@ -3723,7 +3723,7 @@ spec:
                         type: string
                         maxLength: 128
                       ready:
-                        description: Whether its pod is ready.
+                        description: Whether the pod of the member is ready.
                         type: boolean
                 dataQuota:
                   description: 'The data quota in effect. It is the lower of two values: the configured quota, and the amount of data that fits on the member with the least memory.'
@@ -3834,7 +3834,7 @@ spec:
                     - ready
                   properties:
                     ready:
-                      description: Whether the cluster has all these settings.
+                      description: Whether the cluster has all the settings in spec.databases.
                       type: boolean
                     message:
                       description: Why the settings are not in effect.
@@ -3860,14 +3860,14 @@ spec:
                         type: string
                         maxLength: 63
                       secretName:
-                        description: The Secret with its password.
+                        description: The Secret with the password of the user.
                         type: string
                         maxLength: 253
                       ready:
                         description: Whether the user's rules and password are in effect.
                         type: boolean
                       message:
-                        description: Why it is not ready.
+                        description: Why the user is not ready.
                         type: string
                         maxLength: 1024
                 tls:
@@ -3954,7 +3954,7 @@ spec:
                         - bytes
                       properties:
                         startedAt:
-                          description: When it started.
+                          description: When the backup started.
                           type: string
                           format: date-time
                           maxLength: 40
@@ -4012,7 +4012,7 @@ spec:
                             - Completed
                             - Failed
                         backup:
-                          description: The name of the backup, once it is Completed.
+                          description: The name of the backup, once the phase is Completed.
                           type: string
                           maxLength: 1024
                         message:
@@ -4027,7 +4027,7 @@ spec:
                     - message
                   properties:
                     phase:
-                      description: A failed restore is retried. Skipped means that the volumes already held a cluster.
+                      description: The state of the restore. A failed restore is retried. Skipped means that the volumes already held a cluster.
                       type: string
                       enum:
                         - Running

@@ -19,7 +19,7 @@ imagePullSecrets: null
 storage:
   # -- The size of each volume. It can grow, but never shrink.
   size: 10Gi
-  # -- The StorageClass of the volumes. If it is not set, the default StorageClass is used. It can be changed until the cluster is bootstrapped.
+  # -- The StorageClass of the volumes. If it is not set, the default StorageClass is used. You can change this field until the cluster is bootstrapped.
   storageClassName: null
   # What happens to volumes that are no longer in use.
   retentionPolicy:

@@ -59,7 +59,7 @@ function notAbove(name: keyof Amounts): Rule<{ readonly requests?: Amounts; read
       const [request, limit] = [requests?.[name], limits?.[name]];
       return request === undefined || limit === undefined || notBelow(limit, request);
     },
-    must: `must not request more ${name} than its limit: lower the request or raise the limit`,
+    must: `must not set the ${name} request above the ${name} limit: lower the request or raise the limit`,
   };
 }
 

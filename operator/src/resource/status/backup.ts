@@ -67,7 +67,9 @@ export const BACKUP_STATUS = record('The archive, as the archiver last reported 
           'Failed',
         ]),
       ),
-      backup: optional(text('The name of the backup, once the phase is Completed.', { charactersMax: 1_024 })),
+      backup: optional(
+        text('The name of the backup, once the phase is Completed.', { charactersMax: 1_024 }),
+      ),
       message: optional(MESSAGE),
     }),
   ),

@@ -166,13 +166,13 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'more memory asked for than allowed',
     spec: { resources: { requests: { memory: '2Gi' }, limits: { memory: '2G' } } },
     path: 'spec.resources',
-    must: 'must not request more memory than its limit',
+    must: 'must not set the memory request above the memory limit',
   },
   {
     what: 'more disk asked for than allowed',
     spec: { resources: { requests: { 'ephemeral-storage': '2Gi' }, limits: { 'ephemeral-storage': '1Gi' } } },
     path: 'spec.resources',
-    must: 'must not request more ephemeral-storage than its limit',
+    must: 'must not set the ephemeral-storage request above the ephemeral-storage limit',
   },
   {
     what: 'too little memory',
