@@ -23,7 +23,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
     syntax: 'WAIT numreplicas timeout',
     summary: 'Return the number of other replicas that have the previous writes',
-    difference: 'Never waits, because a majority already has them',
+    difference: 'Never waits, because a majority already has the previous writes',
     group: 'generic',
     since: 2,
     flags: ['noscript'],
@@ -32,7 +32,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
     syntax: 'WAITAOF numlocal numreplicas timeout',
     summary: 'Return the number of replicas that have synced the previous writes to disk',
-    difference: 'Never waits, because a majority already has them',
+    difference: 'Never waits, because a majority already has the previous writes',
     group: 'generic',
     since: 2,
     flags: ['noscript'],
