@@ -58,7 +58,7 @@ export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [
       }),
       subcommand({
         syntax: 'HISTORY event',
-        summary: 'Return the spikes of the event, each with its time and milliseconds',
+        summary: 'Return the spikes of the event, each with its timestamp and latency in milliseconds',
         run: ({ server }, [, event]) => [...(server.diagnostics.spikes.get(event)?.samples ?? [])],
       }),
       subcommand({
