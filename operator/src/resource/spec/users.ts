@@ -43,7 +43,7 @@ const USER = record('One user.', {
     objectName(
       'A Secret in the same namespace whose key "password" contains one password per line. By default, ' +
         'the operator creates the Secret <name>-user-<user> with a random password, where <name> is the ' +
-        "cluster's name.",
+        "cluster's name and <user> is the user's name.",
     ),
   ),
 });
