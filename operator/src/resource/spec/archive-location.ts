@@ -132,8 +132,8 @@ const S3 = record(
     serviceAccountName: optional(
       objectName(
         'A ServiceAccount to use instead of access keys. Give it an IAM role through either EKS Pod ' +
-          "Identity or IAM Roles for Service Accounts (IRSA). If it has no role, the pod uses its node's " +
-          'instance profile.',
+          'Identity or IAM Roles for Service Accounts (IRSA). If the ServiceAccount has no role, the pod ' +
+          "that accesses the bucket uses its node's instance profile.",
       ),
     ),
     authoritySecretName: optional(
