@@ -63,7 +63,7 @@ export const CONDITION = record('One condition.', {
     text('A machine-readable reason.', { charactersMin: 1, charactersMax: REASON_CHARACTERS_MAX }),
   ),
   message: required(text('A human-readable message.', { charactersMax: MESSAGE_CHARACTERS_MAX })),
-  lastTransitionTime: required(time('When the status last changed.')),
+  lastTransitionTime: required(time("When the condition's status last changed.")),
   observedGeneration: optional(
     integer('The generation of the spec that this condition describes.', {
       min: 0,
