@@ -6,7 +6,7 @@ export const TLS_STATUS = record('The state of TLS. It is absent if neither the 
   plaintextAllowed: required(boolean('Whether any pod accepts connections without TLS.')),
   secretName: required(text('The Secret with the certificate and ca.crt.', { charactersMax: 253 })),
   certificateExpiresAt: optional(time('When the certificate in this Secret expires.')),
-  authority: optional(text('The id of the CA, if tls.managed is set.', { charactersMax: 64 })),
+  authority: optional(text('The id of the CA, if spec.tls.managed is set.', { charactersMax: 64 })),
   authorityExpiresAt: optional(time('When the CA certificate expires.')),
 });
 
