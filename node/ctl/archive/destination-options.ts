@@ -23,7 +23,7 @@ export const S3_OPTIONS: readonly OptionSpec[] = [
   {
     name: 's3-credentials-dir',
     value: 'DIR',
-    help: 'read keys from files here instead of $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY',
+    help: 'read credentials from the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in DIR',
   },
 ];
 

@@ -24,7 +24,7 @@ const ID: OperandSpec = { name: 'ID' };
 const WAIT: OptionSpec = {
   name: 'wait',
   value: 'TIME',
-  help: 'how long to wait until it has caught up',
+  help: 'how long to wait for the replica to catch up',
   fallback: '60s',
 };
 
@@ -35,7 +35,7 @@ export const MEMBER_ADD: Command = {
   notes:
     'The replica must run with --join and an empty directory. Its first log line shows its ID.\n' +
     ADDRESS_HELP,
-  options: [{ name: 'promote', help: 'make it a voter as soon as it has caught up' }, WAIT],
+  options: [{ name: 'promote', help: 'make the replica a voter as soon as it has caught up' }, WAIT],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { operands, line, connections, signal } = invocation;
     const id = parseId(operands[0]);

@@ -54,7 +54,7 @@ export const RESTORE: Command = {
     {
       name: 'address',
       value: 'ADDRESS',
-      help: 'address for each --dir, as for member add (default: the addresses of npm start)',
+      help: 'address for each --dir, as for member add (default: the addresses that npm start uses)',
       repeatable: true,
     },
     { name: 'if-empty', help: 'succeed without a change if the directories already hold replicas' },

@@ -6,7 +6,7 @@ export const ENCRYPTION_HEADER = 'x-amz-server-side-encryption';
 
 export const ENCRYPTION_OPTIONS: readonly OptionSpec[] = [
   { name: 's3-sse', value: 'TYPE', help: 'encryption type: AES256 or aws:kms (default: the bucket setting)' },
-  { name: 's3-sse-kms-key-id', value: 'KEY', help: 'ID, ARN or alias of the key (default: aws/s3)' },
+  { name: 's3-sse-kms-key-id', value: 'KEY', help: 'ID, ARN or alias of the KMS key (default: aws/s3)' },
   { name: 's3-sse-bucket-key', help: 'use an S3 Bucket Key, which avoids most requests to KMS' },
 ];
 
