@@ -69,7 +69,7 @@ export function registerMachineGauges(registry: Registry, sources: MachineSource
   });
   const clock: Gauge = new Gauge({
     name: 'paxoskv_clock_seconds',
-    help: "The machine's clock as Unix time, sampled up to 1 s earlier",
+    help: "The machine's clock as Unix time, sampled up to 1 s before the scrape",
     registers,
     collect: () => clock.set(Date.now() / 1000),
   });
