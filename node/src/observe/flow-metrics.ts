@@ -21,7 +21,7 @@ export function registerFlowMetrics(registry: Registry, sources: FlowSources): v
   });
   const rateLimit: Gauge = new Gauge({
     name: 'paxoskv_write_rate_limit',
-    help: 'Write rate limit while a follower lags, in units per second; 0 means no limit. Each changed key and each KiB costs one unit',
+    help: 'Write rate limit while a follower lags, in units per second; 0 means no limit. Each changed key costs one unit, and so does each KiB of a write',
     registers,
     collect: () => rateLimit.set(sources.writeRateLimit?.() ?? 0),
   });
