@@ -61,10 +61,11 @@ export class OperatorMetrics {
   readonly #master = this.#gauge('leader_election_master_status', '1 when this process is the leader', [
     'name',
   ]);
-  readonly #lists = this.#counter('paxoskv_operator_lists_total', 'Full lists by informers, by reason', [
-    'resource',
-    'why',
-  ]);
+  readonly #lists = this.#counter(
+    'paxoskv_operator_lists_total',
+    'Full list requests that informers have completed, by reason',
+    ['resource', 'why'],
+  );
   readonly #informerFailures = this.#counter(
     'paxoskv_operator_informer_failures_total',
     'Failed lists and watches, which are retried',
