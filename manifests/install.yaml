@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 9b6a2831f094b35fc2851cf13e6ba077032ae26d4f7bfc1afc1c4729590673d0
+# sha256 of the chart's files: b16a33a1245b105d03c10b37db4ab8031772ac19a98fa75af2f1955600bf416b
 ---
 apiVersion: v1
 kind: Namespace
@@ -2388,7 +2388,7 @@ spec:
                           - rule: '!self.matches(r''(^|\s)([<>#!]|nopass)'')'
                             message: 'must not contain password rules: passwords belong in the user''s Secret'
                       secretName:
-                        description: A Secret in the same namespace whose key "password" contains one password per line. By default, the operator creates the Secret <name>-user-<user> with a random password, where <name> is the cluster's name.
+                        description: A Secret in the same namespace whose key "password" contains one password per line. By default, the operator creates the Secret <name>-user-<user> with a random password, where <name> is the cluster's name and <user> is the user's name.
                         type: string
                         maxLength: 253
                         x-kubernetes-validations:
@@ -3155,7 +3155,7 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                             serviceAccountName:
-                              description: A ServiceAccount to use instead of access keys. Give it an IAM role through either EKS Pod Identity or IAM Roles for Service Accounts (IRSA). If it has no role, the pod uses its node's instance profile.
+                              description: A ServiceAccount to use instead of access keys. Give it an IAM role through either EKS Pod Identity or IAM Roles for Service Accounts (IRSA). If the ServiceAccount has no role, the pod that accesses the bucket uses its node's instance profile.
                               type: string
                               maxLength: 253
                               x-kubernetes-validations:
@@ -3260,7 +3260,7 @@ spec:
                       maximum: 1000
                       default: 7
                     keepDays:
-                      description: The number of past days in which any point in time stays restorable. The files for these days are kept even if the number of backups then exceeds backup.keep.
+                      description: The number of past days in which any point in time stays restorable. The days are counted back from the newest backup. The files for these days are kept even if the number of backups then exceeds backup.keep.
                       type: integer
                       format: int32
                       minimum: 1
@@ -3417,7 +3417,7 @@ spec:
                                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                       message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                                 serviceAccountName:
-                                  description: A ServiceAccount to use instead of access keys. Give it an IAM role through either EKS Pod Identity or IAM Roles for Service Accounts (IRSA). If it has no role, the pod uses its node's instance profile.
+                                  description: A ServiceAccount to use instead of access keys. Give it an IAM role through either EKS Pod Identity or IAM Roles for Service Accounts (IRSA). If the ServiceAccount has no role, the pod that accesses the bucket uses its node's instance profile.
                                   type: string
                                   maxLength: 253
                                   x-kubernetes-validations:
@@ -3634,7 +3634,7 @@ spec:
                         type: string
                         maxLength: 32768
                       lastTransitionTime:
-                        description: When the status last changed.
+                        description: When the condition's status last changed.
                         type: string
                         format: date-time
                         maxLength: 40
@@ -3968,7 +3968,7 @@ spec:
                       format: date-time
                       maxLength: 40
                     authority:
-                      description: The id of the CA, if tls.managed is set.
+                      description: The id of the CA, if spec.tls.managed is set.
                       type: string
                       maxLength: 64
                     authorityExpiresAt:
