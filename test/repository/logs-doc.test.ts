@@ -95,7 +95,7 @@ test('docs/reference/logs.md lists what programs tell by themselves, with its le
     // Both programs have a message of this name. The replica's message comes from an event.
     .filter(({ event, fields }) => !observed.has(event) || fields.join() === 'release')
     .map(
-      ({ event, level }) => `${event} ${level === 'the level of the repeated event' ? 'undefined' : level}`,
+      ({ event, level }) => `${event} ${level === 'varies' ? 'undefined' : level}`,
     );
   assert.deepEqual(listed.toSorted(), [...new Set(told)].toSorted());
 });
