@@ -82,7 +82,7 @@ export const CLIENT_COMMAND = containerCommand({
       summary:
         'Delay all commands of Redis clients, or only their writes, for the given number of milliseconds',
       difference:
-        'Covers both Redis ports of one replica. Does not pause other replicas, the HTTP API or key expiry',
+        'Covers the Redis port and the cluster port of one replica. Does not pause other replicas, the HTTP API or key expiry',
       since: 4,
       run: pause,
     }),
