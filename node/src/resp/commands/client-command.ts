@@ -67,7 +67,7 @@ export const CLIENT_COMMAND = containerCommand({
         'KILL ip:port|[ID id] [ADDR ip:port] [LADDR ip:port] [TYPE type] [USER username] [SKIPME (YES|NO)]',
       summary: 'Close connections',
       difference:
-        'An id or an address matches clients on any replica. Other filters match only on the replica and port that receive the command',
+        'With ID, ADDR or a bare ip:port, it finds the client on any replica. Otherwise, it covers only the replica and port that receive the command',
       arity: -3,
       run: kill,
     }),
