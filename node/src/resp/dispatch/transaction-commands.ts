@@ -20,7 +20,7 @@ export const TRANSACTION_COMMANDS: readonly TableCommand[] = [
     ...commandFacts({
       syntax: 'EXEC',
       summary: 'Execute the queued commands atomically',
-      difference: 'Connection and server commands run after all other commands',
+      difference: 'Commands such as CLIENT and INFO run after all data commands',
       group: 'transactions',
       since: 2,
       flags: ['noscript', 'loading', 'stale', 'skip_slowlog'],
