@@ -94,9 +94,7 @@ test('docs/reference/logs.md lists what programs tell by themselves, with its le
   const listed = rows
     // Both programs have a message of this name. The replica's message comes from an event.
     .filter(({ event, fields }) => !observed.has(event) || fields.join() === 'release')
-    .map(
-      ({ event, level }) => `${event} ${level === 'varies' ? 'undefined' : level}`,
-    );
+    .map(({ event, level }) => `${event} ${level === 'varies' ? 'undefined' : level}`);
   assert.deepEqual(listed.toSorted(), [...new Set(told)].toSorted());
 });
 
