@@ -40,7 +40,7 @@ export function metricsOf(status: ArchiveStatus, totals: Archiver['totals']): Re
   );
   gauge(
     'restorable_from_timestamp_seconds',
-    'Start of the most recent period in which any point in time can be restored, or 0 if there is none.',
+    'Start of the latest unbroken range of restorable points in time, or 0 if there is none.',
     seconds(window?.from),
   );
   gauge(

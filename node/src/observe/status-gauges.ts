@@ -45,7 +45,7 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ['paxoskv_applied_slot', 'Highest slot applied to the store', (status) => status.applied],
   [
     'paxoskv_durable_slot',
-    'End of the unbroken sequence of slots that were synced to disk in the current ballot or are chosen',
+    'Highest slot up to which every slot is either chosen or synced to disk in the current ballot',
     (status) => status.durable,
   ],
   ['paxoskv_revision', 'Revision of the store', (status) => status.revision],
