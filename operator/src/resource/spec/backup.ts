@@ -50,7 +50,7 @@ export const BACKUP = record(
     ),
     keepDays: optional(
       integer(
-        'The number of past days in which any point in time stays restorable. ' +
+        'How many days of history are kept for point-in-time recovery. ' +
           'The days are counted back from the newest backup. ' +
           'The files for these days are kept even if the number of backups then exceeds backup.keep.',
         { min: 1, max: KEEP_DAYS_MAX },
