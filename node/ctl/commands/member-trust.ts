@@ -16,7 +16,8 @@ export const MEMBER_TRUST: Command = {
     'This command ends the quarantine. Use it only if another voter cannot be started. The command is ' +
     'safe if the copy was made after the replica last ran, as in a move to another disk. ' +
     'If the replica ran after the copy was made, acknowledged writes can be lost. In that case, replace ' +
-    'every voter that cannot be started, and never start such a voter on its old directory.',
+    'every voter that cannot be started. Even if its old directory becomes usable again, never start a ' +
+    'replaced voter on that directory.',
   options: [{ name: 'yes', help: 'accept that acknowledged writes can be lost' }],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { connections, operands, line, output, signal } = invocation;
