@@ -3186,7 +3186,7 @@ spec:
                       maximum: 1000
                       default: 7
                     keepDays:
-                      description: The number of past days in which any point in time stays restorable. The days are counted back from the newest backup. The files for these days are kept even if the number of backups then exceeds backup.keep.
+                      description: How many days of history are kept for point-in-time recovery. The days are counted back from the newest backup. The files for these days are kept even if the number of backups then exceeds backup.keep.
                       type: integer
                       format: int32
                       minimum: 1

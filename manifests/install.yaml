@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: b16a33a1245b105d03c10b37db4ab8031772ac19a98fa75af2f1955600bf416b
+# sha256 of the chart's files: 99d0929f6e0ada2c40282b8b0390f751418499999cbdc6f94eecfd5affb6098a
 ---
 apiVersion: v1
 kind: Namespace
@@ -3260,7 +3260,7 @@ spec:
                       maximum: 1000
                       default: 7
                     keepDays:
-                      description: The number of past days in which any point in time stays restorable. The days are counted back from the newest backup. The files for these days are kept even if the number of backups then exceeds backup.keep.
+                      description: How many days of history are kept for point-in-time recovery. The days are counted back from the newest backup. The files for these days are kept even if the number of backups then exceeds backup.keep.
                       type: integer
                       format: int32
                       minimum: 1

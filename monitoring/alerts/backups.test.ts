@@ -42,7 +42,7 @@ testAlerts('backups', [
       { series: ofArchiver('failures_total', ',task="log"'), well: { perMinute: 1 } },
     ],
     labels: { ...labels, task: 'backup' },
-    summary: 'The task backup of shop/demo-archiver keeps failing',
+    summary: 'The backup task of shop/demo-archiver keeps failing',
     description:
       'The archiver cannot take a backup or delete old ones, and keeps retrying. Its log contains the error.',
   },
@@ -53,7 +53,7 @@ testAlerts('backups', [
       { series: ofArchiver('last_backup_timestamp_seconds'), well: 1, fault: { is: 0 } },
     ],
     labels: { ...labels, task: 'log' },
-    summary: 'The task log of shop/demo-archiver keeps failing',
+    summary: 'The log task of shop/demo-archiver keeps failing',
     description:
       'The archiver cannot take a backup or delete old ones, and keeps retrying. Its log contains the error.',
   },

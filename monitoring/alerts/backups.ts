@@ -43,7 +43,7 @@ export const BACKUP_ALERTS: readonly Alert[] = [
     for: '20m',
     // An archiver that cannot read its destination finds no backup, and only its `log` task fails.
     expr: `${failures('task!="log"')} or ${failures('task="log"')} and ignoring (task) ${LAST_BACKUP} == 0`,
-    summary: `The task {{ $labels.task }} of ${CLUSTER} keeps failing`,
+    summary: `The {{ $labels.task }} task of ${CLUSTER} keeps failing`,
     description:
       'The archiver cannot take a backup or delete old ones, and keeps retrying. Its log contains the error.',
   },

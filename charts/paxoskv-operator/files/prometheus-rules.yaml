@@ -400,7 +400,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The task {{ $labels.task }} of {{ $labels.namespace }}/{{ $labels.job }} keeps failing
+          summary: The {{ $labels.task }} task of {{ $labels.namespace }}/{{ $labels.job }} keeps failing
           description: The archiver cannot take a backup or delete old ones, and keeps retrying. Its log contains the error.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVBackupFailing.md
       - alert: PaxosKVLogArchiveBehind

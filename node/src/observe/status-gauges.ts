@@ -73,7 +73,7 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ],
   [
     'paxoskv_growth_stopped_by_disk',
-    "1 while the leader's disk is full and writes that need space are refused",
+    '1 while writes that need space are refused because the leader or too many voters have a full disk',
     (status) => Number(status.data.diskFull),
   ],
   [
