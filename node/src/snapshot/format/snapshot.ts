@@ -279,9 +279,7 @@ export class SnapshotVerifier {
     const told = [readUint48(fields, 0), readUint48(fields, 6), readUint48(fields, 12)];
     const found = [this.#count, offset, this.#items];
     if (told.some((value, index) => value !== found[index])) {
-      const describe = ([chunks, bytes, items]: number[]): string =>
-        `${chunks} chunks, ${bytes} bytes and ${items} items`;
-      throw new Corruption(`it holds ${describe(found)}, but its end marker records ${describe(told)}`);
+      throw new Corruption(`it holds ${totalsText(found)}, but its end marker records ${totalsText(told)}`);
     }
     if (this.#databases.length > 0) this.#checkMarkedRecords();
     if (this.#records !== header.store.keys) {
@@ -352,4 +350,8 @@ function inChunk(chunk: SnapshotChunk, work: () => void): void {
     if (!(cause instanceof Corruption)) throw cause;
     throw damageAt(chunk.offset, cause.message, { cause });
   }
+}
+
+function totalsText([chunks, bytes, items]: readonly number[]): string {
+  return `${chunks} chunks, ${bytes} bytes and ${items} items`;
 }
