@@ -1,12 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
 import { test } from 'node:test';
-import { metricsTable } from '../../node/src/observe/metrics-table.ts';
 import { OperatorMetrics } from './metrics.ts';
-
-const BEGIN = '<!-- table: operator -->\n';
-const END = '\n<!-- end of table -->';
 
 test('a removed informer has no age metric', async () => {
   let informers = [{ resource: 'pods', ageMs: () => 1_000 }];
@@ -15,24 +9,6 @@ test('a removed informer has no age metric', async () => {
   assert.ok((await registry.metrics()).includes(age));
   informers = [];
   assert.ok(!(await registry.metrics()).includes(age));
-});
-
-/** Regenerate the table with `RECORD=1 npm test -- operator/src/metrics`. */
-test("docs/reference/metrics.md lists every metric of the operator's own as it is", () => {
-  const file = path.join(import.meta.dirname, '../../docs/reference/metrics.md');
-  const page = readFileSync(file, 'utf8');
-  const start = page.indexOf(BEGIN) + BEGIN.length;
-  assert.ok(start >= BEGIN.length, 'docs/reference/metrics.md has a place for the table "operator"');
-  const { registry } = new OperatorMetrics({ loops: [], informers: () => [], clusters: () => [] });
-  const table = metricsTable(registry, (name) => !/^(?:process|nodejs)_/.test(name));
-  const fresh = page.slice(0, start) + table + page.slice(page.indexOf(END, start));
-  if (process.env['RECORD'] === '1') writeFileSync(file, fresh);
-  else
-    assert.equal(
-      page,
-      fresh,
-      'docs/reference/metrics.md is stale: RECORD=1 npm test -- operator/src/metrics',
-    );
 });
 
 test('counters of failures begin at 0', async () => {

@@ -1,15 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
 import { totalmem } from 'node:os';
 import { test } from 'node:test';
 import { SELF, StoreReplica } from '../replica/testing/store-replica.ts';
 import { DiskSpace } from './disk-space.ts';
-import { DigestCheckpoints } from './digest-checkpoints.ts';
 import { memoryLimitBytes, youngBytes } from './process-gauges.ts';
-import { type MetricSources, ReplicaMetrics } from './metrics.ts';
-import { metricsTable } from './metrics-table.ts';
+import type { MetricSources, ReplicaMetrics } from './metrics.ts';
+import { exampleMetrics } from './testing/example-metrics.ts';
 
 const PEER = 0x1;
 const replica = new StoreReplica();
@@ -17,26 +14,7 @@ const text = () => assert.fail('nobody needs the text');
 const ballot = (round: number) => ({ round, replica: SELF });
 
 function newMetrics(changes: Partial<MetricSources> = {}): ReplicaMetrics {
-  return new ReplicaMetrics({
-    version: '1.2.3',
-    status: () => replica.status(),
-    logBytes: () => 4096,
-    unwrittenBytes: () => 512,
-    writeUnderWayMs: () => 1_500,
-    queueDepths: () => ({ proposals: 3, reads: 0 }),
-    watchCounts: () => ({
-      watches: 2,
-      historyEvents: 5,
-      historyBytes: 1_000,
-      queuedBytes: 300,
-      eventsSent: 9,
-      ended: { compacted: 1, slow: 4, closing: 0, 'too-many': 0 },
-    }),
-    diskSpace: new DiskSpace(import.meta.dirname),
-    certificateEndMs: () => 1_800_000_000_000,
-    digests: new DigestCheckpoints(),
-    ...changes,
-  });
+  return exampleMetrics(replica, changes);
 }
 
 /** The exposition as a map from `name{labels}` to its number; fails on a line that is not well-formed. */
@@ -248,32 +226,3 @@ test('what a former leader knew of its peers does not stay behind', async (t) =>
   assert.equal(following.has('paxoskv_peer_lag_slots{peer="000000000001"}'), false);
   assert.equal(following.get('paxoskv_is_leader'), 0);
 });
-
-/** `RECORD=1 npm test -- observe/metrics` regenerates the tables. */
-test(
-  'docs/reference/metrics.md lists every metric as it is',
-  // Other systems provide fewer process metrics.
-  { skip: process.platform !== 'linux' },
-  () => {
-    const file = path.join(import.meta.dirname, '../../../docs/reference/metrics.md');
-    const page = readFileSync(file, 'utf8');
-    const { registry } = newMetrics();
-    let fresh = page;
-    for (const [name, ours] of [
-      ['replica', true],
-      ['process', false],
-    ] as const) {
-      const begin = `<!-- table: ${name} -->\n`;
-      const end = `\n<!-- end of table -->`;
-      const start = fresh.indexOf(begin) + begin.length;
-      assert.ok(start >= begin.length, `docs/reference/metrics.md has a place for the table "${name}"`);
-      fresh =
-        fresh.slice(0, start) +
-        metricsTable(registry, (name_) => name_.startsWith('paxoskv_') === ours) +
-        fresh.slice(fresh.indexOf(end, start));
-    }
-    if (process.env['RECORD'] === '1') writeFileSync(file, fresh);
-    else
-      assert.equal(page, fresh, 'docs/reference/metrics.md is stale: RECORD=1 npm test -- observe/metrics');
-  },
-);
