@@ -4,7 +4,7 @@
  */
 import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { optionsOrExit } from '../node/src/cli/command-line.ts';
+import { optionsOrExit } from '../node/lib/cli/command-line.ts';
 import { BULLMQ_LOADS, bullmqVersion, measureBullmq } from './bullmq.ts';
 import { drawCurves } from './curve-chart.ts';
 import { curvesOf } from './curves.ts';

@@ -1,9 +1,9 @@
 /** The options of `npm run bench`. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { HELP_OPTIONS, CommandLine, type OptionSpec } from '../node/src/cli/command-line.ts';
-import { InvalidInput } from '../node/src/errors.ts';
-import { type Environment, refuseOptionsOfNpm } from '../node/src/cli/npm-options.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec } from '../node/lib/cli/command-line.ts';
+import { InvalidInput } from '../node/lib/errors.ts';
+import { type Environment, refuseOptionsOfNpm } from '../node/lib/cli/npm-options.ts';
 import { KEYS, type Load, LOAD_GROUPS, QUICK_LOADS, RECORDED_LOADS } from './load.ts';
 import { type Outage, OUTAGES } from './outage.ts';
 import { type Scenario, SCENARIOS } from './overload/scenarios.ts';

@@ -21,7 +21,7 @@ const PLACES: Readonly<Record<string, readonly string[]>> = {
   'package-lock.json': [PACKAGE],
   'node/package.json': [PACKAGE],
   'operator/package.json': [PACKAGE],
-  'node/src/release.ts': ["PAXOSKV_VERSION = '"],
+  'node/lib/release.ts': ["PAXOSKV_VERSION = '"],
   'operator/src/resource/release.ts': ["const VERSION = '"],
   'charts/paxoskv-cluster/Chart.yaml': CHART,
   'charts/paxoskv-operator/Chart.yaml': CHART,

@@ -4,8 +4,8 @@ import {
   CommandLine,
   type OptionSpec,
   optionsOrExit,
-} from '../../node/src/cli/command-line.ts';
-import { refuseOptionsOfNpm } from '../../node/src/cli/npm-options.ts';
+} from '../../node/lib/cli/command-line.ts';
+import { refuseOptionsOfNpm } from '../../node/lib/cli/npm-options.ts';
 import { measureHashMemory } from './hash-memory.ts';
 import { LIVES, measurePauses } from './pauses.ts';
 import { measureReplicaPauses } from './replica-pauses.ts';

@@ -9,8 +9,8 @@ import {
   HELP_OPTIONS,
   type OptionSpec,
   optionsOrExit,
-} from '../../node/src/cli/command-line.ts';
-import { refuseOptionsOfNpm } from '../../node/src/cli/npm-options.ts';
+} from '../../node/lib/cli/command-line.ts';
+import { refuseOptionsOfNpm } from '../../node/lib/cli/npm-options.ts';
 import { medianOf } from '../ratios.ts';
 import { format, textOf } from '../report.ts';
 import { paxoskv } from '../systems/paxoskv.ts';

@@ -1,5 +1,5 @@
 /** Turns the recorded run into the manual's tables and chart. Performs no I/O. */
-import { wordWrap } from '../../node/src/cli/word-wrap.ts';
+import { wordWrap } from '../../node/lib/cli/word-wrap.ts';
 import { drawCurves } from '../curve-chart.ts';
 import { curvesOf } from '../curves.ts';
 import { LOAD_GROUPS, VALUE_BYTES } from '../load.ts';

@@ -16,8 +16,8 @@ import {
   CommandLine,
   type OptionSpec,
   optionsOrExit,
-} from '../../node/src/cli/command-line.ts';
-import { refuseOptionsOfNpm } from '../../node/src/cli/npm-options.ts';
+} from '../../node/lib/cli/command-line.ts';
+import { refuseOptionsOfNpm } from '../../node/lib/cli/npm-options.ts';
 import { until } from '../processes.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { Writer } from './writer.ts';

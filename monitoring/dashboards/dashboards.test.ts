@@ -1,4 +1,7 @@
-/** Checks of the dashboards that need no Prometheus; `test/dashboards.test.ts` runs the queries in one. */
+/**
+ * Checks of the dashboards that need no Prometheus; `test/monitoring/dashboards.test.ts` runs the queries in
+ * one.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,11 +1,11 @@
 /** The program `paxosctl`. */
-import { refuseOptionsOfNpm } from '../src/cli/npm-options.ts';
-import { parseArguments } from '../src/cli/program-arguments.ts';
+import { refuseOptionsOfNpm } from '../lib/cli/npm-options.ts';
+import { parseArguments } from '../lib/cli/program-arguments.ts';
 import { PAXOSCTL } from './cli/paxosctl.ts';
 import { Connections } from './client/connections.ts';
-import { EXIT, type ExitCode } from '../src/cli/exit-code.ts';
-import { Output } from '../src/cli/output.ts';
-import { PROCESS_STREAMS, reportFailure } from '../src/cli/process-output.ts';
+import { EXIT, type ExitCode } from '../lib/cli/exit-code.ts';
+import { Output } from '../lib/cli/output.ts';
+import { PROCESS_STREAMS, reportFailure } from '../lib/cli/process-output.ts';
 
 const interrupted = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interrupted.abort());

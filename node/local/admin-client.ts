@@ -1,5 +1,5 @@
 /** A client for the admin ports of a cluster on this machine. */
-import { bearerHeader, HttpClient } from '../src/admin-api/http-client.ts';
+import { bearerHeader, HttpClient } from '../lib/admin-api/http-client.ts';
 import { openCredentials } from '../src/process/options/credentials.ts';
 import { type CredentialFiles, NO_CREDENTIALS } from '../src/process/options/credential-options.ts';
 import type { SecretFile } from '../src/auth/secret-file.ts';

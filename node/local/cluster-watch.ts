@@ -3,7 +3,7 @@
  * serve.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { parseReplicaStatus, type ReplicaStatus } from '../src/admin-api/replica-status.ts';
+import { parseReplicaStatus, type ReplicaStatus } from '../lib/admin-api/replica-status.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 import { AdminClient } from './admin-client.ts';
 

@@ -2,7 +2,7 @@
  * Checks the ports before the replicas start, so that the error message can name the option that changes
  * them, and finds the ports of test clusters.
  */
-import { InvalidInput } from '../src/errors.ts';
+import { InvalidInput } from '../lib/errors.ts';
 import { fromRandomStart, reserve, whyTaken } from '../src/net/free-port.ts';
 import { addressesOf } from './options.ts';
 

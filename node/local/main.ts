@@ -1,6 +1,6 @@
 /** `npm start`: a cluster of replicas on this machine, one process each, until Ctrl-C. */
-import { optionsOrExit } from '../src/cli/command-line.ts';
-import { InvalidInput } from '../src/errors.ts';
+import { optionsOrExit } from '../lib/cli/command-line.ts';
+import { InvalidInput } from '../lib/errors.ts';
 import { requireFreePorts, requireFreeSentinelPorts } from './free-ports.ts';
 import { parseLocalOptions } from './options.ts';
 import { runLocalCluster } from './local-cluster.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
 import { credentialArguments } from '../src/process/options/credential-options.ts';
-import { InvalidInput } from '../src/errors.ts';
+import { InvalidInput } from '../lib/errors.ts';
 import { addressesOf, parseLocalOptions } from './options.ts';
 
 function refuses(argv: string[], message: string): void {

@@ -5,14 +5,14 @@ import {
   type CredentialFiles,
   parseCredentialFiles,
 } from '../src/process/options/credential-options.ts';
-import { HELP_OPTIONS, CommandLine, type OptionSpec, parseInteger } from '../src/cli/command-line.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec, parseInteger } from '../lib/cli/command-line.ts';
 import {
   parseSentinelChoice,
   SENTINEL_SPECS,
   type SentinelChoice,
 } from '../src/process/options/sentinel-options.ts';
-import { InvalidInput } from '../src/errors.ts';
-import { type Environment, refuseOptionsOfNpm } from '../src/cli/npm-options.ts';
+import { InvalidInput } from '../lib/errors.ts';
+import { type Environment, refuseOptionsOfNpm } from '../lib/cli/npm-options.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 
 export interface LocalOptions {

@@ -9,7 +9,7 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { totalmem } from 'node:os';
 import { createInterface } from 'node:readline';
-import { backoffMs, type BackoffPolicy } from '../src/retry/backoff.ts';
+import { backoffMs, type BackoffPolicy } from '../lib/retry/backoff.ts';
 
 /** As in `bin/replica-runtime.mjs`: with these, glibc returns the memory of freed buffers. */
 const ALLOCATOR_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '66560', MALLOC_TRIM_THRESHOLD_: '4194304' };

@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { credentialArguments, type CredentialFiles } from '../src/process/options/credential-options.ts';
 import { sentinelArguments, type SentinelChoice } from '../src/process/options/sentinel-options.ts';
-import { InvalidInput } from '../src/errors.ts';
+import { InvalidInput } from '../lib/errors.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 import { DIRECTORY_MODE } from '../src/storage/files/disk-files.ts';
 import { addressesOf } from './options.ts';

@@ -3,8 +3,8 @@
  * last line of output names the seed.
  */
 import { availableParallelism } from 'node:os';
-import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../src/cli/command-line.ts';
-import { refuseOptionsOfNpm } from '../src/cli/npm-options.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../lib/cli/command-line.ts';
+import { refuseOptionsOfNpm } from '../lib/cli/npm-options.ts';
 import { runSeed, type RunResult } from './run.ts';
 import { runSeeds, type SeedRange } from './seed-pool.ts';
 import { Totals } from './totals.ts';

@@ -1,12 +1,12 @@
 /** Requests to the admin ports of a cluster's pods. They need neither the operator nor a quorum. */
 import type { IncomingMessage } from 'node:http';
-import { EXIT } from '../../node/src/cli/exit-code.ts';
-import { CommandFailure } from '../../node/src/cli/failure.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { CommandFailure } from '../../node/lib/cli/failure.ts';
 import { jsonObject, problemOf, Refusal } from '../../node/ctl/client/problem.ts';
-import { readBody } from '../../node/src/admin-api/response-body.ts';
-import { MalformedResponse } from '../../node/src/admin-api/response-fields.ts';
-import { HttpClient } from '../../node/src/admin-api/http-client.ts';
-import { parseReplicaStatus } from '../../node/src/admin-api/replica-status.ts';
+import { readBody } from '../../node/lib/admin-api/response-body.ts';
+import { MalformedResponse } from '../../node/lib/admin-api/response-fields.ts';
+import { HttpClient } from '../../node/lib/admin-api/http-client.ts';
+import { parseReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
 import { CLUSTER_SECRET_KEY } from '../src/desired/cluster-secret.ts';
 import { clusterSecretName } from '../src/desired/names.ts';
 import { PORTS } from '../src/desired/ports.ts';

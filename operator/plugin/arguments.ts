@@ -1,7 +1,7 @@
 /** Parses the arguments of the plugin. As with kubectl, options may appear anywhere before `--`. */
-import { CommandLine } from '../../node/src/cli/command-line.ts';
-import { parseArguments, type ParsedArguments } from '../../node/src/cli/program-arguments.ts';
-import { findCommand } from '../../node/src/cli/program.ts';
+import { CommandLine } from '../../node/lib/cli/command-line.ts';
+import { parseArguments, type ParsedArguments } from '../../node/lib/cli/program-arguments.ts';
+import { findCommand } from '../../node/lib/cli/program.ts';
 import { clusterName } from './cluster.ts';
 import type { Command, Invocation } from './command.ts';
 import { PLUGIN } from './program.ts';

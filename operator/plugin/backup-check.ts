@@ -1,10 +1,10 @@
 /** Verifies a whole backup locally, after it is downloaded from Kubernetes or before it is uploaded. */
-import { EXIT } from '../../node/src/cli/exit-code.ts';
-import { CommandFailure } from '../../node/src/cli/failure.ts';
-import type { OutputFile } from '../../node/src/cli/output-file.ts';
-import { bytesText, type Output } from '../../node/src/cli/output.ts';
-import { Progress } from '../../node/src/cli/progress.ts';
-import { Corruption } from '../../node/src/errors.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { CommandFailure } from '../../node/lib/cli/failure.ts';
+import type { OutputFile } from '../../node/lib/cli/output-file.ts';
+import { bytesText, type Output } from '../../node/lib/cli/output.ts';
+import { Progress } from '../../node/lib/cli/progress.ts';
+import { Corruption } from '../../node/lib/errors.ts';
 import type { SnapshotSummary } from '../../node/src/snapshot/format/snapshot.ts';
 
 /** Also copies the backup to `target`. Throws `CommandFailure` if it is damaged. */

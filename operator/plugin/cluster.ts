@@ -2,10 +2,10 @@
  * Reads and changes a PaxosCluster. The resource is not validated, because the plugin must also display
  * resources that are invalid or come from another release.
  */
-import { EXIT } from '../../node/src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../node/src/cli/failure.ts';
-import { InvalidInput } from '../../node/src/errors.ts';
-import { suggestion } from '../../node/src/logging/suggestion.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../node/lib/cli/failure.ts';
+import { InvalidInput } from '../../node/lib/errors.ts';
+import { suggestion } from '../../node/lib/logging/suggestion.ts';
 import { NAME_RULES } from '../src/resource/cluster-name.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import type { Condition, ConditionType } from '../src/resource/status/conditions.ts';

@@ -1,8 +1,8 @@
 /** A command of the plugin, and what it gets when it runs. */
-import type { CommandLine } from '../../node/src/cli/command-line.ts';
-import type { ExitCode } from '../../node/src/cli/exit-code.ts';
-import type { Output } from '../../node/src/cli/output.ts';
-import type { CommandSpec, OperandSpec } from '../../node/src/cli/program.ts';
+import type { CommandLine } from '../../node/lib/cli/command-line.ts';
+import type { ExitCode } from '../../node/lib/cli/exit-code.ts';
+import type { Output } from '../../node/lib/cli/output.ts';
+import type { CommandSpec, OperandSpec } from '../../node/lib/cli/program.ts';
 import type { Kubectl } from './kubectl.ts';
 
 /** The first operand of every command. */

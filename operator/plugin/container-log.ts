@@ -1,5 +1,5 @@
 /** Reads the log of one container across restarts and broken connections, without duplicating lines. */
-import type { CommandFailure } from '../../node/src/cli/failure.ts';
+import type { CommandFailure } from '../../node/lib/cli/failure.ts';
 import { splitLines } from '../src/kube/line-splitter.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type LogLine, parseLogLine } from './log-line.ts';

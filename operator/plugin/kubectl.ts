@@ -6,9 +6,9 @@ import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_p
 import { pipeline, Readable, type Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { isatty } from 'node:tty';
-import { EXIT, type ExitCode } from '../../node/src/cli/exit-code.ts';
-import { CommandFailure } from '../../node/src/cli/failure.ts';
-import type { CommandLine, OptionSpec } from '../../node/src/cli/command-line.ts';
+import { EXIT, type ExitCode } from '../../node/lib/cli/exit-code.ts';
+import { CommandFailure } from '../../node/lib/cli/failure.ts';
+import type { CommandLine, OptionSpec } from '../../node/lib/cli/command-line.ts';
 import { KubectlStderr } from './kubectl-stderr.ts';
 import { withoutKubercDefaults } from './kuberc.ts';
 

@@ -8,8 +8,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { devNull, tmpdir } from 'node:os';
 import path from 'node:path';
-import { EXIT } from '../../node/src/cli/exit-code.ts';
-import { CommandFailure } from '../../node/src/cli/failure.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { CommandFailure } from '../../node/lib/cli/failure.ts';
 
 /** The names of the field in the versions v1beta1 and v1alpha1. */
 const DEFAULTS_FIELDS = ['defaults', 'overrides'];

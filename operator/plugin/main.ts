@@ -1,8 +1,8 @@
 /** The program `kubectl paxoskv`. */
 import { constants } from 'node:os';
-import { EXIT } from '../../node/src/cli/exit-code.ts';
-import { Output } from '../../node/src/cli/output.ts';
-import { PROCESS_STREAMS, reportFailure } from '../../node/src/cli/process-output.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { Output } from '../../node/lib/cli/output.ts';
+import { PROCESS_STREAMS, reportFailure } from '../../node/lib/cli/process-output.ts';
 import { parsePluginArguments } from './arguments.ts';
 import { Kubectl } from './kubectl.ts';
 import { PLUGIN } from './program.ts';

@@ -2,9 +2,9 @@
  * The state of a cluster as `status` shows it. Health comes from the replicas, since the operator may be
  * gone.
  */
-import { CommandFailure } from '../../node/src/cli/failure.ts';
-import type { WritesRefused } from '../../node/src/admin-api/capacity.ts';
-import type { MemberStatus } from '../../node/src/admin-api/replica-status.ts';
+import { CommandFailure } from '../../node/lib/cli/failure.ts';
+import type { WritesRefused } from '../../node/lib/admin-api/capacity.ts';
+import type { MemberStatus } from '../../node/lib/admin-api/replica-status.ts';
 import { podName } from '../src/desired/names.ts';
 import { quorumOf } from '../src/plan/cluster-view.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';

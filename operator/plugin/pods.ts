@@ -1,7 +1,7 @@
 /** Lists the pods of a cluster and of the operator, with the fields that the plugin needs. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { EXIT } from '../../node/src/cli/exit-code.ts';
-import { InvalidInput } from '../../node/src/errors.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { InvalidInput } from '../../node/lib/errors.ts';
 import { ARCHIVE_LABEL, CLUSTER_LABEL, podSelectorText } from '../src/desired/labels.ts';
 import { asFailure, type Kubectl } from './kubectl.ts';
 

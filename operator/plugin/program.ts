@@ -1,6 +1,6 @@
 /** The description of `kubectl paxoskv`, from which its parser and its help are generated. */
-import { HELP_OPTIONS } from '../../node/src/cli/command-line.ts';
-import type { Program } from '../../node/src/cli/program.ts';
+import { HELP_OPTIONS } from '../../node/lib/cli/command-line.ts';
+import type { Program } from '../../node/lib/cli/program.ts';
 import type { Command } from './command.ts';
 import { BACKUP } from './commands/backup.ts';
 import { CLI } from './commands/cli.ts';

@@ -1,8 +1,8 @@
 /** The interactive prompt of `cli`. Its history stays in memory, since commands hold data and passwords. */
 import { createInterface } from 'node:readline';
-import { EXIT } from '../../node/src/cli/exit-code.ts';
-import { CommandFailure } from '../../node/src/cli/failure.ts';
-import type { Output } from '../../node/src/cli/output.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { CommandFailure } from '../../node/lib/cli/failure.ts';
+import type { Output } from '../../node/lib/cli/output.ts';
 import { asFailure } from './kubectl.ts';
 import { bytesOf, type RedisSession, wordsOf } from './redis-session.ts';
 import { raw } from './reply-text.ts';

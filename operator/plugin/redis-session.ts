@@ -1,8 +1,8 @@
 /** One connection to the Redis port of a pod. A command is never sent twice. */
 import type { Socket } from 'node:net';
-import { EXIT } from '../../node/src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../node/src/cli/failure.ts';
-import type { Output } from '../../node/src/cli/output.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../node/lib/cli/failure.ts';
+import type { Output } from '../../node/lib/cli/output.ts';
 import { encodeCommands } from '../../node/src/redis/encode-commands.ts';
 import { splitInlineCommand } from '../../node/src/redis/inline-command.ts';
 import { PORTS } from '../src/desired/ports.ts';

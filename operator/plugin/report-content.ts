@@ -1,6 +1,6 @@
 /** Collects the files of a report, and redacts them before they leave memory. */
-import { CommandFailure } from '../../node/src/cli/failure.ts';
-import { PAXOSKV_VERSION } from '../../node/src/release.ts';
+import { CommandFailure } from '../../node/lib/cli/failure.ts';
+import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { authSecretName } from '../src/desired/auth-secret.ts';
 import { clusterSecretName, ordersName, userSecretName } from '../src/desired/names.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';

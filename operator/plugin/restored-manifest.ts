@@ -1,6 +1,6 @@
 /** The manifest of a new cluster that gets the data of another one. */
-import { refused } from '../../node/src/cli/failure.ts';
-import { InvalidInput } from '../../node/src/errors.ts';
+import { refused } from '../../node/lib/cli/failure.ts';
+import { InvalidInput } from '../../node/lib/errors.ts';
 import { AWAIT_RESTORE_ANNOTATION } from '../src/resource/annotations.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { API_VERSION, KIND } from '../src/resource/release.ts';

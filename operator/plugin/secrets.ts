@@ -1,6 +1,6 @@
 /** Reads the Secrets of a cluster. Their values are never written to a file or passed on a command line. */
 import type { SecureContextOptions } from 'node:tls';
-import { refused } from '../../node/src/cli/failure.ts';
+import { refused } from '../../node/lib/cli/failure.ts';
 import { firstSecret } from '../src/desired/cluster-secret.ts';
 import { trustedSecretName } from '../src/desired/tls-settings.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';

@@ -1,10 +1,10 @@
 /** Derives the state of a cluster from the responses of its replicas. */
-import { type CommandFailure, refused } from '../../node/src/cli/failure.ts';
+import { type CommandFailure, refused } from '../../node/lib/cli/failure.ts';
 import {
   compareBallotTexts,
   type MemberStatus,
   type ReplicaStatus,
-} from '../../node/src/admin-api/replica-status.ts';
+} from '../../node/lib/admin-api/replica-status.ts';
 import { quorumOf } from '../src/plan/cluster-view.ts';
 import type { Pod } from './pods.ts';
 

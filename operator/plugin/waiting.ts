@@ -1,8 +1,8 @@
 /** Waits for the operator and shows its progress. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { EXIT } from '../../node/src/cli/exit-code.ts';
-import { CommandFailure } from '../../node/src/cli/failure.ts';
-import type { OptionSpec } from '../../node/src/cli/command-line.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { CommandFailure } from '../../node/lib/cli/failure.ts';
+import type { OptionSpec } from '../../node/lib/cli/command-line.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import type { ConditionType } from '../src/resource/status/conditions.ts';
 import { conditionOf, holds, isObserved, readCluster } from './cluster.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { WrittenLines } from '../../node/src/logging/testing/written-lines.ts';
-import type { Level } from '../../node/src/logging/level.ts';
+import { WrittenLines } from '../../node/lib/logging/testing/written-lines.ts';
+import type { Level } from '../../node/lib/logging/level.ts';
 import { ConnectionFailed } from './kube/errors.ts';
 import type { RuntimeEvent } from './kube/runtime-event.ts';
 import { RUNTIME_LINE_LEVELS, runtimeLogLines } from './log-lines.ts';

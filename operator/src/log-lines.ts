@@ -1,8 +1,8 @@
 /** Logs runtime events, each with a message and fields. */
-import type { Logger } from '../../node/src/logging/logger.ts';
-import type { Level } from '../../node/src/logging/level.ts';
-import type { Fields } from '../../node/src/logging/log-format.ts';
-import { stackText } from '../../node/src/logging/process-logger.ts';
+import type { Logger } from '../../node/lib/logging/logger.ts';
+import type { Level } from '../../node/lib/logging/level.ts';
+import type { Fields } from '../../node/lib/logging/log-format.ts';
+import { stackText } from '../../node/lib/logging/process-logger.ts';
 import type { RuntimeEvent, RuntimeObserver } from './kube/runtime-event.ts';
 
 /** By event name. A test keeps the table in `docs/reference/logs.md` up to date. */

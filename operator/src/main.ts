@@ -1,9 +1,9 @@
 /** Starts the operator. */
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { optionsOrExit } from '../../node/src/cli/command-line.ts';
-import { EXIT } from '../../node/src/cli/exit-code.ts';
-import { processLogger } from '../../node/src/logging/process-logger.ts';
+import { optionsOrExit } from '../../node/lib/cli/command-line.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { processLogger } from '../../node/lib/logging/process-logger.ts';
 import { PaxosClusterController } from './controller/paxos-cluster-controller.ts';
 import { FleetServer } from './fleet/fleet-server.ts';
 import { HealthServer, informerCheck } from './health.ts';

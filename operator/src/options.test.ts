@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { InvalidInput } from '../../node/src/errors.ts';
+import { InvalidInput } from '../../node/lib/errors.ts';
 import { parseOptions } from './options.ts';
 import { VERSION } from './resource/release.ts';
 

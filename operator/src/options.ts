@@ -1,12 +1,12 @@
 /** The command-line options of the operator. */
-import { HELP_OPTIONS, CommandLine, type OptionSpec } from '../../node/src/cli/command-line.ts';
-import { InvalidInput } from '../../node/src/errors.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec } from '../../node/lib/cli/command-line.ts';
+import { InvalidInput } from '../../node/lib/errors.ts';
 import {
   LOG_OPTIONS,
   type LoggingOptions,
   loggingOptions,
   type Surroundings,
-} from '../../node/src/logging/logging-options.ts';
+} from '../../node/lib/logging/logging-options.ts';
 
 export interface Options {
   /** The managed namespaces. An empty list means all namespaces. */

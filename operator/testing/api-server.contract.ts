@@ -1,6 +1,6 @@
 /**
  * Tests of the API server behavior that the operator's runtime relies on. Both the fake server and a real one
- * (`test/kube`) must pass them, so that tests against the fake server are meaningful.
+ * (`test/kubernetes/runtime`) must pass them, so that tests against the fake server are meaningful.
  */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';

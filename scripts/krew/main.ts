@@ -9,8 +9,8 @@ import {
   CommandLine,
   type OptionSpec,
   optionsOrExit,
-} from '../../node/src/cli/command-line.ts';
-import { InvalidInput } from '../../node/src/errors.ts';
+} from '../../node/lib/cli/command-line.ts';
+import { InvalidInput } from '../../node/lib/errors.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import { type Archive, manifestOf, writeArchive } from './plugin-archive.ts';
 

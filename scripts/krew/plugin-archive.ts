@@ -5,7 +5,7 @@ import { chmodSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { dump } from 'js-yaml';
-import { PAXOSKV_VERSION } from '../../node/src/release.ts';
+import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { importedFiles } from '../imported-files.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');

@@ -4,7 +4,7 @@ import { rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
-import { PAXOSKV_VERSION } from '../../node/src/release.ts';
+import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { jsonOf, paxosctlAt, statusOnceLed } from '../testing/paxosctl.ts';
 import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';

@@ -1,7 +1,7 @@
 /** The operator's console in a real browser, through a forwarded port. */
 import assert from 'node:assert/strict';
-import { OpenPage, startBrowser, withoutBrowser } from '../browser/browser.ts';
-import { sentence } from '../browser/testing/console-page.ts';
+import { OpenPage, startBrowser, withoutBrowser } from '../monitoring/browser/browser.ts';
+import { sentence } from '../monitoring/browser/testing/console-page.ts';
 import type { KubeObject } from './testing/kube.ts';
 import { portForward } from './testing/kubectl-listening.ts';
 import { story } from './testing/story.ts';

@@ -11,7 +11,7 @@ import path from 'node:path';
 import { after, before, describe, test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { addressesOf } from '../../node/local/options.ts';
-import { PAXOSKV_VERSION } from '../../node/src/release.ts';
+import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import { RespConnection } from '../testing/resp-connection.ts';

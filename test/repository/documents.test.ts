@@ -95,7 +95,10 @@ function readDesign(): string {
     .join('\n');
 }
 
-/** Files that a document names as code, such as `storage/write-ahead-log.ts` or `test/kill.test.ts`. */
+/**
+ * Files that a document names as code, such as `storage/write-ahead-log.ts` or
+ * `test/durability/kill.test.ts`.
+ */
 test('every file that the pages about the design name exists', () => {
   const names = [...readDesign().matchAll(/`([\w./-]+\.ts)`/g)].map((match) => match[1] ?? '');
   const files = filesOf('{node,operator,test}/**/*.ts');
@@ -127,7 +130,7 @@ function invariantsIn(text: string): string[] {
 }
 
 test('docs/internals/invariants.md defines every invariant that an assertion or a checker names', () => {
-  const sources = filesOf('node/{src,simulation}/**/*.ts').filter((file) => !file.endsWith('.test.ts'));
+  const sources = filesOf('node/{src,lib,simulation}/**/*.ts').filter((file) => !file.endsWith('.test.ts'));
   const names = new Set(sources.flatMap((file) => invariantsIn(read(file))));
   for (const name of ['MarkPerBallot', 'StreamOfBallot', 'Agreement', 'settled-once', 'HolesFilled']) {
     assert.ok(names.has(name), name);

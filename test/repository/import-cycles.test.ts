@@ -11,7 +11,7 @@ const FOLDERS = [
   'http',
   'kv',
   'link',
-  'logging',
+  '../lib/logging',
   'observe',
   'paxos',
   'redis',

@@ -161,7 +161,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/kv/eviction/usage-tracker.ts',
     'type node/src/kv/keyspace/channel-message.ts',
     'node/src/paxos/',
-    'node/src/errors.ts',
+    'node/lib/errors.ts',
     'node:zlib',
   ],
   'node/src/snapshot/format': [
@@ -176,7 +176,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/heap/key-record.ts',
     'node/src/kv/heap/value-type.ts',
     'node/src/codec/',
-    'node/src/errors.ts',
+    'node/lib/errors.ts',
     'node:crypto',
     'node:zlib',
   ],
@@ -186,31 +186,37 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/',
     'node/src/redis/',
     'node/src/replica/replica-api.ts',
-    'node/src/errors.ts',
+    'node/lib/errors.ts',
     'node/src/config-files/file-reloader.ts',
     'node/src/config-files/small-files.ts',
     'node:',
   ],
   'node/src/tls': [
-    'node/src/errors.ts',
+    'node/lib/errors.ts',
     'node/src/config-files/file-reloader.ts',
     'node/src/config-files/small-files.ts',
     'node:',
   ],
 
   // I/O: files and peer links.
-  'node/src/storage': ['node/src/paxos/', 'node/src/codec/', 'node/src/errors.ts', 'node:'],
+  'node/src/storage': [
+    'node/lib/sync-directory.ts',
+    'node/src/paxos/',
+    'node/src/codec/',
+    'node/lib/errors.ts',
+    'node:',
+  ],
   'node/src/link': [
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
     'node/src/codec/',
-    'node/src/errors.ts',
+    'node/lib/errors.ts',
     'type node/src/events/',
     'type node/src/auth/',
     'type node/src/tls/',
     'node/src/net/',
-    'node/src/logging/',
-    'node/src/retry/',
+    'node/lib/logging/',
+    'node/lib/retry/',
     'node/src/liveness/pulse-format.ts',
     'type node/src/liveness/',
     'ws',
@@ -221,6 +227,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/snapshot': [
     'node/src/snapshot/format/',
     'type node/src/memory/',
+    'type node/lib/memory/',
     'node/src/paxos/cluster-version.ts',
     'type node/src/paxos/',
     'type node/src/kv/',
@@ -231,12 +238,16 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/codec/snapshot-message.ts',
     'node/src/storage/failures.ts',
     'type node/src/storage/',
-    'node/src/errors.ts',
+    'node/lib/errors.ts',
     'type node/src/events/',
   ],
 
-  // The memory budget of a replica, and the guard of its real memory.
-  'node/src/memory': ['node:'],
+  // The guard of a replica's real memory.
+  'node/src/memory': ['node/lib/memory/', 'node:'],
+
+  // What the replica, paxosctl and the operator share. It imports from none of them.
+  'node/lib': ['node:'],
+  'node/lib/memory': [],
 
   // The thread that reports a busy replica as alive, to peers and probes.
   'node/src/liveness': ['type node/src/paxos/ballot.ts', 'node:'],
@@ -245,13 +256,13 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/testing': ['node:'],
 
   // Log messages; the operator uses it, too.
-  'node/src/logging': ['node/src/errors.ts'],
+  'node/lib/logging': ['node/lib/errors.ts'],
 
   // The delays between retries, for any program.
-  'node/src/retry': [],
+  'node/lib/retry': [],
 
   // The client and the responses of the admin port, for paxosctl, the console, `npm start` and the operator.
-  'node/src/admin-api': ['node:http', 'node:https', 'type node:stream', 'type node:tls'],
+  'node/lib/admin-api': ['node:http', 'node:https', 'type node:stream', 'type node:tls'],
 
   // What happens in a replica, for metrics and log messages.
   'node/src/events': ['type node/src/paxos/'],
@@ -269,6 +280,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/events/',
     'node/src/kv/wrappers/',
     'type node/src/memory/',
+    'type node/lib/memory/',
     'node/src/net/send-queues.ts',
     'type node/src/paxos/ballot.ts',
     'node:',
@@ -277,9 +289,10 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The driver: the only loop.
   'node/src/replica': [
     'node/src/flow/',
-    'type node/src/admin-api/content-checks.ts',
-    'node/src/admin-api/halt.ts',
+    'type node/lib/admin-api/content-checks.ts',
+    'node/lib/admin-api/halt.ts',
     'type node/src/memory/',
+    'type node/lib/memory/',
     'node/src/pubsub/',
     'node/src/paxos/',
     'node/src/kv/',
@@ -291,7 +304,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/snapshot/',
     'node/src/link/links.ts',
     'node/src/events/',
-    'node/src/errors.ts',
+    'node/lib/errors.ts',
   ],
 
   // Watches, independent of the server that delivers them.
@@ -309,7 +322,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/redis/',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
-    'node/src/logging/log-throttle.ts',
+    'node/lib/logging/log-throttle.ts',
     'node:fs',
     '@opentelemetry/api',
     '@opentelemetry/core',
@@ -326,13 +339,13 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/codec/pubsub-message.ts',
     'node/src/paxos/cluster-version.ts',
     'node/src/net/',
-    'node/src/release.ts',
+    'node/lib/release.ts',
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
     'node/src/redis/',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
-    'node/src/errors.ts',
+    'node/lib/errors.ts',
     'type node/src/events/',
     'node/src/auth/',
     'type node/src/tls/',
@@ -342,7 +355,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/resp/',
     'node/src/redis/',
     'node/src/kv/',
-    'node/src/release.ts',
+    'node/lib/release.ts',
     'type node/src/replica/replica-api.ts',
     'type node/src/paxos/',
     'type node/src/net/',
@@ -354,7 +367,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/http': [
     'node/src/flow/',
     'node/src/replica/request-limits.ts',
-    'node/src/release.ts',
+    'node/lib/release.ts',
     'node/src/net/connection-limits.ts',
     'node/src/net/patient-timer.ts',
     'node/src/replica/replica-api.ts',
@@ -363,7 +376,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/watch/',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
-    'node/src/errors.ts',
+    'node/lib/errors.ts',
     'type node/src/events/',
     'node/src/auth/',
     'type node/src/tls/',
@@ -372,7 +385,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/admin': [
-    'node/src/admin-api/',
+    'node/lib/admin-api/',
     'node/src/net/connection-limits.ts',
     'node/src/replica/replica-api.ts',
     'type node/src/replica/admin-api.ts',
@@ -381,10 +394,10 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/redis/',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
-    'node/src/errors.ts',
+    'node/lib/errors.ts',
     'node/src/observe/',
     'type node/src/events/',
-    'node/src/logging/',
+    'node/lib/logging/',
     'node/src/codec/value-checksum.ts',
     'node/src/codec/wal-record.ts',
     'node/src/net/reachable-host.ts',
@@ -400,7 +413,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/observe': [
     'type node/src/pubsub/',
     'type node/src/events/',
-    'node/src/logging/',
+    'node/lib/logging/',
     'node/src/kv/state/digest.ts',
     'node/src/kv/state/digest-history.ts',
     'type node/src/replica/replica-api.ts',
@@ -412,33 +425,33 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
 
   // Sockets, configuration files and command lines, for any program.
-  'node/src/net': ['node/src/errors.ts', 'node/src/logging/log-throttle.ts', 'node:'],
-  'node/src/config-files': ['node/src/errors.ts', 'node:'],
-  'node/src/cli': [
-    'node/src/errors.ts',
-    'node/src/release.ts',
-    'node/src/logging/suggestion.ts',
-    'node/src/storage/files/sync-directory.ts',
+  'node/src/net': ['node/lib/errors.ts', 'node/lib/logging/log-throttle.ts', 'node:'],
+  'node/src/config-files': ['node/lib/errors.ts', 'node:'],
+  'node/lib/cli': [
+    'node/lib/errors.ts',
+    'node/lib/release.ts',
+    'node/lib/logging/suggestion.ts',
+    'node/lib/sync-directory.ts',
     'node:',
   ],
 
   // The composition root: the options, the start and the shutdown of a replica's process.
-  'node/src/process': ['node/src/', 'node:'],
-  'node/src': ['node/src/', 'node:'],
+  'node/src/process': ['node/src/', 'node/lib/', 'node:'],
+  'node/src': ['node/src/', 'node/lib/', 'node:'],
 
   // The operator. The resource and the objects that it requires, as pure functions.
-  'operator/src/resource': ['node/src/schedule/'],
+  'operator/src/resource': ['node/lib/schedule/'],
   'operator/src/desired': ['operator/src/resource/'],
   // What to do next.
   'operator/src/plan': [
-    'type node/src/admin-api/archive-status.ts',
-    'type node/src/admin-api/capacity.ts',
-    'node/src/admin-api/halt.ts',
-    'node/src/memory/budget.ts',
+    'type node/lib/admin-api/archive-status.ts',
+    'type node/lib/admin-api/capacity.ts',
+    'node/lib/admin-api/halt.ts',
+    'node/lib/memory/budget.ts',
     'operator/src/resource/',
   ],
   // Talks to the replicas. Their responses are the input of the plan.
-  'operator/src/replica-client': ['node/src/admin-api/', 'type operator/src/plan/observed.ts', 'node:'],
+  'operator/src/replica-client': ['node/lib/admin-api/', 'type operator/src/plan/observed.ts', 'node:'],
   // Observes, decides with the plan, executes the actions and reports the status.
   'operator/src/controller': [
     'operator/src/resource/',
@@ -447,13 +460,13 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'operator/src/kube/',
     'operator/src/pki/',
     'operator/src/replica-client/',
-    'node/src/retry/',
-    'node/src/schedule/',
+    'node/lib/retry/',
+    'node/lib/schedule/',
     'node:',
   ],
   // Shows the operator's view of all clusters to users who have forwarded its port.
   'operator/src/fleet': [
-    'node/src/admin-api/http-client.ts',
+    'node/lib/admin-api/http-client.ts',
     'operator/src/replica-client/replica-client.ts',
     'operator/src/resource/',
     'operator/src/desired/',
@@ -464,28 +477,29 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   // The operator's Kubernetes runtime, which works with any API server and any kind of object.
   'operator/src/kube': [
-    'node/src/retry/',
+    'node/lib/retry/',
     '@kubernetes/client-node',
     '@kubernetes/client-node/dist/config.js',
     'node:',
   ],
   'operator/src': [
     'operator/src/',
-    'node/src/cli/',
-    'node/src/errors.ts',
-    'node/src/logging/',
+    'node/lib/cli/',
+    'node/lib/errors.ts',
+    'node/lib/logging/',
     'prom-client',
     'node:',
   ],
   // `kubectl paxoskv`. It imports no package: its archives hold only these files and Node.js.
-  'operator/plugin': ['operator/src/', 'node/ctl/', 'node/src/', 'node:'],
+  'operator/plugin': ['operator/src/', 'node/ctl/', 'node/src/', 'node/lib/', 'node:'],
 
   // Never shipped, and imported by nothing that is.
-  'node/simulation': ['node/src/', 'node:'],
+  'node/simulation': ['node/src/', 'node/lib/', 'node:'],
   // Programs of their own, shipped with the replica.
-  'node/local': ['node/src/', 'node:'],
+  'node/local': ['node/src/', 'node/lib/', 'node:'],
   'node/ctl': [
     'node/src/',
+    'node/lib/',
     'node/client/',
     '@aws-sdk/credential-provider-node',
     'aws4',
@@ -494,7 +508,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   // Cron schedules, as both the archiver and the operator read them.
-  'node/src/schedule': ['croner'],
+  'node/lib/schedule': ['croner'],
   // Issues X.509 certificates, and knows nothing of Kubernetes.
   'operator/src/pki': ['@peculiar/x509', 'reflect-metadata', 'node:'],
   // It also runs in browsers.
@@ -503,6 +517,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'operator/testing': ['operator/src/', 'node:'],
   bench: [
     'node/src/',
+    'node/lib/',
     'node/local/',
     'node/ctl/redis/redis-connection.ts',
     'scripts/generated-parts.ts',
@@ -516,6 +531,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   scripts: [
     'package.json',
     'node/src/',
+    'node/lib/',
     'operator/src/resource/',
     'operator/src/controller/cluster-objects.ts',
     'operator/src/controller/permissions.ts',
@@ -528,6 +544,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'test/crd': ['operator/src/resource/', 'operator/src/desired/', 'node:'],
   test: [
     'node/src/',
+    'node/lib/',
     'node/local/',
     'node/ctl/',
     'operator/src/resource/',

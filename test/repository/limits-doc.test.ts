@@ -105,7 +105,7 @@ function hasComment(text: string, index: number): boolean {
 }
 
 test('every limit in the sources has its reason beside it', () => {
-  const files = globSync('node/src/**/*.ts', { cwd: root }).filter((file) => !FOR_TESTS.test(file));
+  const files = globSync('node/{src,lib}/**/*.ts', { cwd: root }).filter((file) => !FOR_TESTS.test(file));
   const limits = files.flatMap((file) => {
     const text = readFileSync(path.join(root, file), 'utf8');
     return [...text.matchAll(LIMIT)]

@@ -5,9 +5,9 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { runtimeLogLines } from '../../operator/src/log-lines.ts';
 import { RUNTIME_EVENT_EXAMPLES } from '../../operator/testing/runtime-event-examples.ts';
-import type { Logger } from '../../node/src/logging/logger.ts';
-import { LEVELS } from '../../node/src/logging/level.ts';
-import { WrittenLines } from '../../node/src/logging/testing/written-lines.ts';
+import type { Logger } from '../../node/lib/logging/logger.ts';
+import { LEVELS } from '../../node/lib/logging/level.ts';
+import { WrittenLines } from '../../node/lib/logging/testing/written-lines.ts';
 import { logLines } from '../../node/src/observe/log-lines.ts';
 import { EVENT_EXAMPLES } from '../../node/src/observe/testing/event-examples.ts';
 
@@ -76,7 +76,7 @@ test('docs/reference/logs.md lists the events of the operator', () => {
 const TOLD = /\b(?:log|write)\(\s*(?:'(\w+)'|level),\s*'([a-z-]+)'|\bend\(\s*(EXIT)_\w+,\s*'([a-z-]+)'/g;
 
 test('docs/reference/logs.md lists what programs tell by themselves, with its level', () => {
-  const files = globSync('{node/src/main.ts,operator/src/main.ts,node/src/logging/*.ts}', { cwd: root });
+  const files = globSync('{node/src/main.ts,operator/src/main.ts,node/lib/logging/*.ts}', { cwd: root });
   const told = files
     .filter((file) => !file.endsWith('.test.ts'))
     .flatMap((file) => [...readFileSync(path.join(root, file), 'utf8').matchAll(TOLD)])

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { PAXOSKV_VERSION } from '../../node/src/release.ts';
+import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { shippedSources } from '../../scripts/dist.ts';
 
 type Manifest = Record<

@@ -7,9 +7,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { PAXOSCTL } from '../../node/ctl/cli/paxosctl.ts';
-import { describeCommand, synopsis } from '../../node/src/cli/program-help.ts';
-import { EXIT } from '../../node/src/cli/exit-code.ts';
-import { describeOptions } from '../../node/src/cli/command-line.ts';
+import { describeCommand, synopsis } from '../../node/lib/cli/program-help.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
+import { describeOptions } from '../../node/lib/cli/command-line.ts';
 
 const PAGE = path.join(import.meta.dirname, '../../docs/reference/paxosctl.md');
 const MARK = '<!-- generated: RECORD=1 npm test -- paxosctl-reference -->\n';

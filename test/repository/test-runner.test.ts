@@ -50,10 +50,14 @@ test('slow files start first, and the others in the order of their names', () =>
 });
 
 test('each file is in exactly one part, and CI has a stage for each part', () => {
-  const files = ['test/kill.test.ts', 'test/halt.test.ts', ...Array.from('abcdefg', (name) => `${name}.ts`)];
+  const files = [
+    'test/durability/kill.test.ts',
+    'test/durability/halt.test.ts',
+    ...Array.from('abcdefg', (name) => `${name}.ts`),
+  ];
   const numbers = Array.from({ length: PARTS }, (_, index) => index + 1);
   const parts = numbers.map((part) => filesOfPart(files, part));
-  assert.deepEqual(parts[0], ['test/kill.test.ts']);
+  assert.deepEqual(parts[0], ['test/durability/kill.test.ts']);
   assert.deepEqual(parts.flat().toSorted(), files.toSorted());
   const stages = readFileSync(path.join(root, '.ci/run'), 'utf8').matchAll(/test:cluster -- --part=(\d+)/g);
   assert.deepEqual(

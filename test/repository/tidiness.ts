@@ -107,9 +107,9 @@ function faultsOfImports(file: string, code: string): string[] {
   const allowed = IMPORT_TABLE[row] ?? [];
   for (const imported of importsOf(file, code)) {
     if (isTest(file)) {
-      const shipped = file.startsWith('node/src/');
-      if (shipped && NEVER_SHIPPED.some((folder) => imported.target.startsWith(folder))) {
-        faults.push(`${file}: a test in node/src must not import ${imported.target}`);
+      const shipped = /^node\/(?:src|lib)(?=\/)/.exec(file)?.[0];
+      if (shipped !== undefined && NEVER_SHIPPED.some((folder) => imported.target.startsWith(folder))) {
+        faults.push(`${file}: a test in ${shipped} must not import ${imported.target}`);
       }
     } else if (isTest(imported.target)) {
       faults.push(`${file}: only a test may import ${imported.target}`);
@@ -139,7 +139,7 @@ function typeHint(imported: Import, row: string, allowed: readonly string[]): st
 function rowOf(folder: string): string | undefined {
   if (folder in IMPORT_TABLE) return folder;
   const parent = path.posix.dirname(folder);
-  return parent === '.' || parent === 'node/src' || parent === 'operator/src' ? undefined : rowOf(parent);
+  return ['.', 'node/src', 'node/lib', 'operator/src'].includes(parent) ? undefined : rowOf(parent);
 }
 
 function importsOf(file: string, code: string): Import[] {

@@ -4,14 +4,14 @@
  * runs, but words may not. Directives in comments, such as `<!-- try: kill 0 1 2 -->`, do what a reader would
  * do with other tools. `<!-- try: perhaps Kept -->` marks lines that begin with `Kept` as timing-dependent.
  *
- * `PAXOSKV_RECORD_DOCUMENTS=1 npm test -- paxosctl-doc` writes the actual output into the document instead.
+ * `PAXOSKV_RECORD_DOCUMENTS=1 npm test -- paxosctl/doc` writes the actual output into the document instead.
  * Review the result like code.
  */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { EXIT } from '../../node/src/cli/exit-code.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { isLeaderless, type Said } from './paxosctl.ts';
 
 export interface ConsoleDocumentOptions {

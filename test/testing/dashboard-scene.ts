@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { archiveDirectory, RunningArchiver } from '../archive/testing/running-archiver.ts';
+import { archiveDirectory, RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import {
   type Choices,
   type DashboardDocument,

@@ -109,7 +109,7 @@ setInterval(() => {
 
 const { release } = faults;
 if (release !== undefined) {
-  const releaseFile = new URL('../../node/src/release.ts', import.meta.url);
+  const releaseFile = new URL('../../node/lib/release.ts', import.meta.url);
   const source = fs
     .readFileSync(releaseFile, 'utf8')
     .replace(/PAXOSKV_VERSION = '[^']*'/, `PAXOSKV_VERSION = '${release}'`);

@@ -2,7 +2,7 @@
  * `docs/reference/paxoscluster.md`: every field of a `PaxosCluster`, generated from the description that the
  * operator and its definition use.
  */
-import { wordWrap } from '../../node/src/cli/word-wrap.ts';
+import { wordWrap } from '../../node/lib/cli/word-wrap.ts';
 import type { Field, Node } from '../../operator/src/resource/schema/description.ts';
 import { SPEC } from '../../operator/src/resource/spec/spec.ts';
 import { STATUS } from '../../operator/src/resource/status/status.ts';

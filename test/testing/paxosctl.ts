@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { EXIT } from '../../node/src/cli/exit-code.ts';
+import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import type { RealCluster } from './real-cluster.ts';
 import { eventually, inTime } from '../../node/src/testing/eventually.ts';
 

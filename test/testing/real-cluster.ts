@@ -13,8 +13,8 @@ import { allReady, clusterStatus, leaderOf } from '../../node/local/cluster-watc
 import { freePortBase } from '../../node/local/free-ports.ts';
 import type { ReplicaProcessEvent } from '../../node/local/replica-process.ts';
 import { REPLICA_PROGRAM, Supervisor } from '../../node/local/supervisor.ts';
-import type { Capacity } from '../../node/src/admin-api/capacity.ts';
-import { compareBallotTexts, type ReplicaStatus } from '../../node/src/admin-api/replica-status.ts';
+import type { Capacity } from '../../node/lib/admin-api/capacity.ts';
+import { compareBallotTexts, type ReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
 import { type CredentialFiles, NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';

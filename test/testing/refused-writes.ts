@@ -1,5 +1,5 @@
 /** Waits for what the replicas report about refused writes. */
-import type { RefusalCause } from '../../node/src/admin-api/capacity.ts';
+import type { RefusalCause } from '../../node/lib/admin-api/capacity.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import type { RealCluster } from './real-cluster.ts';
 

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
-import { RunningArchiver } from '../archive/testing/running-archiver.ts';
+import { RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { paxosctl, paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';

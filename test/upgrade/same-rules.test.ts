@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import * as fc from 'fast-check';
-import { SCRIPTS } from '../lua/scripts.arbitrary.ts';
+import { SCRIPTS } from '../redis/lua/scripts.arbitrary.ts';
 import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
 import {
   asUser,

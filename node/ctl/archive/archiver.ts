@@ -3,15 +3,15 @@
  * independent, and each is retried after a failure.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { backoffMs, type BackoffPolicy } from '../../src/retry/backoff.ts';
-import type { ArchiveStatus, ArchiveTask, RunningBackup } from '../../src/admin-api/archive-status.ts';
-import type { Logger } from '../../src/logging/logger.ts';
+import { backoffMs, type BackoffPolicy } from '../../lib/retry/backoff.ts';
+import type { ArchiveStatus, ArchiveTask, RunningBackup } from '../../lib/admin-api/archive-status.ts';
+import type { Logger } from '../../lib/logging/logger.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
-import type { Schedule } from '../../src/schedule/schedule.ts';
+import type { Schedule } from '../../lib/schedule/schedule.ts';
 import type { Connections } from '../client/connections.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure, isExpected } from '../../src/cli/failure.ts';
-import { bytesText } from '../../src/cli/output.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, isExpected } from '../../lib/cli/failure.ts';
+import { bytesText } from '../../lib/cli/output.ts';
 import { BackupSources } from './backup-choice.ts';
 import { type Catalog, type LogSpan, openGap, type Retention, timeText, windowsOf } from './catalog.ts';
 import { ClusterArchive, clustersAt } from './cluster-archive.ts';

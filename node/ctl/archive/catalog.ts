@@ -2,7 +2,7 @@
  * Pure functions that compute what the files of one cluster can restore, and which files are no longer
  * needed.
  */
-import type { ArchivedBackup, RestorableWindow } from '../../src/admin-api/archive-status.ts';
+import type { ArchivedBackup, RestorableWindow } from '../../lib/admin-api/archive-status.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 
 /** Every write that was acknowledged before `timeMs` is in a slot up to `last`. */

@@ -3,8 +3,8 @@
  * concurrently.
  */
 import { buffer } from 'node:stream/consumers';
-import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
-import { Corruption } from '../../src/errors.ts';
+import type { ArchivedBackup } from '../../lib/admin-api/archive-status.ts';
+import { Corruption } from '../../lib/errors.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { type Catalog, expired, joined, type LogSpan, type Retention } from './catalog.ts';
 import { type Chunks, type Destination, MissingFile } from './destination.ts';

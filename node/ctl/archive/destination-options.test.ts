@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CommandLine } from '../../src/cli/command-line.ts';
+import { CommandLine } from '../../lib/cli/command-line.ts';
 import { bucketAddress, destinationOf, S3_OPTIONS } from './destination-options.ts';
 import { objectUrl } from './s3/bucket.ts';
 

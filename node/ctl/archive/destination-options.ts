@@ -2,8 +2,8 @@
 import { setMaxListeners } from 'node:events';
 import { statSync } from 'node:fs';
 import { isIP } from 'node:net';
-import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { type FileName, readTls } from '../client/access-files.ts';
 import type { Destination } from './destination.ts';
 import { DirectoryDestination } from './directory-destination.ts';

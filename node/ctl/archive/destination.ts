@@ -2,7 +2,7 @@
  * The storage of an archive: files with names like `a/b/c`, which are created atomically. Failures are
  * `CommandFailure`s or system errors.
  */
-import { NodeError } from '../../src/errors.ts';
+import { NodeError } from '../../lib/errors.ts';
 
 export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 

@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { syncDirectory } from '../../src/storage/files/sync-directory.ts';
+import { syncDirectory } from '../../lib/sync-directory.ts';
 import { type Chunks, type Destination, MissingFile } from './destination.ts';
 
 /** Files are group-readable, because pods that share a volume may run as different users. */

@@ -1,12 +1,12 @@
 /** The names and bytes of an archive's files: see docs/operate/backups.md. */
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { ResponseFields, MalformedResponse } from '../../src/admin-api/response-fields.ts';
-import { type ArchivedBackup, parseArchivedBackup } from '../../src/admin-api/archive-status.ts';
+import { ResponseFields, MalformedResponse } from '../../lib/admin-api/response-fields.ts';
+import { type ArchivedBackup, parseArchivedBackup } from '../../lib/admin-api/archive-status.ts';
 import { bodyLength, decodeRecord, isIntact, recordBytes } from '../../src/codec/wal-record.ts';
-import { Corruption } from '../../src/errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
-import { refused } from '../../src/cli/failure.ts';
+import { refused } from '../../lib/cli/failure.ts';
 import { jsonObject } from '../client/problem.ts';
 import { type LogSpan, timeText } from './catalog.ts';
 

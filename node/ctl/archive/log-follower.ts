@@ -4,7 +4,7 @@
  */
 import { BatchReader } from '../../src/codec/command-batch.ts';
 import { valueSummary } from '../../src/codec/value-checksum.ts';
-import { NodeError } from '../../src/errors.ts';
+import { NodeError } from '../../lib/errors.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { isEmpty, type LogSpan } from './catalog.ts';

@@ -1,6 +1,6 @@
 /** The status of the archiver as Prometheus metrics. */
 import { Counter, Gauge, Registry } from 'prom-client';
-import type { ArchiveStatus } from '../../src/admin-api/archive-status.ts';
+import type { ArchiveStatus } from '../../lib/admin-api/archive-status.ts';
 import type { Archiver } from './archiver.ts';
 
 const PREFIX = 'paxoskv_archive_';

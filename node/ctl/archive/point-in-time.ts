@@ -2,10 +2,10 @@
  * Reconstructs the state of a cluster at a point in time. Loads a backup, then replays the archived log up to
  * the first batch with a later timestamp.
  */
-import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
-import { Corruption } from '../../src/errors.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../src/cli/failure.ts';
+import type { ArchivedBackup } from '../../lib/admin-api/archive-status.ts';
+import { Corruption } from '../../lib/errors.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { type Omissions, replayAround } from '../offline/omissions.ts';
 import { NO_SKIPS } from '../offline/skip-rules.ts';
 import { ReplicaState } from '../offline/replica-state.ts';

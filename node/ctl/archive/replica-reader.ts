@@ -6,9 +6,9 @@ import { survey } from '../cluster/cluster-status.ts';
 import type { Connections } from '../client/connections.ts';
 import { type ContentAnswer, contentDigestAt } from '../cluster/content-check.ts';
 import type { Endpoint } from '../client/endpoint.ts';
-import { type CommandFailure, refused } from '../../src/cli/failure.ts';
+import { type CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { problemOf, Refusal } from '../client/problem.ts';
-import { readBody } from '../../src/admin-api/response-body.ts';
+import { readBody } from '../../lib/admin-api/response-body.ts';
 import type { LogPosition } from './catalog.ts';
 import { decodeEntries } from './format.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CommandLine } from '../../src/cli/command-line.ts';
+import { CommandLine } from '../../lib/cli/command-line.ts';
 import { TARGET_OPTIONS, targetOf } from './restore-target.ts';
 
 const timeOf = (text: string): number | undefined =>

@@ -1,6 +1,6 @@
 /** The point in time to restore from an archive, and the options that select it. */
-import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 
 export const TARGET_OPTIONS: readonly OptionSpec[] = [
   {

@@ -1,12 +1,12 @@
 /** Starts and stops the archiver and its server. */
 import { once } from 'node:events';
 import { SecretFile } from '../../src/auth/secret-file.ts';
-import type { CommandLine } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
-import type { Logger } from '../../src/logging/logger.ts';
-import { loggingOptions } from '../../src/logging/logging-options.ts';
-import { processLogger } from '../../src/logging/process-logger.ts';
-import { parseSchedule, type Schedule } from '../../src/schedule/schedule.ts';
+import type { CommandLine } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
+import type { Logger } from '../../lib/logging/logger.ts';
+import { loggingOptions } from '../../lib/logging/logging-options.ts';
+import { processLogger } from '../../lib/logging/process-logger.ts';
+import { parseSchedule, type Schedule } from '../../lib/schedule/schedule.ts';
 import type { Invocation } from '../cli/command.ts';
 import { Connections } from '../client/connections.ts';
 import { Archiver } from './archiver.ts';

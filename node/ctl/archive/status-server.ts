@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import { refusedBrowser } from '../../src/admin/browser-guard.ts';
 import type { SecretFile } from '../../src/auth/secret-file.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { guard } from '../../src/http/transport/authorization.ts';
 import { refuseWhere } from '../../src/http/transport/cross-origin.ts';
 import { busy, sendProblem } from '../../src/http/transport/problem.ts';

@@ -3,14 +3,14 @@
  * with the data of the replicas.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { ArchivedBackup, RunningBackup } from '../../src/admin-api/archive-status.ts';
-import { Corruption, NodeError } from '../../src/errors.ts';
+import type { ArchivedBackup, RunningBackup } from '../../lib/admin-api/archive-status.ts';
+import { Corruption, NodeError } from '../../lib/errors.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { ContentDigest } from '../../src/snapshot/format/content-digest.ts';
 import { SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
 import { type LoadedSnapshot, TrialLoad } from '../../src/snapshot/trial-load.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { isOutvoted } from './backup-choice.ts';
 import { timeText } from './catalog.ts';
 import type { ClusterArchive, Warn } from './cluster-archive.ts';

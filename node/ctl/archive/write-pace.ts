@@ -2,8 +2,8 @@
  * Detects whether a backup was aborted because of its destination. While a write is in progress nothing is
  * read from the replica, which then closes the connection without a way to say why.
  */
-import { BACKUP_BYTES_PER_SECOND_MIN, BACKUP_WINDOW_MS } from '../../src/admin-api/backup-pace.ts';
-import { bytesText } from '../../src/cli/output.ts';
+import { BACKUP_BYTES_PER_SECOND_MIN, BACKUP_WINDOW_MS } from '../../lib/admin-api/backup-pace.ts';
+import { bytesText } from '../../lib/cli/output.ts';
 
 /**
  * Shorter than the replica's window, because the buffers between the replica and the archiver hide part of a

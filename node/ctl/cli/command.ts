@@ -1,8 +1,8 @@
 /** A command of paxosctl, and what it gets when it runs. */
-import type { CommandLine } from '../../src/cli/command-line.ts';
-import type { ExitCode } from '../../src/cli/exit-code.ts';
-import type { Output } from '../../src/cli/output.ts';
-import type { CommandSpec } from '../../src/cli/program.ts';
+import type { CommandLine } from '../../lib/cli/command-line.ts';
+import type { ExitCode } from '../../lib/cli/exit-code.ts';
+import type { Output } from '../../lib/cli/output.ts';
+import type { CommandSpec } from '../../lib/cli/program.ts';
 import type { Connections } from '../client/connections.ts';
 
 export interface Command extends CommandSpec {

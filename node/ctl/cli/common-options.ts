@@ -1,5 +1,5 @@
 /** The options that every command takes. */
-import { HELP_OPTIONS, type OptionSpec } from '../../src/cli/command-line.ts';
+import { HELP_OPTIONS, type OptionSpec } from '../../lib/cli/command-line.ts';
 import { CONNECTION_OPTIONS } from '../client/connections.ts';
 
 export const COMMON_OPTIONS: readonly OptionSpec[] = [

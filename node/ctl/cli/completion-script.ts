@@ -1,5 +1,5 @@
 /** Generates the shell completion script from the list of commands, as one function with a case for each. */
-import type { OptionSpec } from '../../src/cli/command-line.ts';
+import type { OptionSpec } from '../../lib/cli/command-line.ts';
 import type { Command } from './command.ts';
 
 export const SHELLS = ['bash', 'zsh'] as const;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseArguments } from '../../src/cli/program-arguments.ts';
-import { commandHelp, overview } from '../../src/cli/program-help.ts';
+import { parseArguments } from '../../lib/cli/program-arguments.ts';
+import { commandHelp, overview } from '../../lib/cli/program-help.ts';
 import { COMMANDS } from './command-list.ts';
 import type { Command } from './command.ts';
 import { PAXOSCTL } from './paxosctl.ts';

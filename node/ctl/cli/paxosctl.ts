@@ -1,5 +1,5 @@
 /** The description of paxosctl, from which its parser and its help are generated. */
-import type { Program } from '../../src/cli/program.ts';
+import type { Program } from '../../lib/cli/program.ts';
 import { COMMANDS } from './command-list.ts';
 import type { Command } from './command.ts';
 import { COMMON_OPTIONS } from './common-options.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { SecureContextOptions } from 'node:tls';
 import { secretLines } from '../../src/auth/secret-lines.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { unreadable } from '../../src/config-files/small-files.ts';
 import { certificatesOf, keyOf, type NamedBytes, requirePair } from '../../src/tls/pem.ts';
 

@@ -2,11 +2,11 @@
  * Sends an admin request to the leader. Any other replica responds with status 421 and names the leader, and
  * the request is then sent there.
  */
-import type { HttpRequest } from '../../src/admin-api/http-client.ts';
+import type { HttpRequest } from '../../lib/admin-api/http-client.ts';
 import { type Connections, isConnectionRefused } from './connections.ts';
 import type { Endpoint } from './endpoint.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { jsonObject, problemOf, Refusal } from './problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
 

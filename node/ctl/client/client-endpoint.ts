@@ -2,8 +2,8 @@
 import type { Addresses } from '../../src/paxos/configuration.ts';
 import type { Connections } from './connections.ts';
 import { type Endpoint, endpointOf } from './endpoint.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { Refusal } from './problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
 

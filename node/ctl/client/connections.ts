@@ -9,15 +9,15 @@ import {
   type HttpResponse,
   type HttpTarget,
   RequestTimeout,
-} from '../../src/admin-api/http-client.ts';
-import { isPlaintextServer } from '../../src/admin-api/plaintext-server.ts';
-import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
+} from '../../lib/admin-api/http-client.ts';
+import { isPlaintextServer } from '../../lib/admin-api/plaintext-server.ts';
+import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { type FileName, readSecret, readTls } from './access-files.ts';
 import { type Endpoint, parseEndpoints } from './endpoint.ts';
 import { requiresTls, schemeMismatch } from './scheme-mismatch.ts';
 import { connectionHint } from './connection-hint.ts';
-import { type CommandFailure, unreachable } from '../../src/cli/failure.ts';
+import { type CommandFailure, unreachable } from '../../lib/cli/failure.ts';
 
 export const ENDPOINTS_VARIABLE = 'PAXOSCTL_ENDPOINTS';
 const PLAINTEXT_VARIABLE = 'PAXOSCTL_TLS_ALLOW_PLAINTEXT';

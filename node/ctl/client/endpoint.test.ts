@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { endpointOf, isSameEndpoint, parseEndpoints } from './endpoint.ts';
 import { localAddress, parseMemberAddress } from '../cluster/member-address.ts';
 

@@ -1,7 +1,7 @@
 /** Parses the endpoints that users give, and derives endpoints from the addresses of members. */
 import { isIPv6 } from 'node:net';
-import { parseInteger } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import { parseInteger } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
 
 /** An endpoint is the origin of a URL, such as `http://127.0.0.1:9379`. */

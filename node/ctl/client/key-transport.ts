@@ -4,8 +4,8 @@ import type { ApiRequest, ApiResponse, Transport } from '../../client/transport.
 import { clientEndpoints, type ClientEndpoint } from './client-endpoint.ts';
 import { type Connections, isConnectionRefused } from './connections.ts';
 import type { Endpoint } from './endpoint.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { problemOf, Refusal } from './problem.ts';
 
 /** Sends a request to one HTTP port. Throws `Refusal`, or `CommandFailure` if there is no response. */

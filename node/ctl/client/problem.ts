@@ -1,9 +1,9 @@
 /** Converts an error response into the failure of a command, with an exit code and a hint. */
-import { parseProblem, type Problem } from '../../src/admin-api/problem.ts';
-import { parseJsonBody } from '../../src/admin-api/response-body.ts';
+import { parseProblem, type Problem } from '../../lib/admin-api/problem.ts';
+import { parseJsonBody } from '../../lib/admin-api/response-body.ts';
 import type { Endpoint } from './endpoint.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 
 export function problemOf(status: number, body: Buffer): Problem {
   return parseProblem(status, jsonObject(body));

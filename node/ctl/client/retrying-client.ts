@@ -6,8 +6,8 @@ import { type FailoverPolicy, withFailover } from '../../client/failover.ts';
 import type { ApiRequest, ApiResponse, Transport } from '../../client/transport.ts';
 import { type ClientEndpoint, clientEndpoints } from './client-endpoint.ts';
 import type { Connections } from './connections.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { sendToReplica } from './key-transport.ts';
 import { isRefusal } from './problem.ts';
 

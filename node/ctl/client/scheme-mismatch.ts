@@ -1,6 +1,6 @@
 /** Detects an endpoint with `http` instead of `https` or the reverse, and suggests the right scheme. */
 import type { Endpoint } from './endpoint.ts';
-import { type CommandFailure, unreachable } from '../../src/cli/failure.ts';
+import { type CommandFailure, unreachable } from '../../lib/cli/failure.ts';
 
 /** Matches the responses of PaxosKV, nginx and Go to plain HTTP on a TLS port. */
 const TLS_REQUIRED = /speaks TLS|plain HTTP request was sent to HTTPS port|HTTP request to an HTTPS server/i;

@@ -1,7 +1,7 @@
 /** The lines of `paxosctl status` about how full the cluster is, and about refused writes. */
-import { REFUSAL_ADVICE, type Usage } from '../../src/admin-api/capacity.ts';
-import type { ReplicaStatus } from '../../src/admin-api/replica-status.ts';
-import { bytesText } from '../../src/cli/output.ts';
+import { REFUSAL_ADVICE, type Usage } from '../../lib/admin-api/capacity.ts';
+import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
+import { bytesText } from '../../lib/cli/output.ts';
 
 type Status = Pick<ReplicaStatus, 'id' | 'usage' | 'writesRefused' | 'dataQuotaBytes'>;
 

@@ -1,15 +1,15 @@
 /** Collects the status of a whole cluster from the given endpoints, and from all members that they name. */
-import { MalformedResponse } from '../../src/admin-api/response-fields.ts';
+import { MalformedResponse } from '../../lib/admin-api/response-fields.ts';
 import {
   compareBallotTexts,
   type MemberStatus,
   parseReplicaStatus,
   type ReplicaStatus,
-} from '../../src/admin-api/replica-status.ts';
+} from '../../lib/admin-api/replica-status.ts';
 import type { Connections } from '../client/connections.ts';
 import { type Endpoint, endpointOf, isSameEndpoint } from '../client/endpoint.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 
 export interface Reached {

@@ -1,11 +1,11 @@
 /** Starts a content check, and collects the content digests that the replicas compute at its slot. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { MalformedResponse } from '../../src/admin-api/response-fields.ts';
-import { type ContentChecksStatus, parseContentChecks } from '../../src/admin-api/content-checks.ts';
+import { MalformedResponse } from '../../lib/admin-api/response-fields.ts';
+import { type ContentChecksStatus, parseContentChecks } from '../../lib/admin-api/content-checks.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Connections } from '../client/connections.ts';
 import type { Endpoint } from '../client/endpoint.ts';
-import { CommandFailure, refused } from '../../src/cli/failure.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 
 const PATH = '/v1/content-checks';

@@ -2,8 +2,8 @@
  * Decides the next step of `paxosctl heal`. The step depends only on the cluster's status, so healing can be
  * interrupted, and can run on several machines at once.
  */
-import { haltText } from '../../src/admin-api/halt.ts';
-import type { MemberAddresses, MemberStatus, ReplicaStatus } from '../../src/admin-api/replica-status.ts';
+import { haltText } from '../../lib/admin-api/halt.ts';
+import type { MemberAddresses, MemberStatus, ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
 
 export type HealingStep =
   | { readonly kind: 'add'; readonly id: string; readonly addresses: MemberAddresses }

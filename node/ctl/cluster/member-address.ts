@@ -3,8 +3,8 @@
  * not given keeps its default offset from the peer port.
  */
 import { isIPv6 } from 'node:net';
-import { parseInteger } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import { parseInteger } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
 import { requireReachable } from '../../src/net/reachable-host.ts';
 

@@ -1,6 +1,6 @@
 /** The membership change requests that are sent to the leader. */
-import type { MemberAddresses } from '../../src/admin-api/replica-status.ts';
-import type { HttpRequest } from '../../src/admin-api/http-client.ts';
+import type { MemberAddresses } from '../../lib/admin-api/replica-status.ts';
+import type { HttpRequest } from '../../lib/admin-api/http-client.ts';
 
 export function addition(id: string, addresses: MemberAddresses): HttpRequest {
   const headers = { 'Content-Type': 'application/json' };

@@ -2,14 +2,14 @@
  * `paxosctl archive` keeps backups and the log of a cluster at a destination; `paxosctl archive list` shows
  * them.
  */
-import { LOG_OPTIONS } from '../../src/logging/logging-options.ts';
+import { LOG_OPTIONS } from '../../lib/logging/logging-options.ts';
 import { windowsOf } from '../archive/catalog.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { hasBackup, listArchives, type ListedArchive, windowsText } from '../archive/listed-archives.ts';
 import { ENCRYPTION_OPTIONS } from '../archive/s3/encryption.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { bytesText, tableOf } from '../../src/cli/output.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { bytesText, tableOf } from '../../lib/cli/output.ts';
 
 export const ARCHIVE: Command = {
   name: 'archive',

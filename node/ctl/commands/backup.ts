@@ -1,17 +1,17 @@
 /** `paxosctl backup FILE`: writes the whole state of one replica to a file, verifying it as it arrives. */
 import type { IncomingMessage } from 'node:http';
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
-import { Corruption, NewerData } from '../../src/errors.ts';
+import { Corruption, NewerData } from '../../lib/errors.ts';
 import { ReplicaReader } from '../archive/replica-reader.ts';
 import { WritePace } from '../archive/write-pace.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure, refused, throwIfInterrupted } from '../../src/cli/failure.ts';
-import { openOutputFile, checkOutputFile, type OutputFile, printSummary } from '../../src/cli/output-file.ts';
-import { bytesText } from '../../src/cli/output.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
+import { openOutputFile, checkOutputFile, type OutputFile, printSummary } from '../../lib/cli/output-file.ts';
+import { bytesText } from '../../lib/cli/output.ts';
 import { problemOf, Refusal } from '../client/problem.ts';
-import { Progress } from '../../src/cli/progress.ts';
-import { readBody } from '../../src/admin-api/response-body.ts';
+import { Progress } from '../../lib/cli/progress.ts';
+import { readBody } from '../../lib/admin-api/response-body.ts';
 import { type Reached, survey } from '../cluster/cluster-status.ts';
 
 /**

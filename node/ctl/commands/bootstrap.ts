@@ -1,11 +1,11 @@
 /** `paxosctl bootstrap`: creates a cluster from unjoined replicas. */
 import { randomBytes } from 'node:crypto';
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { sendWithRedirects } from '../client/admin-call.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import type { Endpoint } from '../client/endpoint.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { refused } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { refused } from '../../lib/cli/failure.ts';
 import { parseMemberAddress } from '../cluster/member-address.ts';
 import { statusOf } from '../cluster/cluster-status.ts';
 import { changeTimeoutMs, parseId } from './member.ts';

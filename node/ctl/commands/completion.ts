@@ -1,9 +1,9 @@
 /** `paxosctl completion`: prints the completion script of a shell. */
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { COMMON_OPTIONS } from '../cli/common-options.ts';
 import { completionScript, SHELLS } from '../cli/completion-script.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 
 export const COMPLETION: Command = {
   name: 'completion',

@@ -1,10 +1,10 @@
 /** `paxosctl config get`, `set` and `unset`: the settings of the cluster. */
-import type { HttpRequest } from '../../src/admin-api/http-client.ts';
-import { ResponseFields } from '../../src/admin-api/response-fields.ts';
-import type { OptionSpec } from '../../src/cli/command-line.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { refused } from '../../src/cli/failure.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import type { HttpRequest } from '../../lib/admin-api/http-client.ts';
+import { ResponseFields } from '../../lib/admin-api/response-fields.ts';
+import type { OptionSpec } from '../../lib/cli/command-line.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { refused } from '../../lib/cli/failure.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { settingName } from '../../src/kv/state/settings.ts';
 import { Glob } from '../../src/redis/glob.ts';
 import type { Command, Invocation } from '../cli/command.ts';

@@ -2,12 +2,12 @@
 import { decodeBytes, type EntryJson } from '../../client/entry.ts';
 import { KeyApi } from '../../client/key-api.ts';
 import type { Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { refused } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { refused } from '../../lib/cli/failure.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 import { isRefusal } from '../client/problem.ts';
 import { databaseOf } from '../keys/database-option.ts';
-import { Progress } from '../../src/cli/progress.ts';
+import { Progress } from '../../lib/cli/progress.ts';
 
 /** A transaction that deletes this many keys blocks other requests for a millisecond or two. */
 const BATCH_KEYS_MAX = 250;

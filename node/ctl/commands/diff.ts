@@ -3,12 +3,12 @@
  * everywhere.
  */
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { ReadOnlyFiles, requireDirectory } from '../offline/read-only-files.ts';
 import { ReplicaDirectory } from '../offline/replica-directory.ts';
-import type { Row } from '../../src/cli/output.ts';
-import { Progress } from '../../src/cli/progress.ts';
+import type { Row } from '../../lib/cli/output.ts';
+import { Progress } from '../../lib/cli/progress.ts';
 import {
   directorySource,
   runningSource,

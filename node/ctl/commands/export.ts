@@ -1,24 +1,24 @@
 /** `paxosctl export`: writes keys, values and expiry times as JSON lines or Redis commands. */
 import { decodeBytes, type EntryJson } from '../../client/entry.ts';
 import { KeyApi, PAGE_ITEMS_MAX } from '../../client/key-api.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
-import { refused } from '../../src/cli/failure.ts';
-import type { CommandLine } from '../../src/cli/command-line.ts';
+import { refused } from '../../lib/cli/failure.ts';
+import type { CommandLine } from '../../lib/cli/command-line.ts';
 import { DATABASES_DEFAULT } from '../../src/kv/limits.ts';
 import { ClusterDatabases, httpProbe } from '../keys/cluster-databases.ts';
 import { DATABASE, databaseOf } from '../keys/database-option.ts';
 import { CollectionReader } from '../keys/collection-reader.ts';
 import type { Command } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { parseRecord } from '../import/import-lines.ts';
 import { KeyCommands } from '../import/key-commands.ts';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
 import { printable } from '../keys/json-bytes.ts';
 import { BASE64, parseKey } from '../keys/key-argument.ts';
-import { openOutputFile, checkOutputFile, STANDARD_STREAM, printSummary } from '../../src/cli/output-file.ts';
+import { openOutputFile, checkOutputFile, STANDARD_STREAM, printSummary } from '../../lib/cli/output-file.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
-import { Progress } from '../../src/cli/progress.ts';
+import { Progress } from '../../lib/cli/progress.ts';
 
 /** The first pages of this many collections are read concurrently. Most collections have only one page. */
 const CONCURRENT_READS_MAX = 32;

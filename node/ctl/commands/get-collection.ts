@@ -2,11 +2,11 @@
 import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
 import { CollectionReader } from '../keys/collection-reader.ts';
 import type { Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { databaseOf } from '../keys/database-option.ts';
 import { bytesFields, printable } from '../keys/json-bytes.ts';
-import type { Row } from '../../src/cli/output.ts';
+import type { Row } from '../../lib/cli/output.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 
 const COLUMNS: Readonly<Record<CollectionPage['type'], (element: Row) => string[]>> = {

@@ -1,12 +1,12 @@
 /** `paxosctl heal`: replaces members that have lost their disk, in deployments without the operator. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { haltAdvice } from '../../src/admin-api/halt.ts';
+import { haltAdvice } from '../../lib/admin-api/halt.ts';
 import { sendWithRedirects } from '../client/admin-call.ts';
 import { survey } from '../cluster/cluster-status.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf, isSameEndpoint } from '../client/endpoint.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { healingStep, type Seat } from '../cluster/healing-step.ts';
 import { addition, promotion, removal } from '../cluster/member-requests.ts';
 import { changeTimeoutMs } from './member.ts';

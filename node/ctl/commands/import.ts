@@ -1,6 +1,6 @@
 /** `paxosctl import`: imports keys from a file, or copies a running Redis server. */
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { throwIfInterrupted } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { throwIfInterrupted } from '../../lib/cli/failure.ts';
 import type { Command } from '../cli/command.ts';
 import { SOURCE_OPTIONS } from '../migration/source.ts';
 

@@ -1,12 +1,12 @@
 /** `paxosctl get`, `put` and `del`. */
 import { readFileSync } from 'node:fs';
 import { KeyApi, type StoredValue } from '../../client/key-api.ts';
-import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { parseTtl } from '../../src/http/transport/query.ts';
 import { FailFastTransport } from '../client/key-transport.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { deletePrefix } from './del-prefix.ts';
 import { printCollection } from './get-collection.ts';
 import { DATABASE, databaseOf } from '../keys/database-option.ts';

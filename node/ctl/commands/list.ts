@@ -1,7 +1,7 @@
 /** `paxosctl list`: lists keys, page by page. */
 import { KeyApi } from '../../client/key-api.ts';
 import type { Command } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { DATABASE, databaseOf } from '../keys/database-option.ts';
 import { printable } from '../keys/json-bytes.ts';
 import { BASE64, parseKey } from '../keys/key-argument.ts';

@@ -4,13 +4,13 @@
  */
 import { randomBytes, randomInt } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { clientEndpoints } from '../client/client-endpoint.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { Latencies } from '../load/latencies.ts';
 import { type LoadClient, loadClient, type LoadOutcome } from '../load/load-client.ts';
-import { Progress } from '../../src/cli/progress.ts';
+import { Progress } from '../../lib/cli/progress.ts';
 
 /** The pause after a rejected request. Without a leader, requests are rejected immediately. */
 const REFUSED_PAUSE_MS = 50;

@@ -1,10 +1,10 @@
 /** `paxosctl log-level`: shows and changes the log level of replicas. */
-import { InvalidInput } from '../../src/errors.ts';
-import { isLevel, LEVELS } from '../../src/logging/level.ts';
+import { InvalidInput } from '../../lib/errors.ts';
+import { isLevel, LEVELS } from '../../lib/logging/level.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../src/cli/failure.ts';
-import type { Row } from '../../src/cli/output.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
+import type { Row } from '../../lib/cli/output.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
 

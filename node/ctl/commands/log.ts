@@ -1,18 +1,18 @@
 /** `paxosctl log`: prints the logs of replicas, record by record. */
 import type { LogRecord } from '../../src/codec/wal-record.ts';
 import { valueSummary } from '../../src/codec/value-checksum.ts';
-import { InvalidInput } from '../../src/errors.ts';
-import { parseInteger } from '../../src/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
+import { parseInteger } from '../../lib/cli/command-line.ts';
 import { ballotText, replicaText } from '../../src/paxos/ballot.ts';
 import { recordText } from '../../src/storage/log-printer.ts';
 import { requireKnownVersion } from '../../src/process/stored-version.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf } from '../client/endpoint.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { readRecords } from '../offline/log-records.ts';
 import { requireDirectory } from '../offline/read-only-files.ts';
-import type { Row } from '../../src/cli/output.ts';
+import type { Row } from '../../lib/cli/output.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { type Reached, survey } from '../cluster/cluster-status.ts';
 

@@ -2,8 +2,8 @@
 import { sendWithRedirects } from '../client/admin-call.ts';
 import { survey } from '../cluster/cluster-status.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { refused } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { refused } from '../../lib/cli/failure.ts';
 import { changeTimeoutMs, parseId, report } from './member.ts';
 
 export const MEMBER_TRUST: Command = {

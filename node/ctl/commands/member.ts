@@ -1,18 +1,18 @@
 /** `paxosctl member add`, `promote`, `remove` and `paxosctl transfer`. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { OptionSpec } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import type { OptionSpec } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
 import { type LeaderResponse, sendToLeader } from '../client/admin-call.ts';
-import type { OperandSpec } from '../../src/cli/program.ts';
+import type { OperandSpec } from '../../lib/cli/program.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf } from '../client/endpoint.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure, refused, unreachable } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused, unreachable } from '../../lib/cli/failure.ts';
 import { ADDRESS_HELP, parseMemberAddress } from '../cluster/member-address.ts';
 import { addition, promotion, removal } from '../cluster/member-requests.ts';
 import { jsonObject } from '../client/problem.ts';
-import { Progress } from '../../src/cli/progress.ts';
+import { Progress } from '../../lib/cli/progress.ts';
 import { survey } from '../cluster/cluster-status.ts';
 
 /** The response arrives when the change is active, which in the worst case takes as long as an election. */

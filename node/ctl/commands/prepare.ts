@@ -6,12 +6,12 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Corruption, InvalidInput } from '../../src/errors.ts';
+import { Corruption, InvalidInput } from '../../lib/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf } from '../client/endpoint.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { parseMemberAddress } from '../cluster/member-address.ts';
 import { copyDirectory, DirectoryServer } from '../offline/directory-server.ts';
 import { namesIn } from '../offline/directory-owner.ts';
@@ -26,8 +26,8 @@ import {
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
 import { ReplicaDirectory } from '../offline/replica-directory.ts';
 import { checkVolumeClaim } from '../offline/volume-claim.ts';
-import { Progress } from '../../src/cli/progress.ts';
-import { syncDirectory } from '../../src/storage/files/sync-directory.ts';
+import { Progress } from '../../lib/cli/progress.ts';
+import { syncDirectory } from '../../lib/sync-directory.ts';
 import { examine, lockOrRefuse, make } from './recover.ts';
 
 /**

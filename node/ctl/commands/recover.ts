@@ -6,15 +6,15 @@
 import { randomBytes } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { type ReplicaId, replicaText } from '../../src/paxos/ballot.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
 import type { ApplyGate } from '../../src/replica/apply/apply-failure.ts';
 import { DiskFiles } from '../../src/storage/files/disk-files.ts';
 import { DirectoryNotLocked, type DirectoryLock, lockForReading } from '../../src/storage/files/lock.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { localAddress, parseMemberAddress } from '../cluster/member-address.ts';
 import { makeDirectory, requireEmptyDirectory } from '../offline/empty-directory.ts';
 import { requireSurvivableReplay } from '../offline/fatal-commands.ts';
@@ -33,8 +33,8 @@ import {
   type SkipRules,
   skipRulesOf,
 } from '../offline/skip-rules.ts';
-import { bytesText } from '../../src/cli/output.ts';
-import { Progress } from '../../src/cli/progress.ts';
+import { bytesText } from '../../lib/cli/output.ts';
+import { Progress } from '../../lib/cli/progress.ts';
 import { bootstrapConfiguration, newReplicaId } from './restore.ts';
 
 const CLUSTER_ID_BYTES = 16;

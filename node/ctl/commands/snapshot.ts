@@ -1,8 +1,8 @@
 /** `paxosctl snapshot`: takes snapshots immediately, so that the log can be trimmed. */
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../src/cli/failure.ts';
-import type { Row } from '../../src/cli/output.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
+import type { Row } from '../../lib/cli/output.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
 

@@ -1,11 +1,11 @@
 /** `paxosctl status`: the state of every member, reachable or not. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { haltAdvice } from '../../src/admin-api/halt.ts';
-import type { ReplicaStatus } from '../../src/admin-api/replica-status.ts';
+import { haltAdvice } from '../../lib/admin-api/halt.ts';
+import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
-import type { Column, Row } from '../../src/cli/output.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
+import type { Column, Row } from '../../lib/cli/output.ts';
 import { capacityNotes } from '../cluster/capacity-notes.ts';
 import { type Reached, type Survey, survey, type Unreached } from '../cluster/cluster-status.ts';
 

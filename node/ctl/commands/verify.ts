@@ -1,19 +1,19 @@
 /** `paxosctl verify`: compares the data of running replicas, or checks the checksums of directories. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { NewerData, NodeError } from '../../src/errors.ts';
+import { NewerData, NodeError } from '../../lib/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 import { SINCE, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import { DirectoryNotLocked, lockForReading } from '../../src/storage/files/lock.ts';
 import { snapshotSlot } from '../../src/snapshot/file-name.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { ReadOnlyFiles, requireDirectory } from '../offline/read-only-files.ts';
 import { ReplicaDirectory } from '../offline/replica-directory.ts';
 import { checkSnapshot } from '../offline/snapshot-check.ts';
-import { bytesText, type Row } from '../../src/cli/output.ts';
-import { Progress } from '../../src/cli/progress.ts';
+import { bytesText, type Row } from '../../lib/cli/output.ts';
+import { Progress } from '../../lib/cli/progress.ts';
 import { compareDigests, type DigestVerdict, DigestCollection } from '../cluster/digest-comparison.ts';
 import { digestsOf } from '../cluster/digests-call.ts';
 import { type Reached, type Survey, survey } from '../cluster/cluster-status.ts';

@@ -1,8 +1,8 @@
 /** `paxosctl watch` prints changes as they happen, and resumes at another replica if a connection fails. */
 import type { ChangeJson } from '../../client/watch-stream.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { DATABASE, databaseOf } from '../keys/database-option.ts';
 import { bytesIn } from '../keys/json-bytes.ts';
 import { BASE64, parseKey } from '../keys/key-argument.ts';

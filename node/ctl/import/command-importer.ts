@@ -12,9 +12,9 @@ import { databasesUsedBy } from '../redis/database-commands.ts';
 import { ClusterDatabases } from '../keys/cluster-databases.ts';
 import type { FileCommand } from './command-file.ts';
 import type { Invocation } from '../cli/command.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
-import { Progress } from '../../src/cli/progress.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
+import { Progress } from '../../lib/cli/progress.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 

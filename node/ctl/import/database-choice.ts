@@ -1,7 +1,7 @@
 /** Which databases of a source are imported, and where their keys go. */
-import type { CommandLine } from '../../src/cli/command-line.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import type { CommandLine } from '../../lib/cli/command-line.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { DATABASES_MAX } from '../../src/kv/limits.ts';
 
 export const SOURCE_DATABASE_MAX = 2 ** 31 - 1;

@@ -5,8 +5,8 @@ import { executeAll } from '../redis/batch-execution.ts';
 import { checkReply, CollectionImporter, type ImportCounts } from './collection-importer.ts';
 import { CommandBatch } from '../redis/command-batch.ts';
 import type { Invocation } from '../cli/command.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { ClusterDatabases } from '../keys/cluster-databases.ts';
 import { commandIn } from '../redis/database-commands.ts';
 import { identityOf, type ImportedKey } from './import-lines.ts';
@@ -15,7 +15,7 @@ import { loadCommand, setCommand } from './key-commands.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 import { Refusal } from '../client/problem.ts';
-import { Progress } from '../../src/cli/progress.ts';
+import { Progress } from '../../lib/cli/progress.ts';
 
 /** The limit for requests in flight. Concurrent requests share disk writes. */
 const REQUESTS_MAX = 32;

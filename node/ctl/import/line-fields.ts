@@ -1,6 +1,6 @@
 /** A JSON object in a line of `paxosctl import`. Errors name the line and the field. */
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import type { WarnOfLine } from './line-warnings.ts';
 
 /**

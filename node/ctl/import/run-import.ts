@@ -1,12 +1,12 @@
 /** Runs `paxosctl import`: checks its options, and imports from the source that they name. */
 import { createReadStream, statSync } from 'node:fs';
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { appendOnlyWarning } from './append-only-files.ts';
 import type { SplitPolicy } from '../redis/batch-execution.ts';
 import { importCommands } from './command-importer.ts';
 import type { Invocation } from '../cli/command.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure, Interrupted, throwIfInterrupted } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, Interrupted, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { databaseChoiceOf } from './database-choice.ts';
 import { databasesUsedBy } from '../redis/database-commands.ts';
 import { TargetDatabases } from '../migration/target-databases.ts';
@@ -18,7 +18,7 @@ import { Follower } from '../migration/follower.ts';
 import { Reporter } from '../migration/reporter.ts';
 import { readOnce } from '../migration/single-copy.ts';
 import { parseSource, type Source, SOURCE_OPTIONS, SourceConnection } from '../migration/source.ts';
-import { STANDARD_STREAM } from '../../src/cli/output-file.ts';
+import { STANDARD_STREAM } from '../../lib/cli/output-file.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 

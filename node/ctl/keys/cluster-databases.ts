@@ -1,7 +1,7 @@
 /** Finds out which numbered databases a cluster has. */
 import { pathInDatabase } from '../../client/database.ts';
 import type { Transport } from '../../client/transport.ts';
-import { refused } from '../../src/cli/failure.ts';
+import { refused } from '../../lib/cli/failure.ts';
 import { DATABASES_MAX } from '../../src/kv/limits.ts';
 import { isRefusal } from '../client/problem.ts';
 

@@ -1,5 +1,5 @@
 /** The option `--db` of the commands that read, write or watch keys. */
-import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
+import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
 import { DATABASES_MAX } from '../../src/kv/limits.ts';
 
 export const DATABASE: OptionSpec = { name: 'db', value: 'N', help: 'database number', fallback: '0' };

@@ -1,6 +1,6 @@
 /** Parses keys and prefixes on the command line. */
-import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 
 export const BASE64: OptionSpec = {
   name: 'base64',

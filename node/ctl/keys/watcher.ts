@@ -4,10 +4,10 @@
  */
 import { streamWithFailover } from '../../client/failover.ts';
 import { type ChangeJson, IdleTimeout, WatchStream, type WatchTarget } from '../../client/watch-stream.ts';
-import { readBody } from '../../src/admin-api/response-body.ts';
+import { readBody } from '../../lib/admin-api/response-body.ts';
 import type { Invocation } from '../cli/command.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { type ClientEndpoint, clientEndpoints } from '../client/client-endpoint.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { isRefusal, problemOf, Refusal } from '../client/problem.ts';

@@ -3,7 +3,7 @@ import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
 import { type Connections, isConnectionRefused } from '../client/connections.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { RedisConnection } from '../redis/redis-connection.ts';
 
 /**

@@ -13,8 +13,8 @@ import {
   UnitRefused,
 } from '../redis/batch-execution.ts';
 import { CommandBatch } from '../redis/command-batch.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import type { DatabaseChoice } from '../import/database-choice.ts';
 import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';

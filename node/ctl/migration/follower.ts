@@ -3,10 +3,10 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ErrorReply } from '../../src/redis/reply.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure, Interrupted, refused } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, Interrupted, refused } from '../../lib/cli/failure.ts';
 import { KeyCommands, loadCommand } from '../import/key-commands.ts';
-import { bytesText } from '../../src/cli/output.ts';
+import { bytesText } from '../../lib/cli/output.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { DatabaseChoice } from '../import/database-choice.ts';
 import { commandIn, type DatabaseCommand, databasesUsedBy } from '../redis/database-commands.ts';

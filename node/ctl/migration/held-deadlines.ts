@@ -4,7 +4,7 @@
  * future, and restored at the switch. See docs/internals/decisions/0045.
  */
 import type { Reply } from '../../src/redis/reply.ts';
-import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
+import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { commandIn } from '../redis/database-commands.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
 

@@ -3,7 +3,7 @@
  * in bytes.
  */
 import { ErrorReply } from '../../src/redis/reply.ts';
-import { refused } from '../../src/cli/failure.ts';
+import { refused } from '../../lib/cli/failure.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
 import { damaged } from '../../src/redis/rdb/encodings.ts';
 import { asFailure } from '../redis/byte-input.ts';

@@ -1,6 +1,6 @@
 /** Shows the progress of a copy: as an updating line on a terminal, otherwise as lines of text or JSON. */
-import type { Output, Row } from '../../src/cli/output.ts';
-import { Progress } from '../../src/cli/progress.ts';
+import type { Output, Row } from '../../lib/cli/output.ts';
+import { Progress } from '../../lib/cli/progress.ts';
 
 /** The minimum interval between two lines about the same phase. */
 const LINE_MS = 5_000;

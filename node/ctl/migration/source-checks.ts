@@ -1,5 +1,5 @@
 /** Checks the source's `INFO` before anything is copied. */
-import { refused } from '../../src/cli/failure.ts';
+import { refused } from '../../lib/cli/failure.ts';
 import { targetOf } from '../import/database-choice.ts';
 import type { Position } from './replication-link.ts';
 import type { Source } from './source.ts';

@@ -4,14 +4,14 @@
  */
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectSecurely, type SecureContextOptions } from 'node:tls';
-import { type CommandLine, type OptionSpec, parseInteger } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import { type CommandLine, type OptionSpec, parseInteger } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { type FileName, readSecret, readTls } from '../client/access-files.ts';
 import { type DatabaseChoice, databaseChoiceOf, SOURCE_DATABASE_MAX } from '../import/database-choice.ts';
 import { ByteInput } from '../redis/byte-input.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure, refused, throwIfInterrupted } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import { readReply, type TextReply } from '../redis/resp-input.ts';

@@ -1,5 +1,5 @@
 /** The databases of the cluster into which a Redis is followed. */
-import { CommandFailure, refused } from '../../src/cli/failure.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { databaseSettingName, POLICY_SETTING } from '../../src/kv/state/eviction-settings.ts';
 import type { DatabaseChoice } from '../import/database-choice.ts';
 import { ClusterDatabases } from '../keys/cluster-databases.ts';

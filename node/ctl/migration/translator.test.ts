@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { Store } from '../../src/kv/store.ts';
-import { refused } from '../../src/cli/failure.ts';
+import { refused } from '../../lib/cli/failure.ts';
 import type { DatabaseChoice } from '../import/database-choice.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import { releaseDeadlines } from './held-deadlines.ts';

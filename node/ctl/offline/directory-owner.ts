@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { NodeError } from '../../src/errors.ts';
+import { NodeError } from '../../lib/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 import { segmentNumber } from '../../src/storage/segments/segment.ts';
 import { scanSegment } from '../../src/storage/segments/segment-scan.ts';

@@ -11,7 +11,7 @@ import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { Connections } from '../client/connections.ts';
 import type { Endpoint } from '../client/endpoint.ts';
-import { unreachable } from '../../src/cli/failure.ts';
+import { unreachable } from '../../lib/cli/failure.ts';
 
 const PATH = '/v1/directory';
 /** Matches the names of log and snapshot files. No such name can lead out of the directory. */

@@ -3,7 +3,7 @@
  */
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { DIRECTORY_MODE } from '../../src/storage/files/disk-files.ts';
-import { refused } from '../../src/cli/failure.ts';
+import { refused } from '../../lib/cli/failure.ts';
 
 /** Created by file systems, not by replicas. */
 const HARMLESS = new Set(['lost+found']);

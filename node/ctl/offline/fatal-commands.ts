@@ -8,10 +8,10 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { PROCESS_DIED } from '../../src/admin-api/halt.ts';
+import { PROCESS_DIED } from '../../lib/admin-api/halt.ts';
 import type { TrailRecord } from '../../src/process/apply-trail.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { memoryFailure, MORE_MEMORY } from './memory-failure.ts';
 import type { SkipRules } from './skip-rules.ts';
 

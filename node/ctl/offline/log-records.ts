@@ -5,10 +5,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { LogRecord } from '../../src/codec/wal-record.ts';
-import { NodeError } from '../../src/errors.ts';
+import { NodeError } from '../../lib/errors.ts';
 import { segmentNumber } from '../../src/storage/segments/segment.ts';
 import { scanSegment } from '../../src/storage/segments/segment-scan.ts';
-import { refused } from '../../src/cli/failure.ts';
+import { refused } from '../../lib/cli/failure.ts';
 
 export type FoundRecord =
   | { readonly kind: 'record'; readonly file: string; readonly offset: number; readonly record: LogRecord }

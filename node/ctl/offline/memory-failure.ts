@@ -2,9 +2,9 @@
  * When the data does not fit into memory, an ordinary write is the one that fails, and it may have been
  * acknowledged. So `--on-failure` never drops a command for lack of memory: the operator has to name it.
  */
-import { type Halt, haltText } from '../../src/admin-api/halt.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { type Halt, haltText } from '../../lib/admin-api/halt.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 
 export const MORE_MEMORY =
   'run paxosctl on a machine with more memory, or raise --max-old-space-size in NODE_OPTIONS';

@@ -8,7 +8,7 @@
  *
  *     1 … certain │ guessed … lost │ gap │ revision: the history starts here │ new changes …
  */
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import type { RecordImage } from '../../src/kv/heap/key-record.ts';
 import type { RecordSource } from '../../src/kv/database/database-view.ts';
 import type { ViewContent } from '../../src/kv/database/store-view.ts';

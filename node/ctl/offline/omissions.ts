@@ -11,13 +11,13 @@ import {
   outcomeText,
   type CommandPosition,
   stepText,
-} from '../../src/admin-api/halt.ts';
-import { InvalidInput } from '../../src/errors.ts';
+} from '../../lib/admin-api/halt.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import type { Store } from '../../src/kv/store.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import { type ApplyGate, type ApplyStep, stepLabel } from '../../src/replica/apply/apply-failure.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { clearExpired, type ClearedKeys } from './clear-expired.ts';
 import { isAllocationFailure, memoryFailure } from './memory-failure.ts';
 import { ReplayFailure, type ReplicaState } from './replica-state.ts';

@@ -5,7 +5,7 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import type { Done, File, Files } from '../../src/storage/files/files.ts';
 
 /** Throws `InvalidInput` unless there is a directory of that name. */

@@ -6,7 +6,7 @@ import type { File, Files } from '../../src/storage/files/files.ts';
 import { LogReader } from '../../src/storage/log-reader.ts';
 import { type Recovery, recover } from '../../src/storage/recovery.ts';
 import { snapshotSlot } from '../../src/snapshot/file-name.ts';
-import { refused } from '../../src/cli/failure.ts';
+import { refused } from '../../lib/cli/failure.ts';
 
 /** The size of one read. */
 const READ_BYTES = 4 * 1024 * 1024;

@@ -2,7 +2,7 @@
  * Rebuilds a replica's state from a snapshot and the log entries after it, with the same code that replicas
  * use.
  */
-import { type Halt, haltText } from '../../src/admin-api/halt.ts';
+import { type Halt, haltText } from '../../lib/admin-api/halt.ts';
 import type { ApplyGate } from '../../src/replica/apply/apply-failure.ts';
 import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import type { ActiveConfiguration } from '../../src/paxos/configuration.ts';
@@ -14,8 +14,8 @@ import { type RestoredSnapshot, restoreSnapshot } from '../../src/snapshot/resto
 import { toPromise } from '../../src/storage/to-promise.ts';
 import type { File, Files } from '../../src/storage/files/files.ts';
 import { snapshotName } from '../../src/snapshot/file-name.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
 
 /** paxosctl has no requests in any log, so it needs no process id. */

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { LOCK_NAME } from '../../src/storage/files/lock.ts';
-import { syncDirectory } from '../../src/storage/files/sync-directory.ts';
+import { syncDirectory } from '../../lib/sync-directory.ts';
 import { makeDirectory, requireEmptyDirectory } from './empty-directory.ts';
 
 const MARKER = 'restore.unfinished';

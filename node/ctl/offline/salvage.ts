@@ -5,12 +5,12 @@
  * snapshot as absent. Anything after the damage is left untouched and unused, because it may depend on what
  * is missing.
  */
-import { Corruption } from '../../src/errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import { LogCorruption } from '../../src/storage/failures.ts';
 import type { Done, File, Files } from '../../src/storage/files/files.ts';
 import { segmentNumber } from '../../src/storage/segments/segment.ts';
 import { snapshotName, snapshotSlot } from '../../src/snapshot/file-name.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { ReadOnlyFiles } from './read-only-files.ts';
 import { ReplicaDirectory } from './replica-directory.ts';
 import { checkSnapshot } from './snapshot-check.ts';

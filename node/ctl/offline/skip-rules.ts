@@ -1,6 +1,6 @@
 /** What an offline replay does about commands that cannot be applied, and the options that say so. */
-import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
+import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 
 export const SKIP_OPTIONS: readonly OptionSpec[] = [
   {

@@ -3,7 +3,7 @@
  * An instruction names replicas and clusters by ids that are never reused, so any pod may read it at any
  * time, and more than once.
  */
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { readTextFile } from '../../src/config-files/small-files.ts';
 import type { DirectoryNames } from './directory-owner.ts';
 

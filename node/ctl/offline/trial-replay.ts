@@ -7,8 +7,8 @@ import { json } from 'node:stream/consumers';
 import { ApplyTrail } from '../../src/process/apply-trail.ts';
 import { examine } from '../commands/recover.ts';
 import { TRAIL_DESCRIPTOR, type Trial } from './fatal-commands.ts';
-import { PROCESS_STREAMS } from '../../src/cli/process-output.ts';
-import { Progress } from '../../src/cli/progress.ts';
+import { PROCESS_STREAMS } from '../../lib/cli/process-output.ts';
+import { Progress } from '../../lib/cli/progress.ts';
 
 const { directories, rules, previous } = (await json(process.stdin)) as Trial;
 const trail = new ApplyTrail({

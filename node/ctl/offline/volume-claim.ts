@@ -7,7 +7,7 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { markAsCopy } from '../../src/storage/files/directory-mark.ts';
-import { syncDirectory } from '../../src/storage/files/sync-directory.ts';
+import { syncDirectory } from '../../lib/sync-directory.ts';
 import { readOrders } from './startup-instructions.ts';
 
 const CLAIM_NAME = 'volume-claim';

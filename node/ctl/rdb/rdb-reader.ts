@@ -1,7 +1,7 @@
 /** Reads Redis's snapshot format, from a file or from a replication link, key by key. */
 import { asFailure, type ByteInput, type Cursor } from '../redis/byte-input.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { type DatabaseChoice, targetOf } from '../import/database-choice.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
 import { Checksum, CRC_64_BYTES } from '../../src/redis/rdb/checksum.ts';

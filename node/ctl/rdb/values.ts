@@ -7,8 +7,8 @@ import { BULK_BYTES_MAX } from '../../src/replica/request-limits.ts';
 import type { CollectionType } from '../../src/kv/heap/value-type.ts';
 import { ByteInput, type Cursor } from '../redis/byte-input.ts';
 import { fieldSteps, type Step } from '../import/collection-line.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { type ImportedKey, originOf } from '../import/import-lines.ts';
 import {
   readByte,

@@ -9,8 +9,8 @@ import {
 } from '../../src/kv/commands/internal/exec.ts';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { CommandBatch } from './command-batch.ts';
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { commandIn, type DatabaseCommand, withSelects } from './database-commands.ts';
 import { type RedisSession, TransactionAborted } from './redis-session.ts';
 

@@ -1,6 +1,6 @@
 /** Parses a file or a socket chunk by chunk, with parsers that are written as if all bytes were available. */
-import { EXIT } from '../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../src/cli/failure.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
 import { ByteCursor, END_OF_INPUT, MalformedData } from '../../src/redis/rdb/byte-cursor.ts';
 import { LINE_BYTES_MAX } from '../../src/redis/resp-reader.ts';
 

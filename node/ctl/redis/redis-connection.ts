@@ -5,7 +5,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { transferMs } from '../../client/transfer-time.ts';
-import { isPlaintextServer } from '../../src/admin-api/plaintext-server.ts';
+import { isPlaintextServer } from '../../lib/admin-api/plaintext-server.ts';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
 import { ErrorReply, type Reply, Status } from '../../src/redis/reply.ts';
 import { InvalidResp, RespReader, type ValueBuilder } from '../../src/redis/resp-reader.ts';

@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
-import { optionsOrExit } from '../../src/cli/command-line.ts';
+import { optionsOrExit } from '../../lib/cli/command-line.ts';
 import { parseOptions } from '../../src/process/options/options.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 

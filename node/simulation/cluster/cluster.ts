@@ -3,7 +3,7 @@
  * the nemesis its targets.
  */
 import assert, { AssertionError } from 'node:assert/strict';
-import { Corruption } from '../../src/errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import type { MemoryFigures } from '../../src/replica/writes/memory-agreement.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import type { Links } from '../../src/link/links.ts';
-import { type MemoryBudget, memoryBudget } from '../../src/memory/budget.ts';
+import { type MemoryBudget, memoryBudget } from '../../lib/memory/budget.ts';
 import { NO_PRESSURE } from '../../src/memory/pressure.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
 import {

@@ -2,9 +2,9 @@
  * `npm run mutants`: applies each known-bad change to a copy of the sources, and runs seeds until a checker
  * or an assertion detects it. A surviving mutant means that the simulator misses a kind of bug.
  */
-import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../../src/cli/command-line.ts';
-import { InvalidInput } from '../../src/errors.ts';
-import { refuseOptionsOfNpm } from '../../src/cli/npm-options.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../lib/errors.ts';
+import { refuseOptionsOfNpm } from '../../lib/cli/npm-options.ts';
 import { runSeeds } from '../seed-pool.ts';
 import { Checkout } from './checkout.ts';
 import type { Mutant } from './mutant.ts';

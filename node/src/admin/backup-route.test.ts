@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { test, type TestContext } from 'node:test';
-import type { Halt } from '../admin-api/halt.ts';
+import type { Halt } from '../../lib/admin-api/halt.ts';
 import { HttpListener } from '../http/transport/listener.ts';
 import { application } from '../http/transport/routes.ts';
 import { Failure } from '../replica/replica-api.ts';

@@ -8,7 +8,7 @@
  * possible.
  */
 import type { Express, Response } from 'express';
-import { BACKUP_BYTES_PER_SECOND_MIN, BACKUP_WINDOW_MS } from '../admin-api/backup-pace.ts';
+import { BACKUP_BYTES_PER_SECOND_MIN, BACKUP_WINDOW_MS } from '../../lib/admin-api/backup-pace.ts';
 import { busy, sendProblem } from '../http/transport/problem.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
 import { Failure } from '../replica/replica-api.ts';

@@ -3,7 +3,7 @@
  * They are the answers from before the work began, with one additional header.
  */
 import { STATUS_CODES } from 'node:http';
-import { BUSY_HEADER } from '../admin-api/busy-header.ts';
+import { BUSY_HEADER } from '../../lib/admin-api/busy-header.ts';
 import type { LivenessThread } from '../liveness/liveness-thread.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { Tls } from '../tls/tls.ts';

@@ -1,6 +1,6 @@
 /** The store of a halted replica holds part of a command. Only routes that do not use it stay open. */
 import type { RequestHandler, Response } from 'express';
-import { haltText } from '../admin-api/halt.ts';
+import { haltText } from '../../lib/admin-api/halt.ts';
 import { sendProblem } from '../http/transport/problem.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 

@@ -1,11 +1,11 @@
 /** `GET` and `PUT /v1/log-level` read and set the log level. A change lasts until the process exits. */
 import type { Express, Response } from 'express';
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { sendJson } from '../http/transport/responses.ts';
 import { BodyReader } from '../http/transport/body.ts';
 import { invalidInput, sendProblem } from '../http/transport/problem.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
-import type { Level } from '../logging/level.ts';
+import type { Level } from '../../lib/logging/level.ts';
 import type { Observer } from '../events/replica-events.ts';
 import { parseLogLevel } from './request-body.ts';
 

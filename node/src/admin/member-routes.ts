@@ -7,7 +7,7 @@ import { sendJson } from '../http/transport/responses.ts';
 import { BodyReader } from '../http/transport/body.ts';
 import { invalidInput, type Problem, sendProblem } from '../http/transport/problem.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import type { Observer } from '../events/replica-events.ts';
 import { replicaText } from '../paxos/ballot.ts';
 import type { AdminAnswer, AdminRefusal, ReplicaAdmin } from '../replica/admin-api.ts';

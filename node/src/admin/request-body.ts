@@ -1,8 +1,8 @@
 /** Parses and validates the JSON bodies of admin requests. */
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { DEFAULT_USER, USERS_MAX } from '../kv/acl/users.ts';
 import { findSetting, settingName, UNSET } from '../kv/state/settings.ts';
-import { isLevel, type Level, LEVELS } from '../logging/level.ts';
+import { isLevel, type Level, LEVELS } from '../../lib/logging/level.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Addresses, Member } from '../paxos/configuration.ts';
 import { requireReachable } from '../net/reachable-host.ts';

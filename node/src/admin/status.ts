@@ -1,5 +1,5 @@
 /** Converts a replica's status to JSON, with ids and ballots in their usual text form. */
-import type { Capacity } from '../admin-api/capacity.ts';
+import type { Capacity } from '../../lib/admin-api/capacity.ts';
 import { ballotText, replicaText } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { SecretFile } from './secret-file.ts';
 import { readAgain, secretsOf } from './testing/secret-files.ts';
 

@@ -2,7 +2,7 @@
  * A file with one or two secrets, one per line. Two are valid while a secret is being replaced: first both
  * are in the file, then only the new one, so that no client is locked out.
  */
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { FileReloader, type Report } from '../config-files/file-reloader.ts';
 import { readSmallFile } from '../config-files/small-files.ts';
 import { matchingSecret, Secret } from './secret.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import { type BatchHeader, BatchReader, encodeBatch, bundleHeader, BundleWriter } from './command-batch.ts';
 import { record, someBallot, uint48 } from './codec.arbitrary.ts';
 

@@ -17,7 +17,7 @@
  * commands and the stamp, so every replica computes the same result.
  */
 import { crc32 } from 'node:zlib';
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { CommandsValue } from '../paxos/entry.ts';
 import { ArgumentCursor } from './argument-cursor.ts';

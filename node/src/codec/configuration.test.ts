@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { Corruption, NewerData } from '../errors.ts';
+import { Corruption, NewerData } from '../../lib/errors.ts';
 import { VERSION } from '../paxos/cluster-version.ts';
 import { someConfiguration } from './codec.arbitrary.ts';
 import { decodeConfiguration, encodeConfiguration } from './configuration.ts';

@@ -8,7 +8,7 @@ import {
 } from '../paxos/configuration.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { VERSION } from '../paxos/cluster-version.ts';
-import { Corruption, NewerData } from '../errors.ts';
+import { Corruption, NewerData } from '../../lib/errors.ts';
 
 /** This allows one release per week for a century. */
 const VERSIONS_MAX = 5_000;

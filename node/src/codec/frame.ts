@@ -1,5 +1,5 @@
 /** The fields of a frame, written and read one after the other. */
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import { readUint32, readUint48, writeUint32, writeUint48 } from './bytes.ts';

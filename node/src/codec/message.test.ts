@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import { BALLOT_NONE } from '../paxos/ballot.ts';
 import { someMessage } from './codec.arbitrary.ts';
 import { decodeMessage, encodeInParts, encodeMessage, type PeerMessage } from './message.ts';

@@ -29,7 +29,7 @@
  *     29 query, 30 answer see `query-message.ts`
  *     31 usage            see `usage-message.ts`
  */
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, sameBallot, type Slot } from '../paxos/ballot.ts';
 import type {
   Accept,

@@ -2,7 +2,7 @@
  * The pub/sub messages between replicas, none of which is written to disk. A text is length 4 · bytes, and a
  * list runs to the end of its frame. `docs/internals/protocol.md` lists the fields.
  */
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Ballot, Slot } from '../paxos/ballot.ts';
 import type { FrameReader, FrameWriter } from './frame.ts';

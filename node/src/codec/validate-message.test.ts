@@ -1,7 +1,7 @@
 /** Tests that well-formed frames which the Paxos core could never have sent are rejected on arrival. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { type Entry, NOOP } from '../paxos/entry.ts';
 import type { Message } from '../paxos/message.ts';

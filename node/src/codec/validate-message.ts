@@ -2,7 +2,7 @@
  * Checks that the fields of a message are consistent before the Paxos core sees it. The core asserts these
  * invariants, and a frame from a foreign program that violates them must not crash this process.
  */
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import { sameBallot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import type { PeerMessage } from './message.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { Corruption, NewerData } from '../errors.ts';
+import { Corruption, NewerData } from '../../lib/errors.ts';
 import type { Entry } from '../paxos/entry.ts';
 import { someEntry, someRecord } from './codec.arbitrary.ts';
 import {

@@ -25,7 +25,7 @@
  * An entry's record is also what travels on a link: the follower writes the bytes that it received.
  */
 import { crc32 } from 'node:zlib';
-import { Corruption, NewerData } from '../errors.ts';
+import { Corruption, NewerData } from '../../lib/errors.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import { type CommandsValue, type Entry, NOOP, type Value } from '../paxos/entry.ts';
 import { readUint16, readUint32, readUint48, writeUint16, writeUint32, writeUint48 } from './bytes.ts';

@@ -9,7 +9,7 @@
  */
 import { statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { NodeError } from '../errors.ts';
+import { NodeError } from '../../lib/errors.ts';
 import { errorCode } from './small-files.ts';
 
 /** A change takes effect after two polls. */

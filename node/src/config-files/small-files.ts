@@ -4,7 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 
 /** U+FEFF in UTF-8, one character per byte. */
 export const BYTE_ORDER_MARK = '\u00ef\u00bb\u00bf';

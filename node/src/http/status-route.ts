@@ -2,7 +2,7 @@
 import type { Express } from 'express';
 import { replicaText } from '../paxos/ballot.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
-import { PAXOSKV_VERSION } from '../release.ts';
+import { PAXOSKV_VERSION } from '../../lib/release.ts';
 import { sendJson } from './transport/responses.ts';
 import { onlyMethods } from './transport/routes.ts';
 

@@ -10,7 +10,7 @@ import type { RawData } from 'ws';
 import type { Secret } from '../auth/secret.ts';
 import { bytesOf } from '../codec/bytes.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
-import { NodeError } from '../errors.ts';
+import { NodeError } from '../../lib/errors.ts';
 import { FrameReceiver } from './frame-receiver.ts';
 import { FrameSender } from './frame-sender.ts';
 import { parseFirstFrame } from './hello.ts';

@@ -1,7 +1,7 @@
 /** Receives the text frames of the handshake, at either end of a connection. */
 import type { RawData, WebSocket } from 'ws';
 
-import { InvalidInput, NodeError } from '../errors.ts';
+import { InvalidInput, NodeError } from '../../lib/errors.ts';
 import { HELLO_BYTES_MAX, parseFirstFrame, parseJson, refusalIn } from './hello.ts';
 import type { FirstFrame, Hello } from './hello.ts';
 import { parseProofs } from './secret-challenge.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 
 import * as fc from 'fast-check';
 
-import { NodeError } from '../errors.ts';
+import { NodeError } from '../../lib/errors.ts';
 import {
   HELLO_BYTES_MAX,
   encodeHello,

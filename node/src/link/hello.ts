@@ -6,7 +6,7 @@
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import { decodeAddresses } from '../codec/configuration.ts';
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { BALLOT_NONE, ballotText, replicaText } from '../paxos/ballot.ts';
 
 export const PROTOCOL = 'paxoskv-peer';

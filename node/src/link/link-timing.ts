@@ -1,5 +1,5 @@
 /** The timeouts of peer connections. */
-import type { BackoffPolicy } from '../retry/backoff.ts';
+import type { BackoffPolicy } from '../../lib/retry/backoff.ts';
 
 export interface LinkTiming {
   /** The interval between two pings on one connection. */

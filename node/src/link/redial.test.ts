@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { backoffMs } from '../retry/backoff.ts';
+import { backoffMs } from '../../lib/retry/backoff.ts';
 import { LINK_TIMING } from './link-timing.ts';
 import { Redial } from './redial.ts';
 

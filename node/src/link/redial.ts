@@ -1,5 +1,5 @@
 /** Schedules the connection attempts to one peer, with exponential backoff. */
-import { backoffMs } from '../retry/backoff.ts';
+import { backoffMs } from '../../lib/retry/backoff.ts';
 import type { LinkTiming } from './link-timing.ts';
 
 /** Starts an attempt; the function that it returns abandons it. */

@@ -3,7 +3,7 @@ import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { Secret } from '../auth/secret.ts';
-import { NodeError } from '../errors.ts';
+import { NodeError } from '../../lib/errors.ts';
 import { encodeProofs, parseProofs, secretsProven, type Role, type Transcript } from './secret-challenge.ts';
 
 const transcripts: fc.Arbitrary<Transcript> = fc.record({

@@ -13,7 +13,7 @@ import { randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Secret } from '../auth/secret.ts';
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { PROTOCOL, VERSION } from './hello.ts';
 
 /** Random, so that no nonce repeats, and no proof is valid twice. */

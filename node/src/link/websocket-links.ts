@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 
 import type { WebSocket } from 'ws';
 
-import { LogThrottle } from '../logging/log-throttle.ts';
+import { LogThrottle } from '../../lib/logging/log-throttle.ts';
 import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import type { Observer } from '../events/replica-events.ts';
@@ -23,7 +23,7 @@ import type { Dialled } from './dial.ts';
 import { receiveProofs } from './handshake-frames.ts';
 import { encodeHello, mismatchOf, refusalOf } from './hello.ts';
 import type { Hello, Intent, Purpose, Refusal } from './hello.ts';
-import { FaultTracker } from '../logging/fault-tracker.ts';
+import { FaultTracker } from '../../lib/logging/fault-tracker.ts';
 import { queueBytesFor } from './connection.ts';
 import { LINK_TIMING } from './link-timing.ts';
 import type { LinkTiming } from './link-timing.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../testing/eventually.ts';
-import { memoryBudget } from './budget.ts';
+import { memoryBudget } from '../../lib/memory/budget.ts';
 import { MemoryGuard } from './guard.ts';
 import { ProcessMemory } from './process-memory.ts';
 

@@ -5,7 +5,7 @@
  *
  *     collect ──► high: writers slow down ──► critical: growth is refused before it is proposed
  */
-import type { MemoryBudget } from './budget.ts';
+import type { MemoryBudget } from '../../lib/memory/budget.ts';
 import { type ExternalMemory, GarbageAllowance } from './garbage-allowance.ts';
 import type { MemoryPressure } from './pressure.ts';
 import type { ProcessMemory } from './process-memory.ts';

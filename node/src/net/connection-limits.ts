@@ -3,7 +3,7 @@
  * gets an error and is closed.
  */
 import type { Server, Socket } from 'node:net';
-import { LogThrottle } from '../logging/log-throttle.ts';
+import { LogThrottle } from '../../lib/logging/log-throttle.ts';
 
 /**
  * How many refused connections stay open until their clients have read the error. Any more are closed at

@@ -1,6 +1,6 @@
 /** Checks that other machines can connect to an announced address. */
 import { isIP } from 'node:net';
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 
 /** IPv4 addresses from 224.0.0.0 on are multicast, reserved or broadcast. */
 const MULTICAST_FIRST = 224;

@@ -2,7 +2,7 @@
  * Maps each replica event to the name and level of its log message. `docs/reference/logs.md` lists them, and
  * a test keeps that page up to date.
  */
-import type { Level } from '../logging/level.ts';
+import type { Level } from '../../lib/logging/level.ts';
 import type { NoticeName, ReplicaEvent } from '../events/replica-events.ts';
 
 /**

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Level } from '../logging/level.ts';
-import { MOMENT, WrittenLines } from '../logging/testing/written-lines.ts';
+import type { Level } from '../../lib/logging/level.ts';
+import { MOMENT, WrittenLines } from '../../lib/logging/testing/written-lines.ts';
 import { LINE_LEVELS, lineNameOf } from './event-lines.ts';
 import type { ReplicaEvent } from '../events/replica-events.ts';
 import { logLines } from './log-lines.ts';

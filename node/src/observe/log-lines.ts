@@ -1,7 +1,7 @@
 /** Writes a log message for each event of the replica, if the log level admits it. */
-import type { Logger } from '../logging/logger.ts';
-import { RANK } from '../logging/level.ts';
-import type { Fields } from '../logging/log-format.ts';
+import type { Logger } from '../../lib/logging/logger.ts';
+import { RANK } from '../../lib/logging/level.ts';
+import type { Fields } from '../../lib/logging/log-format.ts';
 import { ballotText, replicaText } from '../paxos/ballot.ts';
 import { LINE_LEVELS, LINE_NAMES, lineNameOf } from './event-lines.ts';
 import type { Observer, ReplicaEvent } from '../events/replica-events.ts';

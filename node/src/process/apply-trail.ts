@@ -11,7 +11,7 @@
  *     4. After the second crash in the same command, the replica halts before that command.
  */
 import { closeSync, constants, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
-import { comparePositions, type CommandPosition, PROCESS_DIED } from '../admin-api/halt.ts';
+import { comparePositions, type CommandPosition, PROCESS_DIED } from '../../lib/admin-api/halt.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import { type ApplyGate, type ApplyStep, stepLabel } from '../replica/apply/apply-failure.ts';
 

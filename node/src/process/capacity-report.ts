@@ -1,7 +1,7 @@
 /** Combines the status of the replica with measurements of its machine, for the admin port and the log. */
-import type { Capacity, WritesRefused } from '../admin-api/capacity.ts';
-import { memberName } from '../admin-api/member-name.ts';
-import { bytesText } from '../cli/output.ts';
+import type { Capacity, WritesRefused } from '../../lib/admin-api/capacity.ts';
+import { memberName } from '../../lib/admin-api/member-name.ts';
+import { bytesText } from '../../lib/cli/output.ts';
 import { type ReplicaId, replicaText } from '../paxos/ballot.ts';
 import type { DataStatus, FullDatabase, ReplicaStatus } from '../replica/replica-api.ts';
 import type { SnapshotHistory } from '../snapshot/taker.ts';

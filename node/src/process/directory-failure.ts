@@ -1,6 +1,6 @@
 /** Explains why a replica can't use its data directory, and whether a restart may help. */
-import { NodeError } from '../errors.ts';
-import { stackText } from '../logging/process-logger.ts';
+import { NodeError } from '../../lib/errors.ts';
+import { stackText } from '../../lib/logging/process-logger.ts';
 import { DiskFailure } from '../storage/failures.ts';
 import { LockUnavailable } from '../storage/files/lock.ts';
 

@@ -1,5 +1,5 @@
 /** The log messages about entries that cannot be applied and reads that fail. */
-import { haltText, PROCESS_DIED, stepText } from '../admin-api/halt.ts';
+import { haltText, PROCESS_DIED, stepText } from '../../lib/admin-api/halt.ts';
 import type { TrailRecord } from './apply-trail.ts';
 import type { ReplicaEvent } from '../events/replica-events.ts';
 import type { ApplyFailure, ErrorDetails } from '../replica/apply/apply-failure.ts';

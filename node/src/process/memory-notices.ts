@@ -1,5 +1,5 @@
 /** Logs that a replica is low on memory. The level can change many times a second, so this is throttled. */
-import { LogThrottle } from '../logging/log-throttle.ts';
+import { LogThrottle } from '../../lib/logging/log-throttle.ts';
 import type { MemoryGuardOptions } from '../memory/guard.ts';
 import { mebibytesText } from '../replica/writes/memory-agreement.ts';
 

@@ -1,5 +1,5 @@
 /** The log messages of `--tls-allow-plaintext`: a warning at startup, and who still uses plaintext. */
-import { LogThrottle, scheduleInBackground } from '../logging/log-throttle.ts';
+import { LogThrottle, scheduleInBackground } from '../../lib/logging/log-throttle.ts';
 import type { PlaintextConnection, PlaintextConnections } from '../tls/plaintext-connections.ts';
 
 /** Each address is named at most once in this time for each port. */

@@ -1,6 +1,6 @@
 /** Manages memory while the snapshot is loaded and the log is replayed, before the replica's ticks start. */
 import { setFlagsFromString } from 'node:v8';
-import type { MemoryBudget } from '../memory/budget.ts';
+import type { MemoryBudget } from '../../lib/memory/budget.ts';
 import type { MemoryGuard } from '../memory/guard.ts';
 import { TICK_MS } from '../replica/limits.ts';
 

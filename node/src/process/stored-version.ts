@@ -5,7 +5,7 @@
  */
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import path from 'node:path';
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import { isWrittenName, receivedSlot, snapshotName, snapshotSlot } from '../snapshot/file-name.ts';
 import { SnapshotVerifier } from '../snapshot/format/snapshot.ts';
 import { isUnfinishedSegment, segmentName, segmentNumber } from '../storage/segments/segment.ts';

@@ -4,7 +4,7 @@
  * into one socket write.
  */
 import type { Admission } from '../flow/fair-queue.ts';
-import type { Halt } from '../admin-api/halt.ts';
+import type { Halt } from '../../lib/admin-api/halt.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Reply } from '../redis/reply.ts';

@@ -3,7 +3,7 @@
  */
 import type { StoreListener } from '../kv/store.ts';
 import type { Links } from '../link/links.ts';
-import type { MemoryBudget } from '../memory/budget.ts';
+import type { MemoryBudget } from '../../lib/memory/budget.ts';
 import type { MemoryPressure } from '../memory/pressure.ts';
 import type { Restored } from '../paxos/acceptor.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';

@@ -2,7 +2,7 @@
  * Starts a replica from its data directory. It loads the newest snapshot, replays the log entries after it
  * that are known to be chosen, and only then starts the core.
  */
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import type { DigestHistory } from '../kv/state/digest-history.ts';
 import type { SessionLimits } from '../kv/state/session-limits.ts';
 import { compareBallots, type Slot } from '../paxos/ballot.ts';

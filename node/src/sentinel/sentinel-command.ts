@@ -2,7 +2,7 @@
 import { wrongArity } from '../kv/declaration/command.ts';
 import { quotable } from '../kv/error-replies.ts';
 import { ErrorReply, mapOf, NULL_ARRAY, type Reply, Status } from '../redis/reply.ts';
-import { PAXOSKV_VERSION, REDIS_VERSION } from '../release.ts';
+import { PAXOSKV_VERSION, REDIS_VERSION } from '../../lib/release.ts';
 import { nodeId } from '../resp/topology.ts';
 import { DOWN_AFTER_MS } from './limits.ts';
 import type { ClusterView, Endpoint, NamedMaster } from './named-master.ts';

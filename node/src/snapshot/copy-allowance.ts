@@ -4,7 +4,7 @@
  * which memory is tight, the store may grow by only `copiesBytes` more until the view is closed.
  */
 import type { Store } from '../kv/store.ts';
-import type { MemoryBudget } from '../memory/budget.ts';
+import type { MemoryBudget } from '../../lib/memory/budget.ts';
 import type { MemoryPressure } from '../memory/pressure.ts';
 
 export interface CopyLimits {

@@ -19,7 +19,7 @@
  */
 import type { SnapshotHeader } from './format/header.ts';
 import type { SnapshotOffer, SnapshotPiece } from '../codec/snapshot-message.ts';
-import { NewerData } from '../errors.ts';
+import { NewerData } from '../../lib/errors.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Done } from '../storage/files/files.ts';

@@ -8,7 +8,7 @@
  */
 import type { SnapshotHeader } from './format/header.ts';
 import type { SnapshotMessage } from '../codec/snapshot-message.ts';
-import { NewerData } from '../errors.ts';
+import { NewerData } from '../../lib/errors.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import { DiskFailure, isOutOfSpace } from '../storage/failures.ts';

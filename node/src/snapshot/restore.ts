@@ -4,7 +4,7 @@
  */
 import { SnapshotReader, type SnapshotVerifier } from './format/snapshot.ts';
 import type { SnapshotHeader } from './format/header.ts';
-import { Corruption, NewerData } from '../errors.ts';
+import { Corruption, NewerData } from '../../lib/errors.ts';
 import type { Store } from '../kv/store.ts';
 import type { Done } from '../storage/files/files.ts';
 import { RESTORE_BYTES } from './limits.ts';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import { commandByName } from '../kv/execution/registry.ts';
 import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { StoreRestorer } from '../kv/store-restorer.ts';

@@ -6,7 +6,7 @@
  * at a time, or one long element, into a new store. That store is then read back into the digest, and
  * dropped.
  */
-import { Corruption, NodeError } from '../errors.ts';
+import { Corruption, NodeError } from '../../lib/errors.ts';
 import { elementPlaces } from '../kv/collections/collection-value.ts';
 import type { Sequence, SequenceRoot } from '../kv/collections/pages/sequence.ts';
 import type { RecordImage } from '../kv/heap/key-record.ts';

@@ -1,5 +1,5 @@
 /** The errors of the log, in addition to `Corruption`. */
-import { Corruption, NodeError } from '../errors.ts';
+import { Corruption, NodeError } from '../../lib/errors.ts';
 
 /**
  * A write or sync failed. The state of the pages is now unknown, and a repeated sync could succeed without

@@ -12,7 +12,7 @@ import {
   isIntact,
   recordBytes,
 } from '../codec/wal-record.ts';
-import { NodeError } from '../errors.ts';
+import { NodeError } from '../../lib/errors.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import { logCorruption, NotHeld } from './failures.ts';

@@ -8,7 +8,7 @@
  * data was read from cached pages that may not be on disk, and may never get there.
  */
 import { decodeRecord, type LogRecord, type Trimmed } from '../codec/wal-record.ts';
-import { NodeError } from '../errors.ts';
+import { NodeError } from '../../lib/errors.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, type ReplicaId, type Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import { logCorruption } from './failures.ts';

@@ -13,7 +13,7 @@
  */
 import assert from 'node:assert/strict';
 import { BATCH_RECORD_BYTES, encodeRecord, FORMAT_VERSION, START_RECORD_BYTES } from '../codec/wal-record.ts';
-import { Corruption } from '../errors.ts';
+import { Corruption } from '../../lib/errors.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, type ReplicaId, type Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import type { LogWrite } from '../paxos/message.ts';

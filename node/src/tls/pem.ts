@@ -3,7 +3,7 @@
  * file holds instead, since these files are easily confused.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { BYTE_ORDER_MARK, LINE_END, refuseUtf16 } from '../config-files/small-files.ts';
 
 /** A file's name, as it was given, and its content. */

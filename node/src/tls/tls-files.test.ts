@@ -9,7 +9,7 @@ import { text as textOf } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { connect, createServer } from 'node:tls';
 import { readAgain } from '../auth/testing/secret-files.ts';
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { Authority, withoutOpenssl } from './testing/certificates.ts';
 import { readTlsFiles, type TlsFileNames } from './tls-files.ts';
 import { Tls } from './tls.ts';

@@ -4,7 +4,7 @@
  */
 import type { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { InvalidInput } from '../errors.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { readSmallFile } from '../config-files/small-files.ts';
 import { certificatesOf, keyOf, type NamedBytes, requirePair } from './pem.ts';
 

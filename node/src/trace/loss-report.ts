@@ -2,7 +2,7 @@
  * Logs how many spans were dropped and why, and how many requests were not traced. A collector may be down
  * for minutes, so the totals are logged once a minute instead of a message for each batch.
  */
-import { LogThrottle } from '../logging/log-throttle.ts';
+import { LogThrottle } from '../../lib/logging/log-throttle.ts';
 
 export class LossReport {
   /** The collector's URL without its credentials and query. */

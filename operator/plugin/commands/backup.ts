@@ -3,10 +3,10 @@
  * plugin downloads it from a replica to a local file.
  */
 import { randomUUID } from 'node:crypto';
-import { EXIT, type ExitCode } from '../../../node/src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../../node/src/cli/failure.ts';
-import { openOutputFile, checkOutputFile, printSummary } from '../../../node/src/cli/output-file.ts';
-import { bytesText } from '../../../node/src/cli/output.ts';
+import { EXIT, type ExitCode } from '../../../node/lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../../node/lib/cli/failure.ts';
+import { openOutputFile, checkOutputFile, printSummary } from '../../../node/lib/cli/output-file.ts';
+import { bytesText } from '../../../node/lib/cli/output.ts';
 import { BACKUP_ANNOTATION } from '../../src/resource/annotations.ts';
 import { AdminPorts } from '../admin-ports.ts';
 import { checkBackup } from '../backup-check.ts';

@@ -1,9 +1,9 @@
 /** `cli`: Redis commands at a prompt, from the arguments or from standard input. */
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { EXIT } from '../../../node/src/cli/exit-code.ts';
-import { CommandFailure } from '../../../node/src/cli/failure.ts';
-import { InvalidInput } from '../../../node/src/errors.ts';
+import { EXIT } from '../../../node/lib/cli/exit-code.ts';
+import { CommandFailure } from '../../../node/lib/cli/failure.ts';
+import { InvalidInput } from '../../../node/lib/errors.ts';
 import { DATABASES_MAX } from '../../../node/src/kv/limits.ts';
 import { authSecretName, PASSWORD_KEY } from '../../src/desired/auth-secret.ts';
 import { userSecretName } from '../../src/desired/names.ts';

@@ -1,6 +1,6 @@
 /** `hibernate on` and `hibernate off`: set `spec.hibernated`, and wait for its effect. */
-import { EXIT, type ExitCode } from '../../../node/src/cli/exit-code.ts';
-import { refused } from '../../../node/src/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../../node/lib/cli/exit-code.ts';
+import { refused } from '../../../node/lib/cli/failure.ts';
 import { patchCluster, readCluster, requireUnpaused } from '../cluster.ts';
 import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
 import { progressTowards, WAIT_OPTIONS, waiterOf } from '../waiting.ts';

@@ -1,8 +1,8 @@
 /** `logs`: the lines of all containers of a cluster, merged by time. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { EXIT } from '../../../node/src/cli/exit-code.ts';
-import { CommandFailure } from '../../../node/src/cli/failure.ts';
-import { InvalidInput } from '../../../node/src/errors.ts';
+import { EXIT } from '../../../node/lib/cli/exit-code.ts';
+import { CommandFailure } from '../../../node/lib/cli/failure.ts';
+import { InvalidInput } from '../../../node/lib/errors.ts';
 import { readCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
 import { ContainerLog } from '../container-log.ts';

@@ -1,8 +1,8 @@
 /** `restore`: creates a cluster from an archive or from a local file. It never replaces data. */
 import { createReadStream, statSync } from 'node:fs';
-import { EXIT } from '../../../node/src/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../../node/src/cli/failure.ts';
-import { InvalidInput } from '../../../node/src/errors.ts';
+import { EXIT } from '../../../node/lib/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../../node/lib/cli/failure.ts';
+import { InvalidInput } from '../../../node/lib/errors.ts';
 import { podHost, podName } from '../../src/desired/names.ts';
 import { AWAIT_RESTORE_ANNOTATION } from '../../src/resource/annotations.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';

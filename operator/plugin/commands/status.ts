@@ -1,6 +1,6 @@
 /** The `status` command shows what the replicas report, together with the operator's conditions. */
-import { EXIT, type ExitCode } from '../../../node/src/cli/exit-code.ts';
-import { bytesText, type Column, tableOf } from '../../../node/src/cli/output.ts';
+import { EXIT, type ExitCode } from '../../../node/lib/cli/exit-code.ts';
+import { bytesText, type Column, tableOf } from '../../../node/lib/cli/output.ts';
 import { fleetOf } from '../../src/fleet/fleet-view.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { roundedQuantity } from '../../src/resource/quantity.ts';

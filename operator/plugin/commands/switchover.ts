@@ -1,6 +1,6 @@
 /** The `switchover` command transfers leadership to another pod. */
-import { EXIT } from '../../../node/src/cli/exit-code.ts';
-import { refused } from '../../../node/src/cli/failure.ts';
+import { EXIT } from '../../../node/lib/cli/exit-code.ts';
+import { refused } from '../../../node/lib/cli/failure.ts';
 import { AdminPorts } from '../admin-ports.ts';
 import { readAwakeCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';

@@ -2,7 +2,7 @@
  * Keeps a working archiver when new settings are bad. Kubernetes removes the old pod only when the new one is
  * ready, and a schedule that the archiver would refuse never reaches it.
  */
-import { parseSchedule } from '../../../node/src/schedule/schedule.ts';
+import { parseSchedule } from '../../../node/lib/schedule/schedule.ts';
 import { claimLabel } from '../desired/archive/archive-pod.ts';
 import { archiverDeployment, DESTINATION_ANNOTATION } from '../desired/archive/archiver.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';

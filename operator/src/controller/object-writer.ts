@@ -13,7 +13,7 @@ import { serviceBindingName } from '../desired/names.ts';
 import { inheritedMetadata } from '../desired/owned-object.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
-import { backoffMs, type BackoffPolicy } from '../../../node/src/retry/backoff.ts';
+import { backoffMs, type BackoffPolicy } from '../../../node/lib/retry/backoff.ts';
 import {
   DEPLOYMENT,
   PERSISTENT_VOLUME_CLAIM,

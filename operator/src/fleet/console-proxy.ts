@@ -9,7 +9,7 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { bearerHeader, type HttpRequest } from '../../../node/src/admin-api/http-client.ts';
+import { bearerHeader, type HttpRequest } from '../../../node/lib/admin-api/http-client.ts';
 import { requestReplica } from './replica-request.ts';
 import type { ReplicaApi } from './replica-endpoints.ts';
 

@@ -1,6 +1,6 @@
 /** Sends a request to one replica. Users choose its image, so the operator does not trust its responses. */
 import type { IncomingMessage } from 'node:http';
-import { HttpClient, type HttpRequest } from '../../../node/src/admin-api/http-client.ts';
+import { HttpClient, type HttpRequest } from '../../../node/lib/admin-api/http-client.ts';
 import { targetOf } from '../replica-client/replica-client.ts';
 import type { ReplicaApi } from './replica-endpoints.ts';
 

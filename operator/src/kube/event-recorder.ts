@@ -4,7 +4,7 @@
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
-import { type BackoffPolicy, backoffMs } from '../../../node/src/retry/backoff.ts';
+import { type BackoffPolicy, backoffMs } from '../../../node/lib/retry/backoff.ts';
 import { EVENT } from './builtin-kinds.ts';
 import { ApiError, KubeError, NotFound, Unavailable } from './errors.ts';
 import { pause } from './cancellation.ts';

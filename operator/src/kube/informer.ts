@@ -7,7 +7,7 @@
  *
  * A single loop does this, so there are never two watches.
  */
-import { type BackoffPolicy, backoffMs, jittered } from '../../../node/src/retry/backoff.ts';
+import { type BackoffPolicy, backoffMs, jittered } from '../../../node/lib/retry/backoff.ts';
 import { ApiError, KubeError } from './errors.ts';
 import { LinkedAbortController, pause } from './cancellation.ts';
 import type { Kind } from './kind.ts';

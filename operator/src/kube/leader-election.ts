@@ -7,7 +7,7 @@
  * process takes it at once.
  */
 import assert from 'node:assert/strict';
-import { jittered } from '../../../node/src/retry/backoff.ts';
+import { jittered } from '../../../node/lib/retry/backoff.ts';
 import { LEASE } from './builtin-kinds.ts';
 import { AlreadyExists, Conflict, KubeError, NotFound } from './errors.ts';
 import { pause } from './cancellation.ts';

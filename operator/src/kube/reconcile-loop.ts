@@ -1,5 +1,5 @@
 /** Workers that take keys from a queue and reconcile them. */
-import { type BackoffPolicy, backoffMs } from '../../../node/src/retry/backoff.ts';
+import { type BackoffPolicy, backoffMs } from '../../../node/lib/retry/backoff.ts';
 import type { RuntimeObserver } from './runtime-event.ts';
 import { WorkQueue } from './work-queue.ts';
 

@@ -2,9 +2,9 @@
  * The observed state as plain values: objects of the API server, and the status that each replica has just
  * reported. A replica without a report did not answer the operator. It may still serve clients.
  */
-import type { Capacity } from '../../../node/src/admin-api/capacity.ts';
-import type { Halt } from '../../../node/src/admin-api/halt.ts';
-import type { ArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
+import type { Capacity } from '../../../node/lib/admin-api/capacity.ts';
+import type { Halt } from '../../../node/lib/admin-api/halt.ts';
+import type { ArchiveStatus } from '../../../node/lib/admin-api/archive-status.ts';
 import type { SettingsStatus } from '../resource/status/settings.ts';
 import type { TlsStatus } from '../resource/status/tls.ts';
 import type { UserStatus } from '../resource/status/users.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Usage } from '../../../node/src/admin-api/capacity.ts';
+import type { Usage } from '../../../node/lib/admin-api/capacity.ts';
 import { USAGE } from '../../testing/model-status.ts';
 import { answering, healthy, NOW_MS } from '../../testing/observed-example.ts';
 import { following, statusAfter } from '../../testing/reconciled-status.ts';

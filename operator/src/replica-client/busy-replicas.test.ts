@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import http, { type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { suite, test, type TestContext } from 'node:test';
-import { BUSY_HEADER } from '../../../node/src/admin-api/busy-header.ts';
+import { BUSY_HEADER } from '../../../node/lib/admin-api/busy-header.ts';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { ReplicaBusy, ReplicaClient, type ReplicaTimeouts } from './replica-client.ts';
 

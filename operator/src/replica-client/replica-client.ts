@@ -1,20 +1,20 @@
 /** The operator's requests to the admin ports of replicas and archivers. */
-import { ResponseFields, MalformedResponse } from '../../../node/src/admin-api/response-fields.ts';
-import { parseArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
-import { BUSY_HEADER } from '../../../node/src/admin-api/busy-header.ts';
+import { ResponseFields, MalformedResponse } from '../../../node/lib/admin-api/response-fields.ts';
+import { parseArchiveStatus } from '../../../node/lib/admin-api/archive-status.ts';
+import { BUSY_HEADER } from '../../../node/lib/admin-api/busy-header.ts';
 import {
   HttpClient,
   type HttpRequest,
   type HttpResponse,
   type HttpTarget,
-} from '../../../node/src/admin-api/http-client.ts';
-import { parseProblem } from '../../../node/src/admin-api/problem.ts';
+} from '../../../node/lib/admin-api/http-client.ts';
+import { parseProblem } from '../../../node/lib/admin-api/problem.ts';
 import {
   type MemberAddresses,
   parseReplicaStatus,
   type ReplicaStatus,
-} from '../../../node/src/admin-api/replica-status.ts';
-import { parseJsonBody } from '../../../node/src/admin-api/response-body.ts';
+} from '../../../node/lib/admin-api/replica-status.ts';
+import { parseJsonBody } from '../../../node/lib/admin-api/response-body.ts';
 import type { ArchiverReport, ReplicaReport } from '../plan/observed.ts';
 import { BusyReplicaPoller } from './busy-replica-poller.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { REDIS_VERSION } from '../../../node/src/release.ts';
+import { REDIS_VERSION } from '../../../node/lib/release.ts';
 import { CACHE, runIn, whenChanged } from '../../testing/installation.ts';
 import { type Outcome, runTests, type Suite } from './suite.ts';
 

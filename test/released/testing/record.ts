@@ -12,7 +12,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } fr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { RunningArchiver } from '../../archive/testing/running-archiver.ts';
+import { RunningArchiver } from '../../paxosctl/archive/testing/running-archiver.ts';
 import { writeSources } from '../../testing/commit-sources.ts';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../../testing/paxosctl.ts';

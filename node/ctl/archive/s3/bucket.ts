@@ -1,7 +1,7 @@
 /** Signed requests to one bucket. */
 import { hash } from 'node:crypto';
 import aws4 from 'aws4';
-import type { HttpResponse } from '../../../src/admin-api/http-client.ts';
+import type { HttpResponse } from '../../../lib/admin-api/http-client.ts';
 import type { CredentialSource } from './credentials.ts';
 import type { Transport } from './transport.ts';
 

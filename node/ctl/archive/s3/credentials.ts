@@ -3,8 +3,8 @@
  * unless the keys from them are temporary.
  */
 import path from 'node:path';
-import { EXIT } from '../../../src/cli/exit-code.ts';
-import { CommandFailure } from '../../../src/cli/failure.ts';
+import { EXIT } from '../../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../../lib/cli/failure.ts';
 import type { Environment } from './environment.ts';
 import { profileName, storedKeys, textIn } from './profile-files.ts';
 import { type ProvidedKeys, providedKeys, type ProviderSettings } from './sdk-providers.ts';

@@ -1,6 +1,6 @@
 /** Server-side encryption: from the options of the archiver to the headers that ask S3 for it. */
-import type { CommandLine, OptionSpec } from '../../../src/cli/command-line.ts';
-import { InvalidInput } from '../../../src/errors.ts';
+import type { CommandLine, OptionSpec } from '../../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 
 export const ENCRYPTION_HEADER = 'x-amz-server-side-encryption';
 

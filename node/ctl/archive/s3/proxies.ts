@@ -6,7 +6,7 @@ import http from 'node:http';
 import https from 'node:https';
 import { BlockList, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { InvalidInput } from '../../../src/errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { type Environment, variable, withoutKeys } from './environment.ts';
 
 /** Servers close idle connections a little later. */

@@ -2,7 +2,7 @@
  * An archive in a bucket. Large files are transferred in parts, so memory use is bounded and only one part is
  * retried after a failure.
  */
-import { CommandFailure, refused } from '../../../src/cli/failure.ts';
+import { CommandFailure, refused } from '../../../lib/cli/failure.ts';
 import { type Chunks, type Destination, MissingFile } from '../destination.ts';
 import type { Bucket } from './bucket.ts';
 import { ENCRYPTION_HEADER } from './encryption.ts';

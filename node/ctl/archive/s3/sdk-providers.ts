@@ -3,8 +3,8 @@
  * (EKS Pod Identity and ECS), and the instance profile. The SDK reads its settings from `process.env`.
  */
 import { devNull } from 'node:os';
-import { EXIT } from '../../../src/cli/exit-code.ts';
-import { CommandFailure, isExpected, refused } from '../../../src/cli/failure.ts';
+import { EXIT } from '../../../lib/cli/exit-code.ts';
+import { CommandFailure, isExpected, refused } from '../../../lib/cli/failure.ts';
 import { type Environment, variable } from './environment.ts';
 import { profileName, signOfProfile } from './profile-files.ts';
 import type { Transport } from './transport.ts';

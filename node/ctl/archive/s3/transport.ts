@@ -4,10 +4,10 @@ import https from 'node:https';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
-import type { HttpResponse } from '../../../src/admin-api/http-client.ts';
-import { EXIT } from '../../../src/cli/exit-code.ts';
-import { CommandFailure, refused, unreachable } from '../../../src/cli/failure.ts';
-import { readBody } from '../../../src/admin-api/response-body.ts';
+import type { HttpResponse } from '../../../lib/admin-api/http-client.ts';
+import { EXIT } from '../../../lib/cli/exit-code.ts';
+import { CommandFailure, refused, unreachable } from '../../../lib/cli/failure.ts';
+import { readBody } from '../../../lib/admin-api/response-body.ts';
 import type { Proxies, TunnelOptions } from './proxies.ts';
 import { textOf } from './xml.ts';
 

@@ -1,5 +1,5 @@
 /** Findings about refused writes, and about data that approaches a limit. */
-import { REFUSAL_ADVICE, type RefusalCause, type WritesRefused } from '../../admin-api/capacity.ts';
+import { REFUSAL_ADVICE, type RefusalCause, type WritesRefused } from '../../../lib/admin-api/capacity.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { Finding } from './finding.ts';

@@ -1,6 +1,6 @@
 /** A view of the whole cluster, built from the statuses of the serving replica and the other members. */
-import { adminAddressText, memberName } from '../../admin-api/member-name.ts';
-import { compareBallotTexts, type MemberStatus } from '../../admin-api/replica-status.ts';
+import { adminAddressText, memberName } from '../../../lib/admin-api/member-name.ts';
+import { compareBallotTexts, type MemberStatus } from '../../../lib/admin-api/replica-status.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { OutageDurations } from './outage-timers.ts';
 import { waitsFor } from './waiting-reasons.ts';

@@ -2,8 +2,8 @@
  * The response of `/console/self`: a replica's status plus the data that only the console shows. The replica
  * that serves the page polls this route on the other members.
  */
-import { ResponseFields } from '../../admin-api/response-fields.ts';
-import { parseReplicaStatus, type ReplicaStatus } from '../../admin-api/replica-status.ts';
+import { ResponseFields } from '../../../lib/admin-api/response-fields.ts';
+import { parseReplicaStatus, type ReplicaStatus } from '../../../lib/admin-api/replica-status.ts';
 import type { DataStatus, ReplicaStatus as OwnStatus } from '../../replica/replica-api.ts';
 import { type ProcessFacts, statusRecord } from '../status.ts';
 import type { Latencies, Latency } from './latency-meter.ts';

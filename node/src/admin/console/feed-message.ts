@@ -2,7 +2,7 @@
  * The message that the page receives every second. It contains only what the page shows, which keeps it below
  * 128 KiB even for the largest cluster.
  */
-import type { DatabaseSize } from '../../admin-api/replica-status.ts';
+import type { DatabaseSize } from '../../../lib/admin-api/replica-status.ts';
 import type { ClusterView, ReplicaView } from './cluster-view.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { Finding } from './finding.ts';

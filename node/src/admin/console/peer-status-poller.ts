@@ -1,6 +1,6 @@
 /** Polls the other members for their status, using the cluster secret and the TLS files of this replica. */
-import { HttpClient, type HttpResponse } from '../../admin-api/http-client.ts';
-import type { MemberStatus } from '../../admin-api/replica-status.ts';
+import { HttpClient, type HttpResponse } from '../../../lib/admin-api/http-client.ts';
+import type { MemberStatus } from '../../../lib/admin-api/replica-status.ts';
 import type { Secret } from '../../auth/secret.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
 import type { Tls } from '../../tls/tls.ts';

@@ -3,7 +3,7 @@
  * share one message and one poll of the other members. Without an open console, nothing runs.
  */
 import type { Request, Response } from 'express';
-import type { MemberStatus } from '../../admin-api/replica-status.ts';
+import type { MemberStatus } from '../../../lib/admin-api/replica-status.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
 import { secretOf } from '../../http/transport/authorization.ts';
 import { sendProblem } from '../../http/transport/problem.ts';

@@ -1,6 +1,6 @@
 /** A cluster of three as a console may see it, and ways to break it. */
-import type { Usage } from '../../admin-api/capacity.ts';
-import type { MemberStatus } from '../../admin-api/replica-status.ts';
+import type { Usage } from '../../../lib/admin-api/capacity.ts';
+import type { MemberStatus } from '../../../lib/admin-api/replica-status.ts';
 import { type Asked, type ClusterView, viewOf } from '../console/cluster-view.ts';
 import type { OutageDurations } from '../console/outage-timers.ts';
 import type { ConsoleStatus } from '../console/console-status.ts';

@@ -1,5 +1,5 @@
 /** A log whose level can be changed, and that writes nothing. */
-import type { Level } from '../../logging/level.ts';
+import type { Level } from '../../../lib/logging/level.ts';
 import type { AdjustableLog } from '../log-level-route.ts';
 
 export class QuietLog implements AdjustableLog {

@@ -3,7 +3,7 @@
  * and behave like `/v1/kv` without conditions.
  */
 import type { Express, Request, Response } from 'express';
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { replyOf, sendJson } from '../transport/responses.ts';
 import type { BodyReader } from '../transport/body.ts';

@@ -3,7 +3,7 @@
  * read.
  */
 import type { ServerResponse } from 'node:http';
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { parseId } from '../../kv/collections/stream/stream-id.ts';
 import type { ElementRow, ElementsReply, StreamState } from '../../kv/commands/internal/element-pages.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';

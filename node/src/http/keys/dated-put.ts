@@ -4,7 +4,7 @@
  * that follows the put in the same transaction.
  */
 import assert from 'node:assert/strict';
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { commandByName } from '../../kv/execution/registry.ts';
 import type { Condition } from '../../kv/wrappers/condition.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';

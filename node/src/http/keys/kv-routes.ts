@@ -4,7 +4,7 @@
  * modification revision.
  */
 import type { Request, Response } from 'express';
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import type { Condition } from '../../kv/wrappers/condition.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { replyOf } from '../transport/responses.ts';

@@ -1,6 +1,6 @@
 /** `GET /v1/kv?prefix=…`: keys in byte order, page by page. Each page is one read. */
 import type { ServerResponse } from 'node:http';
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { replyOf } from '../transport/responses.ts';

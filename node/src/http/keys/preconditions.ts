@@ -3,7 +3,7 @@
  * modification revision in quotes, such as `"42"`. Revisions are never reused, so a tag always names the same
  * state.
  */
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { type Condition, type Tags, tagsName, tagsText } from '../../kv/wrappers/condition.ts';
 
 /**

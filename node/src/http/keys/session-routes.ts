@@ -1,7 +1,7 @@
 /** `/v1/sessions`: clients open a session, use it in `Idempotency-Key`, and close it when they are done. */
 import { randomBytes } from 'node:crypto';
 import type { Express, Request, Response } from 'express';
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { SESSION_PATTERN } from '../../kv/wrappers/session-command.ts';
 import { replyOf, sendJson } from '../transport/responses.ts';

@@ -1,5 +1,5 @@
 /** Parses and validates the body of `POST /v1/txn`: conditions, and the operations of two branches. */
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import type { Condition } from '../../kv/wrappers/condition.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';

@@ -1,6 +1,6 @@
 /** `POST /v1/txn` atomically evaluates conditions on several keys and runs one of two lists of operations. */
 import type { Express, Response } from 'express';
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';

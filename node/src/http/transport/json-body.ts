@@ -1,6 +1,6 @@
 /** Parses a JSON request body, in memory that is a small multiple of its size. */
 import { isUtf8 } from 'node:buffer';
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { OLDER_BULK_BYTES_MAX } from '../../replica/request-limits.ts';
 
 /**

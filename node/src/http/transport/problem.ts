@@ -1,6 +1,6 @@
 /** Error responses in the format `application/problem+json` (RFC 9457). */
 import type { ServerResponse } from 'node:http';
-import type { InvalidInput } from '../../errors.ts';
+import type { InvalidInput } from '../../../lib/errors.ts';
 import { NO_SUCH_DATABASE } from '../../kv/error-replies.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import { type Failure, failureText } from '../../replica/replica-api.ts';

@@ -1,5 +1,5 @@
 /** Parses query strings. Each parameter may appear only once, and must be known to the route. */
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { DATABASES_MAX } from '../../kv/limits.ts';
 import { formDecode } from './percent-encoding.ts';
 

@@ -1,6 +1,6 @@
 /** Builds the express application that each HTTP server uses. It reports errors as problem responses. */
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { invalidInput, methodNotAllowed, notFound, sendProblem } from './problem.ts';
 
 /** Creates an application with the routes that `addRoutes` adds. Any other request gets a 404 problem. */

@@ -1,5 +1,5 @@
 /** Parses the messages that a client sends on a watch WebSocket. Each text message holds one JSON object. */
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { DATABASES_MAX } from '../../kv/limits.ts';
 import { bytesOf, KEY_BYTES_MAX } from '../keys/key.ts';
 

@@ -6,7 +6,7 @@ import type { Express, Request, Response } from 'express';
 import { WebSocketServer } from 'ws';
 import type { ClientLogin } from '../../auth/passwords.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import { denialError, NOT_AUTHENTICATED } from '../../kv/acl/denial.ts';
 import { prefixRequests } from '../../kv/acl/logged-requests.ts';
 import { usersOf } from '../../kv/acl/users.ts';

@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import type { ClientLogin } from '../../auth/passwords.ts';
-import { InvalidInput } from '../../errors.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import type { ChangeEvent } from '../../watch/change-event.ts';
 import { tooMany } from '../../watch/end-reasons.ts';
 import { WATCHES_PER_CONNECTION_MAX } from '../../watch/limits.ts';

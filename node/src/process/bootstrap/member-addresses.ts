@@ -9,7 +9,7 @@
  * addresses in its `--peers`.
  */
 import type { Hello } from '../../link/hello.ts';
-import { type FaultClock, FaultTracker } from '../../logging/fault-tracker.ts';
+import { type FaultClock, FaultTracker } from '../../../lib/logging/fault-tracker.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../paxos/configuration.ts';

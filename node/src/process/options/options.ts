@@ -1,13 +1,13 @@
 /** The options of one replica, parsed and checked once. */
 import { CREDENTIAL_SPECS, type CredentialFiles, parseCredentialFiles } from './credential-options.ts';
-import { HELP_OPTIONS, CommandLine, type OptionSpec, parseInteger } from '../../cli/command-line.ts';
-import { InvalidInput } from '../../errors.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec, parseInteger } from '../../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 import {
   LOG_OPTIONS,
   type LoggingOptions,
   loggingOptions,
   type Surroundings,
-} from '../../logging/logging-options.ts';
+} from '../../../lib/logging/logging-options.ts';
 import type { Addresses } from '../../paxos/configuration.ts';
 import { type PeerAddress, peerText, samePeer } from '../../net/peer-address.ts';
 import { requireReachable } from '../../net/reachable-host.ts';

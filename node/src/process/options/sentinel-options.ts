@@ -1,6 +1,6 @@
 /** The options of the Sentinel port that a replica and `npm start` have in common. */
-import type { CommandLine, OptionSpec } from '../../cli/command-line.ts';
-import { InvalidInput } from '../../errors.ts';
+import type { CommandLine, OptionSpec } from '../../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
 
 export interface SentinelChoice {
   readonly port: number;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CommandLine } from '../../cli/command-line.ts';
+import { CommandLine } from '../../../lib/cli/command-line.ts';
 import { parseTraces, TRACES_SPECS } from './traces-options.ts';
 
 /** Requests that are part of a trace follow its sampling decision. */

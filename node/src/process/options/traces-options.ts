@@ -1,7 +1,7 @@
 /** The settings of tracing, from options and the variables of OpenTelemetry. */
-import type { CommandLine, OptionSpec } from '../../cli/command-line.ts';
-import { InvalidInput } from '../../errors.ts';
-import type { Surroundings } from '../../logging/logging-options.ts';
+import type { CommandLine, OptionSpec } from '../../../lib/cli/command-line.ts';
+import { InvalidInput } from '../../../lib/errors.ts';
+import type { Surroundings } from '../../../lib/logging/logging-options.ts';
 import type { Sampling } from '../../trace/exported-traces.ts';
 
 export interface TracesChoice {

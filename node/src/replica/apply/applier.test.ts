@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { encodeBatch, BundleWriter } from '../../codec/command-batch.ts';
-import { Corruption } from '../../errors.ts';
+import { Corruption } from '../../../lib/errors.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { type Ballot, compareBallots } from '../../paxos/ballot.ts';
 import { type Entry, NOOP } from '../../paxos/entry.ts';

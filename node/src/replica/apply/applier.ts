@@ -10,7 +10,7 @@
  * has either been applied, along with all writes before it, or never will be (invariant BatchesInOrder).
  */
 import assert from 'node:assert/strict';
-import { EXPIRY_POSITION } from '../../admin-api/halt.ts';
+import { EXPIRY_POSITION } from '../../../lib/admin-api/halt.ts';
 import { batchChecksum, BatchReader } from '../../codec/command-batch.ts';
 import type { WorkListener } from '../../flow/cost-model.ts';
 import type { ApplierState } from '../../snapshot/format/header.ts';

@@ -2,7 +2,7 @@
  * Describes an exception thrown while applying the log, and defines the hook that sees each step before it
  * runs.
  */
-import { EXPIRY_POSITION, type Halt, type CommandPosition } from '../../admin-api/halt.ts';
+import { EXPIRY_POSITION, type Halt, type CommandPosition } from '../../../lib/admin-api/halt.ts';
 import { commandLabel } from '../../kv/execution/command-label.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';

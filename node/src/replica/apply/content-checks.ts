@@ -5,7 +5,7 @@
  *
  * The replicas do not exchange the digests. `paxosctl verify`, the archiver and the alert rules compare them.
  */
-import type { ContentChecksStatus } from '../../admin-api/content-checks.ts';
+import type { ContentChecksStatus } from '../../../lib/admin-api/content-checks.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { Slot } from '../../paxos/ballot.ts';

@@ -1,5 +1,5 @@
 /** Records whether the replica has stopped, and why. The loop changes it; other parts only read it. */
-import { haltText } from '../../admin-api/halt.ts';
+import { haltText } from '../../../lib/admin-api/halt.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { PermanentExit } from '../peers/peer-registry.ts';
 import { SHUTTING_DOWN } from './drain.ts';

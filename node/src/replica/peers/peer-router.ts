@@ -5,7 +5,7 @@
 import { decodeMessage, type PeerMessage } from '../../codec/message.ts';
 import { isPubSubMessage } from '../../codec/pubsub-message.ts';
 import { isSnapshotMessage } from '../../codec/snapshot-message.ts';
-import { Corruption, NewerData } from '../../errors.ts';
+import { Corruption, NewerData } from '../../../lib/errors.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';

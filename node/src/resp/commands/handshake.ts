@@ -3,7 +3,7 @@ import { ArgumentReader } from '../../kv/declaration/argument-reader.ts';
 import { quotable } from '../../kv/error-replies.ts';
 import { parseInteger } from '../../redis/integer.ts';
 import { ErrorReply, mapOf, type Reply } from '../../redis/reply.ts';
-import { REDIS_VERSION } from '../../release.ts';
+import { REDIS_VERSION } from '../../../lib/release.ts';
 import type { Protocol } from '../wire/client-reply.ts';
 import { refuseName } from './client-name.ts';
 

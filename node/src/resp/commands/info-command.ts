@@ -11,7 +11,7 @@ import type { PeerStatus, ReplicaDetails, ReplicaStatus } from '../../replica/re
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
 import { nodeId } from '../topology.ts';
 import type { ServerContext } from '../server-context.ts';
-import { PAXOSKV_VERSION, REDIS_VERSION } from '../../release.ts';
+import { PAXOSKV_VERSION, REDIS_VERSION } from '../../../lib/release.ts';
 import type { Caller } from './connection-command.ts';
 import { connectionCommand } from './connection-command.ts';
 import { processMemory } from './process-memory.ts';

@@ -11,7 +11,7 @@ import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { connectionCommand, containerCommand, subcommand } from './connection-command.ts';
 import { type Arguments } from '../../kv/declaration/syntax.ts';
-import { PAXOSKV_VERSION, REDIS_VERSION } from '../../release.ts';
+import { PAXOSKV_VERSION, REDIS_VERSION } from '../../../lib/release.ts';
 import { processMemory } from './process-memory.ts';
 
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');

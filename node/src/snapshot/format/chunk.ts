@@ -12,7 +12,7 @@
  */
 import assert from 'node:assert/strict';
 import { crc32 } from 'node:zlib';
-import { Corruption } from '../../errors.ts';
+import { Corruption } from '../../../lib/errors.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';
 
 /** Length, checksum, kind. */

@@ -6,7 +6,7 @@
  * A store that has never had a key outside of database 0 writes none.
  */
 import { readUint16, readUint48, writeUint16, writeUint48 } from '../../codec/bytes.ts';
-import { Corruption } from '../../errors.ts';
+import { Corruption } from '../../../lib/errors.ts';
 import type { DatabaseHeader } from '../../kv/database/database-view.ts';
 import { DATABASES_MAX } from '../../kv/limits.ts';
 import type { ChunkBuffer } from './chunk.ts';

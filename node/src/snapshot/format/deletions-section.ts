@@ -5,7 +5,7 @@
  *
  * The bucket is the low 16 bits of the hash.
  */
-import { Corruption } from '../../errors.ts';
+import { Corruption } from '../../../lib/errors.ts';
 import type { DeletionsImage } from '../../kv/database/deletion-history.ts';
 import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import { readUint32, readUint48, writeUint32, writeUint48 } from '../../codec/bytes.ts';

@@ -12,7 +12,7 @@
  *
  *     length of the entry 4 · offset of the piece 4 · piece
  */
-import { Corruption } from '../../errors.ts';
+import { Corruption } from '../../../lib/errors.ts';
 import { integerText } from '../../kv/collections/collection-value.ts';
 import { endIn, withLength } from '../../kv/collections/pages/entry-text.ts';
 import type { SequenceRoot } from '../../kv/collections/pages/sequence.ts';

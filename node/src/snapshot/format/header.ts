@@ -9,7 +9,7 @@
  *
  * No field is specific to a replica, so replicas that have applied the same slots write the same bytes.
  */
-import { Corruption, NewerData } from '../../errors.ts';
+import { Corruption, NewerData } from '../../../lib/errors.ts';
 import type { StoreHeader } from '../../kv/database/store-view.ts';
 import type { Ballot, Slot } from '../../paxos/ballot.ts';
 import type { ActiveConfiguration } from '../../paxos/configuration.ts';

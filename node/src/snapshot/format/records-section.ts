@@ -10,7 +10,7 @@
  * for a long string, whose elements are its pieces.
  */
 import { elementPlaces, withoutPages } from '../../kv/collections/collection-value.ts';
-import { Corruption } from '../../errors.ts';
+import { Corruption } from '../../../lib/errors.ts';
 import {
   type LocatedRecord,
   type RecordHead,

@@ -2,7 +2,7 @@
  * A part of a snapshot that consists of many items of one kind, in as many chunks as they need. The fields of
  * each chunk begin with the number of its items, so that a snapshot can be counted without being decoded.
  */
-import { Corruption } from '../../errors.ts';
+import { Corruption } from '../../../lib/errors.ts';
 import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';
 import { CHUNK_HEADER_BYTES, type ChunkBuffer } from './chunk.ts';

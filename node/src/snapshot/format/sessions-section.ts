@@ -4,7 +4,7 @@
  *     sequence 8, a double · id length 1 · fingerprint length 1 · reply kept 1 (0 or 1) · reply length 4 ·
  *     id · fingerprint · reply
  */
-import { Corruption } from '../../errors.ts';
+import { Corruption } from '../../../lib/errors.ts';
 import type { SessionImage } from '../../kv/state/sessions.ts';
 import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';

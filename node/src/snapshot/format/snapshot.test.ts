@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { Corruption } from '../../errors.ts';
+import { Corruption } from '../../../lib/errors.ts';
 import { type LogStep, logArbitrary, queued, START_MS } from '../../kv/testing/commands.arbitrary.ts';
 import type { RecordImage } from '../../kv/heap/key-record.ts';
 import type { Reply } from '../../redis/reply.ts';

@@ -17,7 +17,7 @@
  * Snapshots are written and read one chunk at a time, each in a fraction of a millisecond, so that the caller
  * can yield to the event loop between chunks.
  */
-import { Corruption, NewerData } from '../../errors.ts';
+import { Corruption, NewerData } from '../../../lib/errors.ts';
 import { StoreRestorer } from '../../kv/store-restorer.ts';
 import type { Store } from '../../kv/store.ts';
 import type { DatabaseHeader } from '../../kv/database/database-view.ts';

@@ -4,7 +4,7 @@
  *
  *     length 4 · texts of `WaitImage`, `DefinitionImage` or `UploadImage`, each with its length in front
  */
-import { Corruption, NewerData } from '../../errors.ts';
+import { Corruption, NewerData } from '../../../lib/errors.ts';
 import { textsIn, withLength } from '../../kv/collections/pages/entry-text.ts';
 import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import { DEFINITION_KINDS } from '../../kv/state/definitions.ts';

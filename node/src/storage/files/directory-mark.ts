@@ -22,7 +22,7 @@ import {
 import { open, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { segmentNumber } from '../segments/segment.ts';
-import { syncDirectory } from './sync-directory.ts';
+import { syncDirectory } from '../../../lib/sync-directory.ts';
 
 /** A directory with this file is a copy, whatever its marks say. Operators may create it, too. */
 export const COPIED_NAME = 'copied';

@@ -7,7 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { NodeError } from '../../errors.ts';
+import { NodeError } from '../../../lib/errors.ts';
 
 export const LOCK_NAME = 'lock';
 /** The exit status of flock when another process holds the lock. Its own failures use other statuses. */

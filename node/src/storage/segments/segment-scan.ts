@@ -50,7 +50,7 @@ import {
   recordBytes,
   RECORD_HEADER_BYTES,
 } from '../../codec/wal-record.ts';
-import { Corruption, NewerData } from '../../errors.ts';
+import { Corruption, NewerData } from '../../../lib/errors.ts';
 import { logCorruption } from '../failures.ts';
 import { batchStart, SECTOR_BYTES, sectorEnd, zeroSectors } from './sectors.ts';
 import { segmentName } from './segment.ts';

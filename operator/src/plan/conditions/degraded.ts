@@ -1,4 +1,4 @@
-import { haltAdvice } from '../../../../node/src/admin-api/halt.ts';
+import { haltAdvice } from '../../../../node/lib/admin-api/halt.ts';
 import type { Condition } from '../decision.ts';
 import type { Observed } from '../observed.ts';
 import { podTrouble } from '../pod-trouble.ts';

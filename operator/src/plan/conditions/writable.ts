@@ -1,4 +1,4 @@
-import type { RefusalCause } from '../../../../node/src/admin-api/capacity.ts';
+import type { RefusalCause } from '../../../../node/lib/admin-api/capacity.ts';
 import { steadyMessage } from '../backup-status.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';

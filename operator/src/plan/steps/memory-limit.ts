@@ -2,7 +2,7 @@
  * A lower memory limit reaches the pod template only when the replicas can restart under it. Until then, the
  * template keeps its request and limit, and all other changes are rolled out.
  */
-import { memoryBudget } from '../../../../node/src/memory/budget.ts';
+import { memoryBudget } from '../../../../node/lib/memory/budget.ts';
 import { roundedQuantity } from '../../resource/quantity.ts';
 import type { Step } from '../decision.ts';
 import { isHibernationReason } from '../hibernation.ts';

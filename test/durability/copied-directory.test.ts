@@ -1,0 +1,212 @@
+/** Replicas that start from copies of their data directories, as real processes. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs';
+import path from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
+import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
+import { eventually } from '../../node/src/testing/eventually.ts';
+import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
+import { poll } from '../testing/poll.ts';
+import { RealCluster } from '../testing/real-cluster.ts';
+import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
+import { RespConnection } from '../testing/resp-connection.ts';
+
+const [A, B, C] = [0, 1, 2] as const;
+
+/** Copies the directory of a stopped replica, and returns a function that puts the copy in its place. */
+function copyOf(t: TestContext, cluster: RealCluster, index: number): () => void {
+  const [directory, copy] = [cluster.directoryOf(index), temporaryDirectory(t, 'copy')];
+  cpSync(directory, copy, { recursive: true });
+  return () => {
+    rmSync(directory, { recursive: true });
+    cpSync(copy, directory, { recursive: true });
+  };
+}
+
+async function ask(cluster: RealCluster, index: number, ...words: string[]): Promise<string | undefined> {
+  const connection = await RespConnection.open(cluster.address(index).redisPort);
+  try {
+    return await connection.ask(...words);
+  } finally {
+    connection.close();
+  }
+}
+
+/** Repeats the request while the cluster has no leader. */
+async function answer(cluster: RealCluster, index: number, ...words: string[]): Promise<string> {
+  return await eventually(`${words.join(' ')} is answered`, async () => {
+    const reply = await ask(cluster, index, ...words);
+    return reply?.startsWith('-') === false ? reply : undefined;
+  });
+}
+
+async function idOf(cluster: RealCluster, index: number): Promise<string> {
+  return (await poll(`replica ${index} answers`, () => cluster.status(index))).id;
+}
+
+/** Waits until the replica has been up for longer than an election takes, and waits only for `voter`. */
+async function assertWaitsFor(cluster: RealCluster, index: number, voter: string): Promise<void> {
+  const status = await poll('the copy waits for one voter', async () => {
+    const found = (await cluster.status(index)) as Awaited<ReturnType<RealCluster['status']>> & {
+      readonly uptimeMs: number;
+      readonly quarantined: boolean;
+    };
+    const waits = found?.unreadyReasons.some((reason) => reason.endsWith(`heard from voter ${voter}`));
+    return waits && found.uptimeMs > 2_000 ? found : undefined;
+  });
+  assert.deepEqual([status.quarantined, status.ready, status.leader], [true, false, null]);
+}
+
+async function untilTrusted(cluster: RealCluster, index: number): Promise<void> {
+  await cluster.ready(index);
+  await eventually('the mark is removed', () => !existsSync(path.join(cluster.directoryOf(index), 'copied')));
+}
+
+test('an old copy forms no quorum with a replica that missed a write, and the write survives', async (t) => {
+  const cluster = await RealCluster.start(t);
+  const idOfA = await idOf(cluster, A);
+  await cluster.kill(B);
+  const restore = copyOf(t, cluster, B);
+  cluster.restart(B);
+  await cluster.ready(B);
+  await cluster.kill(C);
+  await answer(cluster, A, 'SET', 'key', 'acknowledged');
+  await cluster.kill(A, B);
+
+  restore();
+  for (const index of [B, C]) cluster.restart(index);
+  await assertWaitsFor(cluster, B, idOfA);
+  assert.match((await ask(cluster, C, 'GET', 'key')) ?? '', /^-CLUSTERDOWN/);
+  assert.match(cluster.lines(B).join('\n'), /is a copy \(the file mark-\d+-\d+ has a different/);
+
+  await cluster.kill(B);
+  cluster.restart(B);
+  await assertWaitsFor(cluster, B, idOfA);
+
+  cluster.restart(A);
+  await untilTrusted(cluster, B);
+  await cluster.kill(A, B);
+  cluster.restart(B);
+  await cluster.ready(B);
+  assert.equal(await answer(cluster, C, 'GET', 'key'), '$12\r\nacknowledged\r\n');
+});
+
+test('a cluster whose directories were all restored starts, and an operator can trust a copy', async (t) => {
+  const cluster = await RealCluster.start(t);
+  const [idOfA, idOfB] = [await idOf(cluster, A), await idOf(cluster, B)];
+  await answer(cluster, A, 'SET', 'key', 'kept');
+  await cluster.kill(A, B, C);
+  for (const index of cluster.indexes) copyOf(t, cluster, index)();
+  for (const index of cluster.indexes) cluster.restart(index);
+  for (const index of cluster.indexes) await untilTrusted(cluster, index);
+  assert.equal(await answer(cluster, B, 'GET', 'key'), '$4\r\nkept\r\n');
+
+  await cluster.kill(A, B);
+  // If the survivor leads, the copy could hear from it before it steps down, and would name it as the leader.
+  await poll(
+    'the survivor does not lead',
+    async () => ((await cluster.status(C))?.role ?? 'leader') !== 'leader',
+  );
+  copyOf(t, cluster, B)();
+  cluster.restart(B);
+  await assertWaitsFor(cluster, B, idOfA);
+  const trust = ['member', 'trust', idOfB];
+  const unconfirmed = await paxosctlAt(cluster, [B], trust);
+  assert.equal(unconfirmed.code, 4);
+  assert.match(unconfirmed.error, /can lose acknowledged writes[^]*--yes/);
+  assert.match(succeeded(await paxosctlAt(cluster, [B], [...trust, '--yes'])).out, /votes again/);
+  assert.equal(await answer(cluster, B, 'GET', 'key'), '$4\r\nkept\r\n');
+  assert.match(succeeded(await paxosctlAt(cluster, [B], trust)).out, /is not quarantined/);
+});
+
+test('the only voter starts from a copy', async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  await answer(cluster, A, 'SET', 'key', 'kept');
+  await cluster.kill(A);
+  copyOf(t, cluster, A)();
+  cluster.restart(A);
+  await untilTrusted(cluster, A);
+  assert.equal(await answer(cluster, A, 'GET', 'key'), '$4\r\nkept\r\n');
+});
+
+test('a copy from the time as the only voter rejoins the cluster that has grown since', async (t) => {
+  const cluster = await RealCluster.startUnjoined(t, 3);
+  for (const index of cluster.indexes) await idOf(cluster, index);
+  succeeded(await paxosctlAt(cluster, [A], ['bootstrap']));
+  await cluster.ready(A);
+  await cluster.kill(A);
+  const restore = copyOf(t, cluster, A);
+  cluster.restart(A);
+  await cluster.ready(A);
+  for (const index of [B, C]) {
+    const { host, peerPort, adminPort, redisPort } = cluster.address(index);
+    const address = `${host}:${peerPort},admin=${adminPort},redis=${redisPort}`;
+    succeeded(
+      await paxosctlAt(cluster, [A], ['member', 'add', await idOf(cluster, index), address, '--promote']),
+    );
+  }
+  await answer(cluster, A, 'SET', 'key', 'acknowledged');
+  await cluster.kill(A, B, C);
+
+  restore();
+  for (const index of [B, C]) cluster.restart(index);
+  for (const index of [B, C]) await idOf(cluster, index);
+  cluster.restart(A);
+  await untilTrusted(cluster, A);
+  for (const index of cluster.indexes)
+    assert.equal(await answer(cluster, index, 'GET', 'key'), '$12\r\nacknowledged\r\n');
+});
+
+test('a copy of a running replica is recognized when it is written over the directory after a shutdown', async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const [directory, copy] = [cluster.directoryOf(A), temporaryDirectory(t, 'copy')];
+  await eventually('the stamp is written', () => existsSync(path.join(directory, 'stamp')));
+  cluster.signal(A, 'SIGSTOP');
+  cpSync(directory, copy, { recursive: true });
+  cluster.signal(A, 'SIGCONT');
+  cluster.signal(A, 'SIGTERM');
+  await eventually('the replica has exited', () => !cluster.isRunning(A));
+  execFileSync('cp', ['-a', `${copy}/.`, directory]);
+  cluster.restart(A);
+  await eventually('the copy is recognized', () => /is a copy \(the file stamp/.test(cluster.story()));
+});
+
+const EARLIER = releaseNamed('0.2.0');
+
+test(
+  'directories move in a cluster with release 0.2.0, which still opens a marked one',
+  { skip: sourcesMissing(EARLIER) },
+  async (t) => {
+    const folder = temporaryDirectory(t, 'copy');
+    const earlier = writePrograms(EARLIER, folder).replica;
+    const program = path.join(folder, 'program.ts');
+    symlinkSync(earlier, program);
+    const cluster = await RealCluster.start(t, 3, { program });
+    const restartAs = async (target: string, index: number): Promise<void> => {
+      rmSync(program);
+      symlinkSync(target, program);
+      cluster.restart(index);
+      await idOf(cluster, index);
+    };
+    await answer(cluster, A, 'SET', 'key', 'kept');
+    for (const index of [B, C]) {
+      await cluster.kill(index);
+      await restartAs(REPLICA_PROGRAM, index);
+      await cluster.ready(index);
+    }
+    assert.doesNotMatch(cluster.story(), /quarantine/, 'an unmarked directory is no copy');
+
+    // Only a copy can become the leader now, and it needs the promise of the earlier release.
+    await cluster.kill(B, C);
+    for (const index of [B, C]) copyOf(t, cluster, index)();
+    for (const index of [B, C]) await restartAs(REPLICA_PROGRAM, index);
+    for (const index of [B, C]) await untilTrusted(cluster, index);
+
+    await cluster.kill(B);
+    await restartAs(earlier, B);
+    await cluster.ready(B);
+    assert.equal(await answer(cluster, B, 'GET', 'key'), '$4\r\nkept\r\n');
+  },
+);

@@ -1,0 +1,102 @@
+/** Tests the operator's replica client against real replicas, to check that both sides agree on the API. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  ReplicaClient,
+  type ReplicaEndpoint,
+  ReplicaFailure,
+} from '../../operator/src/replica-client/replica-client.ts';
+import { eventually } from '../../node/src/testing/eventually.ts';
+import { RealCluster } from '../testing/real-cluster.ts';
+
+const CLUSTER_ID = 'c2'.repeat(16);
+const SOON = [
+  'not-leader',
+  'not-caught-up',
+  'older-release',
+  'change-under-way',
+  'not-done',
+  'quorum-at-risk',
+];
+
+/** Retries while the replica responds "not yet", as the operator does with each reconcile. */
+async function untilDone(ask: () => Promise<void>): Promise<void> {
+  await eventually('it is done', async () => {
+    try {
+      await ask();
+      return true;
+    } catch (error) {
+      assert.ok(error instanceof ReplicaFailure && SOON.includes(error.code), String(error));
+      return undefined;
+    }
+  });
+}
+
+test('ReplicaClient bootstraps a cluster, changes its members and transfers leadership', async (t) => {
+  const cluster = await RealCluster.startUnjoined(t, 4);
+  const client = new ReplicaClient(() => true);
+  t.after(() => client.close());
+  const at = (index: number): ReplicaEndpoint => {
+    const { host, adminPort: port } = cluster.address(index);
+    return { address: host, port, host, secret: undefined, authority: undefined };
+  };
+  const reports = await Promise.all(
+    cluster.indexes.map((index) => eventually(`replica ${index} answers`, () => client.status(at(index)))),
+  );
+  const member = (index: number) => ({ id: reports[index]?.id ?? '', ...cluster.address(index) });
+  assert.ok(
+    reports.every(
+      ({ role, cluster: known, members }) =>
+        role === 'stranger' && known === undefined && members.length === 0,
+    ),
+  );
+
+  const founders = [0, 1, 2].map(member);
+  await client.bootstrap(at(0), CLUSTER_ID, member(0).id, founders);
+  await client.bootstrap(at(0), CLUSTER_ID, member(0).id, founders);
+  await assert.rejects(client.bootstrap(at(0), 'd2'.repeat(16), member(0).id, founders), {
+    name: 'ReplicaFailure',
+    code: 'other-cluster',
+  });
+
+  const led = await eventually('a leader whom a quorum follows', async () => {
+    const report = await client.status(at(0));
+    const isLed = report?.leader !== undefined && report.members.every(({ connected }) => connected);
+    return isLed ? report : undefined;
+  });
+  assert.deepEqual(
+    led.members.map(({ id, voter }) => [id, voter]),
+    founders.map(({ id }) => [id, true]),
+  );
+  assert.ok(founders.some(({ id }) => id === led.leader));
+
+  await untilDone(async () => client.addLearner(at(await cluster.leader()), member(3)));
+  await untilDone(async () => client.promote(at(await cluster.leader()), member(3).id));
+  await untilDone(async () => client.transfer(at(await cluster.leader()), member(3).id));
+  const leader = 3;
+  await eventually(
+    'replica 0 knows the new leader',
+    async () => (await client.status(at(0)))?.leader === member(leader).id,
+  );
+  await assert.rejects(client.promote(at(0), member(1).id), { code: 'not-leader' });
+  await untilDone(() => client.remove(at(leader), member(0).id));
+  await client.remove(at(leader), member(0).id);
+  const left = await client.status(at(leader));
+  assert.equal(left?.role, 'leader');
+  assert.deepEqual(left.removed, [member(0).id]);
+  // The removal was reported as complete, which only the leader can know.
+  assert.equal(left.changeUnderWay, false);
+  assert.equal((await client.status(at(2)))?.changeUnderWay, undefined);
+  assert.deepEqual(
+    left.members.map(({ lagSlots }) => typeof lagSlots),
+    ['number', 'number', 'number'],
+  );
+
+  await client.takeSnapshot(at(2));
+  assert.equal(await client.dataBytes(at(2)), 0);
+
+  await cluster.kill(1);
+  assert.equal(await client.dataBytes(at(1)), Infinity);
+  assert.equal(await client.status(at(1)), undefined);
+  await assert.rejects(client.promote(at(1), member(2).id), { code: 'no-answer' });
+});
