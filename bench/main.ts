@@ -10,7 +10,7 @@ import { drawCurves } from './curve-chart.ts';
 import { curvesOf } from './curves.ts';
 import { Lineup } from './lineup.ts';
 import { LOAD_GROUPS } from './load.ts';
-import { RECORDED_FILE, REGENERATE_COMMAND, regenerateDocuments } from './manual/files.ts';
+import { RECORDED_FILE, regenerateDocuments } from './manual/files.ts';
 import { measure, type Measurements } from './measure.ts';
 import { parseBenchOptions } from './options.ts';
 import { measureOutages, type Outage, type OutageTimes } from './outage.ts';
@@ -119,9 +119,9 @@ async function report({ measurements, outageTimes, scenarioFigures }: Figures): 
 
 function updateManual(): void {
   try {
-    for (const file of regenerateDocuments()) console.log(`updated ${path.relative(process.cwd(), file)}`);
+    for (const file of regenerateDocuments()) console.log(`updated ${file}`);
   } catch (error) {
-    const advice = `Fix the cause and run: ${REGENERATE_COMMAND}`;
+    const advice = 'Fix the cause and run: npm run generate';
     throw new Error(`The results are saved, but the manual could not be updated. ${advice}`, {
       cause: error,
     });

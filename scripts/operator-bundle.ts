@@ -10,8 +10,8 @@ import { NODE_IMAGE, VERSION } from '../operator/src/resource/release.ts';
 import type { RecordNode } from '../operator/src/resource/schema/description.ts';
 import { SPEC } from '../operator/src/resource/spec/spec.ts';
 import { STATUS } from '../operator/src/resource/status/status.ts';
-import { INSTALL_MANIFEST } from './install-manifest.ts';
-import type { ManifestFile } from './manifest-files.ts';
+import { INSTALL_MANIFEST } from './generate/install-manifest.ts';
+import type { GeneratedFile } from './generate/draft.ts';
 
 const NAME = 'paxoskv-operator';
 const OPERATOR_IMAGE = `paxoskv/operator:${VERSION}`;
@@ -56,7 +56,7 @@ interface Chart {
 }
 
 /** `repository` has the images `operator` and `node`. */
-export function bundleFiles(repository: string): ManifestFile[] {
+export function bundleFiles(repository: string): GeneratedFile[] {
   const objects = loadAll(read(INSTALL_MANIFEST)) as Manifest[];
   const find = (kind: string, name = NAME): Manifest => {
     const found = objects.find((each) => each.kind === kind && each.metadata.name === name);

@@ -1,4 +1,4 @@
-# `npm run manifests` copies the comments with two dashes to README.md.
+# `npm run generate` copies the comments with two dashes to README.md.
 
 image:
   # -- Registry host. If it is empty, the container runtime's default registry is used.

@@ -4,5 +4,5 @@
  */
 export const REDIS_VERSION = '7.2.0';
 
-/** `npm run manifests` copies this number from the root `package.json`. */
+/** `npm run generate` copies this number from the root `package.json`. */
 export const PAXOSKV_VERSION = '0.3.0';

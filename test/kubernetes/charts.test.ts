@@ -14,8 +14,8 @@ import { FULL_SPEC } from '../../operator/src/desired/testing/input-example.ts';
 import { RUNBOOK_URL } from '../../monitoring/alerts/alert.ts';
 import { ruleGroups } from '../../monitoring/alerts/rules.ts';
 import { NODE_IMAGE, VERSION } from '../../operator/src/resource/release.ts';
-import { leaseRules, type Rule, rulesOf } from '../../scripts/operator-chart.ts';
-import { leavesOf, unexplained, valueRows } from '../../scripts/value-table.ts';
+import { leaseRules, type Rule, rulesOf } from '../../scripts/generate/operator-chart.ts';
+import { leavesOf, unexplained, valueRows } from '../../scripts/generate/value-table.ts';
 import { helm, helmMissing, type Manifest, rendered } from '../testing/helm.ts';
 
 const root = path.join(import.meta.dirname, '../..');

@@ -1,26 +1,22 @@
-/** The generated files in `manifests/` and `charts/` are up to date and within Kubernetes' size limits. */
+/** The generated manifests have the right contents, and stay within the size limits of Kubernetes. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { CLUSTER_PERMISSIONS } from '../../operator/src/controller/permissions.ts';
 import { customResourceDefinition } from '../../operator/src/resource/custom-resource-definition.ts';
-import { digestLine, INSTALL_MANIFEST, installManifest } from '../../scripts/install-manifest.ts';
-import { manifestFiles } from '../../scripts/manifest-files.ts';
+import { Draft } from '../../scripts/generate/draft.ts';
+import { INSTALL_MANIFEST } from '../../scripts/generate/install-manifest.ts';
+import { manifestFiles } from '../../scripts/generate/manifest-files.ts';
 import { bundleFiles } from '../../scripts/operator-bundle.ts';
-import { leaseRules, rulesOf } from '../../scripts/operator-chart.ts';
-import { helmMissing, objectsIn } from '../testing/helm.ts';
+import { leaseRules, rulesOf } from '../../scripts/generate/operator-chart.ts';
+import { objectsIn } from '../testing/helm.ts';
 
 const root = path.join(import.meta.dirname, '../..');
 /** The size limit of the annotation in which `kubectl apply` stores an object. */
 const ANNOTATION_BYTES_MAX = 256 * 1024;
 
-for (const file of manifestFiles()) {
-  test(`${file.path} is what "npm run manifests" writes`, () => {
-    const kept = readFileSync(path.join(root, file.path), 'utf8');
-    assert.ok(kept === file.text, `${file.path} is stale: npm run manifests`);
-  });
-
+for (const file of manifestFiles(new Draft())) {
   test(`${file.path} fits into the annotation of a client-side kubectl apply`, () => {
     // The annotation has the object as JSON, without the deep indentation of the definition.
     const text = file.path.endsWith('/crd.yaml') ? JSON.stringify(customResourceDefinition()) : file.text;
@@ -29,17 +25,6 @@ for (const file of manifestFiles()) {
 }
 
 const install = readFileSync(path.join(root, INSTALL_MANIFEST), 'utf8');
-
-test(`${INSTALL_MANIFEST} is of the chart as it is now`, () => {
-  assert.ok(
-    install.split('\n').includes(digestLine()),
-    `${INSTALL_MANIFEST} is stale: npm run manifests, with helm`,
-  );
-});
-
-test(`${INSTALL_MANIFEST} is what Helm makes of the chart`, { skip: helmMissing() ?? false }, () => {
-  assert.ok(install === installManifest(), `${INSTALL_MANIFEST} is stale: npm run manifests`);
-});
 
 test(`${INSTALL_MANIFEST} holds the definition, and the rights that the operator uses and no others`, () => {
   const objects = objectsIn(install);

@@ -520,23 +520,40 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/',
     'node/local/',
     'node/ctl/redis/redis-connection.ts',
-    'scripts/generated-parts.ts',
+    'scripts/generate/draft.ts',
+    'scripts/generate/generated-parts.ts',
     'node:',
   ],
   // Descriptions of the Grafana dashboards, which `scripts` converts to JSON.
   'monitoring/dashboards': ['@grafana/grafana-foundation-sdk/'],
   // Descriptions of the alerts, which `scripts` converts to Prometheus rules.
   'monitoring/alerts': ['node:'],
-  // Manifests are generated from the same descriptions that the operator uses.
   scripts: [
     'package.json',
     'node/src/',
     'node/lib/',
     'operator/src/resource/',
     'operator/src/controller/cluster-objects.ts',
+    'scripts/generate/',
+    'js-yaml',
+    'node:',
+  ],
+  // Manifests and reference pages are generated from the same descriptions that the programs use.
+  'scripts/generate': [
+    'node/src/',
+    'node/lib/',
+    'node/ctl/cli/paxosctl.ts',
+    'operator/src/resource/',
     'operator/src/controller/permissions.ts',
+    'operator/src/metrics.ts',
     'monitoring/dashboards/',
     'monitoring/alerts/',
+    'bench/manual/files.ts',
+    // These fixtures provide the registries of metrics without a running cluster.
+    'node/ctl/archive/testing/example-metrics.ts',
+    'node/src/observe/testing/example-metrics.ts',
+    'node/src/replica/testing/store-replica.ts',
+    'type prom-client',
     'js-yaml',
     'node:',
   ],

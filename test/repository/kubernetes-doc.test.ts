@@ -1,23 +1,12 @@
-/**
- * docs/reference/status.md explains every condition, reason and event; docs/reference/paxoscluster.md
- * lists every field.
- */
+/** docs/reference/status.md explains every condition, reason and event. */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { CONDITION_TYPES } from '../../operator/src/resource/status/conditions.ts';
-import { paxosClusterPage } from '../testing/paxos-cluster-page.ts';
 
 const root = path.join(import.meta.dirname, '../..');
-const FIELDS = path.join(root, 'docs/reference/paxoscluster.md');
 const read = (): string => readFileSync(path.join(root, 'docs/reference/status.md'), 'utf8');
-
-test('docs/reference/paxoscluster.md lists every field of a PaxosCluster as it is', () => {
-  const fresh = paxosClusterPage();
-  if (process.env['RECORD'] === '1') writeFileSync(FIELDS, fresh);
-  else assert.equal(readFileSync(FIELDS, 'utf8'), fresh, 'stale: RECORD=1 npm test -- kubernetes-doc');
-});
 
 test('no condition is ever renamed: docs/reference/status.md lists exactly the existing ones', () => {
   const [, table = ''] = read().split('| Condition | Healthy status | Meaning and reasons |\n');

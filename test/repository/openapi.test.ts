@@ -1,17 +1,12 @@
 /** docs/openapi.yaml describes what a server does. */
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { dump } from 'js-yaml';
 import { runHttpServer } from '../../node/src/http/testing/running-server.ts';
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { shippedSources } from '../../scripts/dist.ts';
-import { DOCUMENT, PATHS } from '../../scripts/openapi/document.ts';
-import { named, type Schema, SCHEMAS } from '../../scripts/openapi/schemas.ts';
-
-const FILE = path.join(import.meta.dirname, '../../docs/openapi.yaml');
-const RECORD = 'RECORD=1 npm test -- openapi';
+import { PATHS } from '../../scripts/generate/openapi/document.ts';
+import { named, type Schema, SCHEMAS } from '../../scripts/generate/openapi/schemas.ts';
 
 /** Stricter than JSON Schema: a field that the schema does not describe is a fault. */
 function assertFits(value: unknown, schema: Schema | undefined, where: string): void {
@@ -28,13 +23,7 @@ function assertFits(value: unknown, schema: Schema | undefined, where: string): 
     assertFits(member, schema.items ?? schema.properties?.[name], `${where}.${name}`);
 }
 
-test('docs/openapi.yaml is up to date', () => {
-  const text = `# Generated from scripts/openapi: ${RECORD}\n${dump(JSON.parse(JSON.stringify(DOCUMENT)), { lineWidth: 110 })}`;
-  if (process.env['RECORD'] === '1') writeFileSync(FILE, text);
-  assert.equal(readFileSync(FILE, 'utf8'), text, `stale: ${RECORD}`);
-});
-
-test('it has each route below /v1, with the methods that the route allows', async (t) => {
+test('the OpenAPI document has each route below /v1, with the methods that the route allows', async (t) => {
   const { url } = await runHttpServer(t);
   for (const [file, text] of shippedSources()) {
     if (!file.startsWith('src/http/')) continue;

@@ -3,19 +3,17 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { filesToRenumber } from '../../scripts/release-number.ts';
+import { Draft } from '../../scripts/generate/draft.ts';
+import { renumberedFiles } from '../../scripts/generate/release-number.ts';
 
 const root = path.join(import.meta.dirname, '../..');
 const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
 const { version } = JSON.parse(read('package.json')) as { version: string };
 
-test('every file that repeats the release number is up to date', () => {
-  const stale = filesToRenumber(version).map((file) => file.path);
-  assert.deepEqual(stale, [], 'run `npm run manifests`');
-});
-
 test('a new release number replaces the current one in packages, programs, charts and images', () => {
-  const renumbered = new Map(filesToRenumber('71.2.3-rc.1').map((file) => [file.path, file.text]));
+  const renumbered = new Map(
+    renumberedFiles(new Draft(), '71.2.3-rc.1').map((file) => [file.path, file.text]),
+  );
   for (const file of globSync(
     '{{node,operator}/package.json,{node,operator}/src/*/release.ts,charts/*/Chart.yaml,Dockerfile.*,*.hcl}',
     { cwd: root },
@@ -25,9 +23,7 @@ test('a new release number replaces the current one in packages, programs, chart
   assert.equal(renumbered.get('package-lock.json')?.split('71.2.3-rc.1').length, 5);
 });
 
-/**
- * This also finds generated files that are stale, and files that `scripts/release-number.ts` does not list.
- */
+/** This finds files that `scripts/generate/release-number.ts` should list but does not. */
 test('no manifest, chart or manual page names an image or a package of another release', () => {
   const files = globSync('{README.md,{charts,deploy,docs,manifests}/**/*.{md,yaml,json,tpl,txt,service}}', {
     cwd: root,

@@ -111,7 +111,7 @@ function faultsOfImports(file: string, code: string): string[] {
       if (shipped !== undefined && NEVER_SHIPPED.some((folder) => imported.target.startsWith(folder))) {
         faults.push(`${file}: a test in ${shipped} must not import ${imported.target}`);
       }
-    } else if (isTest(imported.target)) {
+    } else if (isTest(imported.target) && !allowed.includes(imported.target)) {
       faults.push(`${file}: only a test may import ${imported.target}`);
     } else if (!isAllowed(imported, row, allowed)) {
       faults.push(`${file}: ${row} must not import ${imported.target}${typeHint(imported, row, allowed)}`);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readmeWith, unexplained, valueRows } from '../../scripts/value-table.ts';
+import { readmeWith, unexplained, valueRows } from '../../scripts/generate/value-table.ts';
 
 const VALUES = `# About the file.
 # -- The size,
@@ -31,10 +31,7 @@ test('unexplained() finds the values without an explanation', () => {
 });
 
 test('readmeWith() replaces the table and nothing else', () => {
-  const [begin, end] = [
-    '<!-- generated: values (npm run manifests) -->',
-    '<!-- end of generated: values (npm run manifests) -->',
-  ];
+  const [begin, end] = ['<!-- generated: values (npm run generate) -->', '<!-- end of generated: values -->'];
   const readme = `# A chart\n${begin}\nold\n${end}\nThe end.\n`;
   const rows = [{ path: 'a', fallback: 'x|y', meaning: 'of <name>' }];
   const made = readmeWith(readme, rows);

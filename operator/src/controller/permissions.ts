@@ -1,5 +1,5 @@
 /**
- * The permissions of the operator, from which `npm run manifests` generates its Roles. A test runs the
+ * The permissions of the operator, from which `npm run generate` generates its Roles. A test runs the
  * operator and checks that none is missing or unused.
  */
 import {

@@ -1,4 +1,4 @@
-/** The CustomResourceDefinition. `npm run manifests` writes it to `manifests/crd.yaml`. */
+/** The CustomResourceDefinition. `npm run generate` writes it to `manifests/crd.yaml`. */
 import { API_VERSION_NAME, GROUP, KIND, PLURAL } from './release.ts';
 import { NAME_RULES } from './cluster-name.ts';
 import { section } from './schema/description.ts';

@@ -1,4 +1,4 @@
-/** `npm run manifests` copies this number from the root `package.json`. */
+/** `npm run generate` copies this number from the root `package.json`. */
 export const VERSION = '0.3.0';
 export const NODE_IMAGE = `paxoskv/node:${VERSION}`;
 

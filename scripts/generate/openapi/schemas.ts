@@ -1,6 +1,6 @@
 /** The JSON of the HTTP API, as JSON Schema. */
-import { TXN_ITEMS_MAX } from '../../node/src/http/keys/txn-body.ts';
-import { VALUE_TYPES } from '../../node/src/kv/heap/value-type.ts';
+import { TXN_ITEMS_MAX } from '../../../node/src/http/keys/txn-body.ts';
+import { VALUE_TYPES } from '../../../node/src/kv/heap/value-type.ts';
 
 export interface Schema {
   readonly $ref?: string;

@@ -1,17 +1,11 @@
-/**
- * The tables of commands in the documents are generated from the declarations. `npm run docs` rewrites them.
- */
-import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
-import { test } from 'node:test';
+/** Generates the tables of commands and of command codes from the declarations. */
 import { COMMAND_TABLE } from '../../node/src/resp/dispatch/command-table.ts';
 import type { CommandGroup } from '../../node/src/kv/declaration/categories.ts';
 import { manualOf, type ManualPage } from '../../node/src/resp/manual/manual.ts';
-import { isCommandName } from '../../node/src/kv/acl/catalog.ts';
 import { commandByCode } from '../../node/src/kv/execution/registry.ts';
+import type { Draft, GeneratedFile } from './draft.ts';
+import { withGeneratedParts } from './generated-parts.ts';
 
-const MARK = '<!-- generated: npm run docs -->\n';
 /** Two bytes hold a code. */
 const CODES_END = 2 ** 16;
 
@@ -36,32 +30,13 @@ const HEADINGS: Readonly<Record<Exclude<CommandGroup, 'internal'>, string>> = {
 
 const manual = manualOf(COMMAND_TABLE);
 
-test('ACL rules know the name of every command', () => {
-  const names = manual.flatMap((page) => [page, ...page.subcommands]).map(({ name }) => name);
-  const unknown = names.filter((name) => !isCommandName(name));
-  assert.deepEqual(unknown, [], 'list these commands in node/src/kv/acl/other-commands.ts');
-});
-
-test('docs/reference/commands.md lists every command with its arguments, its version and how it differs', () => {
-  checkPage(
-    'reference/commands.md',
-    (text) => `${text.split(MARK)[0]}${MARK}${Object.entries(HEADINGS).map(tableOf).join('')}`,
-  );
-});
-
-test('docs/internals/protocol.md lists every command code, and no other', () => {
-  const table = `| codes | commands |\n| --- | --- |\n${codeRows().join('')}`;
-  checkPage('internals/protocol.md', (text) => {
-    assert.ok(text.includes(MARK));
-    return text.replace(new RegExp(`(?<=${MARK})(?:\\|.*\\n)+`), table);
-  });
-});
-
-function checkPage(name: string, regenerate: (text: string) => string): void {
-  const file = path.join(import.meta.dirname, '../../docs', name);
-  const text = readFileSync(file, 'utf8');
-  if (process.env['RECORD'] === '1') writeFileSync(file, regenerate(text));
-  else assert.ok(text === regenerate(text), `docs/${name} is out of date: run "npm run docs"`);
+export function commandTables(draft: Draft): GeneratedFile[] {
+  const commands = Object.entries(HEADINGS).map(tableOf).join('').trim();
+  const codes = `| codes | commands |\n| --- | --- |\n${codeRows().join('')}`.trim();
+  return [
+    draft.updated('docs/reference/commands.md', (page) => withGeneratedParts(page, { commands })),
+    draft.updated('docs/internals/protocol.md', (page) => withGeneratedParts(page, { codes })),
+  ];
 }
 
 /** One row for each run of consecutive codes. */

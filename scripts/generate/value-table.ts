@@ -72,7 +72,7 @@ export function readmeWith(readme: string, rows: readonly ValueRow[]): string {
     ({ path, fallback, meaning }) => `| \`${path}\` | ${cell(fallback)} | ${escaped(meaning)} |`,
   );
   const table = ['| Value | Default | Meaning |', '| --- | --- | --- |', ...lines].join('\n');
-  return withGeneratedParts(readme, { 'values (npm run manifests)': table });
+  return withGeneratedParts(readme, { values: table });
 }
 
 function cell(fallback: unknown): string {

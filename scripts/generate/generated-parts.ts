@@ -4,7 +4,8 @@
 export function withGeneratedParts(page: string, parts: Readonly<Record<string, string>>): string {
   let result = page;
   for (const [name, text] of Object.entries(parts)) {
-    const [opening, closing] = [`<!-- generated: ${name} -->`, `<!-- end of generated: ${name} -->`];
+    const opening = `<!-- generated: ${name} (npm run generate) -->`;
+    const closing = `<!-- end of generated: ${name} -->`;
     const start = result.indexOf(opening);
     const end = result.indexOf(closing, start);
     if (start < 0 || end < 0) throw new Error(`the page must contain ${opening}, followed by ${closing}`);

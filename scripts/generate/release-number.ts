@@ -1,12 +1,10 @@
 /**
  * The `version` in the root `package.json` is the only source of the release number. This module lists the
- * files that repeat it, and `npm run manifests` updates them. Generated files take it from the constants that
+ * files that repeat it, and `npm run generate` updates them. Generated files take it from the constants that
  * are listed here.
  */
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
+import type { Draft, GeneratedFile } from './draft.ts';
 
-const ROOT = path.join(import.meta.dirname, '..');
 const NUMBER = String.raw`\d+\.\d+\.\d+(?:-[0-9A-Za-z]+(?:\.\d+)*)?`;
 
 /** Regular expressions for the text that precedes the number. */
@@ -38,15 +36,13 @@ const PLACES: Readonly<Record<string, readonly string[]>> = {
   'docs/kubernetes/pods.md': [IMAGE],
   'docs/kubernetes/quickstart.md': [IMAGE],
   'docs/kubernetes/operator.md': [IMAGE],
-  'docs/openapi.yaml': ['^  version: '],
   'docs/operate/operations.md': [STATUS_ROW],
-  'docs/reference/paxoscluster.md': [IMAGE],
   'docs/reference/paxosctl.md': [STATUS_ROW],
   'docs/operate/systemd.md': [TARBALL],
 };
 
-export function releaseNumber(): string {
-  const { version } = JSON.parse(read('package.json')) as { version: string };
+function releaseNumber(draft: Draft): string {
+  const { version } = JSON.parse(draft.read('package.json')) as { version: string };
   if (!new RegExp(`^${NUMBER}$`).test(version)) {
     throw new Error(`the version in package.json is "${version}", but must look like 1.2.3 or 1.2.3-rc.1`);
   }
@@ -54,22 +50,20 @@ export function releaseNumber(): string {
 }
 
 /** Returns the files that need a change to state this release number, each with its new text. */
-export function filesToRenumber(version: string): { path: string; text: string }[] {
+export function renumberedFiles(draft: Draft, version = releaseNumber(draft)): GeneratedFile[] {
   return Object.entries(PLACES).flatMap(([file, prefixes]) => {
-    const before = read(file);
+    const before = draft.read(file);
     let text = before;
     for (const prefix of prefixes) {
       // The lookahead keeps IP addresses from matching.
       const place = new RegExp(String.raw`(${prefix})${NUMBER}(?!\.?\d)`, 'gm');
       if (text.search(place) < 0) {
-        throw new Error(`${file} has no release number after /${prefix}/: update scripts/release-number.ts`);
+        throw new Error(
+          `${file} has no release number after /${prefix}/: update scripts/generate/release-number.ts`,
+        );
       }
       text = text.replace(place, (_match, kept: string) => kept + version);
     }
     return text === before ? [] : [{ path: file, text }];
   });
-}
-
-function read(file: string): string {
-  return readFileSync(path.join(ROOT, file), 'utf8');
 }

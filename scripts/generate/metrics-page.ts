@@ -1,0 +1,52 @@
+/** Generates the tables of the metrics reference from the registries of the programs. */
+import type { Registry } from 'prom-client';
+import { DURING_FIRST_BACKUP } from '../../node/ctl/archive/testing/example-metrics.ts';
+import { exampleMetrics } from '../../node/src/observe/testing/example-metrics.ts';
+import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
+import { OperatorMetrics } from '../../operator/src/metrics.ts';
+import type { Draft, GeneratedFile } from './draft.ts';
+import { withGeneratedParts } from './generated-parts.ts';
+
+/** The fields of a metric that prom-client's type declarations omit. */
+interface Described {
+  readonly name: string;
+  readonly help: string;
+  readonly type: string;
+  readonly labelNames?: readonly string[];
+}
+
+export function metricsPage(draft: Draft): GeneratedFile {
+  const replica = exampleMetrics(new StoreReplica()).registry;
+  const operator = new OperatorMetrics({ loops: [], informers: () => [], clusters: () => [] }).registry;
+  const tables = {
+    replica: metricsTable(replica, (name) => name.startsWith('paxoskv_')),
+    // Other systems provide fewer process metrics.
+    ...(process.platform === 'linux' && {
+      process: metricsTable(replica, (name) => !name.startsWith('paxoskv_')),
+    }),
+    operator: metricsTable(operator, (name) => !/^(?:process|nodejs)_/.test(name)),
+    archiver: metricsTable(DURING_FIRST_BACKUP, () => true),
+  };
+  return draft.updated('docs/reference/metrics.md', (page) => withGeneratedParts(page, tables));
+}
+
+/** Returns a Markdown table of the registry's metrics whose names `isWanted` accepts. */
+function metricsTable(registry: Registry, isWanted: (name: string) => boolean): string {
+  const rows = (registry.getMetricsAsArray() as unknown as Described[])
+    .filter((metric) => isWanted(metric.name))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    .map((metric) => {
+      const labels = (metric.labelNames ?? []).map((label) => `\`${label}\``).join(', ');
+      return `| \`${metric.name}\` | ${metric.type} | ${labels} | ${unitOf(metric.name)} | ${metric.help} |`;
+    });
+  return ['| name | type | labels | unit | meaning |', '| --- | --- | --- | --- | --- |', ...rows].join('\n');
+}
+
+/** Prometheus's convention: the unit is the name's last word, before `_total`. */
+function unitOf(name: string): string {
+  const words = name.split('_');
+  const last = words.at(words.at(-1) === 'total' ? -2 : -1);
+  if (last === 'seconds' || last === 'bytes') return last;
+  if (last === 'slot' || last === 'slots') return 'slots';
+  return '';
+}

@@ -1,0 +1,13 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isCommandName } from '../../node/src/kv/acl/catalog.ts';
+import { COMMAND_TABLE } from '../../node/src/resp/dispatch/command-table.ts';
+import { manualOf } from '../../node/src/resp/manual/manual.ts';
+
+test('ACL rules know the name of every command', () => {
+  const names = manualOf(COMMAND_TABLE)
+    .flatMap((page) => [page, ...page.subcommands])
+    .map(({ name }) => name);
+  const unknown = names.filter((name) => !isCommandName(name));
+  assert.deepEqual(unknown, [], 'list these commands in node/src/kv/acl/other-commands.ts');
+});
