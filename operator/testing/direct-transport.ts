@@ -1,10 +1,10 @@
 /** Sends requests to the fake API server without a network. */
 import { apiError, ConnectionFailed, RequestTimedOut } from '../src/kube/errors.ts';
 import type { ApiRequest, Transport } from '../src/kube/transport.ts';
-import type { FakeApiServer, Outcome } from './fake-api-server.ts';
+import type { RequestHandler, Outcome } from './request-handler.ts';
 import type { SeenRequest } from './requests.ts';
 
-export function directTransport(server: FakeApiServer): Transport {
+export function directTransport(server: RequestHandler): Transport {
   return {
     async request(request) {
       // The request and the response share no objects, and the response is always asynchronous.

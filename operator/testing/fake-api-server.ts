@@ -7,17 +7,16 @@
  */
 import * as builtin from '../src/kube/builtin-kinds.ts';
 import { isRecord } from '../src/kube/canonical-json.ts';
-import { groupVersionPath, type Kind } from '../src/kube/kind.ts';
+import type { Kind } from '../src/kube/kind.ts';
+import { groupVersionPath } from '../src/kube/api-paths.ts';
 import type { KubeObject, Live, ObjectName } from '../src/kube/kube-object.ts';
 import type { Transport } from '../src/kube/transport.ts';
 import { directTransport } from './direct-transport.ts';
 import { FakeWatches, type WatchSink } from './fake-watches.ts';
 import { Refused, type StatusAnswer } from './refused.ts';
+import type { Outcome, RequestHandler } from './request-handler.ts';
 import { isWatch, type SeenRequest, selects, type Target, targetOf } from './requests.ts';
 import { type Admission, type Preconditions, type Stored, StoredObjects } from './stored-objects.ts';
-
-/** The outcome of a request: a response, a hang, or a broken connection. */
-export type Outcome = StatusAnswer | 'hang' | 'cut';
 
 export interface FakeApiServerOptions {
   /** Kinds in addition to the built-in ones. */
@@ -35,7 +34,7 @@ interface Fault {
 /** The field manager of a test's direct writes. */
 const TEST_MANAGER = 'test';
 
-export class FakeApiServer {
+export class FakeApiServer implements RequestHandler {
   readonly watches: FakeWatches;
   #kinds: readonly Kind[];
   readonly #objects: StoredObjects;

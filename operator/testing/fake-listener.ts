@@ -4,7 +4,8 @@ import type { AddressInfo, Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { emptyKubeConfig, type KubeConfig } from '../src/kube/client-library.ts';
 import { apiServerOf, type ApiServerAccess } from '../src/kube/kubeconfig.ts';
-import type { FakeApiServer, Outcome } from './fake-api-server.ts';
+import type { FakeApiServer } from './fake-api-server.ts';
+import type { Outcome } from './request-handler.ts';
 import { Refused } from './refused.ts';
 import { isWatch, type SeenRequest } from './requests.ts';
 

@@ -6,37 +6,12 @@ import { test } from 'node:test';
 
 const root = path.join(import.meta.dirname, '../..');
 
-const FOLDERS = [
-  'auth',
-  'http',
-  'kv',
-  'link',
-  '../lib/logging',
-  'observe',
-  'paxos',
-  'redis',
-  'replica',
-  'resp',
-  'storage',
-  'tls',
-  'trace',
-];
-
 type Imports = Readonly<Record<string, readonly string[]>>;
 
-/** For each file, its imports from the same folder, including type imports. */
-function importsWithin(folder: string): Imports {
-  const files = globSync(`${folder}/**/*.ts`, { cwd: root }).filter(
-    (file) => !/\.test\.ts$|\/testing\//.test(file),
-  );
-  return Object.fromEntries(
-    files.map((file) => {
-      const text = readFileSync(path.join(root, file), 'utf8');
-      const targets = [...text.matchAll(/\bfrom '(\.[^']+)'/g)].map(([, target = '']) =>
-        path.join(path.dirname(file), target),
-      );
-      return [file, targets.filter((target) => files.includes(target))];
-    }),
+/** The files that a source imports by a relative path, in any form and including type imports. */
+function importsOf(file: string, text: string): string[] {
+  return [...text.matchAll(/\b(?:from |import |import\(\s*)'(\.[^']+)'/g)].map(([, target = '']) =>
+    path.join(path.dirname(file), target),
   );
 }
 
@@ -60,15 +35,35 @@ function findCycle(imports: Imports): readonly string[] {
   return [];
 }
 
-test('findCycle() finds a circle, and none where two files import the same one', () => {
+test('findCycle() finds a cycle, and none where two files import the same one', () => {
   assert.deepEqual(findCycle({ a: ['b', 'c'], b: ['c'], c: [] }), []);
   assert.deepEqual(findCycle({ a: ['b', 'c'], b: ['c'], c: ['b'] }), ['b', 'c', 'b']);
 });
 
-for (const folder of FOLDERS) {
-  test(`no files of node/src/${folder} import each other in a circle`, () => {
-    const imports = importsWithin(`node/src/${folder}`);
-    assert.ok(Object.keys(imports).length > 0);
-    assert.deepEqual(findCycle(imports), []);
-  });
-}
+test('importsOf() finds every form of import, also across folders', () => {
+  const lines = [
+    "import type { A } from './a.ts';",
+    "export {\n  b,\n} from '../y/b.ts';",
+    "import './c.ts';",
+    "await import('./d.ts');",
+    "/** @import { E } from './e.js' */",
+    "import path from 'node:path';",
+  ];
+  assert.deepEqual(importsOf('x/main.ts', lines.join('\n')), [
+    'x/a.ts',
+    'y/b.ts',
+    'x/c.ts',
+    'x/d.ts',
+    'x/e.js',
+  ]);
+});
+
+test('no source file of the repository is part of an import cycle', () => {
+  const files = globSync('**/*.{ts,js,mjs}', { cwd: root, exclude: ['**/node_modules', 'data', 'dist'] });
+  for (const file of ['node/src/main.ts', 'operator/src/main.ts', 'scripts/install.mjs'])
+    assert.ok(files.includes(file), file);
+  const imports = Object.fromEntries(
+    files.map((file) => [file, importsOf(file, readFileSync(path.join(root, file), 'utf8'))]),
+  );
+  assert.deepEqual(findCycle(imports), []);
+});

@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { encodeBatch, BundleWriter } from '../../node/src/codec/command-batch.ts';
-import { decodeMessage, encodeMessage, type PeerMessage } from '../../node/src/codec/message.ts';
+import { decodeMessage, encodeMessage } from '../../node/src/codec/message.ts';
+import type { PeerMessage } from '../../node/src/codec/peer-message.ts';
 import {
   BATCH_RECORD_BYTES,
   bodyLength,

@@ -1,7 +1,8 @@
 /** Replicas must honor the promises and votes that they have sent. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeMessage, type PeerMessage } from '../../src/codec/message.ts';
+import { encodeMessage } from '../../src/codec/message.ts';
+import type { PeerMessage } from '../../src/codec/peer-message.ts';
 import { type Ballot, BALLOT_NONE } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { heartbeat } from '../../src/paxos/testing/core-under-test.ts';

@@ -235,7 +235,7 @@ export class Disk {
 }
 
 /** The disk as mounted by one process. */
-export class Mount implements Files {
+class Mount implements Files {
   readonly #disk: Disk;
   readonly #process: Process;
   readonly #open = new Set<SimulatedFile>();

@@ -2,9 +2,24 @@
 import assert from 'node:assert/strict';
 import { bytesOf } from '../../src/codec/bytes.ts';
 import type { Done, File } from '../../src/storage/files/files.ts';
-import type { Disk, Mount } from './disk.ts';
 import type { Inode } from './inode.ts';
-import type { DiskMoment } from '../faults/crash-points.ts';
+import type { DiskMoment, Trigger } from '../faults/crash-points.ts';
+
+/** What a file needs from the disk that stores it. */
+interface FileDisk {
+  readonly trigger: Trigger | undefined;
+  readonly snapshotSlowness: number;
+  write(inode: Inode, offset: number, chunks: readonly Uint8Array[]): Error | undefined;
+  sync(inode: Inode): Error | undefined;
+}
+
+/** What a file needs from the mount through which a process opened it. */
+interface FileMount {
+  readonly ended: boolean;
+  perform(kind: Operation['kind'], bytes: number, effect: () => void, factor: number): void;
+  complete(call: () => void): void;
+  closed(file: SimulatedFile): void;
+}
 
 interface Operation {
   readonly kind: 'access' | 'sync';
@@ -22,11 +37,11 @@ const PADDING_BYTES_MAX = 4096;
 export class SimulatedFile implements File {
   readonly name: string;
   readonly inode: Inode;
-  readonly #disk: Disk;
-  readonly #mount: Mount;
+  readonly #disk: FileDisk;
+  readonly #mount: FileMount;
   readonly #queue: Operation[] = [];
 
-  constructor(disk: Disk, mount: Mount, name: string, inode: Inode) {
+  constructor(disk: FileDisk, mount: FileMount, name: string, inode: Inode) {
     this.#disk = disk;
     this.#mount = mount;
     this.name = name;

@@ -1,5 +1,11 @@
 import assert from 'node:assert/strict';
-import type { UnitTest } from './unit-test.ts';
+
+export interface UnitTest {
+  /** Relative to `node/`. */
+  readonly file: string;
+  /** The full name of the test. */
+  readonly name: string;
+}
 
 /** A known-bad change at one place in the sources, which the simulator must be able to detect. */
 export interface Mutant {

@@ -2,13 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import type { Checkout } from './checkout.ts';
-
-export interface UnitTest {
-  /** Relative to `node/`. */
-  readonly file: string;
-  /** The full name of the test. */
-  readonly name: string;
-}
+import type { UnitTest } from './mutant.ts';
 
 /** Hundreds of times the usual duration. A test that takes longer is in an endless loop. */
 const TEST_MS_MAX = 60_000;

@@ -5,7 +5,7 @@ import type { Ballot } from '../paxos/ballot.ts';
 import type { Configuration } from '../paxos/configuration.ts';
 import { type Entry, NOOP, type Value } from '../paxos/entry.ts';
 import { BundleWriter } from './command-batch.ts';
-import type { PeerMessage } from './message.ts';
+import type { PeerMessage } from './peer-message.ts';
 import { SUBSCRIPTION_KINDS } from './pubsub-message.ts';
 import type { LogRecord } from './wal-record.ts';
 

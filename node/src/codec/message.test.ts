@@ -5,7 +5,8 @@ import * as fc from 'fast-check';
 import { Corruption } from '../../lib/errors.ts';
 import { BALLOT_NONE } from '../paxos/ballot.ts';
 import { someMessage } from './codec.arbitrary.ts';
-import { decodeMessage, encodeInParts, encodeMessage, type PeerMessage } from './message.ts';
+import { decodeMessage, encodeInParts, encodeMessage } from './message.ts';
+import type { PeerMessage } from './peer-message.ts';
 import { isPubSubMessage } from './pubsub-message.ts';
 import { encodeRecord, entryRecord } from './wal-record.ts';
 

@@ -38,7 +38,6 @@ import type {
   PreVoteReply,
   Heartbeat,
   HeartbeatReply,
-  Message,
   Prepare,
   PromiseMessage,
   Refuse,
@@ -46,61 +45,19 @@ import type {
 import { bundleHeader } from './command-batch.ts';
 import { writeUint48 } from './bytes.ts';
 import { BALLOT_BYTES, FrameReader, FrameWriter } from './frame.ts';
+import type { Forward, PeerMessage } from './peer-message.ts';
 import {
   isPubSubMessage,
   listBytes,
   PUBSUB_KINDS,
-  type PubSubMessage,
   readPubSubMessage,
   writePubSubMessage,
 } from './pubsub-message.ts';
-import { type QueryMessage, readQueryMessage, wordsBytes, writeQueryMessage } from './query-message.ts';
-import { HINT_BYTES, readUsageMessage, type UsageMessage, writeUsageMessage } from './usage-message.ts';
+import { readQueryMessage, wordsBytes, writeQueryMessage } from './query-message.ts';
+import { HINT_BYTES, readUsageMessage, writeUsageMessage } from './usage-message.ts';
 import { validateMessage } from './validate-message.ts';
 import { entryRecord } from './wal-record.ts';
-import { readSnapshotMessage, type SnapshotMessage, writeSnapshotMessage } from './snapshot-message.ts';
-
-/**
- * A follower forwards commands to the leader of `ballot`. Within a ballot, the leader accepts the requests of
- * each process exactly once and in order, starting at `firstOfBallot`.
- */
-export interface Forward {
-  readonly kind: 'forward';
-  readonly ballot: Ballot;
-  readonly firstOfBallot: number;
-  readonly bundle: Uint8Array;
-}
-
-/**
- * The sender's disk has no space for another log segment. Commands that enlarge the data should not use up
- * the remaining space.
- */
-export interface Full {
-  readonly kind: 'full';
-}
-
-/** The leader reports the time of the log: see `replica/time/time-keeper.ts`. */
-export interface LogTimeMessage {
-  readonly kind: 'logTime';
-  readonly timeMs: number;
-}
-
-/** A follower that lags reports its progress to the leader: see `flow/pacing.ts`. */
-export interface Behind {
-  readonly kind: 'behind';
-  readonly applied: Slot;
-}
-
-export type PeerMessage =
-  | Message
-  | Forward
-  | SnapshotMessage
-  | Full
-  | Behind
-  | LogTimeMessage
-  | PubSubMessage
-  | QueryMessage
-  | UsageMessage;
+import { readSnapshotMessage, writeSnapshotMessage } from './snapshot-message.ts';
 
 const KINDS: readonly Kind[] = [
   'preVote',

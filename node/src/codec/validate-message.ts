@@ -5,7 +5,7 @@
 import { Corruption } from '../../lib/errors.ts';
 import { sameBallot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
-import type { PeerMessage } from './message.ts';
+import type { PeerMessage } from './peer-message.ts';
 
 /** Far more slots than alpha allows in flight. This bounds a candidate's search for holes. */
 const PROMISED_SLOTS_MAX = 65_536;

@@ -16,7 +16,7 @@
  *
  * `assemble.ts` builds the parts. They call back into the loop only through `Turn`.
  */
-import type { PeerMessage } from '../codec/message.ts';
+import type { PeerMessage } from '../codec/peer-message.ts';
 import type { Store } from '../kv/store.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../paxos/ballot.ts';
 import type { Envelope, Event } from '../paxos/message.ts';

@@ -5,7 +5,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { decodeMessage, type PeerMessage } from '../codec/message.ts';
+import { decodeMessage } from '../codec/message.ts';
+import type { PeerMessage } from '../codec/peer-message.ts';
 import { SnapshotWriter } from './format/snapshot.ts';
 import { isSnapshotMessage, type SnapshotMessage } from '../codec/snapshot-message.ts';
 import { commandByName } from '../kv/execution/registry.ts';

@@ -25,8 +25,7 @@ import { compacted, closing, slow, swapped, tooMany } from './end-reasons.ts';
 import { ChangeHistory } from './change-history.ts';
 import { BYTES_PER_CHANGE, CHANGES_PER_TURN_MAX, SCANNED_PER_TURN_MAX, type WatchLimits } from './limits.ts';
 import { type LongChange, readLongValues, unreadBytesOf, unreadEvent } from './long-values.ts';
-import type { Subscriber } from './subscriber.ts';
-import { Watch, type WatchEnd, type WatchRequest } from './watch.ts';
+import { type Subscriber, Watch, type WatchEnd, type WatchRequest } from './watch.ts';
 import { WatchIndex } from './watch-index.ts';
 
 export interface WatchHubOptions {

@@ -1,6 +1,3 @@
-/** Kinds of objects, and their paths in the API. */
-import type { ObjectName } from './kube-object.ts';
-
 /** What is needed to address objects of a kind. */
 export interface Kind {
   /** `v1`, or group and version: `apps/v1`. */
@@ -9,24 +6,4 @@ export interface Kind {
   /** The resource name in paths, RBAC rules and metrics: `statefulsets`. */
   readonly plural: string;
   readonly namespaced: boolean;
-}
-
-/** The path of all objects of a kind, or of those in one namespace. */
-export function collectionPath({ apiVersion, plural }: Kind, namespace?: string): string {
-  const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
-  return `${groupVersionPath(apiVersion)}${scope}/${plural}`;
-}
-
-export function objectPath(
-  kind: Kind,
-  { namespace, name }: ObjectName,
-  subresource?: 'status' | 'scale' | 'eviction',
-): string {
-  const path = `${collectionPath(kind, namespace)}/${encodeURIComponent(name)}`;
-  return subresource === undefined ? path : `${path}/${subresource}`;
-}
-
-/** The path where the API server lists the kinds of a group and version. */
-export function groupVersionPath(apiVersion: string): string {
-  return apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
 }

@@ -1,7 +1,8 @@
 /** Requests to the API server, one method for each verb. Nothing is cached here. */
 import { POD } from './builtin-kinds.ts';
 import { BadAnswer, Conflict, NotFound, NotLeading } from './errors.ts';
-import { collectionPath, groupVersionPath, type Kind, objectPath } from './kind.ts';
+import type { Kind } from './kind.ts';
+import { collectionPath, groupVersionPath, objectPath } from './api-paths.ts';
 import { type KubeObject, type Live, liveObject, nameOf, type ObjectName } from './kube-object.ts';
 import { type Labels, labelSelector } from './labels.ts';
 import type { ApiRequest, Transport } from './transport.ts';

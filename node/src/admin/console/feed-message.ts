@@ -3,7 +3,8 @@
  * 128 KiB even for the largest cluster.
  */
 import type { DatabaseSize } from '../../../lib/admin-api/replica-status.ts';
-import type { ClusterView, ReplicaView } from './cluster-view.ts';
+import type { ClusterView } from './cluster-view.ts';
+import type { ReplicaView } from './replica-view.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { Finding } from './finding.ts';
 import { findingsOf } from './findings.ts';

@@ -1,5 +1,6 @@
 /** One statement about the state of a cluster, with what to do about it. */
-import type { ClusterView, ReplicaView } from './cluster-view.ts';
+import type { ClusterView } from './cluster-view.ts';
+import type { ReplicaView } from './replica-view.ts';
 
 /**
  * `critical`: clients fail, or data is in doubt. `warning`: clients work, but the next fault may stop them.

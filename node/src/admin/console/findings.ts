@@ -1,7 +1,8 @@
 /** Diagnoses a cluster: lists what is wrong and what to do about it, with the most severe finding first. */
 import { haltAdvice, haltText } from '../../../lib/admin-api/halt.ts';
 import { quotaNearlyReached, refusedWrites, safeQuotaNearlyReached } from './capacity-findings.ts';
-import type { ClusterView, ReplicaView } from './cluster-view.ts';
+import type { ClusterView } from './cluster-view.ts';
+import type { ReplicaView } from './replica-view.ts';
 import { count, type Finding, type Level, namesOf, type Rule } from './finding.ts';
 import {
   blockedWrites,

@@ -2,14 +2,8 @@
  * How long a cluster has had no leader, and how long its writes have been blocked. Both end within seconds in
  * a healthy cluster.
  */
-import { leaderOf } from './cluster-view.ts';
+import { leaderOf, type OutageDurations } from './cluster-view.ts';
 import type { ConsoleStatus } from './console-status.ts';
-
-export interface OutageDurations {
-  readonly leaderlessMs: number;
-  /** How long the leader has had proposals on its disk without a quorum accepting any of them. */
-  readonly blockedMs: number;
-}
 
 export class OutageTimers {
   #ledAtMs: number;

@@ -2,7 +2,8 @@
  * Findings about the quorum, the leader and reachability. They reflect the view of the serving replica, which
  * may itself be cut off.
  */
-import type { ClusterView, ReplicaView } from './cluster-view.ts';
+import type { ClusterView } from './cluster-view.ts';
+import type { ReplicaView } from './replica-view.ts';
 import { count, type Finding, namesOf } from './finding.ts';
 
 /** An election takes at most half of this. */

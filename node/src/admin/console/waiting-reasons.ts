@@ -1,5 +1,5 @@
 /** Describes what a member is waiting for, for the table of members. */
-import type { ReplicaView } from './cluster-view.ts';
+import type { ReplicaView } from './replica-view.ts';
 
 /** A healthy cluster can have this many slots in flight. */
 export const LAG_SLOTS_NOTABLE = 64;

@@ -1,8 +1,7 @@
 /** A cluster of three as a console may see it, and ways to break it. */
 import type { Usage } from '../../../lib/admin-api/capacity.ts';
 import type { MemberStatus } from '../../../lib/admin-api/replica-status.ts';
-import { type Asked, type ClusterView, viewOf } from '../console/cluster-view.ts';
-import type { OutageDurations } from '../console/outage-timers.ts';
+import { type OutageDurations, type Asked, type ClusterView, viewOf } from '../console/cluster-view.ts';
 import type { ConsoleStatus } from '../console/console-status.ts';
 
 const IDS = ['00000000000a', '00000000000b', '00000000000c', '00000000000d', '00000000000e'] as const;

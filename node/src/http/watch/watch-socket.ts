@@ -9,8 +9,7 @@ import { InvalidInput } from '../../../lib/errors.ts';
 import type { ChangeEvent } from '../../watch/change-event.ts';
 import { tooMany } from '../../watch/end-reasons.ts';
 import { WATCHES_PER_CONNECTION_MAX } from '../../watch/limits.ts';
-import type { Subscriber } from '../../watch/subscriber.ts';
-import { Watch, type WatchEnd, type WatchRequest } from '../../watch/watch.ts';
+import { type Subscriber, Watch, type WatchEnd, type WatchRequest } from '../../watch/watch.ts';
 import type { WatchConnection } from './watch-connections.ts';
 import {
   HEARTBEAT_MS,

@@ -4,8 +4,7 @@ import type { ClientLogin } from '../../auth/passwords.ts';
 import type { ChangeEvent } from '../../watch/change-event.ts';
 import type { WatchHub } from '../../watch/watch-hub.ts';
 import { type Revoked, revoked } from '../../watch/end-reasons.ts';
-import type { Subscriber } from '../../watch/subscriber.ts';
-import type { Watch, WatchEnd } from '../../watch/watch.ts';
+import type { Subscriber, Watch, WatchEnd } from '../../watch/watch.ts';
 import type { WatchConnection, WatchConnections } from './watch-connections.ts';
 import type { WatchContext } from './watch-context.ts';
 import {

@@ -9,7 +9,7 @@
  * While the disk is slow, the other replicas continue, and everything that they choose would accumulate in
  * memory here. So messages that carry entries are dropped as if they were lost, and their senders retry.
  */
-import type { PeerMessage } from '../../codec/message.ts';
+import type { PeerMessage } from '../../codec/peer-message.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';

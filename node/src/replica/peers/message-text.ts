@@ -1,6 +1,6 @@
 /** Formats a message as one readable line, for `--verbose`, traces and golden scenarios. */
 import { bundleHeader } from '../../codec/command-batch.ts';
-import type { PeerMessage } from '../../codec/message.ts';
+import type { PeerMessage } from '../../codec/peer-message.ts';
 import { isPubSubMessage, listBytes } from '../../codec/pubsub-message.ts';
 import { wordsBytes } from '../../codec/query-message.ts';
 import { type Ballot, replicaText } from '../../paxos/ballot.ts';

@@ -3,7 +3,8 @@
  * waited for the same disk write, only the last one is sent.
  */
 import { bytesOf } from '../../codec/bytes.ts';
-import { encodeInParts, type PeerMessage, writePieceHead } from '../../codec/message.ts';
+import { encodeInParts, writePieceHead } from '../../codec/message.ts';
+import type { PeerMessage } from '../../codec/peer-message.ts';
 import { PIECE_HEAD_BYTES } from '../../codec/snapshot-message.ts';
 import type { Links } from '../../link/links.ts';
 import type { Observer } from '../../events/replica-events.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { PeerMessage } from '../../codec/message.ts';
+import type { PeerMessage } from '../../codec/peer-message.ts';
 import { PeerQueries } from './peer-queries.ts';
 
 /** Replica 2 is connected, and the link to replica 3 takes no frames. */

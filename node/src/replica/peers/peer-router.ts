@@ -2,7 +2,8 @@
  * Handles everything that the links report: hellos, links that come up or go down, and frames. Consensus
  * messages go to the inbox of the loop. Every other message goes straight to the part that it is meant for.
  */
-import { decodeMessage, type PeerMessage } from '../../codec/message.ts';
+import { decodeMessage } from '../../codec/message.ts';
+import type { PeerMessage } from '../../codec/peer-message.ts';
 import { isPubSubMessage } from '../../codec/pubsub-message.ts';
 import { isSnapshotMessage } from '../../codec/snapshot-message.ts';
 import { Corruption, NewerData } from '../../../lib/errors.ts';

@@ -3,7 +3,7 @@
  * accepted in order and only once, so a follower may safely retransmit.
  */
 import { checkBundle, bundleHeader } from '../../codec/command-batch.ts';
-import type { Forward } from '../../codec/message.ts';
+import type { Forward } from '../../codec/peer-message.ts';
 import { BALLOT_NONE, type Ballot, sameBallot } from '../../paxos/ballot.ts';
 import { workExpected } from '../../kv/declaration/command.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';

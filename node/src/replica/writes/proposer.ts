@@ -4,7 +4,7 @@
  * everything submitted to earlier leaderships (see `applier.ts`).
  */
 import { encodeBatch } from '../../codec/command-batch.ts';
-import type { Forward } from '../../codec/message.ts';
+import type { Forward } from '../../codec/peer-message.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { LONG_COMMAND_COST } from '../../flow/limits.ts';
 import type { Pacer } from '../../flow/pacing.ts';

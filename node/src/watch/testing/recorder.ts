@@ -1,7 +1,6 @@
 /** A subscriber that records what it receives, and accepts as many changes as the test allows. */
 import type { ChangeEvent } from '../change-event.ts';
-import type { Subscriber } from '../subscriber.ts';
-import type { Watch, WatchEnd } from '../watch.ts';
+import type { Subscriber, Watch, WatchEnd } from '../watch.ts';
 
 export interface Change {
   readonly tag: number;

@@ -6,8 +6,7 @@ import { Store } from '../../kv/store.ts';
 import { encodeTransaction } from '../../kv/wrappers/multi-exec.ts';
 import { WatchHub } from '../watch-hub.ts';
 import { WATCH_LIMITS, type WatchLimits } from '../limits.ts';
-import type { Subscriber } from '../subscriber.ts';
-import { Watch, type WatchEnd, type WatchRequest } from '../watch.ts';
+import { type Subscriber, Watch, type WatchEnd, type WatchRequest } from '../watch.ts';
 
 export const REQUEST: WatchRequest = {
   database: 0,
