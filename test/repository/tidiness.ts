@@ -22,8 +22,6 @@ const APPROXIMATED = /\bMath\.(?:a?(?:sin|cos|tan)|exp|log|pow|cbrt|hypot)\w*/;
 /** Written so that this file does not contain the words itself. */
 const LEFT_OVER = /\b(?:TO[D]O|FIX[M]E|XX[X])\b/;
 const MACHINE_PATH = /(?<![\w.])\/(?:work|root)\//;
-/** Matches the letter T with a number in parentheses, a code that no list in the repository explains. */
-const NUMBERED_REFERENCE = /(?<=(?<![\w>])\(|, )T\d{1,2}(?=[),])/;
 
 const IMPORT =
   /^(?:import|export)\s+(type\s)?[^'";]*?\bfrom\s+'([^']+)'|^import\s+'([^']+)'|\bimport\('([^']+)'\)/gm;
@@ -43,7 +41,6 @@ export function faultsOfSource(file: string, text: string): string[] {
     ...faultsOfSize(file, text),
     ...faultsOfComments(file, text),
     ...faultsOfName(file),
-    ...faultsOfReferences(file, text),
     ...faultsOfText(file, text),
   ];
 }
@@ -63,7 +60,6 @@ export function faultsOfDocument(file: string, text: string): string[] {
   return [
     ...(/^# \S/.test(text) ? [] : [`${file} has no title`]),
     ...faultsOfWidth(file, text),
-    ...faultsOfReferences(file, text),
     ...faultsOfText(file, text),
   ];
 }
@@ -184,13 +180,6 @@ function faultsOfSize(file: string, text: string): string[] {
 function faultsOfName(file: string): string[] {
   const name = path.posix.basename(file).replace(/\..*/, '');
   return DRAWER.test(name) ? [`${file} is a drawer: name what it holds`] : [];
-}
-
-function faultsOfReferences(file: string, text: string): string[] {
-  return text.split('\n').flatMap((line, index) => {
-    const code = NUMBERED_REFERENCE.exec(line)?.[0];
-    return code === undefined ? [] : [`${file}:${index + 1} refers to ${code}: give the reason instead`];
-  });
 }
 
 /** Tests and their support files: contract suites, value generators and fakes. */

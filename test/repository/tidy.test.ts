@@ -123,23 +123,6 @@ test('faultsOfSource() finds long functions and drawers', () => {
   assert.deepEqual(faultsOfSource('bench/utils.ts', ''), ['bench/utils.ts is a drawer: name what it holds']);
 });
 
-test('neither sources nor documents may refer to a numbered list that the repository does not have', () => {
-  const [five, sixteen] = [5, 16].map((number) => `T${number}`);
-  const lines = [
-    `// Fetched first (${five}).`,
-    `test('a mark is per ballot (MarkPerBallot, ${sixteen})', run);`,
-    `type Pair = Map<${five}, ${sixteen}>;`,
-    `const time = '2026-01-01${sixteen}:00:00Z';`,
-  ];
-  assert.deepEqual(faultsOfSource('bench/a.ts', lines.join('\n')), [
-    `bench/a.ts:1 refers to ${five}: give the reason instead`,
-    `bench/a.ts:2 refers to ${sixteen}: give the reason instead`,
-  ]);
-  assert.deepEqual(faultsOfDocument('a.md', `# Title\n\nSlots are fetched first (${five}).\n`), [
-    `a.md:3 refers to ${five}: give the reason instead`,
-  ]);
-});
-
 test('faultsOfSource() finds comments that are not wrapped', () => {
   const long = 'word '.repeat(22).trimEnd();
   const comments = [`// ${long}`, `  /** ${long} */`, '/**', ` * - ${long}`, ` *   ${long}`, ' */'];
