@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { RELEASES, sourcesMissing } from '../testing/releases.ts';
 import { IMPORT_TABLE } from './import-table.ts';
 
 const root = path.join(import.meta.dirname, '../..');
@@ -75,19 +75,48 @@ test('the sections that earlier releases refer to can still be found', () => {
   assert.deepEqual(lost, []);
 });
 
-const previous = releaseNamed('0.2.0');
+/** The programs, charts, dashboards and deployment files of releases 0.1.0 and 0.2.0 name these pages. */
+const PUBLISHED_PAGES = [
+  'architecture.md',
+  'backups.md',
+  'commands.md',
+  'containers.md',
+  'decisions',
+  'exactly-once.md',
+  'http.md',
+  'kubernetes.md',
+  'limits.md',
+  'logs.md',
+  'metrics.md',
+  'migration.md',
+  'monitoring.md',
+  'openapi.yaml',
+  'operations.md',
+  'paxoscluster.md',
+  'protocol.md',
+  'security.md',
+  'systemd.md',
+  'watch.md',
+];
 
-test(
-  'the pages and runbooks of the previous release can still be found',
-  { skip: sourcesMissing(previous) },
-  () => {
-    const list = ['ls-tree', '--name-only', previous.commit, 'docs/', 'docs/runbooks/'];
-    const published = execFileSync('git', list, { cwd: root, encoding: 'utf8' }).trim().split('\n');
-    assert.ok(published.includes('docs/kubernetes.md'));
-    const lost = published.filter((file) => !file.endsWith('.png') && !existsSync(path.join(root, file)));
-    assert.deepEqual(lost, []);
-  },
-);
+test('the pages that earlier releases refer to can still be found', () => {
+  const lost = PUBLISHED_PAGES.filter((name) => !existsSync(path.join(root, 'docs', name)));
+  assert.deepEqual(lost, []);
+});
+
+for (const release of RELEASES) {
+  test(
+    `the runbooks of release ${release.name} can still be found`,
+    { skip: sourcesMissing(release) },
+    () => {
+      const list = ['ls-tree', '--name-only', release.commit, 'docs/runbooks/'];
+      const published = execFileSync('git', list, { cwd: root, encoding: 'utf8' }).trim().split('\n');
+      assert.ok(published.length > 1);
+      const lost = published.filter((file) => !existsSync(path.join(root, file)));
+      assert.deepEqual(lost, []);
+    },
+  );
+}
 
 function readDesign(): string {
   return ['architecture', 'adding-a-command', 'consensus', 'storage', 'invariants']
