@@ -3,7 +3,6 @@ const KV_BASICS = [
   'node/src/redis/',
   'node/src/paxos/cluster-version.ts',
   'node/src/kv/limits.ts',
-  'node/src/kv/older-limits.ts',
   'node/src/kv/error-replies.ts',
   'node/src/kv/refused-command.ts',
   'node/src/kv/growing-bytes.ts',
@@ -48,6 +47,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/kv/heap/',
     'type node/src/kv/collections/pages/sequence.ts',
     'type node/src/kv/work/element-meter.ts',
+    'type node/src/kv/work/lazy-reply.ts',
     'node/src/redis/',
   ],
   'node/src/kv/work': [...KV_BASICS, 'node/src/liveness/progress-counter.ts', 'node/src/kv/keyspace/'],
@@ -93,6 +93,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/kv/scope': [
     ...KV_BASICS,
+    'type node/src/kv/wrappers/',
     'type node/src/kv/keyspace/',
     'type node/src/kv/work/',
     'type node/src/kv/state/',
@@ -116,6 +117,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/kv/acl': [
     ...KV_BASICS,
+    'type node/src/kv/keyspace/',
     'node/src/kv/state/',
     'node/src/kv/wrappers/',
     'node/src/kv/declaration/',
@@ -142,7 +144,15 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/wrappers/',
     'node/src/kv/declaration/',
   ],
+  'node/src/kv/rules': [
+    ...KV_STORE_COMMAND_IMPORTS,
+    'node/src/kv/database/',
+    'node/src/kv/acl/',
+    'node/src/kv/commands/',
+    'node/src/lua/',
+  ],
   'node/src/kv/execution': [
+    'node/src/kv/rules/current.ts',
     'node/src/kv/state/settings.ts',
     ...KV_BASICS,
     'type node/src/kv/eviction/',

@@ -14,6 +14,8 @@ import {
   FORMAT_VERSION,
   type LogRecord,
 } from '../../node/src/codec/wal-record.ts';
+import { EXPIRE_KEYS_MAX } from '../../node/src/kv/limits.ts';
+import { rulesOf } from '../../node/src/kv/rules/selection.ts';
 import { CHUNK_BODY_BYTES_MAX, CHUNK_FIELDS_BYTES } from '../../node/src/snapshot/format/chunk.ts';
 import { SNAPSHOT_VERSION } from '../../node/src/snapshot/format/header.ts';
 import { SnapshotWriter } from '../../node/src/snapshot/format/snapshot.ts';
@@ -29,7 +31,6 @@ import { FRAME_BYTES_MAX } from '../../node/src/link/web-socket-options.ts';
 import { BALLOT_NONE } from '../../node/src/paxos/ballot.ts';
 import type { Entry } from '../../node/src/paxos/entry.ts';
 import { VERSION as AGREEMENT_VERSION } from '../../node/src/paxos/cluster-version.ts';
-import { EXPIRE_KEYS_MAX, EXPIRE_KEYS_MAX_BEFORE } from '../../node/src/replica/limits.ts';
 import { SNAPSHOT_PIECE_BYTES, SNAPSHOT_PIECES_IN_FLIGHT_MAX } from '../../node/src/snapshot/limits.ts';
 import { WriteBatch } from '../../node/src/storage/write-batch.ts';
 import { SECTOR_BYTES } from '../../node/src/storage/segments/sectors.ts';
@@ -263,7 +264,7 @@ test('docs/internals/protocol.md tells the limits and versions in force', () => 
     `sectors of ${SECTOR_BYTES} bytes`,
     `fewer than ${BATCH_RECORD_BYTES} bytes are left`,
     `at most ${EXPIRE_KEYS_MAX.toLocaleString('en')} of these keys`,
-    `Before cluster version 3, the limit is ${EXPIRE_KEYS_MAX_BEFORE.toLocaleString('en')}.`,
+    `Before cluster version 3, the limit is ${rulesOf(2).expireKeysMax.toLocaleString('en')}.`,
     segmentName(1),
   ];
   const text = document.replaceAll(/\s+/g, ' ');

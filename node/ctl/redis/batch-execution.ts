@@ -2,11 +2,8 @@
  * Executes a batch in order and exactly once. If it exceeds a limit of the cluster, it is divided between its
  * units.
  */
-import {
-  ROLLBACK_ON_ERROR,
-  STOP_ON_ERROR,
-  TRANSACTION_TOO_LONG,
-} from '../../src/kv/commands/internal/exec.ts';
+import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
+import { TRANSACTION_TOO_LONG } from '../../src/kv/error-replies.ts';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { CommandBatch } from './command-batch.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';

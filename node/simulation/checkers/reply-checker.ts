@@ -8,7 +8,7 @@ import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
 import { isAgreedOn } from '../../src/kv/execution/version-needed.ts';
 import { BALLOT_NONE, compareBallots, type Slot } from '../../src/paxos/ballot.ts';
-import { SINCE, VERSION } from '../../src/paxos/cluster-version.ts';
+import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { Failure } from '../../src/replica/replica-api.ts';
 import type { ChosenLog } from './agreement-checker.ts';
 import { hasEvictionSettings } from '../clients/eviction-calls.ts';
@@ -153,7 +153,7 @@ export class ReplyChecker {
     this.checked += 1;
     const isRepeated = command.code === INTERNAL.once && Array.isArray(reply) && reply[0] === 1;
     // A session may repeat the reply of an earlier version.
-    if (this.#store.agreedVersion >= SINCE.wholeUnits && !isRepeated) checkWholeOrNothing(operation);
+    if (this.#store.agreedVersion >= 4 && !isRepeated) checkWholeOrNothing(operation);
     const violation = difference(slot, operation, reply);
     if (violation !== undefined) throw violation;
   }

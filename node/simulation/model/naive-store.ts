@@ -8,7 +8,8 @@
  * is an `ErrorReply` with Redis's text.
  */
 import assert from 'node:assert/strict';
-import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../../src/kv/error-replies.ts';
+import { DISK_FULL, OUT_OF_MEMORY } from '../../src/kv/error-replies.ts';
+import { rulesOf } from '../../src/kv/rules/selection.ts';
 import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../../src/kv/state/session-limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
@@ -280,7 +281,7 @@ export class NaiveStore {
   /** Returns the error for a lack of space that affects all databases, if there is one. */
   #lackOfSpace(): Reply | undefined {
     if (this.#mayGrow) return undefined;
-    if (this.#diskFull) return this.agreedVersion < 3 ? OLDER_DISK_FULL : DISK_FULL;
+    if (this.#diskFull) return this.agreedVersion < 3 ? rulesOf(2).diskFull : DISK_FULL;
     const isOver = this.bytes > Math.min(this.#quotaBytes || Infinity, this.#safeQuotaBytes);
     return isOver && !this.#databases.some((_, index) => this.#canEvict(index)) ? OUT_OF_MEMORY : undefined;
   }

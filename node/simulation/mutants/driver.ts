@@ -117,7 +117,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'expiry by deletion alone',
     file: 'src/kv/state/cluster-state.ts',
-    replace: 'return this.agreedVersion < SINCE.absentWhenExpired ? 0 : this.timeMs;',
+    replace: 'return this.rules.hidesExpiredKeys ? this.timeMs : 0;',
     by: 'return 0;',
     why: 'when many keys expire together, locks stay held and values stay readable long after expiry',
   },
@@ -138,7 +138,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'quota does not look into transactions',
     file: 'src/kv/execution/admission.ts',
-    replace: 'growsData(knownCommand(code), args, agreedVersion, this.#units.refusesMoves)',
+    replace: 'growsData(knownCommand(code), args, rules, this.#units.refusesMoves)',
     by: 'knownCommand(code).grows',
     why: 'a transaction grows the data beyond the quota instead of being refused',
   },

@@ -7,9 +7,9 @@ const TESTS = 'src/kv/execution/whole-or-nothing.test.ts';
 export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'atomic: transaction goes on after a limit',
-    file: 'src/kv/commands/internal/exec.ts',
-    replace: 'if (store.state.agreedVersion < SINCE.wholeUnits)\n    return executeUntilLimit',
-    by: 'if (store.state.agreedVersion > 0)\n    return executeUntilLimit',
+    file: 'src/kv/rules/selection.ts',
+    replace: 'let rules = CURRENT_RULES;',
+    by: 'let rules = { ...CURRENT_RULES, runTransaction: VERSION_3.runTransaction };',
     why: 'the commands before and after the one that reached a limit take effect without it',
   },
   {

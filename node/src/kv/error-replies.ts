@@ -1,5 +1,5 @@
 /** Errors that several commands share. Those that Redis 7.0 also has use its texts. */
-import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX, STRING_BYTES_MAX } from './limits.ts';
+import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX } from './limits.ts';
 import { ErrorReply, limitError } from '../redis/reply.ts';
 
 export const SYNTAX_ERROR = new ErrorReply('ERR syntax error');
@@ -11,34 +11,39 @@ export const NO_SUCH_KEY = new ErrorReply('ERR no such key');
 export const KEY_TOO_LONG = limitError(
   `ERR the key is too long: the limit is ${CREATED_KEY_BYTES_MAX} bytes`,
 );
-export const VALUE_RULE = `a value has at most ${STRING_BYTES_MAX} bytes`;
-export const STRING_TOO_LONG = limitError(
-  'ERR string exceeds maximum allowed size (proto-max-bulk-len)',
-  VALUE_RULE,
-);
 export const LONG_VALUE_RULE = `a value has at most ${LONG_STRING_BYTES_MAX} bytes`;
-/** `STRING_TOO_LONG` from version 4 on. */
-export const LONG_STRING_TOO_LONG = limitError(STRING_TOO_LONG.message, LONG_VALUE_RULE);
+export const LONG_STRING_TOO_LONG = limitError(
+  'ERR string exceeds maximum allowed size (proto-max-bulk-len)',
+  LONG_VALUE_RULE,
+);
+/** Before version 4, each command after the work limit gets this reply. paxosctl matches on this text. */
+export const TRANSACTION_TOO_LONG = new ErrorReply(
+  'ERR the transaction takes too long: this command was not executed',
+);
+
+const growthRefusals = new Set<ErrorReply>();
+
+/** Declares a constant that `isGrowthRefusal` recognizes. An error with the same text is not recognized. */
+export function declareGrowthRefusal(message: string): ErrorReply {
+  const error = limitError(message);
+  growthRefusals.add(error);
+  return error;
+}
+
 /** Redis's text. The command was not executed. Commands that free memory are still allowed. */
-export const OUT_OF_MEMORY = limitError("OOM command not allowed when used memory > 'maxmemory'.");
+export const OUT_OF_MEMORY = declareGrowthRefusal("OOM command not allowed when used memory > 'maxmemory'.");
 /**
  * The leader's disk is full, so commands that grow the data are refused until there is space. The text refers
  * only to the current request, because a client that got no reply may retry automatically, and its first
  * attempt may have been executed.
  */
-export const DISK_FULL = limitError(
+export const DISK_FULL = declareGrowthRefusal(
   'MISCONF the disk is full: this request was not executed, only reads and commands that free memory are allowed',
-);
-/**
- * `DISK_FULL` before version 3. The text must not change, because replies are part of the replicated state.
- */
-export const OLDER_DISK_FULL = limitError(
-  'MISCONF the disk is full: nothing was done, only reads and commands that free memory are allowed',
 );
 
 /** Whether a command was refused because of the quota or a full disk. A session may then reuse its number. */
 export function isGrowthRefusal(reply: unknown): boolean {
-  return reply === OUT_OF_MEMORY || reply === DISK_FULL || reply === OLDER_DISK_FULL;
+  return reply instanceof ErrorReply && growthRefusals.has(reply);
 }
 
 /** `name` must be in lower case. */

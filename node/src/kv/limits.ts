@@ -25,9 +25,6 @@ export const CREATED_KEY_BYTES_MAX = 64 * 1024;
  */
 export const RECORD_BYTES = 112;
 
-/** `RECORD_BYTES` before version 3, when records were stored in the JavaScript heap. */
-export const OLDER_RECORD_BYTES = 240;
-
 /** The maximum pattern length of `KEYS` and `SCAN`. Each key can cost pattern length times key length. */
 export const PATTERN_BYTES_MAX = 4096;
 
@@ -139,12 +136,7 @@ export const COPIED_BYTES = 8192;
 /** Hashing or parsing this many bytes, one at a time, counts as one unit of work. */
 export const SCANNED_BYTES = 1024;
 
-/**
- * The maximum total size of the sources of `BITOP` in version 3. Exceeding the limit returns `ERR`.
- */
-export const COMBINED_BYTES_MAX = 4 * STRING_BYTES_MAX;
-
-/** The maximum size of the elements in a reply before version 4. See `work/reply-size.ts`. */
+/** The maximum size of the elements in a reply before version 4, and in a delivery to a consumer. */
 export const REPLY_BYTES_MAX = 64 * 1024 * 1024;
 
 /** The cost of one step of a long command (see `COST` in `long-work.ts`): 1 to 2 ms. */
@@ -180,3 +172,10 @@ export const FLUSH_OVERHEAD_BYTES = 128 * 1024;
 export const DATABASES_SETTING = 'databases';
 export const DATABASES_DEFAULT = 16;
 export const DATABASES_MAX = 1024;
+
+/**
+ * The number of expired keys that one batch deletes on every replica, which equals the work limit for its
+ * commands. The next batches follow immediately and delete the remaining keys, which commands already treat
+ * as absent.
+ */
+export const EXPIRE_KEYS_MAX = 2_500;

@@ -21,14 +21,14 @@ import { AgreedCommands } from './execution/agreed-commands.ts';
 import { Executor } from './execution/executor.ts';
 import type { Keyspace } from './keyspace/keyspace.ts';
 import { VIEWS_OPEN_MAX } from './limits.ts';
+import { VersionedState } from './rules/selection.ts';
 import { ScriptEnvironment } from './scope/script-environment.ts';
-import type { StoreScope } from './scope/store-scope.ts';
-import { ClusterState } from './state/cluster-state.ts';
+import type { StoreRules, StoreScope } from './scope/store-scope.ts';
 import { SESSION_LIMITS, type SessionLimits } from './state/session-limits.ts';
 import { WorkMeter } from './work/work-meter.ts';
 
 export class Store implements StoreScope {
-  readonly state: ClusterState;
+  readonly state: VersionedState;
   readonly work = new WorkMeter();
   readonly effects: Effects = new Effects(() => this.units.memoryBudgetBytes / 2);
   readonly changes = new ChangeFeed();
@@ -55,7 +55,7 @@ export class Store implements StoreScope {
    */
   constructor(sessionLimits: SessionLimits = SESSION_LIMITS, hashSeed = 0) {
     this.#hashSeed = hashSeed;
-    this.state = new ClusterState(sessionLimits);
+    this.state = new VersionedState(sessionLimits);
     this.quota = new Quota(this);
     this.units = new AtomicUnits(this, this.quota);
     this.databases = new Databases(this, hashSeed);
@@ -66,6 +66,10 @@ export class Store implements StoreScope {
     this.commands = new AgreedCommands(this.state);
     this.admission = new Admission(this.state, this.work, this.units);
     this.executor = new Executor(this);
+  }
+
+  get rules(): StoreRules {
+    return this.state.rules;
   }
 
   /** The keyspace of the selected database, which is database 0 between commands. */

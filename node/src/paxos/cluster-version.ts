@@ -5,7 +5,7 @@
  * same result for every slot.
  *
  * A version is closed when it is released. From then on, every change to a reply, an error text, a limit or a
- * work count that is produced while applying an entry needs a feature of the next version.
+ * work count that is produced while applying an entry needs the next version and a rule in `kv/rules`.
  */
 
 /** The newest version that this program supports. New clusters start with it. */
@@ -13,7 +13,10 @@ export const VERSION = 4;
 /** The oldest version whose clusters this program can join and upgrade. */
 export const VERSION_OLDEST = 1;
 
-/** The first version that has each feature. Compare versions with this table, never with a number. */
+/**
+ * The first version that has each addition to requests, the log, snapshots and peer messages. Compare
+ * versions with this table, never with a number. `kv/rules` describes how each version applies an entry.
+ */
 export const SINCE = {
   changes: 2,
   transfers: 2,
@@ -25,41 +28,16 @@ export const SINCE = {
   spaceLimits: 2,
   /** HTTP writes can be conditional on a list of entity tags. */
   tagConditions: 2,
-  /** The number of keys and the work of a command or a transaction are limited. */
-  boundedCommands: 2,
-  /** Commands with many keys process them in key order. */
-  sortedKeys: 2,
 
   logTimes: 3,
   ballotsInReads: 3,
   messages: 3,
   settings: 3,
   scripts: 3,
-  /** An expired key is absent for every command, whether or not it has been deleted yet. */
-  absentWhenExpired: 3,
-  /**
-   * Commands and transactions may name more keys, and the work limit of a transaction grows with its keys.
-   */
-  moreKeys: 3,
-  /** A key counts 112 instead of 240 bytes towards the data size. */
-  smallRecords: 3,
-  /** Errors say that "this request" was not executed, because an earlier attempt may have been. */
-  errorsAboutThisRequest: 3,
-  /** The size of an `MGET` reply is limited, and nested replies count towards the work of a transaction. */
-  boundedReplies: 3,
-  /** `WATCH` on an absent key fails only if the key was created after the `WATCH`. */
-  watchSeesCreation: 3,
 
-  /**
-   * A transaction or a script that reaches one of our limits is rolled back, and the quota is checked only at
-   * its start.
-   */
-  wholeUnits: 4,
   /** The memory budget of scripts is in the log, and includes the overhead of the host. */
   scriptMemory: 4,
-  /** Scripts and functions have the variables `server` and `os`, and the field `SERVER_NAME`. */
-  newerScriptGlobals: 4,
-  /** Scripts may call blocking commands, which return at once, and `MEMORY USAGE` and a few others. */
+  /** Scripts may call `MEMORY USAGE` and a few other commands of the connection. */
   moreScriptCommands: 4,
   /** Subscriber counts are in the log, so `PUBLISH` and `PUBSUB` in a script can return them. */
   subscriberCounts: 4,
@@ -69,23 +47,15 @@ export const SINCE = {
   contentChecks: 4,
   /** A large request passes through the log in pieces, and a long transaction packs its commands. */
   largeRequests: 4,
-  /** A count or an expiry time that does not fit into 64 bits is returned as the largest integer. */
-  clampedIntegers: 4,
   /** Busy replicas send pulses. Two replicas that support them use them at any cluster version. */
   pulses: 4,
   /** Older commands accept the options that Redis 8 and Valkey 9 added, such as `IFEQ` of `SET`. */
   newerOptions: 4,
-  /** Work includes the bytes of arguments, and the bytes of elements that a command reads or writes. */
-  chargedBytes: 4,
   /** A snapshot stores a long element of a collection in pieces. */
   elementPieces: 4,
-  /** `RESTORE` and `FUNCTION RESTORE` accept the payloads of Redis and Valkey. */
-  redisPayloads: 4,
-  /** An unknown subcommand is reported as unknown, even if the user may not run its command. */
-  unknownSubcommands: 4,
   /** A follower that is behind tells the leader, which slows writers down. */
   pacing: 4,
-  /** The setting `work-budget` and the memory budget replace the limits in `kv/older-limits.ts`. */
+  /** `work-budget` is a setting. */
   budgets: 4,
   /** Replicas send each other queries, with which `CLIENT LIST` covers the cluster. */
   peerQueries: 4,
@@ -95,16 +65,6 @@ export const SINCE = {
   idleTimeout: 4,
   /** `maxmemory` and its policy are settings, of the whole store and of each database. */
   evictionSettings: 4,
-  /** Over the quota, elements may move between lists, and scripts may renew locks. */
-  drainWhenFull: 4,
-  /** The limit on keys also counts those without a fixed position, as after `numkeys` or `STREAMS`. */
-  movableKeysCount: 4,
-  /**
-   * Long strings are stored in pieces, and commands are charged for the bytes of a string that they touch.
-   */
-  stringsInPieces: 4,
-  /** The errors of sessions have clearer texts. Their codes are unchanged. */
-  rewordedSessionErrors: 4,
 } as const;
 
 /**

@@ -106,15 +106,6 @@ export const FETCH_ENTRIES_MAX = 10_000;
  */
 export const UNWRITTEN_BYTES_MAX = 64 * 1024 * 1024;
 
-/**
- * The number of expired keys that one batch deletes on every replica, which equals the work limit for its
- * commands. The next batches follow immediately and delete the remaining keys, which commands already treat
- * as absent.
- */
-export const EXPIRE_KEYS_MAX = 2_500;
-/** The same limit in a cluster that has replicas of an older release. */
-export const EXPIRE_KEYS_MAX_BEFORE = 1_000;
-
 /** After its start, a replica has caught up when it applies a slot within this time of learning of it. */
 export const CAUGHT_UP_LAG_MS_MAX = 250;
 

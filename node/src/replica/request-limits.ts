@@ -4,15 +4,17 @@
  * limits, so that it can refuse a request before receiving all of it. When the request is applied, it is
  * checked against what the smallest member can afford.
  */
-import { type Command, keysCounted, keysNamed } from '../kv/declaration/command.ts';
+import { type Command, keysNamed } from '../kv/declaration/command.ts';
 import {
   COMMAND_KEYS_MAX,
   OLDER_COMMAND_KEYS_MAX,
   TRANSACTION_COMMANDS_MAX,
   VERSION_3_COMMAND_KEYS_MAX,
 } from '../kv/limits.ts';
+import { rulesOf } from '../kv/rules/selection.ts';
+import type { StoreRules } from '../kv/scope/store-scope.ts';
 import { ErrorReply } from '../redis/reply.ts';
-import { SINCE } from '../paxos/cluster-version.ts';
+import { VERSION, VERSION_OLDEST } from '../paxos/cluster-version.ts';
 import type { ReplicaApi } from './replica-api.ts';
 
 const MIB = 1024 * 1024;
@@ -37,7 +39,7 @@ export interface Limit {
 }
 
 export interface RequestLimits {
-  readonly version: number;
+  readonly rules: StoreRules;
   readonly argumentBytes: Limit;
   /** The size of a request or a transaction. */
   readonly requestBytes: Limit;
@@ -60,22 +62,22 @@ const JSON_COST = 4;
 
 /** The limits at a cluster version, on a replica that can afford `memoryBytes` for one command. */
 export function requestLimits(version: number, memoryBytes: number): RequestLimits {
+  const rules = rulesOf(version);
   const limit = (older: number, newest: number, affordable: number): Limit => {
     const current = Math.max(older, Math.min(newest, Math.floor(affordable)));
-    if (version < SINCE.largeRequests && older < current)
+    if (!rules.acceptsLargeRequests && older < current)
       return { max: older, text: `${older} (${current} when all replicas run this release)` };
     return {
       max: current,
       text: current < newest ? `${current} (${newest} with more memory)` : `${current}`,
     };
   };
-  const olderKeys = version < SINCE.moreKeys ? OLDER_COMMAND_KEYS_MAX : VERSION_3_COMMAND_KEYS_MAX;
   return {
-    version,
+    rules,
     argumentBytes: limit(OLDER_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes),
     requestBytes: limit(OLDER_REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, memoryBytes),
     jsonBytes: limit(OLDER_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes / JSON_COST),
-    keys: limit(olderKeys, COMMAND_KEYS_MAX, memoryBytes / KEY_BYTES),
+    keys: limit(rules.requestKeysMin, COMMAND_KEYS_MAX, memoryBytes / KEY_BYTES),
     transactionCommands: limit(VERSION_3_COMMAND_KEYS_MAX, TRANSACTION_COMMANDS_MAX, memoryBytes / KEY_BYTES),
   };
 }
@@ -87,16 +89,16 @@ const finalLimits = new WeakMap<ReplicaApi, RequestLimits>();
 export function requestLimitsOf(replica: ReplicaApi): RequestLimits {
   const known = finalLimits.get(replica);
   if (known !== undefined) return known;
-  const { version = 0, scriptMemory } = replica.status();
+  const { version = VERSION_OLDEST, scriptMemory } = replica.status();
   const limits = requestLimits(version, scriptMemory.affordableBytes);
-  if (version >= SINCE.largeRequests) finalLimits.set(replica, limits);
+  if (version === VERSION) finalLimits.set(replica, limits);
   return limits;
 }
 
 /** Returns how many keys of a command count towards the limit, at the version of the replica's cluster. */
 export function countedKeysOf(command: Command, args: readonly string[], replica: ReplicaApi): number {
   if (command.countKeys === undefined) return keysNamed(command, args.length);
-  return keysCounted(command, args, requestLimitsOf(replica).version);
+  return requestLimitsOf(replica).rules.keysCounted(command, args);
 }
 
 /** The error if there are too many keys; `what` is the text before their number, such as `'del' names`. */

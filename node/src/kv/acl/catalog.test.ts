@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { rulesOf } from '../rules/selection.ts';
 import { commandsIn, isCommandNameIn } from './catalog.ts';
 
 test('a category lists each command once', () => {
@@ -13,8 +14,8 @@ test('a category lists each command once', () => {
 test('a name is known from the version of its command on, or always if Redis 7.2 has it', () => {
   const names = ['get', 'xgroup', 'xgroup|create', 'client|kill', 'migrate', 'delifeq', 'get|x', 'nonsense'];
   assert.deepEqual(
-    names.filter((name) => isCommandNameIn(3, name)),
+    names.filter((name) => isCommandNameIn(rulesOf(3).supports, name)),
     ['get', 'xgroup', 'xgroup|create', 'client|kill', 'migrate'],
   );
-  assert.ok(isCommandNameIn(4, 'delifeq'));
+  assert.ok(isCommandNameIn(rulesOf(4).supports, 'delifeq'));
 });

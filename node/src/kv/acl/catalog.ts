@@ -4,6 +4,7 @@ import { CATEGORIES } from '../declaration/categories.ts';
 import type { Command } from '../declaration/command.ts';
 import { keysBySpecs, type KeyUse } from '../declaration/command-keys.ts';
 import type { KeySpec } from '../declaration/key-specs.ts';
+import type { Supports } from '../keyspace/data-rules.ts';
 import { OTHER_COMMANDS, OTHER_KEY_SPECS, SUBSCRIBE_COMMANDS } from './other-commands.ts';
 
 interface Entry {
@@ -63,12 +64,12 @@ export function isCommandName(name: string): boolean {
 }
 
 /**
- * Whether the replicas of this cluster version know the full name. A name in `OTHER_COMMANDS` was known
+ * Whether the full name is known at the agreed cluster version. A name in `OTHER_COMMANDS` was known
  * before it was implemented.
  */
-export function isCommandNameIn(version: number, name: string): boolean {
-  const since = DECLARED.get(name.replace(/\|.*/, ''))?.since ?? 0;
-  return OTHERS.has(name) || (isCommandName(name) && since <= version);
+export function isCommandNameIn(supports: Supports, name: string): boolean {
+  const declared = DECLARED.get(name.replace(/\|.*/, ''));
+  return OTHERS.has(name) || (isCommandName(name) && (declared === undefined || supports(declared)));
 }
 
 export function hasSubcommands(name: string): boolean {

@@ -1,6 +1,7 @@
 /** The reasons why an ACL denies a request, with the error texts of Redis 7.2. */
 import { quotable, unknownSubcommand } from '../error-replies.ts';
 import { ErrorReply } from '../../redis/reply.ts';
+import type { DeniedCommand } from '../keyspace/data-rules.ts';
 
 export interface Denial {
   /**
@@ -49,6 +50,6 @@ export function denialError(user: string, denial: Denial): ErrorReply {
 }
 
 /** Clients probe for features with subcommands, and recognize only this error as a missing feature. */
-export function errorInsteadOf({ object, unknownSubcommand: given }: Denial): ErrorReply | undefined {
+export function errorInsteadOf({ object, unknownSubcommand: given }: DeniedCommand): ErrorReply | undefined {
   return given === undefined ? undefined : unknownSubcommand(object.toUpperCase(), given);
 }

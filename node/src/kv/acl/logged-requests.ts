@@ -1,6 +1,6 @@
 /** What a command of the log asks for, in the terms of ACL rules. */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Command } from '../declaration/command.ts';
+import type { Rules } from '../keyspace/keyspace.ts';
 import { decodeTxn } from '../wrappers/conditional-txn.ts';
 import { namesDatabase } from '../wrappers/in-database.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
@@ -9,7 +9,7 @@ import { ErrorReply } from '../../redis/reply.ts';
 import { wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';
 import { hasSubcommands } from './catalog.ts';
-import { denialError, errorInsteadOf } from './denial.ts';
+import { denialError } from './denial.ts';
 import type { Request, Spend } from './selector.ts';
 import type { Users } from './users.ts';
 
@@ -26,7 +26,7 @@ export function refuseLogged(
   code: number,
   args: readonly string[],
   spend: Spend,
-  version: number,
+  rules: Rules,
 ): ErrorReply | undefined {
   if (code !== INTERNAL.asUser) {
     if (users.isDefaultOpen) return undefined;
@@ -36,8 +36,7 @@ export function refuseLogged(
   const inner = decodeAsUser(args);
   const denial = users.denialOf(inner, requestsIn(commandOf, inner), spend);
   if (denial === undefined) return undefined;
-  const unknown = version >= SINCE.unknownSubcommands ? errorInsteadOf(denial) : undefined;
-  return unknown ?? denialError(inner.user, denial);
+  return rules.errorInsteadOf(denial) ?? denialError(inner.user, denial);
 }
 
 /** Returns the requests that a command makes. Commands that replicas send on their own behalf make none. */

@@ -2,10 +2,11 @@
  * The rule language of `ACL SETUSER`: applies rules to a user's record, and formats a record as rules.
  * Passwords are already hashed when they arrive here.
  */
-import { SINCE, VERSION } from '../../paxos/cluster-version.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import { parseInteger } from '../../redis/integer.ts';
 import { quotable } from '../error-replies.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
+import type { Supports } from '../keyspace/data-rules.ts';
 import { hasSubcommands, isCommandNameIn } from './catalog.ts';
 import { CATEGORIES } from '../declaration/categories.ts';
 
@@ -50,7 +51,7 @@ const TOO_LARGE = limitError(
 // oxlint-disable-next-line no-control-regex -- control characters are what this is about
 export const SPACE_OR_NULL = /[\0\t-\r ]/;
 
-const DATABASE_RULE = /^(?:alldbs$|resetdbs$|db=)/;
+const DATABASE_RULE = { pattern: /^(?:alldbs$|resetdbs$|db=)/, since: SINCE.databases };
 
 const ALIASES: ReadonlyMap<string, string> = new Map(
   Object.entries({ allkeys: '~*', allchannels: '&*', allcommands: '+@all', nocommands: '-@all' }),
@@ -78,7 +79,7 @@ export function newUser(): UserRecord {
 export function withRules(
   before: UserRecord,
   words: readonly string[],
-  version: number = VERSION,
+  supports: Supports = () => true,
 ): UserRecord | ErrorReply {
   const text = words.join(' ');
   if (text.length > USER_BYTES_MAX || text.split(' ').length > RULES_MAX) return TOO_LARGE;
@@ -90,7 +91,7 @@ export function withRules(
     if (count === 0)
       return new ErrorReply(`ERR Unmatched parenthesis in acl selector starting at '${quotable(first)}'.`);
     const rule = words.slice(start, start + count).join(' ');
-    const fault = applyToUser(user, rule, version);
+    const fault = applyToUser(user, rule, supports);
     if (fault !== undefined)
       return new ErrorReply(`ERR Error in ACL SETUSER modifier '${quotable(rule)}': ${fault}`);
     start += count;
@@ -100,7 +101,7 @@ export function withRules(
 
 // The following functions apply a rule, and return an error text if it is invalid.
 
-function applyToUser(user: UserRecord, rule: string, version: number): string | undefined {
+function applyToUser(user: UserRecord, rule: string, supports: Supports): string | undefined {
   const word = rule.toLowerCase();
   if (word === 'on' || word === 'off') user.enabled = word === 'on';
   else if (word === 'sanitize-payload' || word === 'skip-sanitize-payload') user.payloadFlag = word;
@@ -110,8 +111,8 @@ function applyToUser(user: UserRecord, rule: string, version: number): string | 
     user.nopass = word === 'nopass';
     user.hashes = [];
   } else if (/^[#!]/.test(rule)) return applyHash(user, rule);
-  else if (rule.startsWith('(')) return addSelector(user, rule.slice(1, -1), version);
-  else return applyToSelector(user.root, rule, version);
+  else if (rule.startsWith('(')) return addSelector(user, rule.slice(1, -1), supports);
+  else return applyToSelector(user.root, rule, supports);
   return undefined;
 }
 
@@ -129,17 +130,17 @@ function applyHash(user: UserRecord, rule: string): string | undefined {
   return undefined;
 }
 
-function addSelector(user: UserRecord, rules: string, version: number): string | undefined {
+function addSelector(user: UserRecord, rules: string, supports: Supports): string | undefined {
   const selector = newSelector();
   for (const rule of rules.split(' ')) {
-    const fault = applyToSelector(selector, rule, version);
+    const fault = applyToSelector(selector, rule, supports);
     if (fault !== undefined) return fault;
   }
   user.selectors.push(selector);
   return undefined;
 }
 
-function applyToSelector(selector: SelectorRecord, given: string, version: number): string | undefined {
+function applyToSelector(selector: SelectorRecord, given: string, supports: Supports): string | undefined {
   const rule = ALIASES.get(given.toLowerCase()) ?? given;
   const word = rule.toLowerCase();
   if (SPACE_OR_NULL.test(rule)) return SYNTAX;
@@ -147,8 +148,8 @@ function applyToSelector(selector: SelectorRecord, given: string, version: numbe
   else if (word === 'resetchannels') selector.channels = [];
   else if (/^[~%]/.test(rule)) return addKeys(selector, rule);
   else if (rule.startsWith('&')) return addChannels(selector, rule.slice(1));
-  else if (/^[+-]/.test(rule)) return addCommands(selector, word, version);
-  else if (DATABASE_RULE.test(word) && version >= SINCE.databases) return setDatabases(selector, word);
+  else if (/^[+-]/.test(rule)) return addCommands(selector, word, supports);
+  else if (DATABASE_RULE.pattern.test(word) && supports(DATABASE_RULE)) return setDatabases(selector, word);
   else if (rule !== '') return SYNTAX;
   return undefined;
 }
@@ -195,12 +196,12 @@ function patternAfterAll(what: string, items: string): string {
   );
 }
 
-function addCommands(selector: SelectorRecord, rule: string, version: number): string | undefined {
+function addCommands(selector: SelectorRecord, rule: string, supports: Supports): string | undefined {
   const name = rule.slice(1);
   const isValid = name.startsWith('@')
     ? name === '@all' || CATEGORIES.some((category) => name === `@${category}`)
-    : isCommandNameIn(version, name);
-  const fault = isValid ? undefined : faultOfFirstArgument(rule, version);
+    : isCommandNameIn(supports, name);
+  const fault = isValid ? undefined : faultOfFirstArgument(rule, supports);
   if (fault !== undefined) return fault;
   const isOverridden = (other: string): boolean => name === '@all' || `${other}|`.startsWith(`${name}|`, 1);
   selector.commands = [...selector.commands.filter((other) => !isOverridden(other)), rule];
@@ -208,9 +209,9 @@ function addCommands(selector: SelectorRecord, rule: string, version: number): s
 }
 
 /** `+select|0` allows a command that has no subcommands, but only with that first argument. */
-function faultOfFirstArgument(rule: string, version: number): string | undefined {
+function faultOfFirstArgument(rule: string, supports: Supports): string | undefined {
   const [, name = '', argument] = /^\+(.*)\|(.*)$/.exec(rule) ?? [];
-  if (!isCommandNameIn(version, name)) return UNKNOWN;
+  if (!isCommandNameIn(supports, name)) return UNKNOWN;
   if (name.includes('|')) return 'Allowing first-arg of a subcommand is not supported';
   if (argument === '') return SYNTAX;
   return hasSubcommands(name) ? UNKNOWN : undefined;

@@ -3,11 +3,10 @@
  * the request can add them to its `ACL LOG`.
  */
 import { spendSteps } from '../../lua/budget.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Command, Permissions } from '../declaration/command.ts';
 import { ErrorReply, type Reply, Status } from '../../redis/reply.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { type Denial, denialText, errorInsteadOf } from './denial.ts';
+import { type Denial, denialText } from './denial.ts';
 import { usersOf } from './users.ts';
 import type { Login } from '../wrappers/as-user-command.ts';
 
@@ -32,8 +31,7 @@ export class ScriptPermissions implements Permissions {
   refuseCall(target: Command, args: readonly string[], database: number): ErrorReply | undefined {
     const denial = this.#denialOf(target, args, database);
     if (denial === undefined) return undefined;
-    const unknown =
-      this.#state.agreedVersion >= SINCE.unknownSubcommands ? errorInsteadOf(denial) : undefined;
+    const unknown = this.#state.rules.errorInsteadOf(denial);
     if (unknown !== undefined) return unknown;
     if (this.#denials.length < REPORTED_MAX) this.#denials.push([denial.reason, denial.object]);
     return new ErrorReply(`ERR ACL failure in script: ${denialText(this.#login.user, denial)}`);

@@ -7,9 +7,10 @@ import type {
   CollectionStorage,
   DatabaseDirectory,
   EffectSink,
-  KeysReader,
   Keyspace,
+  KeysReader,
   PinnedStrings,
+  Rules,
 } from '../keyspace/keyspace.ts';
 import { COPIED_BYTES } from '../limits.ts';
 import { REFUSED_TYPE } from '../refused-command.ts';
@@ -66,8 +67,8 @@ export class Database implements Keyspace {
     this.#writer = writer;
   }
 
-  get agreedVersion(): number {
-    return this.#state.agreedVersion;
+  get rules(): Rules {
+    return this.#state.rules;
   }
 
   get database(): number {

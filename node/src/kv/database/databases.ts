@@ -4,7 +4,6 @@
  *
  * Commands run in the selected database. It is database 0 between commands.
  */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { DatabaseDirectory, Keyspace } from '../keyspace/keyspace.ts';
 import { FLUSH_OVERHEAD_BYTES } from '../limits.ts';
 import { databaseCountOf } from '../state/settings.ts';
@@ -51,8 +50,8 @@ export class Databases implements DatabaseDirectory {
   }
 
   get count(): number {
-    const { agreedVersion, definitions } = this.#owner.state;
-    return agreedVersion < SINCE.databases ? 1 : databaseCountOf(definitions);
+    const { rules, definitions } = this.#owner.state;
+    return Math.min(rules.databasesMax, databaseCountOf(definitions));
   }
 
   /**
@@ -74,7 +73,7 @@ export class Databases implements DatabaseDirectory {
 
   /** The sum of `DatabaseStorage.usedBytes`. */
   get usedBytes(): number {
-    return dataBytes(this.#totals.keys, this.#totals.contentBytes, this.#owner.state.agreedVersion);
+    return dataBytes(this.#totals.keys, this.#totals.contentBytes, this.#owner.state.rules);
   }
 
   /** Defined while a transaction or a script runs. */

@@ -1,8 +1,7 @@
 /**
  * Remembers deleted keys for `WATCH`. A key that was absent when it was watched and is absent now may have
  * been created and deleted in between, in which case `EXEC` must fail. That is the case if the key was
- * created after the watch, so the history stores its creation revision. (Before version 3, it stores the
- * deletion revision. That is equivalent there, because an expired key exists until it is deleted.)
+ * created after the watch, so the history stores its creation revision.
  *
  * The history is a fixed-size table, so its memory never grows. A bucket holds the hash and revision of the
  * last deleted key that mapped to it, and the newest revision of all its other keys. A deletion is never

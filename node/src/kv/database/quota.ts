@@ -1,7 +1,6 @@
 /** Measures the data, and decides whether it may grow under the bounds that the cluster has agreed on. */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
-import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../error-replies.ts';
+import { OUT_OF_MEMORY } from '../error-replies.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { databaseQuotaBytes, evictionSettingsOf } from '../state/eviction-settings.ts';
 import { effectiveQuotaBytes, enforcedSafeBytes } from '../state/safe-quota.ts';
@@ -21,7 +20,7 @@ interface QuotaOwner {
 const MEASURED_KEYS_MAX = 1_024;
 
 /** Moves may take the data above the safe quota by this share of it. */
-const MOVES_MARGIN_SHARE = 1 / 16;
+export const MOVES_MARGIN_SHARE = 1 / 16;
 
 export class Quota {
   readonly #state: ClusterState;
@@ -93,10 +92,7 @@ export class Quota {
 
   /** Whether `refusal` also applies to moves. Each adds little, but nothing else bounds their number. */
   get refusesMoves(): boolean {
-    return (
-      this.#state.agreedVersion >= SINCE.drainWhenFull &&
-      this.usedBytes > enforcedSafeBytes(this.#state) * (1 + MOVES_MARGIN_SHARE)
-    );
+    return this.usedBytes > enforcedSafeBytes(this.#state) * (1 + this.#state.rules.movesMarginShare);
   }
 
   /**
@@ -104,8 +100,8 @@ export class Quota {
    * make some.
    */
   get refusal(): ErrorReply | undefined {
-    const { agreedVersion, growth } = this.#state;
-    if (growth.diskFull) return agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_DISK_FULL : DISK_FULL;
+    const { rules, growth } = this.#state;
+    if (growth.diskFull) return rules.diskFull;
     const quotaBytes = effectiveQuotaBytes(this.#state);
     return quotaBytes !== 0 && this.usedBytes > quotaBytes && !this.canEvict ? OUT_OF_MEMORY : undefined;
   }

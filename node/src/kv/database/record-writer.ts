@@ -2,7 +2,6 @@
  * Changes the records of a database. Every change passes through here, so that it takes a revision, leaves
  * copies for open views and for a rollback, and is reported to watchers, subscribers and blocked clients.
  */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { hashDeadlines } from '../collections/named/hash-deadlines.ts';
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
 import { type StoredType, type ValueType, valueTypeOf } from '../heap/value-type.ts';
@@ -148,11 +147,9 @@ export class RecordWriter {
     const previous = this.#previousOf(record) ?? '';
     if (removal !== 'detached') storage.releaseElements(record);
     const revision = state.takeRevision();
-    // A client that watches an absent key needs to know whether the key has existed since. That is the case
-    // if it was created later, but not if it had expired already and was merely deleted later.
-    const isOlder = state.agreedVersion < SINCE.watchSeesCreation;
+    const existedAt = state.rules.revisionForWatch(record, revision);
     const hash = storage.hashOf(key);
-    storage.afterCommit(() => this.#deletions.add(hash, isOlder ? revision : record.createRevision));
+    storage.afterCommit(() => this.#deletions.add(hash, existedAt));
     this.#keepForUndo(record, 'removal');
     if (reason === 'expired') storage.expiredKeys += 1;
     if (this.#effects.recordsKeys) {

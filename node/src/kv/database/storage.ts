@@ -12,22 +12,22 @@ import { Pages } from '../collections/pages/pages.ts';
 import { Sequence, type SequenceRoot } from '../collections/pages/sequence.ts';
 import { keyHash } from '../heap/key-hash.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
+import type { Rules } from '../keyspace/keyspace.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ElementMeter } from '../work/element-meter.ts';
 import type { DeletionHistory } from './deletion-history.ts';
 import type { DatabaseView } from './database-view.ts';
 import { qualifiedKey } from '../keyspace/qualified-key.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { Records, RecordTotals } from './records.ts';
 import type { SharedParts } from './shared-parts.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { storedValueOf } from './strings/string-pieces.ts';
 import type { UndoJournal } from './rollback/undo-journal.ts';
-import { OLDER_RECORD_BYTES, RECORD_BYTES } from '../limits.ts';
+import { RECORD_BYTES } from '../limits.ts';
 
 /** Estimates the memory of keys whose names and values have this size. It is the same on every replica. */
-export function dataBytes(keys: number, contentBytes: number, agreedVersion: number): number {
-  return contentBytes + keys * (agreedVersion < SINCE.smallRecords ? OLDER_RECORD_BYTES : RECORD_BYTES);
+export function dataBytes(keys: number, contentBytes: number, rules: Rules): number {
+  return contentBytes + keys * rules.recordBytes;
 }
 
 export class DatabaseStorage {
@@ -71,7 +71,7 @@ export class DatabaseStorage {
 
   /** An estimate of the memory that the keys take. It is the same on every replica. */
   get usedBytes(): number {
-    return dataBytes(this.#records.size, this.#records.contentBytes, this.#state.agreedVersion);
+    return dataBytes(this.#records.size, this.#records.contentBytes, this.#state.rules);
   }
 
   /** Defined while a transaction or a script uses this database. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { keysOfCommand, optionWithKeyPattern } from '../acl/catalog.ts';
 import { commandByName } from '../execution/registry.ts';
+import { rulesOf } from '../rules/selection.ts';
 import { type Command, refuseArguments } from './command.ts';
 import { COMMANDS } from '../commands/client-commands.ts';
 import { type Argument, parseSyntax } from './syntax.ts';
@@ -59,6 +60,6 @@ test('the log refuses too many keys after numkeys at version 4, and ignores them
     'LEFT',
   );
   const command = commandByName('LMPOP') as Command;
-  assert.match(refuseArguments(command, args, 4)?.message ?? '', /^ERR too many keys/);
-  assert.equal(refuseArguments(command, args, 3), undefined);
+  assert.match(refuseArguments(command, args, rulesOf(4))?.message ?? '', /^ERR too many keys/);
+  assert.equal(refuseArguments(command, args, rulesOf(3)), undefined);
 });

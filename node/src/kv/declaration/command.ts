@@ -1,11 +1,9 @@
 /** A command as the rest of PaxosKV sees it, and the checks of its number of arguments. */
-import { COMMAND_KEYS_MAX, SCANNED_BYTES } from '../limits.ts';
-import { OLDER_LOGGED_KEYS } from '../older-limits.ts';
+import { SCANNED_BYTES } from '../limits.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { PlanWait } from '../keyspace/wait-plan.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { LongWork } from '../work/long-work.ts';
 import { isWrapper } from '../wrappers/wrapped-commands.ts';
 import { type Category, type CommandGroup } from './categories.ts';
@@ -86,7 +84,6 @@ export interface Command extends Subcommand {
   readonly versionOfArguments: ((args: readonly string[]) => number) | undefined;
   readonly channels: ((args: readonly string[]) => readonly string[]) | undefined;
   readonly optionWithKeyPattern: ((args: readonly string[]) => string | undefined) | undefined;
-  readonly refuseInScript: ((args: readonly string[]) => ErrorReply | undefined) | undefined;
   readonly scriptStepFactor: number;
   readonly scriptOverheadBytes: number;
 }
@@ -101,13 +98,15 @@ export interface WatchPlan {
   argsFrom(keyspace: Keyspace): readonly string[];
 }
 
-/**
- * Returns how many keys count towards the limit on keys. A keyless command counts as one key. Older versions
- * count only the keys at fixed positions.
- */
-export function keysCounted(target: Command, args: readonly string[], agreedVersion: number): number {
-  if (target.countKeys === undefined || agreedVersion < SINCE.movableKeysCount)
-    return keysNamed(target, args.length);
+/** The rules that limit the keys of a command in the log. */
+export interface KeyCountRules {
+  readonly commandKeysMax: number;
+  readonly keysCounted: typeof keysCounted;
+}
+
+/** Returns how many keys count towards the limit on keys. A keyless command counts as one key. */
+export function keysCounted(target: Command, args: readonly string[]): number {
+  if (target.countKeys === undefined) return keysNamed(target, args.length);
   return Math.max(1, target.countKeys(args));
 }
 
@@ -144,22 +143,11 @@ const ARGUMENT_OVERHEAD_BYTES = 32;
 export function refuseArguments(
   target: Command,
   args: readonly string[],
-  agreedVersion: number,
+  rules: KeyCountRules,
 ): ErrorReply | undefined {
   if (!fitsArity(target.arity, args.length)) return wrongArity(target.name.toLowerCase());
-  return agreedVersion < SINCE.boundedCommands ? undefined : refuseKeys(target, args, agreedVersion);
-}
-
-/** Returns the maximum number of keys in a logged command, for cluster versions that have this limit. */
-export function loggedKeysMax(agreedVersion: number): number {
-  if (agreedVersion >= SINCE.largeRequests) return COMMAND_KEYS_MAX;
-  return agreedVersion < SINCE.moreKeys ? OLDER_LOGGED_KEYS.version2 : OLDER_LOGGED_KEYS.version3;
-}
-
-function refuseKeys(target: Command, args: readonly string[], agreedVersion: number): ErrorReply | undefined {
-  const keysMax = loggedKeysMax(agreedVersion);
-  if (args.length <= keysMax || keysCounted(target, args, agreedVersion) <= keysMax) return undefined;
-  // Replicas must agree on replies, so this text must match that of older releases exactly.
+  const keysMax = rules.commandKeysMax;
+  if (args.length <= keysMax || rules.keysCounted(target, args) <= keysMax) return undefined;
   return limitError(`ERR too many keys: a command or a transaction names at most ${keysMax}`);
 }
 

@@ -14,7 +14,7 @@
  *     })
  *
  * Replicas must apply a log entry identically, so the declaration of a released command may change only in
- * its texts. Any other change needs a new cluster version: see `paxos/cluster-version.ts`.
+ * its texts. Any other change needs a new cluster version: see `kv/rules/current.ts`.
  */
 import assert from 'node:assert/strict';
 import type { ErrorReply, Reply } from '../../redis/reply.ts';
@@ -118,8 +118,6 @@ export interface Declaration<
   readonly channels?: (args: Args) => readonly string[];
   /** The option by which the request reads keys that it does not name. It needs access to all keys. */
   readonly optionWithKeyPattern?: (args: Args) => string | undefined;
-  /** The error if a script of cluster version 3 must not call the command with these arguments. */
-  readonly refuseInScript?: (args: Args) => ErrorReply | undefined;
   /** Multiplies the steps that a script is charged, if a unit of this command's work is unusually slow. */
   readonly scriptStepFactor?: number;
   /** Memory that each call holds until its script ends, beyond what follows from its work. */
@@ -192,7 +190,6 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     versionOfArguments: declaration.versionOfArguments,
     channels: declaration.channels,
     optionWithKeyPattern: declaration.optionWithKeyPattern,
-    refuseInScript: declaration.refuseInScript,
     scriptStepFactor: declaration.scriptStepFactor ?? 1,
     scriptOverheadBytes: declaration.scriptOverheadBytes ?? 0,
   };

@@ -28,17 +28,14 @@ export class Admission implements AdmissionChecks {
   refuseAccess(code: number, args: readonly string[]): ErrorReply | undefined {
     const state = this.#state;
     return state.definitions.hasUsers
-      ? refuseLogged(usersOf(state), knownCommand, code, args, this.#spend, state.agreedVersion)
+      ? refuseLogged(usersOf(state), knownCommand, code, args, this.#spend, state.rules)
       : undefined;
   }
 
   refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined {
-    const { agreedVersion, definitions } = this.#state;
+    const { rules, definitions } = this.#state;
     const { growthRefusal, fullDatabases } = this.#units;
-    if (
-      growthRefusal !== undefined &&
-      growsData(knownCommand(code), args, agreedVersion, this.#units.refusesMoves)
-    )
+    if (growthRefusal !== undefined && growsData(knownCommand(code), args, rules, this.#units.refusesMoves))
       return growthRefusal;
     if (fullDatabases === undefined) return undefined;
     const grown = grownDatabases({ code, args }, databaseCountOf(definitions));

@@ -15,7 +15,8 @@ export class AgreedCommands implements CommandLookup {
   }
 
   byName(name: string): Command | undefined {
-    return commandByName(name, this.#state.agreedVersion);
+    const command = commandByName(name);
+    return command !== undefined && this.#state.rules.supports(command) ? command : undefined;
   }
 
   byCode(code: number): Command {

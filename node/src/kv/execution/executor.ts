@@ -1,13 +1,11 @@
 /** Executes commands: it checks them, gives each the scope that it has declared, and pauses long ones. */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ErrorReply, Reply } from '../../redis/reply.ts';
 import type { Effects } from '../database/changes/effects.ts';
 import type { DatabaseStorage } from '../database/storage.ts';
 import { argumentWork, type Command, type Context, refuseArguments } from '../declaration/command.ts';
 import type { UsageTracker } from '../eviction/usage-tracker.ts';
 import { STEP_COST } from '../limits.ts';
-import { OLDER_COSTS } from '../older-limits.ts';
-import { hasBudgets, HEAP_BYTES, refuseMemory } from '../work/budgets.ts';
+import { HEAP_BYTES, refuseMemory } from '../work/budgets.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
 import { databaseCountOf } from '../state/settings.ts';
@@ -61,11 +59,11 @@ export class Executor implements NestedExecutor {
 
   /** Like `execute`, but returns a long command before its first step. */
   begin(code: number, args: readonly string[], context: Context): Begun {
-    const { state, work, effects, scripts, admission } = this.#store;
+    const { state, rules, work, effects, scripts, admission } = this.#store;
     const command = knownCommand(code);
     work.charge(1);
     if (effects.recordsKeys) effects.dropReads();
-    const refusal = refuseArguments(command, args, state.agreedVersion);
+    const refusal = refuseArguments(command, args, rules);
     if (refusal !== undefined) return refusal;
     const isRead = command.access === 'read';
     scripts.isReading = isRead;
@@ -93,13 +91,10 @@ export class Executor implements NestedExecutor {
   }
 
   executeWithin(code: number, args: readonly string[], context: Context): Reply {
-    const { state, work } = this.#store;
+    const { rules, work } = this.#store;
     const command = knownCommand(code);
     work.charge(1);
-    return (
-      refuseArguments(command, args, state.agreedVersion) ??
-      (this.#perform(command, args, context, false) as Reply)
-    );
+    return refuseArguments(command, args, rules) ?? (this.#perform(command, args, context, false) as Reply);
   }
 
   noteServed(code: number, args: readonly string[], reply: Reply): void {
@@ -113,8 +108,7 @@ export class Executor implements NestedExecutor {
     const store = this.#store;
     // `command` and `storeCommand` guarantee that the function accepts the scope that they name.
     const scope = (command.scope === 'keyspace' ? store.keyspace : store) as never;
-    if (store.state.agreedVersion >= SINCE.chargedBytes && !isWrapper(command.code))
-      store.work.charge(argumentWork(args));
+    if (store.rules.chargesBytes && !isWrapper(command.code)) store.work.charge(argumentWork(args));
     if (store.usage.isActive) store.usage.noteCommand(command, args, context.nowMs, store.scripts.isReading);
     try {
       let reply =
@@ -137,13 +131,13 @@ export class Executor implements NestedExecutor {
   }
 
   #performInDatabase(outerArgs: readonly string[], context: Context, mayPause: boolean): Begun {
-    const { databases, state } = this.#store;
+    const { databases, state, rules } = this.#store;
     const { database, code, args } = decodeInDatabase(outerArgs);
-    // A read may come before version 4, and then finds the database empty.
+    // A read may name a database beyond `Rules.databasesMax`, and then finds it empty.
     if (database >= databaseCountOf(state.definitions)) return NO_SUCH_DATABASE;
     const command = knownCommand(code);
     return (
-      refuseArguments(command, args, state.agreedVersion) ??
+      refuseArguments(command, args, rules) ??
       databases.within(database, () => this.#perform(command, args, context, mayPause))
     );
   }
@@ -157,10 +151,7 @@ export class Executor implements NestedExecutor {
     if (runsScript(innerCode) || innerCode === INTERNAL.exec || innerCode === INTERNAL.once)
       return this.#perform(outer, outerArgs, context, false);
     const command = knownCommand(code);
-    return (
-      refuseArguments(command, args, this.#store.state.agreedVersion) ??
-      this.#perform(command, args, context, true)
-    );
+    return refuseArguments(command, args, this.#store.rules) ?? this.#perform(command, args, context, true);
   }
 
   /** A new collection counts against the memory budget only as far as there is no room for it. */
@@ -171,10 +162,10 @@ export class Executor implements NestedExecutor {
 
   /** Paused reads share one memory budget. A read that does not fit beside them runs without a pause. */
   #shouldPause(command: Command, { cost, heldBytes }: LongWork): boolean {
-    const { keyspace, units } = this.#store;
+    const { keyspace, rules } = this.#store;
     if (cost <= STEP_COST) return false;
-    if (command.access !== 'read' || !hasBudgets(keyspace)) return true;
-    return this.#pausedBytes + heldBytes <= units.memoryBudgetBytes;
+    if (command.access !== 'read') return true;
+    return this.#pausedBytes + heldBytes <= rules.pausedReadsBytesMax(keyspace);
   }
 
   #finish(work: LongWork, refusal: ErrorReply | undefined): Reply {
@@ -189,7 +180,8 @@ export class Executor implements NestedExecutor {
   #pause(command: Command, args: readonly string[], work: LongWork): Begun {
     const { keyspace, storage, state } = this.#store;
     const isRead = command.access === 'read';
-    const refusal = refuseCost(keyspace, work.cost, isRead ? OLDER_COSTS.read : OLDER_COSTS.write);
+    const { pausedReadCost, pausedWriteCost } = keyspace.rules.fixedLimits;
+    const refusal = refuseCost(keyspace, work.cost, isRead ? pausedReadCost : pausedWriteCost);
     if (refusal !== undefined) return this.#finish(work, refusal);
     const { pageHistory } = storage.records;
     if (isRead) {

@@ -1,8 +1,7 @@
 /** A long command between two of its steps: see `work/long-work.ts`. */
 import type { MomentReader, PageHistory } from '../collections/pages/page-history.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
-import { OLDER_COSTS, olderTooCostly } from '../older-limits.ts';
-import { hasBudgets } from '../work/budgets.ts';
+import { refuseCount } from '../work/budgets.ts';
 import { type LongWork, type ReadSteps, runAtOnce, type Steps } from '../work/long-work.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import { ErrorReply, type Reply } from '../../redis/reply.ts';
@@ -60,10 +59,9 @@ export class PausedRead implements MomentReader {
 
   /** Finishes the read for a caller that cannot take steps. */
   atOnce(): Reply {
-    const isAllowed = hasBudgets(this.#keyspace) || this.cost <= OLDER_COSTS.atOnce;
-    const reply = isAllowed
-      ? this.resume(() => runAtOnce(this.#keyspace, this.steps))
-      : olderTooCostly(this.cost, OLDER_COSTS.atOnce);
+    const reply =
+      refuseCount(this.cost, this.#keyspace.rules.fixedLimits.costAtOnce) ??
+      this.resume(() => runAtOnce(this.#keyspace, this.steps));
     this.close();
     return reply;
   }

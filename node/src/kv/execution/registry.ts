@@ -1,6 +1,6 @@
 /** Finds commands: by name for the requests of clients, and by code for the entries of the log. */
 import assert from 'node:assert/strict';
-import { SINCE, VERSION } from '../../paxos/cluster-version.ts';
+import { VERSION } from '../../paxos/cluster-version.ts';
 import { type Command, fitsArity } from '../declaration/command.ts';
 import { asUserCommands } from '../commands/internal/as-user.ts';
 import { inDatabaseCommands, SELECT } from '../commands/internal/databases.ts';
@@ -18,6 +18,8 @@ import { TXN_COMMANDS } from '../commands/internal/txn.ts';
 import { UPLOAD_COMMANDS } from '../commands/internal/uploads.ts';
 import { USER_COMMANDS } from '../commands/internal/users.ts';
 import { WAIT_COMMANDS } from '../commands/internal/waits.ts';
+import type { Rules } from '../keyspace/keyspace.ts';
+import { CURRENT_RULES } from '../rules/current.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../wrappers/multi-exec.ts';
 import { isWrapper, wrappedCommands } from '../wrappers/wrapped-commands.ts';
@@ -49,13 +51,11 @@ const BY_CODE = indexByCode([
 ]);
 
 /**
- * Looks up a client command by its upper-case name. Commands of a later cluster version than `version` are
- * not found. Code that runs while an entry is applied must call `AgreedCommands.byName`, which passes the
- * agreed version.
+ * Looks up a client command by its upper-case name. Code that runs while an entry is applied must call
+ * `AgreedCommands.byName`, which hides the commands of later cluster versions.
  */
-export function commandByName(name: string, version: number = VERSION): Command | undefined {
-  const command = BY_NAME.get(name);
-  return command !== undefined && command.since <= version ? command : undefined;
+export function commandByName(name: string): Command | undefined {
+  return BY_NAME.get(name);
 }
 
 export function commandByCode(code: number): Command | undefined {
@@ -76,24 +76,24 @@ export function knownCommand(code: number): Command {
 export function growsData(
   command: Command,
   args: readonly string[],
-  version = VERSION,
+  rules: Rules = CURRENT_RULES,
   countsMoves = false,
 ): boolean {
   const { code } = command;
-  if (command.onlyMoves) return version < SINCE.drainWhenFull ? command.grows : countsMoves;
+  if (command.onlyMoves) return rules.isMoveGrowth(command, countsMoves);
   // The arity of a wrapped command has not been checked yet.
   if (command.growsWith !== undefined)
     return fitsArity(command.arity, args.length) && command.growsWith(args);
   if (!isWrapper(code)) return command.grows;
   // A session checks the command inside it, once it knows that the request is not a repetition.
   for (const inner of wrappedCommands(code, args))
-    if (inner.code !== INTERNAL.once && grows(inner, version, countsMoves)) return true;
+    if (inner.code !== INTERNAL.once && grows(inner, rules, countsMoves)) return true;
   return false;
 }
 
-function grows({ code, args }: QueuedCommand, version: number, countsMoves: boolean): boolean {
+function grows({ code, args }: QueuedCommand, rules: Rules, countsMoves: boolean): boolean {
   const command = commandByCode(code);
-  return command !== undefined && growsData(command, args, version, countsMoves);
+  return command !== undefined && growsData(command, args, rules, countsMoves);
 }
 
 function indexByCode(commands: readonly Command[]): readonly (Command | undefined)[] {

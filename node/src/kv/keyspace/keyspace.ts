@@ -10,13 +10,13 @@ import type { KeyRecord } from '../heap/key-record.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import type { ElementMeter } from '../work/element-meter.ts';
 import type { ChannelMessage } from './channel-message.ts';
+import type { DataRules } from './data-rules.ts';
+
+export type Rules = DataRules<Keyspace>;
 
 export interface Keyspace {
-  /**
-   * The cluster version at the current slot. A command must apply exactly as in the release that introduced
-   * that version.
-   */
-  readonly agreedVersion: number;
+  /** The rules that apply at the current slot. */
+  readonly rules: Rules;
   /** The number of this database. */
   readonly database: number;
   /** The value of `maxmemory-policy` that applies to this database. */
@@ -56,9 +56,7 @@ export interface Keyspace {
   // Iteration. These members include expired keys that have not been deleted yet: callers skip them.
 
   readonly size: number;
-  /**
-   * An expiry time at or before this time has passed. It is 0 in versions where a key exists until deleted.
-   */
+  /** An expiry time at or before this time has passed. It is 0 unless the rules hide expired keys. */
   readonly expiryCutoffMs: number;
   /** Whether the expiry time of the key has passed, or those of all fields of a hash. */
   isExpired(record: KeyRecord, cutoffMs?: number): boolean;

@@ -10,16 +10,21 @@ import type { Databases } from '../database/databases.ts';
 import type { Command, Context } from '../declaration/command.ts';
 import { compileCommand, type Declaration } from '../declaration/declaration.ts';
 import type { ArgumentsOf } from '../declaration/syntax.ts';
-import type { Keyspace } from '../keyspace/keyspace.ts';
+import type { Keyspace, Rules } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
+import type { ExecutionRules } from './execution-rules.ts';
 import type { ScriptEnvironment } from './script-environment.ts';
 
 /** See `AtomicUnits.growthRefusals`. */
 export type GrowthRefusals = NonNullable<AtomicUnits['growthRefusals']>;
 
+export interface StoreRules extends Rules, ExecutionRules<StoreScope> {}
+
 export interface StoreScope {
+  /** The rules that apply at the current slot. */
+  readonly rules: StoreRules;
   /** The keyspace of the selected database. */
   readonly keyspace: Keyspace;
   readonly databases: Databases;

@@ -4,12 +4,12 @@
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
 import { type Command, wrongArity } from '../declaration/command.ts';
-import { NO_SUCH_DATABASE, NOT_AN_INTEGER } from '../error-replies.ts';
-import { parseInteger } from '../../redis/integer.ts';
 import { keySlot } from '../../redis/key-slot.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../redis/reply.ts';
 import { command } from '../declaration/declaration.ts';
 import { asKeyword } from '../declaration/keyword.ts';
+import type { ExecuteInScript } from '../scope/execution-rules.ts';
+import type { StoreRules } from '../scope/store-scope.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { MEMORY_USAGE_CODE, refuseUsageOptions } from './memory-usage.ts';
 
@@ -29,10 +29,7 @@ const REFUSED =
   'PUNSUBSCRIBE PXKV.ONCE PXKV.SESSION QUIT READONLY READWRITE RESET ROLE SLOWLOG SSUBSCRIBE SUBSCRIBE SUNSUBSCRIBE ' +
   'FUNCTION SCRIPT UNSUBSCRIBE UNWATCH WAIT WAITAOF WATCH';
 
-/** Executes a command of the store, and charges the script for it. */
-type Execute = (code: number, args: readonly string[]) => Reply;
-
-type Answer = (args: readonly string[], execute: Execute) => Reply;
+type Answer = (args: readonly string[], execute: ExecuteInScript, rules: StoreRules) => Reply;
 
 export interface StandIn {
   /** Provides the arity, and the name for ACL rules. It is never executed. */
@@ -45,7 +42,7 @@ const COMMANDS: ReadonlyMap<string, StandIn> = new Map(
   [
     standIn('PING [message]', SINCE.scripts, ping),
     standIn('ECHO message', SINCE.scripts, ([message]) => message as string),
-    standIn('SELECT index', SINCE.scripts, ([index]) => selectFirst(index as string)),
+    standIn('SELECT index', SINCE.scripts, (args, execute, rules) => rules.selectInScript(args, execute)),
     standIn('INFO [section ...]', SINCE.scripts, () => INFO),
     ...REFUSED.split(' ').map((name) => standIn(`${name} [arg ...]`, SINCE.scripts)),
   ].map((each) => [each.command.name, each]),
@@ -66,15 +63,10 @@ const SUBCOMMANDS: ReadonlyMap<string, StandIn> = new Map([
   pubsub('NUMPAT'),
 ]);
 
-/** Replaces the `SELECT` of older versions, which knows only database 0. */
-const SELECT = standIn('SELECT index', SINCE.databases, (args, execute) => execute(INTERNAL.select, args));
-
 /** `name` must be in upper case. */
-export function findStandIn(name: string, args: readonly string[], version: number): StandIn | undefined {
+export function findStandIn(name: string, args: readonly string[], rules: StoreRules): StandIn | undefined {
   const subcommand = SUBCOMMANDS.get(`${name} ${asKeyword(args[0])}`);
-  return [subcommand, name === SELECT.command.name ? SELECT : undefined, COMMANDS.get(name)].find(
-    (each) => each !== undefined && each.command.since <= version,
-  );
+  return [subcommand, COMMANDS.get(name)].find((each) => each !== undefined && rules.supports(each.command));
 }
 
 function standIn(syntax: string, since: number, answer?: Answer): StandIn {
@@ -95,7 +87,7 @@ function pubsub(subcommand: string, ...parameters: string[]): [string, StandIn] 
   return [name, standIn([name, ...parameters].join(' '), SINCE.subscriberCounts, askPubsub)];
 }
 
-function askPubsub(args: readonly string[], execute: Execute): Reply {
+function askPubsub(args: readonly string[], execute: ExecuteInScript): Reply {
   return execute(INTERNAL.pubsub, args);
 }
 
@@ -103,12 +95,6 @@ function ping(args: readonly string[]): Reply {
   return args.length > 1 ? wrongArity('ping') : (args[0] ?? PONG);
 }
 
-function selectFirst(text: string): Reply {
-  const index = parseInteger(text);
-  if (index === undefined) return NOT_AN_INTEGER;
-  return index === 0 ? OK : NO_SUCH_DATABASE;
-}
-
-function memoryUsage(args: readonly string[], execute: Execute): Reply {
+function memoryUsage(args: readonly string[], execute: ExecuteInScript): Reply {
   return refuseUsageOptions(args) ?? execute(MEMORY_USAGE_CODE, args.slice(1, 2));
 }

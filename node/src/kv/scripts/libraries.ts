@@ -13,7 +13,7 @@ import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, TooComplex } from './compiled-chunks.ts';
 import type { ReadonlyDefinitions } from '../state/definitions.ts';
-import { FUNCTION_GLOBALS, type FunctionInfo, runBody } from './library-body.ts';
+import { type FunctionInfo, runBody } from './library-body.ts';
 import { COMPILED_BYTES, FUNCTIONS_MAX, LIBRARIES_BYTES_MAX, LOAD_STEPS_MAX } from './limits.ts';
 import { errorText, excessText, runningClient, type Script, withinBudget } from './run-script.ts';
 import { LimitReached, ScriptClient } from './script-client.ts';
@@ -30,7 +30,7 @@ export type LoadPolicy = 'APPEND' | 'REPLACE' | 'FLUSH';
 
 const NOT_FOUND = new ErrorReply('ERR Function not found');
 /** All loads count as one script when they run away. No function can have this name. */
-const LOADER = { name: 'FUNCTION LOAD', globals: FUNCTION_GLOBALS, stepsMax: LOAD_STEPS_MAX };
+const LOADER = { name: 'FUNCTION LOAD', globals: 'functions', stepsMax: LOAD_STEPS_MAX } as const;
 
 export const NO_ROOM = limitError(
   `ERR the libraries are too large: the limit is ${FUNCTIONS_MAX} functions and ${LIBRARIES_BYTES_MAX} bytes in all, remove some with FUNCTION DELETE`,
@@ -172,7 +172,7 @@ function indexFunctions(texts: ReadonlyMap<string, string>): Map<string, Script>
         );
         return call(registration.callback, [keys, args]);
       };
-      index.set(lower, { name, flags, globals: FUNCTION_GLOBALS, run });
+      index.set(lower, { name, flags, globals: 'functions', run });
     }
   }
   return index;

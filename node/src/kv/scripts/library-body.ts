@@ -7,7 +7,6 @@ import { keepAllocated, spendSteps } from '../../lua/budget.ts';
 import { call } from '../../lua/calls.ts';
 import { toText } from '../../lua/numbers.ts';
 import type { Chunk } from '../../lua/compiler/compiler.ts';
-import { createGlobals, protectGlobals } from '../../lua/sandbox.ts';
 import {
   type Library,
   LuaFunction,
@@ -17,9 +16,8 @@ import {
   type Results,
   tableOf,
 } from '../../lua/values.ts';
-import { BASIC_FIELDS, FUNCTION_FIELDS, raise } from './redis-library.ts';
+import { BASIC_FIELDS, raise } from './redis-library.ts';
 import { runningClient } from './run-script.ts';
-import { type ByVersion, withServerVariables } from './script-globals.ts';
 import { flagNamed, INVALID_NAME, NAME_PATTERN, SCRIPT_FLAGS, type ScriptFlag } from './shebang.ts';
 
 export interface FunctionInfo {
@@ -39,41 +37,25 @@ const NAMED_ARGUMENTS = new Set<LuaValue>(['function_name', 'callback', 'descrip
 let registered: Map<string, Registration> | undefined;
 let isLoggingOn = true;
 
-const LOADING_FIELDS: Library = {
+export const LOADING_FIELDS: Library = {
   ...BASIC_FIELDS,
   log: (args) => (isLoggingOn ? BASIC_FIELDS.log(args) : NO_RESULTS),
   register_function: register,
 };
-
-const AFTER_LOADING = withServerVariables(FUNCTION_FIELDS, ({ api, libraries }) => {
-  const globals = createGlobals({ ...api, ...libraries });
-  return { globals, metatable: inheriting(globals) };
-});
-
-export const FUNCTION_GLOBALS: ByVersion<LuaTable> = (version) => AFTER_LOADING(version).globals;
-
-/**
- * A library body cannot catch the error from reading an undefined name. A body that loaded under an earlier
- * version therefore never reads names that later versions add, and still registers the same functions.
- */
-const WHILE_LOADING = withServerVariables(LOADING_FIELDS, ({ api }) => {
-  for (const fields of Object.values(api)) protectGlobals(fields);
-  return inheriting(protectGlobals(tableOf(api)));
-});
 
 /**
  * Returns the functions by lower-case name. A body cannot read data, the time or random numbers, so it
  * registers the same functions each time.
  */
 export function runBody(chunk: Chunk, occasion: 'load' | 'call'): ReadonlyMap<string, Registration> {
-  const version = runningClient().store.state.agreedVersion;
+  const { whileLoading, afterLoading } = runningClient().store.rules.scriptGlobals;
   const environment = readOnly(new LuaTable());
-  environment.metatable = WHILE_LOADING(version);
+  environment.metatable = whileLoading;
   registered = new Map();
   isLoggingOn = occasion === 'load';
   try {
     call(chunk(environment), []);
-    environment.metatable = AFTER_LOADING(version).metatable;
+    environment.metatable = afterLoading;
     return registered;
   } finally {
     registered = undefined;
@@ -82,7 +64,7 @@ export function runBody(chunk: Chunk, occasion: 'load' | 'call'): ReadonlyMap<st
 }
 
 /** Returns the metatable of an environment that has these variables. */
-function inheriting(globals: LuaTable): LuaTable {
+export function inheriting(globals: LuaTable): LuaTable {
   return readOnly(tableOf({ __index: globals }));
 }
 

@@ -1,14 +1,13 @@
 /** The memory that the current script may take. `state/script-memory.ts` holds the budget of the cluster. */
-import { UNLIMITED } from '../../lua/budget.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
-import { OLDER_SCRIPT_BUDGET } from '../older-limits.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { isExemptFromBudget } from '../state/safe-quota.ts';
-import { agreedScriptMemory } from '../state/script-memory.ts';
+
+/** The step limit of release 0.2.0. See `stepsWithoutOverhead`. */
+const EXEMPT_STEPS = 40_000_000;
 
 /** Only one replica executes a read, so it may apply its own limit as well. */
-export function footprintBytesMax({ state, scripts }: StoreScope): number {
-  const agreed = state.agreedVersion < SINCE.scriptMemory ? UNLIMITED : agreedScriptMemory(state);
+export function footprintBytesMax({ state, scripts, rules }: StoreScope): number {
+  const agreed = rules.scriptFootprintBytesMax(state);
   return scripts.isReading && !isExemptFromBudget(state)
     ? Math.min(agreed, scripts.host.affordableBytes)
     : agreed;
@@ -21,7 +20,5 @@ export function footprintBytesMax({ state, scripts }: StoreScope): number {
  * release's step limit the overhead is charged, because it could otherwise grow a hundredfold.
  */
 export function stepsWithoutOverhead({ state }: StoreScope): number {
-  return state.agreedVersion >= SINCE.scriptMemory && isExemptFromBudget(state)
-    ? OLDER_SCRIPT_BUDGET.steps
-    : 0;
+  return isExemptFromBudget(state) ? EXEMPT_STEPS : 0;
 }

@@ -15,19 +15,17 @@ import { LuaError } from '../../lua/call-stack.ts';
 import { numberText } from '../../lua/numbers.ts';
 import { runLua } from '../../lua/run.ts';
 import { firstResult, LuaTable, type Results, typeName } from '../../lua/values.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Context } from '../declaration/command.ts';
 import { isGrowthRefusal } from '../error-replies.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
+import type { Runaway, ScriptBudget } from '../scope/execution-rules.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { oneLine, replyOfLua } from './conversions.ts';
 import { footprintBytesMax, stepsWithoutOverhead } from './memory-budget.ts';
 import { LimitReached, ScriptClient } from './script-client.ts';
-import type { ByVersion } from './script-globals.ts';
 import type { ScriptFlag } from './shebang.ts';
-import { WORK_BUDGET_SETTING, STEPS_PER_WORK } from '../limits.ts';
-import { OLDER_AFTER_RUNAWAY, OLDER_BUDGET_DIVISORS, OLDER_SCRIPT_BUDGET } from '../older-limits.ts';
-import { hasBudgets, workBudget } from '../work/budgets.ts';
+import { STEPS_PER_WORK } from '../limits.ts';
+import { workBudget } from '../work/budgets.ts';
 import { allowedSteps, noteRunaway, recordRunaway, THROTTLED } from './runaways.ts';
 
 export interface Script {
@@ -35,7 +33,7 @@ export interface Script {
   readonly name: string;
   /** Undefined for a script without a shebang. */
   readonly flags: readonly ScriptFlag[] | undefined;
-  readonly globals: ByVersion<LuaTable>;
+  readonly globals: 'scripts' | 'functions';
   run(keys: LuaTable, args: LuaTable): Results;
 }
 
@@ -75,7 +73,7 @@ export function runScript(
   const client = new ScriptClient(store, context, hasNoWrites || invocation.isReadOnly, refusals);
   const outcome = withinBudget(client, script, context, (): Reply => {
     const reply = replyOfRun(script, invocation, client);
-    if (!(reply instanceof ErrorReply) || store.state.agreedVersion < SINCE.wholeUnits) return reply;
+    if (!(reply instanceof ErrorReply) || !store.rules.rollsBackAtLimit) return reply;
     // A script may catch the error of a limit. If it fails afterwards, the failure is attributed to the
     // limit.
     if (limits.wasReached) throw new LimitReached(limitError(reply.message.replace(/\.$/, '')));
@@ -109,16 +107,18 @@ export function withinBudget<Result extends Reply | object>(
 ): Result | ErrorReply | BudgetExceeded {
   const { store } = client;
   const { host, isReading } = store.scripts;
-  const { steps, bytes, wholeSteps } = budgetOf(store, script, nowMs);
+  const { rules } = store;
+  const allowed = rules.scriptBudget(store, script.name, script.stepsMax ?? UNLIMITED, nowMs);
+  const { steps, bytes, wholeSteps } = allowed;
   const settings = {
     steps,
     bytes,
     footprintBytes: footprintBytesMax(store),
-    stepsWithoutOverhead: stepsWithoutOverhead(store),
+    stepsWithoutOverhead: allowed.stepsWithoutOverhead,
     onFootprint: isReading ? undefined : host.onFootprint,
-    reclaimsGarbage: hasBudgets(store.state),
+    reclaimsGarbage: allowed.reclaimsGarbage,
     seed: Math.floor(random * 2 ** 31),
-    globals: script.globals(store.state.agreedVersion),
+    globals: rules.scriptGlobals[script.globals],
   };
   let exceeded: BudgetExceeded | LimitReached | undefined;
   let usedSteps = steps;
@@ -146,32 +146,32 @@ export function withinBudget<Result extends Reply | object>(
   store.work.charge(Math.max(0, usedSteps - client.storeSteps) / STEPS_PER_WORK);
   if (!isReading && !store.units.isInTransaction) host.onWork?.(usedSteps / STEPS_PER_WORK);
   if (exceeded === undefined) return outcome as Result;
-  const isReduced = steps < wholeSteps;
-  if (!hasBudgets(store.state)) {
-    if (exceeded instanceof LimitReached) return rolledBack(exceeded.reply);
-    store.scripts.countRunaway();
-    return isReduced ? OLDER_AFTER_RUNAWAY : exceeded;
-  }
-  noteRunaway(store, script.name, usedSteps);
-  if (!store.units.isInTransaction) recordRunaway(store, nowMs);
-  if (exceeded instanceof LimitReached) return rolledBack(exceeded.reply);
-  return isReduced && exceeded.resource === 'steps' ? THROTTLED : exceeded;
+  const cause = exceeded instanceof LimitReached ? rolledBack(exceeded.reply) : exceeded;
+  return rules.endRunaway(
+    store,
+    { name: script.name, cause, usedSteps, isReduced: steps < wholeSteps },
+    nowMs,
+  );
 }
 
-/** `steps` is less than `wholeSteps` after runaway scripts. */
-function budgetOf(
+export function scriptBudget(store: StoreScope, name: string, stepsMax: number, nowMs: number): ScriptBudget {
+  return {
+    steps: Math.min(stepsMax, allowedSteps(store, name, nowMs)),
+    wholeSteps: Math.min(stepsMax, workBudget(store.keyspace)),
+    bytes: UNLIMITED,
+    stepsWithoutOverhead: stepsWithoutOverhead(store),
+    reclaimsGarbage: true,
+  };
+}
+
+export function endRunaway(
   store: StoreScope,
-  { name, stepsMax = UNLIMITED }: Budgeted,
+  { name, cause, usedSteps, isReduced }: Runaway,
   nowMs: number,
-): { steps: number; bytes: number; wholeSteps: number } {
-  if (hasBudgets(store.state)) {
-    const wholeSteps = Math.min(stepsMax, workBudget(store.keyspace));
-    return { steps: Math.min(stepsMax, allowedSteps(store, name, nowMs)), bytes: UNLIMITED, wholeSteps };
-  }
-  const { steps, bytes } = OLDER_SCRIPT_BUDGET;
-  const level = Math.min(store.scripts.runaways, OLDER_BUDGET_DIVISORS.length - 1);
-  const divisor = OLDER_BUDGET_DIVISORS[level] as number;
-  return { steps: steps / divisor, bytes: bytes / divisor, wholeSteps: steps };
+): ErrorReply | BudgetExceeded {
+  noteRunaway(store, name, usedSteps);
+  if (!store.units.isInTransaction) recordRunaway(store, nowMs);
+  return isReduced && cause instanceof BudgetExceeded && cause.resource === 'steps' ? THROTTLED : cause;
 }
 
 function rolledBack(error: ErrorReply): ErrorReply {
@@ -184,8 +184,7 @@ export function excessText({ resource, limit }: BudgetExceeded): string {
 }
 
 function remedyText(store: StoreScope, { resource }: BudgetExceeded): string {
-  const isConfigurable = resource === 'steps' && hasBudgets(store.state);
-  return `do the work in parts${isConfigurable ? ` or raise ${WORK_BUDGET_SETTING} with CONFIG SET` : ''}`;
+  return resource === 'steps' ? store.rules.scriptStepsRemedy : 'do the work in parts';
 }
 
 /** Returns the message of a Lua error, prefixed with an error code. */

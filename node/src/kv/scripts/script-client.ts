@@ -1,24 +1,22 @@
 /**
  * Stands in for a connection during one run of a script: it checks the script's commands and executes them.
  */
-import { budget, footprintBytes, spendBytes, spendHeld, spendSteps, spendString } from '../../lua/budget.ts';
+import { budget, footprintBytes, spendHeld, spendSteps, spendString } from '../../lua/budget.ts';
 import type { LuaValue } from '../../lua/values.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { refuseLongKey } from '../declaration/command-keys.ts';
 import { fitsArity, type Command, type Context } from '../declaration/command.ts';
 import { asKeyword } from '../declaration/keyword.ts';
 import { nextRandom } from '../commands/support/random-choice.ts';
 import { doubleText } from '../../redis/double.ts';
-import { LONG_STRING_TOO_LONG, STRING_TOO_LONG } from '../error-replies.ts';
-import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX, STRING_BYTES_MAX, STEPS_PER_WORK } from '../limits.ts';
-import { OLDER_NOT_IN_SCRIPTS } from '../older-limits.ts';
-import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
-import type { GrowthRefusals, StoreScope } from '../scope/store-scope.ts';
+import { CREATED_KEY_BYTES_MAX, STEPS_PER_WORK } from '../limits.ts';
+import { ErrorReply, type Reply } from '../../redis/reply.ts';
+import type { ScriptCaller } from '../scope/execution-rules.ts';
+import type { GrowthRefusals, StoreRules, StoreScope } from '../scope/store-scope.ts';
 import { commandOverheadBytes } from './command-overhead.ts';
 import { findStandIn, NOT_ALLOWED, type StandIn } from './connection-commands.ts';
 import { detached, type ScriptProtocol } from './conversions.ts';
 import { isLockRenewal } from './lock-renewal.ts';
-import { hasBudgets, isOverWorkBudget } from '../work/budgets.ts';
+import { isOverWorkBudget, refuseCount } from '../work/budgets.ts';
 
 const NO_ARGUMENTS = new ErrorReply('ERR Please specify at least one argument for this redis lib call');
 const NOT_TEXT = new ErrorReply('ERR Lua redis lib command arguments must be strings or integers');
@@ -26,7 +24,6 @@ const UNKNOWN = new ErrorReply('ERR Unknown Redis command called from script');
 const UNKNOWN_TO_CHECK = new ErrorReply('ERR Invalid command passed to redis.acl_check_cmd()');
 const WRONG_ARITY = new ErrorReply('ERR Wrong number of args calling Redis command from script');
 const READ_ONLY = new ErrorReply('ERR Write commands are not allowed from read-only scripts.');
-const TOO_LARGE = limitError(`ERR the arguments of a command take at most ${2 * STRING_BYTES_MAX} bytes`);
 
 const ARGUMENT_STEPS = 20;
 const ERROR_STEPS = 1500;
@@ -44,8 +41,8 @@ const spellings = new Map<string, Callable>();
 /** A command, together with what would otherwise be computed for each call. */
 interface Callable {
   readonly command: Command;
-  /** The first cluster version in which scripts may call it. */
-  readonly allowedSince: number;
+  /** Whether it has the flag `noscript`. */
+  readonly isForbidden: boolean;
   /** Undefined for a command of the store. */
   readonly answer: StandIn['answer'];
 }
@@ -60,7 +57,7 @@ export class LimitReached extends Error {
   }
 }
 
-export class ScriptClient {
+export class ScriptClient implements ScriptCaller<StoreScope> {
   protocol: ScriptProtocol = 2;
   /** The part of the script's steps that the store has already counted as work. */
   storeSteps = 0;
@@ -118,13 +115,17 @@ export class ScriptClient {
     this.#context.spelling = name;
     return (
       this.#refuse(callable, args) ??
-      refuseSize(command, args, bytes, this.store.state.agreedVersion) ??
+      refuseSize(command, args, bytes, this.store.rules) ??
       (answer === undefined ? this.#execute(command, args) : this.#standIn(answer, args))
     );
   }
 
   #standIn(answer: NonNullable<Callable['answer']>, args: readonly string[]): Reply {
-    return answer(args, (code, given) => this.#execute(this.store.commands.byCode(code), given));
+    return answer(
+      args,
+      (code, given) => this.#execute(this.store.commands.byCode(code), given),
+      this.store.rules,
+    );
   }
 
   mayCall(words: LuaValue[]): boolean | ErrorReply {
@@ -157,14 +158,14 @@ export class ScriptClient {
   }
 
   #find(name: string, args: readonly string[]): Callable | undefined {
-    const { agreedVersion } = this.store.state;
+    const { rules } = this.store;
     const known = spellings.get(name);
     // The cache serves all stores of the process, whatever their versions are.
-    if (known !== undefined && known.command.since <= agreedVersion) return known;
+    if (known !== undefined && rules.supports(known.command)) return known;
     const upper = asKeyword(name);
     const command = this.store.commands.byName(upper);
     if (command === undefined) {
-      const standIn = findStandIn(upper, args, agreedVersion);
+      const standIn = findStandIn(upper, args, rules);
       return standIn && callableOf(standIn.command, standIn.answer);
     }
     const callable = callableOf(command, undefined);
@@ -172,10 +173,10 @@ export class ScriptClient {
     return callable;
   }
 
-  #refuse({ command, allowedSince }: Callable, args: readonly string[]): ErrorReply | undefined {
-    const { agreedVersion } = this.store.state;
+  #refuse({ command, isForbidden }: Callable, args: readonly string[]): ErrorReply | undefined {
+    const { rules } = this.store;
     if (!fitsArity(command.arity, args.length)) return WRONG_ARITY;
-    if (agreedVersion < allowedSince) return NOT_ALLOWED;
+    if (isForbidden || !rules.isAllowedInScript(command)) return NOT_ALLOWED;
     const denied = this.#context.permissions?.refuseCall(command, args, this.store.keyspace.database);
     if (denied !== undefined) return denied;
     if (this.#isReadOnly && (command.access === 'write' || command.mayReplicate)) return READ_ONLY;
@@ -184,22 +185,19 @@ export class ScriptClient {
       command.onlyMoves ||
       command.targetDatabase !== undefined;
     if (mayGrow) return this.#refuseGrowth(command, args);
-    return agreedVersion < SINCE.moreScriptCommands ? command.refuseInScript?.(args) : undefined;
+    return rules.refuseScriptOptions(command, args);
   }
 
   #refuseGrowth(command: Command, args: readonly string[]): ErrorReply | undefined {
     if (this.#growthRefusals === undefined) return undefined;
-    const { state, keyspace, quota } = this.store;
+    const { rules, keyspace, quota } = this.store;
     const database = command.targetDatabase?.(args) ?? keyspace.database;
     const refusal = this.#growthRefusals(database);
     // A move to another database enlarges that one, although not the data as a whole.
     const grows =
       command.grows || (command.onlyMoves ? quota.refusesMoves : quota.fullDatabases?.has(database) === true);
     if (refusal === undefined || !grows) return undefined;
-    const isExempt =
-      state.agreedVersion >= SINCE.drainWhenFull &&
-      (command.onlyMoves ? !quota.refusesMoves : isLockRenewal(this.store, command, args));
-    if (isExempt) return undefined;
+    if (rules.isAllowedWhenFull(this.store, command, args)) return undefined;
     this.#lacksSpace = true;
     this.refusedGrowth = refusal;
     return refusal;
@@ -211,40 +209,47 @@ export class ScriptClient {
     if (this.#growthRefusals !== undefined && command.flags.includes('write'))
       this.#growthRefusals = undefined;
     context.random = nextRandom(context.random);
-    const isOlder = !hasBudgets(store.state);
-    const bytes = isOlder ? store.quota.usedBytes : 0;
-    const undoBytes = isOlder ? store.units.undoBytes : 0;
-    if (!isOlder) store.units.noteScriptUse(footprintBytes(), budget.steps);
+    return store.rules.executeInScript(this, command, args);
+  }
+
+  executeAndSpendSteps(command: Command, args: readonly string[]): Reply {
+    const { store } = this;
     const workBefore = store.work.counted;
-    const reply = store.executor.executeWithin(command.code, args, context);
+    const reply = store.executor.executeWithin(command.code, args, this.#context);
     const work = store.work.counted - workBefore;
     const steps = Math.ceil((work + 2 * Math.max(0, work - SIMPLE_WORK)) * STEPS_PER_WORK);
     this.storeSteps += work * STEPS_PER_WORK;
     spendSteps(steps * command.scriptStepFactor);
-    if (isOlder) spendBytes(Math.max(0, store.quota.usedBytes - bytes) + store.units.undoBytes - undoBytes);
-    else {
-      // If the command needed more steps than are left, the script ends as if it had exhausted its budget.
-      if (isOverWorkBudget(reply)) spendSteps(budget.steps + 1);
-      spendHeld(commandOverheadBytes(command, args) + this.#unpaidChangesBytes());
-    }
     return reply;
   }
 
-  /** Returns by how much the changes have grown beyond their earlier peak. */
-  #unpaidChangesBytes(): number {
+  takeUnpaidChangesBytes(): number {
     const bytes = Math.max(0, this.store.units.changesBytes - this.#paidChangesBytes);
     this.#paidChangesBytes += bytes;
     return bytes;
   }
 }
 
+export function executeInScript(
+  caller: ScriptCaller<StoreScope>,
+  command: Command,
+  args: readonly string[],
+): Reply {
+  caller.store.units.noteScriptUse(footprintBytes(), budget.steps);
+  const reply = caller.executeAndSpendSteps(command, args);
+  // If the command needed more steps than are left, the script ends as if it had exhausted its budget.
+  if (isOverWorkBudget(reply)) spendSteps(budget.steps + 1);
+  spendHeld(commandOverheadBytes(command, args) + caller.takeUnpaidChangesBytes());
+  return reply;
+}
+
+/** A script may move elements and renew locks without space, so that workers can drain a queue. */
+export function isAllowedWhenFull(store: StoreScope, command: Command, args: readonly string[]): boolean {
+  return command.onlyMoves ? !store.quota.refusesMoves : isLockRenewal(store, command, args);
+}
+
 function callableOf(command: Command, answer: Callable['answer']): Callable {
-  if (command.flags.includes('noscript')) return { command, allowedSince: Number.POSITIVE_INFINITY, answer };
-  return {
-    command,
-    allowedSince: OLDER_NOT_IN_SCRIPTS.has(command.name) ? SINCE.moreScriptCommands : 0,
-    answer,
-  };
+  return { command, isForbidden: command.flags.includes('noscript'), answer };
 }
 
 /** Keeps all digits of a number, whereas `tostring` would round to 14. */
@@ -259,14 +264,9 @@ function refuseSize(
   command: Command,
   args: readonly string[],
   bytes: number,
-  version: number,
+  rules: StoreRules,
 ): ErrorReply | undefined {
   if (bytes <= CREATED_KEY_BYTES_MAX) return undefined;
-  if (version >= SINCE.stringsInPieces) {
-    const isTooLong = args.some((arg) => arg.length > LONG_STRING_BYTES_MAX);
-    return isTooLong ? LONG_STRING_TOO_LONG : refuseLongKey(command, args);
-  }
-  if (args.some((arg) => arg.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
-  if (bytes > 2 * STRING_BYTES_MAX) return TOO_LARGE;
-  return refuseLongKey(command, args);
+  if (args.some((arg) => arg.length > rules.stringBytesMax)) return rules.stringTooLong;
+  return refuseCount(bytes, rules.fixedLimits.scriptCallBytes) ?? refuseLongKey(command, args);
 }

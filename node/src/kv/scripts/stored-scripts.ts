@@ -7,16 +7,13 @@ import { LuaError } from '../../lua/call-stack.ts';
 import { call } from '../../lua/calls.ts';
 import { toText } from '../../lua/numbers.ts';
 import { runSettings } from '../../lua/run.ts';
-import { createGlobals } from '../../lua/sandbox.ts';
 import type { Definitions } from '../state/definitions.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, sha1, TooComplex } from './compiled-chunks.ts';
 import { COMPILED_BYTES, STORED_SCRIPTS_BYTES_MAX, STORED_SCRIPTS_MAX } from './limits.ts';
 import { footprintBytesMax } from './memory-budget.ts';
-import { SCRIPT_FIELDS } from './redis-library.ts';
 import type { Script } from './run-script.ts';
-import { withServerVariables } from './script-globals.ts';
 import { parseScriptFlags, withoutShebang } from './shebang.ts';
 
 type ScriptKind = 'script' | 'evaluated';
@@ -29,9 +26,6 @@ const NO_ROOM = limitError(
 /** The first line is parsed at each call. */
 const SHEBANG_BYTES_PER_WORK = 32;
 
-const GLOBALS = withServerVariables(SCRIPT_FIELDS, ({ api, libraries }) =>
-  createGlobals({ ...api, ...libraries, KEYS: false, ARGV: false }),
-);
 const chunks = new CompiledChunks('@user_script');
 /** The script that ran last is likely to run next. */
 let last: { readonly text: string; readonly script: Script; readonly compilingBytes: number } | undefined;
@@ -98,7 +92,7 @@ function scriptOf(store: StoreScope, sha: string, text: string): Script | ErrorR
       globals.set('ARGV', args);
       return call(chunk(globals), []);
     };
-    last = { text, compilingBytes, script: { name: sha, flags, globals: GLOBALS, run } };
+    last = { text, compilingBytes, script: { name: sha, flags, globals: 'scripts', run } };
     return last.script;
   } catch (error) {
     if (error instanceof TooComplex) return limitError(`ERR the script is too large: ${error.message}`);

@@ -1,5 +1,5 @@
 /** The replicated state that does not belong to one database. Only entries of the log change it. */
-import { SINCE, VERSION } from '../../paxos/cluster-version.ts';
+import type { Rules } from '../keyspace/keyspace.ts';
 import { Definitions } from './definitions.ts';
 import { Digest } from './digest.ts';
 import type { EvictionCandidates } from './eviction-candidates.ts';
@@ -10,12 +10,9 @@ import { LoggedSubscriberCounts } from './subscriber-counts.ts';
 import { Uploads } from './uploads.ts';
 import { Waits } from './waits.ts';
 
-export class ClusterState {
-  /**
-   * The cluster version at the current slot. Commands apply exactly as in the release that introduced that
-   * version.
-   */
-  agreedVersion = VERSION;
+export abstract class ClusterState {
+  /** The rules that apply at the current slot. `VersionedState` selects them. */
+  abstract readonly rules: Rules;
   /** The log's time: the stamp of the newest batch that has been applied or is being applied. */
   timeMs = 0;
   growth: GrowthBounds = NO_BOUNDS;
@@ -57,11 +54,9 @@ export class ClusterState {
     return this.#createSequence;
   }
 
-  /**
-   * An expiry time at or before this time has passed. It is 0 in versions where a key exists until deleted.
-   */
+  /** An expiry time at or before this time has passed. It is 0 unless the rules hide expired keys. */
   get expiryCutoffMs(): number {
-    return this.agreedVersion < SINCE.absentWhenExpired ? 0 : this.timeMs;
+    return this.rules.hidesExpiredKeys ? this.timeMs : 0;
   }
 
   /** Adds a batch to the digest before its commands are executed. */

@@ -3,7 +3,6 @@
  * (`replica/writes/memory-agreement.ts`). It is stored as a setting, so it is part of the digest, of
  * snapshots and of backups.
  */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { LIMIT_PREFIX, settingsReader } from './definitions.ts';
 import { evictionSettingsOf } from './eviction-settings.ts';
@@ -44,7 +43,7 @@ export function enforcedSafeBytes(state: ClusterState): number {
 
 /** Whether the cluster allows the data and the scripts that release 0.2.0 did, whatever its memory is. */
 export function isExemptFromBudget(state: ClusterState): boolean {
-  return state.agreedVersion < SINCE.safeQuota || loggedSafeQuota(state)?.isEnforced === false;
+  return state.rules.fixedMemoryBudgetBytes !== undefined || loggedSafeQuota(state)?.isEnforced === false;
 }
 
 /** Returns the setting `maxmemory`, or else the leader's `--data-quota`. 0 means no quota. */

@@ -3,9 +3,7 @@
  * (`replica/writes/memory-agreement.ts`). The budget is stored as a setting, so it is part of the digest, of
  * snapshots and of backups.
  */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { SCRIPT_BUDGET_BYTES_DEFAULT } from '../scripts/limits.ts';
-import { OLDER_SCRIPT_BUDGET } from '../older-limits.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { LIMIT_PREFIX } from './definitions.ts';
 
@@ -18,10 +16,9 @@ export function loggedScriptMemory({ definitions }: ClusterState): number | unde
   return text === undefined ? undefined : Number(text);
 }
 
-/** The memory that one script may use. It is the same on every replica, and fixed in version 3. */
+/** The memory that one script may use. It is the same on every replica. */
 export function agreedScriptMemory(state: ClusterState): number {
-  if (state.agreedVersion < SINCE.scriptMemory) return OLDER_SCRIPT_BUDGET.bytes;
-  return loggedScriptMemory(state) ?? SCRIPT_BUDGET_BYTES_DEFAULT;
+  return state.rules.fixedMemoryBudgetBytes ?? loggedScriptMemory(state) ?? SCRIPT_BUDGET_BYTES_DEFAULT;
 }
 
 export function setScriptMemory({ definitions }: ClusterState, bytes: number): void {

@@ -2,11 +2,10 @@
  * The two limits of a command: its work must fit the cluster's `work-budget`, and what it builds must fit the
  * memory budget. They are the same inside a script or a transaction as outside, and on every replica.
  */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
+import type { FixedLimit } from '../keyspace/data-rules.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { WORK_BUDGET_SETTING } from '../limits.ts';
-import type { CountLimit } from '../older-limits.ts';
 
 /** The memory that one item takes in the JavaScript heap, in addition to the bytes of its text. */
 export const HEAP_BYTES = {
@@ -25,10 +24,6 @@ export const PAGED_ELEMENT_BYTES = 32;
 
 /** Less than this fits any budget, so most commands need not look it up. */
 const UNCHECKED_BYTES_MAX = 1024 * 1024;
-
-export function hasBudgets({ agreedVersion }: Pick<Keyspace, 'agreedVersion'>): boolean {
-  return agreedVersion >= SINCE.budgets;
-}
 
 /** Returns the steps that one script, transaction or command may take. */
 export function workBudget(keyspace: Keyspace): number {
@@ -52,28 +47,25 @@ export function freeBytes({ atomicUnit }: Keyspace): number {
   return atomicUnit.memoryBudgetBytes - atomicUnit.heldBytes;
 }
 
-/** Returns an error if the command may not build something of this size. Earlier versions allow any size. */
+/** Returns an error if the command may not build something of this size. */
 export function refuseMemory(keyspace: Keyspace, bytes: number): ErrorReply | undefined {
-  if (bytes <= UNCHECKED_BYTES_MAX || !hasBudgets(keyspace) || bytes <= freeBytes(keyspace)) return undefined;
+  if (bytes <= UNCHECKED_BYTES_MAX || keyspace.rules.fitsMemoryBudget(keyspace, bytes)) return undefined;
   return limitError(
     `ERR too many elements: the command exceeds the memory budget of ${keyspace.atomicUnit.memoryBudgetBytes} bytes; use several commands, or give the replicas more memory`,
   );
 }
 
-/** Checks `count` elements that take `bytes` of memory in all. Earlier versions limit only their number. */
+/** Checks `count` elements that take `bytes` of memory in all. */
 export function refuseElements(
   keyspace: Keyspace,
   count: number,
   bytes: number,
-  older: CountLimit,
+  limit: FixedLimit | undefined,
 ): ErrorReply | undefined {
-  return refuseOlderCount(keyspace, count, older) ?? refuseMemory(keyspace, bytes);
+  return refuseCount(count, limit) ?? refuseMemory(keyspace, bytes);
 }
 
-export function refuseOlderCount(
-  keyspace: Keyspace,
-  count: number,
-  older: CountLimit,
-): ErrorReply | undefined {
-  return count > older.max && !hasBudgets(keyspace) ? older.error : undefined;
+/** Checks a count against one of `Rules.fixedLimits`, if the rules have that limit. */
+export function refuseCount(count: number, limit: FixedLimit | undefined): ErrorReply | undefined {
+  return limit !== undefined && count > limit.max ? limit.error(count) : undefined;
 }

@@ -2,7 +2,6 @@
  * Charges the work that collections do on their elements, at the place where they do it. Callers pass only
  * the lengths and the numbers of elements, never those of pages, which differ between replicas.
  */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { COPIED_BYTES, SCANNED_BYTES } from '../limits.ts';
 import type { WorkMeter } from './work-meter.ts';
 
@@ -17,11 +16,16 @@ const SKIPS_PER_WORK = 128;
 const SKIPPED_BYTES = 32;
 const PACKED_NAME_BYTES_MAX = 64;
 
+/** The part of `ClusterState` that decides whether this work is charged. */
+export interface ChargingState {
+  readonly rules: { readonly chargesBytes: boolean };
+}
+
 export class ElementMeter {
   readonly #work: Pick<WorkMeter, 'charge'>;
-  readonly #state: { readonly agreedVersion: number };
+  readonly #state: ChargingState;
 
-  constructor(work: Pick<WorkMeter, 'charge'>, state: { readonly agreedVersion: number }) {
+  constructor(work: Pick<WorkMeter, 'charge'>, state: ChargingState) {
     this.#work = work;
     this.#state = state;
   }
@@ -52,9 +56,9 @@ export class ElementMeter {
   }
 
   #charge(units: number): void {
-    if (this.#state.agreedVersion >= SINCE.chargedBytes) this.#work.charge(units);
+    if (this.#state.rules.chargesBytes) this.#work.charge(units);
   }
 }
 
 /** The meter for work that no command causes, such as loading a snapshot. */
-export const UNMETERED = new ElementMeter({ charge: () => undefined }, { agreedVersion: 0 });
+export const UNMETERED = new ElementMeter({ charge: () => undefined }, { rules: { chargesBytes: false } });

@@ -4,7 +4,7 @@ import type { Keyspace } from '../keyspace/keyspace.ts';
 import { STEP_COST } from '../limits.ts';
 import { LazyList, type LazyReply, type ReplyPart } from './lazy-reply.ts';
 import { COST, inBatches, LongWork, type ReadSteps, refuseCost, type Resources } from './long-work.ts';
-import { mayStream, readTexts, refuseUnstreamed, REPLY_TOO_LONG } from './reply-size.ts';
+import { mayStream, readTexts, refuseUnstreamed } from './reply-size.ts';
 
 /** The size of one part of a lazy reply, which is what the connection of a slow client holds. */
 export const PART_BYTES = 64 * 1024;
@@ -29,7 +29,7 @@ export function answerRange(
   elementCost: number = COST.read,
   details?: RangeDetails,
 ): Reply | LongWork {
-  const refusal = refuseUnstreamed(keyspace, bytes, REPLY_TOO_LONG);
+  const refusal = refuseUnstreamed(keyspace, bytes, 'elements');
   if (refusal !== undefined) return refusal;
   const cost = count * elementCost + bytes * COST.byte;
   if (cost <= STEP_COST) return refuseCost(keyspace, cost) ?? read(0, count);
@@ -42,7 +42,7 @@ export function answerLazily(cost: number, reply: LazyReply, resources?: Resourc
 }
 
 // oxlint-disable-next-line require-yield -- All the work is done while the reply is sent.
-function* returning(reply: LazyReply): ReadSteps {
+export function* returning(reply: LazyReply): ReadSteps {
   return reply;
 }
 

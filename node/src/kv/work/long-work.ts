@@ -4,13 +4,14 @@
  * they were when it started. A write saves them in its last step, and is invisible until then. In a
  * transaction or a script, all steps run without yielding.
  */
+import type { FixedLimit } from '../keyspace/data-rules.ts';
 import { STEP_COST } from '../limits.ts';
-import { OLDER_COSTS, olderTooCostly } from '../older-limits.ts';
-import { hasBudgets, overWorkBudget } from './budgets.ts';
+import { overWorkBudget, refuseCount } from './budgets.ts';
 import type { ErrorReply, Reply } from '../../redis/reply.ts';
-import { buildWhole, isLazy, type LazyReply } from './lazy-reply.ts';
+import { isLazy, type LazyReply } from './lazy-reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { noteProgress } from '../../liveness/progress-counter.ts';
+import { buildWhole } from './whole-reply.ts';
 
 /**
  * The cost per element of a sequential read, a lookup by name, an insertion or removal, and an insertion or
@@ -29,7 +30,7 @@ export const COST = {
 export const COST_OF_WORK = 16;
 
 /** One unit of cost takes as long as this many steps of a script. */
-const STEPS_PER_COST = 100;
+export const STEPS_PER_COST = 100;
 
 export type Steps<Result = Reply> = Generator<undefined, Result, undefined>;
 
@@ -64,21 +65,22 @@ export class LongWork {
   }
 }
 
-/** Charges a cost, or returns an error if it exceeds the work budget, or `olderMax` in earlier versions. */
+/** Charges a cost, or returns an error if it exceeds the work budget or a fixed limit. */
 export function refuseCost(
   keyspace: Keyspace,
   cost: number,
-  olderMax: number = OLDER_COSTS.atOnce,
+  limit: FixedLimit | undefined = keyspace.rules.fixedLimits.costAtOnce,
 ): ErrorReply | undefined {
   if (!fitsBudget(keyspace, cost)) return overWorkBudget(keyspace);
-  if (cost > olderMax && !hasBudgets(keyspace)) return olderTooCostly(cost, olderMax);
+  const refusal = refuseCount(cost, limit);
+  if (refusal !== undefined) return refusal;
   keyspace.chargeWork(cost / COST_OF_WORK);
   return undefined;
 }
 
 /** One step is always allowed, so most commands need not look the budget up. */
 export function fitsBudget(keyspace: Keyspace, cost: number): boolean {
-  return cost <= STEP_COST || !hasBudgets(keyspace) || cost * STEPS_PER_COST <= keyspace.atomicUnit.stepsLeft;
+  return cost <= STEP_COST || keyspace.rules.fitsWorkBudget(keyspace, cost);
 }
 
 /** Runs all steps, and builds a lazy reply as a whole if it fits the memory budget. */

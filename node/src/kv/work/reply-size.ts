@@ -3,8 +3,9 @@
  * replica builds the reply of a write, a transaction or a script, so it must fit the memory budget of the
  * smallest one. Other long replies are streamed, and have no limit (see `lazy-reply.ts`).
  */
-import { freeBytes, hasBudgets } from './budgets.ts';
-import { COPIED_BYTES, CREATED_KEY_BYTES_MAX, REPLY_BYTES_MAX } from '../limits.ts';
+import type { ReplyContent } from '../keyspace/data-rules.ts';
+import { freeBytes } from './budgets.ts';
+import { COPIED_BYTES } from '../limits.ts';
 import {
   type ErrorReply,
   KeyedReply,
@@ -16,29 +17,26 @@ import {
 } from '../../redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 
-/** These two errors are those of version 3. */
-export const REPLY_TOO_LARGE = limitError(
-  `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes, request it in parts`,
-);
-export const REPLY_TOO_LONG = limitError(
-  `ERR the elements are too long for one reply, which has at most ${REPLY_BYTES_MAX} bytes: use several commands`,
-);
-
 /** Smaller replies are negligible for any budget, so most commands skip the budget lookup. */
 const UNCHECKED_REPLY_BYTES_MAX = 1024 * 1024;
 
-/** The maximum RESP overhead of a popped element: lengths, line endings and a score. */
-const FRAMING_BYTES = 64;
-
 /** Whether a long reply of the current command may be streamed. */
 export function mayStream(keyspace: Keyspace): boolean {
-  return hasBudgets(keyspace) && !keyspace.atomicUnit.rollsBackAtLimit;
+  return keyspace.rules.streamsReplies && !keyspace.atomicUnit.rollsBackAtLimit;
 }
 
-/** Checks the size of a reply that is built as a whole. `older` is the command's error in version 3. */
-export function refuseBuilt(keyspace: Keyspace, bytes: number, older: ErrorReply): ErrorReply | undefined {
-  if (bytes <= UNCHECKED_REPLY_BYTES_MAX) return undefined;
-  if (!hasBudgets(keyspace)) return bytes > REPLY_BYTES_MAX ? older : undefined;
+/** Checks the size of a reply that is built as a whole. */
+export function refuseBuilt(
+  keyspace: Keyspace,
+  bytes: number,
+  content: ReplyContent,
+): ErrorReply | undefined {
+  return bytes <= UNCHECKED_REPLY_BYTES_MAX
+    ? undefined
+    : keyspace.rules.refuseLargeReply(keyspace, bytes, content);
+}
+
+export function refuseLargeReply(keyspace: Keyspace, bytes: number): ErrorReply | undefined {
   if (bytes <= freeBytes(keyspace)) return undefined;
   return limitError(
     `ERR the reply is too large for the memory budget of ${keyspace.atomicUnit.memoryBudgetBytes} bytes, request it in parts`,
@@ -49,23 +47,22 @@ export function refuseBuilt(keyspace: Keyspace, bytes: number, older: ErrorReply
 export function refuseUnstreamed(
   keyspace: Keyspace,
   bytes: number,
-  older: ErrorReply,
+  content: ReplyContent,
 ): ErrorReply | undefined {
-  return mayStream(keyspace) ? undefined : refuseBuilt(keyspace, bytes, older);
+  return mayStream(keyspace) ? undefined : refuseBuilt(keyspace, bytes, content);
 }
 
 /**
  * Checks the size of `count` elements before they are popped. One element is always allowed, because
- * otherwise it would block its queue. In version 3 the reply must fit with its framing and the key.
+ * otherwise it would block its queue.
  */
 export function refusePopped(
   keyspace: Keyspace,
   count: number,
   bytes: number,
-  older = REPLY_TOO_LONG,
+  content: ReplyContent = 'elements',
 ): ErrorReply | undefined {
-  if (hasBudgets(keyspace)) return count > 1 ? refuseBuilt(keyspace, bytes, older) : undefined;
-  return refuseBuilt(keyspace, bytes + CREATED_KEY_BYTES_MAX + (count + 1) * FRAMING_BYTES, older);
+  return refuseBuilt(keyspace, keyspace.rules.poppedReplyBytes(count, bytes), content);
 }
 
 /** Returns the total size of the bulk strings in a reply, at any depth. */
@@ -87,7 +84,7 @@ export function readTexts<Item, Text extends string | null>(
   keyspace: Keyspace,
   items: readonly Item[],
   read: (item: Item) => Text,
-  refuse = (bytes: number): ErrorReply | undefined => refuseBuilt(keyspace, bytes, REPLY_TOO_LARGE),
+  refuse = (bytes: number): ErrorReply | undefined => refuseBuilt(keyspace, bytes, 'values'),
 ): Text[] | ErrorReply {
   const texts: Text[] = [];
   let bytes = 0;

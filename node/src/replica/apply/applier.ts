@@ -20,12 +20,11 @@ import type { DigestHistory } from '../../kv/state/digest-history.ts';
 import { INTERNAL, likelyKeyIndex } from '../../kv/wrappers/internal-codes.ts';
 import type { SessionLimits } from '../../kv/state/session-limits.ts';
 import { Store } from '../../kv/store.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { BALLOT_NONE, type Ballot, compareBallots, type Slot } from '../../paxos/ballot.ts';
 import type { Entry } from '../../paxos/entry.ts';
 import { type ApplyFailure, applyFailure, type ApplyGate, type ApplyStep } from './apply-failure.ts';
 import { type ReadFailed, ReadGuard } from '../reads/read-guard.ts';
-import { EXPIRE_KEYS_MAX, EXPIRE_KEYS_MAX_BEFORE, UNPAUSED_WORK_MAX } from '../limits.ts';
+import { UNPAUSED_WORK_MAX } from '../limits.ts';
 import type { PendingBundle } from '../writes/pending-writes.ts';
 import { Failure } from '../replica-api.ts';
 import { PausedRead, PausedWrite } from '../../kv/execution/paused-command.ts';
@@ -287,10 +286,7 @@ export class Applier {
   }
 
   get #expireKeysMax(): number {
-    if (this.#expireKeysMaxOverride !== undefined) return this.#expireKeysMaxOverride;
-    return this.#store.state.agreedVersion < SINCE.absentWhenExpired
-      ? EXPIRE_KEYS_MAX_BEFORE
-      : EXPIRE_KEYS_MAX;
+    return this.#expireKeysMaxOverride ?? this.#store.rules.expireKeysMax;
   }
 
   *#applyBundle(slot: Slot, batch: BatchReader): Generator<undefined, number> {

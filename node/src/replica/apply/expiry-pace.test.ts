@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { EXPIRE_KEYS_MAX } from '../../kv/limits.ts';
 import { ExpiryPace } from './expiry-pace.ts';
-import { BATCH_WORK_MAX, EXPIRE_KEYS_MAX } from '../limits.ts';
+import { BATCH_WORK_MAX } from '../limits.ts';
 
 test('short batches delete no keys while an earlier one that does is not applied', () => {
   const pace = new ExpiryPace();

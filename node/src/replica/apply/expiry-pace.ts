@@ -4,8 +4,8 @@
  * would wait for all of them. So a batch deletes keys only if the previous such batch has been applied, or if
  * the commands since then may have created half as many keys as a batch deletes.
  */
+import { EXPIRE_KEYS_MAX } from '../../kv/limits.ts';
 import type { Slot } from '../../paxos/ballot.ts';
-import { EXPIRE_KEYS_MAX } from '../limits.ts';
 
 export class ExpiryPace {
   #lastSlot: Slot = 0;

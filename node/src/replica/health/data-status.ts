@@ -7,7 +7,6 @@ import {
   loggedSafeQuota,
 } from '../../kv/state/safe-quota.ts';
 import type { Store } from '../../kv/store.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import type { DatabaseStatus, DataStatus, ReplicaStatus } from '../replica-api.ts';
 
 export function dataStatus({ state, quota }: Store): DataStatus {
@@ -18,8 +17,7 @@ export function dataStatus({ state, quota }: Store): DataStatus {
     configuredQuotaBytes: configuredQuotaBytes(state),
     safeQuotaBytes: loggedSafeQuota(state)?.bytes ?? 0,
     isBudgetEnforced: !isExemptFromBudget(state),
-    managedSettings:
-      state.agreedVersion < SINCE.evictionSettings ? undefined : managedSettingsOf(state.definitions),
+    managedSettings: state.rules.hasManagedSettings ? managedSettingsOf(state.definitions) : undefined,
     diskFull: state.growth.diskFull,
   };
 }

@@ -143,7 +143,7 @@ export class MemoryAgreement {
     // An exempt cluster gets the warning about its quota instead.
     if (bytes <= affordableBytes || loggedSafeQuota(store.state)?.isEnforced === false) return;
     const remedy =
-      store.state.agreedVersion < SINCE.scriptMemory
+      store.rules.fixedMemoryBudgetBytes !== undefined
         ? 'The budget can be lowered when all members run release 0.3.0 or later. Until then, a script can exhaust the memory of this replica'
         : 'The leader will lower the budget. To keep it, give this replica more memory';
     const text = `scripts may use ${mebibytesText(bytes)}, but this replica can afford only ${mebibytesText(affordableBytes)}. ${remedy}`;

@@ -298,8 +298,8 @@ export class Proposer {
 
   #mayExpire(slot: Slot, work: number): boolean {
     const { applied, store } = this.#applier;
-    // An older release treats an expired key as present until it is deleted, so deletion must not be delayed.
-    if (store.state.agreedVersion < SINCE.absentWhenExpired) return true;
+    // If commands see an expired key until it is deleted, its deletion must not be delayed.
+    if (!store.rules.hidesExpiredKeys) return true;
     return this.#expiryPace.admits(slot, work, applied);
   }
 

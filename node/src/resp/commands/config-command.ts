@@ -4,6 +4,9 @@
  * it.
  */
 import { CONFIGURE } from '../../kv/commands/internal/settings.ts';
+import type { Rules } from '../../kv/keyspace/keyspace.ts';
+import { CURRENT_RULES } from '../../kv/rules/current.ts';
+import { agreedRules } from '../../kv/rules/selection.ts';
 import type { ReadonlyDefinitions } from '../../kv/state/definitions.ts';
 import {
   evictionPolicyOf,
@@ -12,7 +15,7 @@ import {
   QUOTA_SETTING,
 } from '../../kv/state/eviction-settings.ts';
 import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
-import { OLDER_RELEASE, SINCE, VERSION } from '../../paxos/cluster-version.ts';
+import { OLDER_RELEASE } from '../../paxos/cluster-version.ts';
 import {
   findSetting,
   olderValueOf,
@@ -80,7 +83,9 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
 
 function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
   const { definitions } = server.replica;
-  const { version, data, details } = server.topology.status();
+  const status = server.topology.status();
+  const { data, details } = status;
+  const rules = agreedRules(status) ?? CURRENT_RULES;
   return new Map([
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
@@ -103,7 +108,7 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
     // Streams are trimmed in blocks of a fixed number of entries, regardless of their size in bytes.
     ['stream-node-max-bytes', '0'],
     ...[...settingNamesOf(definitions), ...SETTING_ALIASES.keys()].map(
-      (name) => [name, shownValue(definitions, settingName(name), version ?? VERSION)] as const,
+      (name) => [name, shownValue(definitions, settingName(name), rules)] as const,
     ),
     [QUOTA_SETTING, String(data.quotaBytes)],
     // Programs check this to learn whether their own keys can be evicted.
@@ -111,8 +116,9 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
   ]);
 }
 
-function shownValue(definitions: ReadonlyDefinitions, name: string, version: number): string {
-  const isAgreed = (findSetting(name)?.since ?? 0) <= version;
+function shownValue(definitions: ReadonlyDefinitions, name: string, rules: Rules): string {
+  const setting = findSetting(name);
+  const isAgreed = setting === undefined || rules.supports(setting);
   return (isAgreed ? undefined : olderValueOf(name)) ?? settingOf(definitions, name);
 }
 
@@ -142,12 +148,12 @@ function delegate(caller: Caller, args: readonly string[]): Command | undefined 
   if (refuseChanges(caller, args) !== undefined) return undefined;
   const { replica } = caller.server;
   // Until the upgrade completes, a new setting has a fixed value, and setting that needs no write.
-  const version = replica.status().version ?? 0;
+  const rules = agreedRules(replica.status());
   const isNeeded = changesOf(withoutShownPolicy(caller, args)).some(([given, value]) => {
     const name = settingName(given);
     const setting = findSetting(name);
     if (setting === undefined) return false;
-    if (setting.since <= version) return true;
+    if (rules?.supports(setting) === true) return true;
     return name !== QUOTA_SETTING && setting.parse(value) !== (olderValueOf(name) ?? setting.initial);
   });
   return isNeeded ? CONFIGURE : undefined;
@@ -170,7 +176,7 @@ export function withoutShownPolicy({ server, client }: Caller, args: readonly st
 /** The passwords of a password file cannot be replaced, and a user cannot change together with a setting. */
 function setsPassword({ server, client }: Caller, args: readonly string[]): boolean {
   if (args.length !== 3 || args[1]?.toLowerCase() !== REQUIREPASS) return false;
-  const hasUsers = (server.replica.status().version ?? 0) >= knownCommand(INTERNAL.setUser).since;
+  const hasUsers = agreedRules(server.replica.status())?.supports(knownCommand(INTERNAL.setUser)) === true;
   return hasUsers && server.passwords === undefined && client.transaction.queuedCommands < 0;
 }
 
@@ -211,6 +217,7 @@ function refuseChanges(caller: Caller, args: readonly string[]): ErrorReply | un
 
 /** Until the upgrade completes, the quota comes from the flag, and only a value that keeps it is accepted. */
 function maySetQuota(server: ServerContext, value: string | undefined): boolean {
-  const { version, data } = server.topology.status();
-  return (version ?? 0) >= SINCE.evictionSettings || value === UNSET || value === String(data.quotaBytes);
+  const status = server.topology.status();
+  if (value === UNSET || value === String(status.data.quotaBytes)) return true;
+  return agreedRules(status)?.hasQuotaSetting === true;
 }

@@ -15,7 +15,7 @@ import { encodeTransaction, type QueuedCommand } from '../../kv/wrappers/multi-e
 import { Double, type Reply } from '../../redis/reply.ts';
 import { encodeOnce } from '../../kv/wrappers/session-command.ts';
 import { Store } from '../../kv/store.ts';
-import { SINCE, VERSION } from '../../paxos/cluster-version.ts';
+import { VERSION } from '../../paxos/cluster-version.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 import { restored, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
 import { COMMAND_TABLE } from './command-table.ts';
@@ -42,7 +42,7 @@ const CONTAINERS: Readonly<Record<string, Readonly<Record<string, { code: number
 function logged([name = '', ...args]: Words): QueuedCommand | undefined {
   const lower = name.toLowerCase();
   const subcommands = new Map(Object.entries(CONTAINERS[lower] ?? {}));
-  const command = commandByName(name.toUpperCase(), VERSION) ?? subcommands.get(args[0]?.toLowerCase() ?? '');
+  const command = commandByName(name.toUpperCase()) ?? subcommands.get(args[0]?.toLowerCase() ?? '');
   return command === undefined ? undefined : { code: command.code, args };
 }
 
@@ -157,7 +157,7 @@ class CheckedStore {
       for (const protocol of [2, 3] as const) {
         assert.equal(splitReplies(encodeReply(reply, protocol), protocol).length, 1);
       }
-      if (this.store.state.agreedVersion >= SINCE.clampedIntegers) assertExactIntegers(reply);
+      if (this.store.state.agreedVersion >= 4) assertExactIntegers(reply);
       return reply;
     } catch (error) {
       throw new Error(`seed ${this.#seed}: ${shown(words)}`, { cause: error });

@@ -1,18 +1,15 @@
 /** The range of bit offsets. Bit 0 is the most significant bit of the first byte. */
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
 import { integerArgument, refuse } from '../../declaration/argument-reader.ts';
-import { LONG_VALUE_RULE, VALUE_RULE } from '../../error-replies.ts';
+import { LONG_VALUE_RULE } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { LONG_STRING_BYTES_MAX, STRING_BYTES_MAX } from '../../limits.ts';
-import { hasLongStrings } from '../support/string-values.ts';
 
 /** The last bit of Redis's longest string. Values here are shorter, and bits beyond them read as 0. */
 const BIT_OFFSET_MAX = 2 ** 32 - 1;
 
 const NOT_A_BIT_OFFSET = new ErrorReply('ERR bit offset is not an integer or out of range');
 /** The error has the same text for an offset that Redis would accept. */
-const BIT_OFFSET_TOO_HIGH = limitError(NOT_A_BIT_OFFSET.message, LONG_VALUE_RULE);
-const OLDER_BIT_OFFSET_TOO_HIGH = limitError(NOT_A_BIT_OFFSET.message, VALUE_RULE);
+export const BIT_OFFSET_TOO_HIGH = limitError(NOT_A_BIT_OFFSET.message, LONG_VALUE_RULE);
 
 /** Parses an offset that is given in units of `unitBits` bits, and returns it in bits. */
 export function bitOffsetArgument(text: string, unitBits = 1): number {
@@ -21,7 +18,6 @@ export function bitOffsetArgument(text: string, unitBits = 1): number {
 }
 
 /** Refuses a write that would make the value longer than the limit. */
-export function requireWritable(keyspace: Keyspace, offset: number, bits: number): void {
-  if (!hasLongStrings(keyspace) && offset + bits > 8 * STRING_BYTES_MAX) refuse(OLDER_BIT_OFFSET_TOO_HIGH);
-  if (offset + bits > 8 * LONG_STRING_BYTES_MAX) refuse(BIT_OFFSET_TOO_HIGH);
+export function requireWritable({ rules }: Keyspace, offset: number, bits: number): void {
+  if (offset + bits > 8 * rules.stringBytesMax) refuse(rules.bitOffsetTooHigh);
 }

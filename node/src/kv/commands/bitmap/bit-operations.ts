@@ -1,15 +1,15 @@
 /** `BITOP` combines strings bit by bit. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { ErrorReply, limitError, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { keywordArgument } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import { asKeyword } from '../../declaration/keyword.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
+import type { BitOperation } from '../../keyspace/data-rules.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COMBINED_BYTES_MAX, COPIED_BYTES, COPY_WORK_MAX } from '../../limits.ts';
-import { hasLongStrings } from '../support/string-values.ts';
+import { COPY_WORK_MAX } from '../../limits.ts';
 
 export const BIT_OPERATION_COMMANDS: readonly Command[] = [
   command({
@@ -27,8 +27,7 @@ export const BIT_OPERATION_COMMANDS: readonly Command[] = [
       NEWER_OPERATIONS.some((name) => name === asKeyword(operation)) ? SINCE.newerOptions : 0,
     run(keyspace, args) {
       const [operationText, destination] = args;
-      const known = keyspace.agreedVersion >= SINCE.newerOptions ? OPERATIONS : OLDER_OPERATIONS;
-      const name = keywordArgument<Operation>(operationText, known);
+      const name = keywordArgument(operationText, keyspace.rules.bitOperations);
       const keys = args.slice(2);
       if (name === 'NOT' && keys.length !== 1) return ONE_SOURCE;
       if (comparesFirst(name) && keys.length < 2)
@@ -40,25 +39,20 @@ export const BIT_OPERATION_COMMANDS: readonly Command[] = [
 ];
 
 const ONE_SOURCE = new ErrorReply('ERR BITOP NOT must be called with a single source key.');
-const SOURCES_TOO_LONG = limitError(
-  `ERR the source values are too long: the limit is ${COMBINED_BYTES_MAX} bytes together`,
-);
 
 /** The sources are read and the result is written in parts of this size. */
 const PART_BYTES = 64 * 1024;
 
-const OLDER_OPERATIONS = ['AND', 'OR', 'XOR', 'NOT'] as const;
 const NEWER_OPERATIONS = ['DIFF', 'DIFF1', 'ANDOR', 'ONE'] as const;
-const OPERATIONS = [...OLDER_OPERATIONS, ...NEWER_OPERATIONS];
+export const BIT_OPERATIONS = ['AND', 'OR', 'XOR', 'NOT', ...NEWER_OPERATIONS] as const;
 
-type Operation = (typeof OPERATIONS)[number];
 type Sources = readonly (KeyRecord | undefined)[];
 
 /**
  * These operations compare the first source with the union of the others. `DIFF` keeps the bits that only the
  * first has, `DIFF1` those that only the union has, and `ANDOR` those that both have.
  */
-function comparesFirst(operation: Operation): operation is 'DIFF' | 'DIFF1' | 'ANDOR' {
+function comparesFirst(operation: BitOperation): operation is 'DIFF' | 'DIFF1' | 'ANDOR' {
   return operation === 'DIFF' || operation === 'DIFF1' || operation === 'ANDOR';
 }
 
@@ -66,14 +60,14 @@ function comparesFirst(operation: Operation): operation is 'DIFF' | 'DIFF1' | 'A
 function storeCombined(
   keyspace: Keyspace,
   destination: string,
-  operation: Operation,
+  operation: BitOperation,
   sources: Sources,
 ): Reply {
   const lengths = sources.map((source) => source?.valueBytes ?? 0);
   const length = lengths.reduce((longest, each) => Math.max(longest, each), 0);
-  if (hasLongStrings(keyspace)) keyspace.chargeWork(sources.length / 4);
-  else if (lengths.reduce((sum, each) => sum + each, 0) > COMBINED_BYTES_MAX) return SOURCES_TOO_LONG;
-  else keyspace.chargeWork((length * sources.length) / COPIED_BYTES + sources.length / 8);
+  const work = keyspace.rules.bitOperationWork(lengths, length);
+  if (work instanceof ErrorReply) return work;
+  keyspace.chargeWork(work);
   if (length > 0) {
     const parts = combined(keyspace, operation, sources, zerosFrom(operation, lengths) ?? length, length);
     keyspace.strings.putParts(destination, length, parts, 0);
@@ -88,7 +82,7 @@ function storeCombined(
  * Returns the offset from which the result must be 0, judging by the source lengths alone, or undefined if
  * there is none.
  */
-function zerosFrom(operation: Operation, lengths: readonly number[]): number | undefined {
+function zerosFrom(operation: BitOperation, lengths: readonly number[]): number | undefined {
   if (operation === 'AND') return lengths.reduce((least, each) => Math.min(least, each));
   return operation === 'DIFF' || operation === 'ANDOR' ? lengths[0] : undefined;
 }
@@ -97,7 +91,7 @@ function zerosFrom(operation: Operation, lengths: readonly number[]): number | u
  * Returns the sources that affect the result, longest first. Repeating a key changes nothing, except that two
  * equal sources of XOR cancel each other, and that ONE must see their bits twice.
  */
-function effectiveSources(operation: Operation, sources: Sources): KeyRecord[] {
+function effectiveSources(operation: BitOperation, sources: Sources): KeyRecord[] {
   const distinct = new Map<string, KeyRecord>();
   const repeated = new Map<string, KeyRecord>();
   for (const source of sources) {
@@ -112,7 +106,7 @@ function effectiveSources(operation: Operation, sources: Sources): KeyRecord[] {
 /** Yields the parts of the result, which is 0 from `readEnd` on. A short source is padded with zeros. */
 function* combined(
   keyspace: Keyspace,
-  operation: Operation,
+  operation: BitOperation,
   sources: Sources,
   readEnd: number,
   length: number,
@@ -150,7 +144,7 @@ function* combined(
 }
 
 /** For an operation that `comparesFirst`, `part` is the first source and `result` the union of the others. */
-function joinWords(operation: Operation, result: Int32Array, part: Int32Array, count: number): void {
+function joinWords(operation: BitOperation, result: Int32Array, part: Int32Array, count: number): void {
   if (operation === 'AND' || operation === 'ANDOR') {
     for (let at = 0; at < count; at += 1) result[at] = (result[at] as number) & (part[at] as number);
   } else if (operation === 'OR') {

@@ -12,9 +12,7 @@ import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COPIED_BYTES } from '../../limits.ts';
 import { StringEditor } from '../support/string-editor.ts';
-import { hasLongStrings } from '../support/string-values.ts';
 import { bitOffsetArgument, requireWritable } from './bit-offsets.ts';
 
 export const BITFIELD_COMMANDS: readonly Command[] = [
@@ -127,7 +125,7 @@ function changeFields(keyspace: Keyspace, key: string, operations: readonly Oper
   const length = operations
     .filter(isWrite)
     .reduce((longest, { offset, bits }) => Math.max(longest, Math.ceil((offset + bits) / 8)), previousLength);
-  keyspace.chargeWork((hasLongStrings(keyspace) ? 0 : length / COPIED_BYTES) + operations.length / 4);
+  keyspace.chargeWork(keyspace.rules.extraStringWork(length) + operations.length / 4);
   const bytes = new StringEditor(keyspace, key, record);
   let isChanged = length !== previousLength;
   const replies = operations.map((operation) => {

@@ -9,7 +9,7 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { chargeOlderCopy, offsetFromStart } from '../support/string-values.ts';
+import { offsetFromStart } from '../support/string-values.ts';
 import { bitOffsetArgument, requireWritable } from './bit-offsets.ts';
 
 export const BITMAP_COMMANDS: readonly Command[] = [
@@ -86,7 +86,7 @@ function setBit(keyspace: Keyspace, [key, offsetText, bit]: Arguments<3>): Reply
   const length = isInside ? record.valueBytes : position + 1;
   const previousByte = isInside ? keyspace.strings.read(record, position, position + 1).charCodeAt(0) : 0;
   const previousBit = (previousByte & mask) === 0 ? 0 : 1;
-  chargeOlderCopy(keyspace, length);
+  keyspace.chargeWork(keyspace.rules.extraStringWork(length));
   // As in Redis, setting a bit to its current value does not count as a change for WATCH.
   if (isInside && Number(bit) === previousBit) return previousBit;
   const byte = String.fromCharCode(bit === '1' ? previousByte | mask : previousByte & ~mask);
@@ -160,7 +160,7 @@ function* partsOf(
   const bytes = Buffer.from(words.buffer);
   for (let at = start; at < end; at += PART_BYTES) {
     const length = bytes.latin1Write(keyspace.strings.read(record, at, Math.min(end, at + PART_BYTES)));
-    chargeOlderCopy(keyspace, length);
+    keyspace.chargeWork(keyspace.rules.extraStringWork(length));
     keyspace.collections.meter.scanned(words.length);
     if (bit === 0)
       for (let index = 0; index < words.length; index += 1) words[index] = ~(words[index] as number);

@@ -2,7 +2,6 @@
  * `DUMP` and `RESTORE`. A payload contains the name of the type, the number of rows, and the rows. Each of
  * these is prefixed with its length. `RESTORE` also accepts the payloads of Redis (`dump/redis-payload.ts`).
  */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
 import { elementPlaces } from '../../collections/collection-value.ts';
 import { lengthBytes, withLength } from '../../collections/pages/entry-text.ts';
@@ -12,18 +11,16 @@ import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { BAD_FORMAT, checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
-import { hasRedisVersion, initialCost, RedisPayload } from '../../dump/redis-payload.ts';
+import { initialCost, RedisPayload } from '../../dump/redis-payload.ts';
 import { isCount, type Row } from '../../dump/row-format.ts';
 import { ROW_FORMATS } from '../../dump/value-rows.ts';
 import { invalidExpireTime } from '../../error-replies.ts';
+import { LONG_STRING_BYTES_MAX } from '../../limits.ts';
 import { COST, inBatches, LongWork, type Steps } from '../../work/long-work.ts';
 import { isPast } from '../../heap/key-record.ts';
 import { VALUE_TYPES, type ValueType } from '../../heap/value-type.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { DEADLINE_KINDS, deadlineMs } from '../support/deadline.ts';
-import { stringBytesMax } from '../support/string-values.ts';
-import { OLDER_DUMP_ROWS_MAX } from '../../older-limits.ts';
-import { hasBudgets } from '../../work/budgets.ts';
 
 export const DUMP_COMMANDS: readonly Command[] = [
   command({
@@ -41,7 +38,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
       const { type } = record;
       const places = type === 'string' ? undefined : elementPlaces(record.value);
       const lengths = places?.roots.map(({ length }) => length) ?? [];
-      if ((lengths[0] ?? 0) > rowsMax(keyspace)) return tooLarge(keyspace);
+      if ((lengths[0] ?? 0) > keyspace.rules.dumpRowsMax) return keyspace.rules.dumpTooLarge;
       const bytes = places?.bytes ?? record.valueBytes;
       const cost = Math.max(0, ...lengths) * COST.lookup + bytes * COST.byte;
       return new LongWork(cost, writePayload(keyspace, type, ROW_FORMATS[type].read(keyspace, key)), {
@@ -84,38 +81,30 @@ const RESTORE_OPTIONS = {
 };
 const RESTORE_RULES = { exclusive: [['IDLETIME', 'FREQ']] } as const;
 
-/** From version 4 on, only the size of a payload is limited. A row takes at least one byte. */
-function rowsMax(keyspace: Keyspace): number {
-  return hasBudgets(keyspace) ? stringBytesMax(keyspace) : OLDER_DUMP_ROWS_MAX;
-}
-
-function tooLarge(keyspace: Keyspace): ErrorReply {
-  const elements = hasBudgets(keyspace) ? '' : `${OLDER_DUMP_ROWS_MAX} elements and `;
-  return limitError(
-    `ERR the value is too large: a DUMP payload holds at most ${elements}${stringBytesMax(keyspace)} bytes, read it in parts`,
-  );
-}
+export const DUMP_TOO_LARGE = limitError(
+  `ERR the value is too large: a DUMP payload holds at most ${LONG_STRING_BYTES_MAX} bytes, read it in parts`,
+);
 
 function* writePayload(keyspace: Keyspace, type: ValueType, rows: Iterable<Row>): Steps {
-  const bytesMax = stringBytesMax(keyspace);
+  const bytesMax = keyspace.rules.stringBytesMax;
   let content = '';
   let count = 0;
   let bytes = 0;
   // The size is checked before texts are joined, because together they may exceed the longest string of V8.
   const encode = (row: Row): string => {
     for (const { length } of row) bytes += lengthBytes(length) + length;
-    if (bytes > bytesMax) refuse(tooLarge(keyspace));
+    if (bytes > bytesMax) refuse(keyspace.rules.dumpTooLarge);
     return withLength(row.reduce((text, each) => text + withLength(each), ''));
   };
   for (const batch of inBatches(Iterator.from(rows).map(encode), rowCost)) {
     // Unlike `join`, the operator does not copy a long row.
     content += batch.slice(0, -1).join('') + (batch.at(-1) as string);
     count += batch.length;
-    if (content.length > bytesMax || count > rowsMax(keyspace)) return tooLarge(keyspace);
+    if (content.length > bytesMax || count > keyspace.rules.dumpRowsMax) return keyspace.rules.dumpTooLarge;
     yield;
   }
   const payload = sealPayload(withLength(type) + withLength(String(count)) + content);
-  return payload.length > bytesMax ? tooLarge(keyspace) : payload;
+  return payload.length > bytesMax ? keyspace.rules.dumpTooLarge : payload;
 }
 
 function rowCost(row: string): number {
@@ -140,19 +129,20 @@ function restore(keyspace: Keyspace, args: Arguments<3>, { nowMs }: Context): Re
   if (options.REPLACE !== true && keyspace.find(key) !== undefined) return KEY_EXISTS;
   const ttl = integerArgument(ttlText);
   if (ttl < 0) return NEGATIVE_TTL;
-  if (payload.length > stringBytesMax(keyspace)) return tooLarge(keyspace);
+  if (payload.length > keyspace.rules.stringBytesMax) return keyspace.rules.dumpTooLarge;
   const kind = options.ABSTTL === true ? DEADLINE_KINDS.PXAT : DEADLINE_KINDS.PX;
   const expiresAtMs = ttl === 0 ? 0 : deadlineMs(ttl, kind, nowMs);
   const content = openPayload(payload);
   if (content === undefined) {
-    if (keyspace.agreedVersion < SINCE.redisPayloads || !hasRedisVersion(payload)) return NOT_A_PAYLOAD;
+    if (!keyspace.rules.isRedisPayload(payload)) return NOT_A_PAYLOAD;
     const target = expiresAtMs === undefined ? undefined : { key, expiresAtMs, nowMs };
     return new LongWork(initialCost(payload), restoreFromRedis(keyspace, payload, target));
   }
   if (expiresAtMs === undefined) return invalidExpireTime('restore');
   const [name, count] = checkedTexts(content);
   const type = VALUE_TYPES.find((each) => each === name);
-  if (type === undefined || count === '0' || !isCount(count, rowsMax(keyspace))) return BAD_FORMAT.reply;
+  if (type === undefined || count === '0' || !isCount(count, keyspace.rules.dumpRowsMax))
+    return BAD_FORMAT.reply;
   const rows = Number(count);
   const cost = rows * COST.sortedChange + content.length * COST.hashedByte;
   return new LongWork(cost, restoreOwn(keyspace, { type, rows, content }, { key, expiresAtMs, nowMs }));

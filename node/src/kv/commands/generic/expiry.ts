@@ -1,6 +1,4 @@
 /** Commands that set, return and remove the expiry time of a key. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
-import { clampedInteger, integerOf } from '../../../redis/integer.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import { ArgumentReader, flag, integerArgument, refuse } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
@@ -162,7 +160,7 @@ function reportDeadline(convert: (deadline: number, nowMs: number) => number): R
     if (record.expiresAtMs === 0) return NO_DEADLINE;
     const amount = convert(record.expiresAtMs, nowMs);
     // Expiry times are doubles, so the highest ones are rounded up to 2^63.
-    return keyspace.agreedVersion >= SINCE.clampedIntegers ? clampedInteger(amount) : integerOf(amount);
+    return keyspace.rules.expiryReply(amount);
   };
 }
 

@@ -1,7 +1,7 @@
 /** Finds the keys that match a pattern, for `KEYS`. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { Glob } from '../../../redis/glob.ts';
-import { type ErrorReply, limitError, type Reply } from '../../../redis/reply.ts';
+import type { ErrorReply, Reply } from '../../../redis/reply.ts';
+import type { MatchLimits } from '../../keyspace/data-rules.ts';
 import type { Keyspace, KeysReader } from '../../keyspace/keyspace.ts';
 import {
   KEYS_SLICE,
@@ -9,19 +9,21 @@ import {
   MATCH_STEPS,
   MATCH_STEPS_MAX,
   PATTERN_BYTES_MAX,
-  REPLY_BYTES_MAX,
   STEP_COST,
 } from '../../limits.ts';
-import { OLDER_COUNTS } from '../../older-limits.ts';
-import { hasBudgets, HEAP_BYTES, overWorkBudget, refuseElements } from '../../work/budgets.ts';
+import { HEAP_BYTES, overWorkBudget, refuseElements } from '../../work/budgets.ts';
 import { LazyList } from '../../work/lazy-reply.ts';
 import { PART_BYTES } from '../../work/long-reads.ts';
 import { COST_OF_WORK, fitsBudget, LongWork, type ReadSteps } from '../../work/long-work.ts';
 import { refuseBuilt } from '../../work/reply-size.ts';
 import { matchingWork, PATTERN_TOO_LONG, TOO_MANY_STEPS } from '../support/scan-options.ts';
 
-/** The error of version 3. */
-const KEYS_TOO_LARGE = limitError(`ERR the names are over the limit of ${REPLY_BYTES_MAX} bytes, use SCAN`);
+/** Matching is limited for each key and each slice, so a walk can visit any number of keys. */
+export const SLICED_MATCHING: MatchLimits = {
+  keyStepsMax: MATCH_STEPS_MAX,
+  sliceStepsMax: MATCH_SLICE_STEPS,
+  walkStepsMax: Number.POSITIVE_INFINITY,
+};
 
 /**
  * The approximate memory per key of the database: the share of the two readers, plus one bit that marks a
@@ -32,19 +34,24 @@ const HELD_BYTES_PER_KEY = 1 / 4;
 /** Lists the keys for a transaction or a script, which cannot pause. */
 export function keysAtOnce(keyspace: Keyspace, pattern: string): Reply {
   if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
-  const walk = new KeyWalk(keyspace, pattern, hasBudgets(keyspace));
+  const walk = new KeyWalk(keyspace, pattern, keyspace.rules.keysMatching);
   const found: string[] = [];
   let bytes = 0;
   const add = (key: string): ErrorReply | undefined => {
     found.push(key);
     bytes += key.length;
-    return refuseBuilt(keyspace, bytes, KEYS_TOO_LARGE);
+    return refuseBuilt(keyspace, bytes, 'names');
   };
   for (let visited = KEYS_SLICE; ; visited += KEYS_SLICE) {
     const error = walk.step(add);
     if (walk.isDone) return error ?? found;
     const refusal = fitsBudget(keyspace, walk.cost)
-      ? refuseElements(keyspace, visited, bytes + found.length * HEAP_BYTES.text, OLDER_COUNTS.visitedKeys)
+      ? refuseElements(
+          keyspace,
+          visited,
+          bytes + found.length * HEAP_BYTES.text,
+          keyspace.rules.fixedLimits.visitedKeys,
+        )
       : overWorkBudget(keyspace);
     if (refusal === undefined) continue;
     walk.close();
@@ -59,7 +66,7 @@ export function keysAtOnce(keyspace: Keyspace, pattern: string): Reply {
  */
 export function keysInSteps(keyspace: Keyspace, pattern: string): Reply | LongWork {
   if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
-  const walk = new KeyWalk(keyspace, pattern, true);
+  const walk = new KeyWalk(keyspace, pattern, SLICED_MATCHING);
   const first: string[] = [];
   const positions: number[] = [];
   let bytes = 0;
@@ -125,20 +132,18 @@ class KeyWalk {
   readonly #keyspace: Keyspace;
   readonly #glob: Glob;
   readonly #keys: KeysReader;
-  readonly #inSlices: boolean;
+  readonly #limits: MatchLimits;
   /** The walk reflects the moment at which it began. */
   readonly #expiryCutoffMs: number;
   #visited = 0;
   #work = 0;
 
-  /** Before version 4, the log limits the matching steps of the whole walk instead of those of each slice. */
-  constructor(keyspace: Keyspace, pattern: string, inSlices: boolean) {
+  constructor(keyspace: Keyspace, pattern: string, limits: MatchLimits) {
     this.#keyspace = keyspace;
     this.#expiryCutoffMs = keyspace.expiryCutoffMs;
-    this.#inSlices = inSlices;
+    this.#limits = limits;
     this.#glob = new Glob(pattern);
     keyspace.chargeWork(matchingWork(this.#glob));
-    if (!inSlices && keyspace.agreedVersion >= SINCE.boundedCommands) this.#glob.stepsMax = MATCH_STEPS_MAX;
     this.#keys = keyspace.openKeys(this.prefix);
   }
 
@@ -154,10 +159,7 @@ class KeyWalk {
   /** Visits one slice of keys, or fewer if matching takes long. */
   step(onMatch: OnMatch): ErrorReply | undefined {
     const stepsBefore = this.#glob.steps;
-    const error = this.#visit(
-      onMatch,
-      this.#inSlices ? stepsBefore + MATCH_SLICE_STEPS : Number.POSITIVE_INFINITY,
-    );
+    const error = this.#visit(onMatch, stepsBefore + this.#limits.sliceStepsMax);
     const work = KEYS_SLICE / 16 + (this.#glob.steps - stepsBefore) / MATCH_STEPS;
     this.#work += work;
     this.#keyspace.chargeWork(work);
@@ -172,6 +174,7 @@ class KeyWalk {
 
   #visit(onMatch: OnMatch, stepsEnd: number): ErrorReply | undefined {
     const glob = this.#glob;
+    const { keyStepsMax, walkStepsMax } = this.#limits;
     for (let visited = 0; visited <= KEYS_SLICE && glob.steps < stepsEnd; visited += 1) {
       const record = this.#keys.next();
       if (record?.key.startsWith(glob.prefix) !== true) {
@@ -180,7 +183,7 @@ class KeyWalk {
       }
       this.#visited += 1;
       if (this.#keyspace.isExpired(record, this.#expiryCutoffMs)) continue;
-      if (this.#inSlices) glob.stepsMax = glob.steps + MATCH_STEPS_MAX;
+      glob.stepsMax = Math.min(walkStepsMax, glob.steps + keyStepsMax);
       const isMatch = glob.matches(record.key);
       if (glob.isSpent) return TOO_MANY_STEPS;
       const error = isMatch ? onMatch(record.key, this.#visited - 1) : undefined;

@@ -1,5 +1,4 @@
 /** Commands that test, delete and rename keys of any type. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { OK, type Reply, Status } from '../../../redis/reply.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
@@ -8,7 +7,6 @@ import type { Notification } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { NO_SUCH_KEY } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { KEYS_UNSORTED_MAX } from '../../limits.ts';
 import { nextRandom } from '../support/random-choice.ts';
 import { COPY_COMMANDS } from './copies.ts';
 
@@ -121,7 +119,7 @@ const TYPE_NONE = new Status('none');
 
 /** Many keys are deleted faster in key order. */
 function deleteKeys(keyspace: Keyspace, keys: readonly string[]): Reply {
-  const sorts = keys.length > KEYS_UNSORTED_MAX && keyspace.agreedVersion >= SINCE.sortedKeys;
+  const sorts = keys.length > keyspace.rules.unsortedKeysMax;
   let count = 0;
   for (const key of sorts ? keys.toSorted() : keys) {
     const record = keyspace.find(key);

@@ -1,12 +1,10 @@
 /** Commands that list keys: `SCAN` incrementally, and `KEYS` in one reply. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import type { Glob } from '../../../redis/glob.ts';
 import { type Reply } from '../../../redis/reply.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { MATCH_SLICE_STEPS, MATCH_STEPS_MAX } from '../../limits.ts';
 import {
   cursorArgument,
   DEFAULT_SCAN_COUNT,
@@ -52,8 +50,7 @@ function scan(keyspace: Keyspace, args: readonly string[]): Reply {
   const records = keyspace.createdBelow(cursor > 0 ? cursor : Number.POSITIVE_INFINITY, count + 1);
   let isComplete = records.length <= count;
   if (!isComplete) records.pop();
-  const stepsMax =
-    keyspace.agreedVersion >= SINCE.boundedCommands ? MATCH_SLICE_STEPS : Number.POSITIVE_INFINITY;
+  const stepsMax = keyspace.rules.scanMatching.sliceStepsMax;
   const found: string[] = [];
   let last = 0;
   for (const record of records) {
@@ -73,10 +70,9 @@ function scan(keyspace: Keyspace, args: readonly string[]): Reply {
   return [isComplete ? '0' : String(last), found];
 }
 
-/** Returns undefined if the match takes too many steps. Older versions have no such limit. */
+/** Returns undefined if the match takes too many steps. */
 function matchesInTime(keyspace: Keyspace, glob: Glob, key: string): boolean | undefined {
-  glob.stepsMax =
-    keyspace.agreedVersion >= SINCE.boundedCommands ? glob.steps + MATCH_STEPS_MAX : Number.POSITIVE_INFINITY;
+  glob.stepsMax = glob.steps + keyspace.rules.scanMatching.keyStepsMax;
   const isMatch = glob.matches(key);
   if (!glob.isSpent) return isMatch;
   keyspace.chargeWork(matchingWork(glob));

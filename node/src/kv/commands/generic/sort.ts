@@ -16,9 +16,8 @@ import { RefusedCommand } from '../../refused-command.ts';
 import { sortInSteps } from '../../work/sort-in-steps.ts';
 import type { ValueType } from '../../heap/value-type.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { OLDER_COUNTS } from '../../older-limits.ts';
-import { HEAP_BYTES, refuseElements, refuseMemory, refuseOlderCount } from '../../work/budgets.ts';
-import { refuseBuilt, REPLY_TOO_LONG } from '../../work/reply-size.ts';
+import { HEAP_BYTES, refuseCount, refuseElements, refuseMemory } from '../../work/budgets.ts';
+import { refuseBuilt } from '../../work/reply-size.ts';
 import { LONG_STRING_BYTES_MAX } from '../../limits.ts';
 
 export const SORT_COMMANDS: readonly Command[] = [
@@ -163,8 +162,8 @@ function sort(keyspace: Keyspace, args: Arguments<1>, context: Context, mode: Mo
   const sortedCount = isUnsorted ? 0 : length;
   const heldBytes = sortedCount * SORTED_ELEMENT_BYTES + (end + lookups) * HEAP_BYTES.text;
   const refusal =
-    refuseOlderCount(keyspace, sortedCount, OLDER_COUNTS.sortedElements) ??
-    refuseElements(keyspace, Math.max(end, lookups), heldBytes, OLDER_COUNTS.sortResults);
+    refuseCount(sortedCount, keyspace.rules.fixedLimits.sortedElements) ??
+    refuseElements(keyspace, Math.max(end, lookups), heldBytes, keyspace.rules.fixedLimits.sortResults);
   if (refusal !== undefined) return refusal;
   const cost = (isUnsorted ? end * COST.read : length * COST.change) + lookups * COST.lookup;
   const steps = replyOrStore({ keyspace, heldBytes }, sortable, end, options);
@@ -223,8 +222,7 @@ function* gather<Text extends string | null>(sorting: Sorting, texts: Iterable<T
     bytes += batchBytes;
     sorting.heldBytes += batchBytes;
     const refusal =
-      refuseMemory(sorting.keyspace, sorting.heldBytes) ??
-      refuseBuilt(sorting.keyspace, bytes, REPLY_TOO_LONG);
+      refuseMemory(sorting.keyspace, sorting.heldBytes) ?? refuseBuilt(sorting.keyspace, bytes, 'elements');
     if (refusal !== undefined) throw new RefusedCommand(refusal);
     gathered.push(...batch);
     yield;

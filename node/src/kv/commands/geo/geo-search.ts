@@ -10,8 +10,7 @@ import { keyAfter, keyAt } from '../../declaration/key-specs.ts';
 import { COST, inBatches, LongWork, type ReadSteps, type Steps } from '../../work/long-work.ts';
 import { sortInSteps } from '../../work/sort-in-steps.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { OLDER_COUNTS } from '../../older-limits.ts';
-import { freeBytes, HEAP_BYTES, refuseMemory, refuseOlderCount } from '../../work/budgets.ts';
+import { freeBytes, HEAP_BYTES, refuseCount, refuseMemory } from '../../work/budgets.ts';
 import { cellsOf, distanceWithin, type Shape } from './geo-shape.ts';
 import { distanceReply, placeReply } from './geo-texts.ts';
 import { type Place, placeOf, scoresIn } from './geohash.ts';
@@ -168,7 +167,7 @@ function* findMatches(
       const excess = refuseMemory(keyspace, bytes);
       if (excess !== undefined) return excess;
     }
-    const refusal = refuseOlderCount(keyspace, matches.length, OLDER_COUNTS.places);
+    const refusal = refuseCount(matches.length, keyspace.rules.fixedLimits.places);
     if (refusal !== undefined) return refusal;
     yield;
   }

@@ -1,5 +1,4 @@
 /** Commands that read and write the fields of a hash. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { addIntegers, parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, MapReply, OK, PairsReply, type Reply } from '../../../redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
@@ -293,7 +292,8 @@ function readAll(
   const details = { length, bytesBetween: (from: number, to: number) => hash.bytesBetween(from, to) };
   if (reply !== fieldsOf) return answerRange(keyspace, count, bytes, read, cost, details);
   // The fields may fit into a reply although the values do not, so the bytes count only toward the cost.
-  if (!sparesLongValues(keyspace) || bytes <= count * SHORT_ENTRY_BYTES_MAX)
+  const hasLongEntries = bytes > count * keyspace.rules.skippedBytesMax;
+  if (!hasLongEntries)
     return answerRange(keyspace, count, 0, read, cost + (bytes * COST.byte) / Math.max(1, length), details);
   // The hash has long entries, but whether its fields or its values are long is unknown until they are read.
   // The reply is therefore built in parts.
@@ -309,23 +309,19 @@ function randomFields(keyspace: Keyspace, args: Arguments<1>, { random }: Contex
   const refusal = refuseLookups(keyspace, hash.expiredCount);
   if (refusal !== undefined) return refusal;
   if (choice === undefined) return hash.at(Math.floor(random * hash.length)).name;
-  const countsValues = choice.isInPairs || !sparesLongValues(keyspace);
+  const { omittedValueBytes } = keyspace.rules;
   return answerChoice(
     keyspace,
     {
       length: hash.length,
       at: (position) => hash.at(position),
-      bytesOf: ({ name, payloadBytes }) => name.length + (countsValues ? payloadBytes : 0),
+      bytesOf: ({ name, payloadBytes }) =>
+        name.length + (choice.isInPairs ? payloadBytes : omittedValueBytes(payloadBytes)),
       reply: (entries) => (choice.isInPairs ? new PairsReply(entries.map(pairOf)) : fieldsOf(entries)),
     },
     choice.count,
     random,
   );
-}
-
-/** Older versions charge for the values of a hash even if a command returns only its fields. */
-function sparesLongValues({ agreedVersion }: Keyspace): boolean {
-  return agreedVersion >= SINCE.chargedBytes;
 }
 
 function fieldsOf(entries: readonly NamedEntry[]): string[] {

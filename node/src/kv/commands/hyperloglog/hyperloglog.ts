@@ -1,6 +1,5 @@
 /** Commands that estimate the number of distinct elements. A HyperLogLog is a string in Redis's format. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
-import { clampedInteger, type Integer } from '../../../redis/integer.ts';
+import type { Integer } from '../../../redis/integer.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../../redis/reply.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
@@ -10,8 +9,7 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { quotable } from '../../error-replies.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { OLDER_COUNTS } from '../../older-limits.ts';
-import { overWorkBudget, refuseOlderCount } from '../../work/budgets.ts';
+import { overWorkBudget, refuseCount } from '../../work/budgets.ts';
 import { COST_OF_WORK, fitsBudget } from '../../work/long-work.ts';
 import { StringEditor } from '../support/string-editor.ts';
 import { saveString } from '../support/string-values.ts';
@@ -54,7 +52,7 @@ export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
       keyspace.chargeWork(keys.length * REGISTERS_WORK);
       const estimate = estimateOf(keyspace, keys);
       // Registers that were overwritten can give any estimate, up to infinity.
-      return keyspace.agreedVersion >= SINCE.clampedIntegers ? clampedInteger(estimate) : estimate;
+      return keyspace.rules.estimateReply(estimate);
     },
   }),
   command({
@@ -142,7 +140,7 @@ function estimateOf(keyspace: Keyspace, keys: Arguments<1>): Integer {
 
 function refuseMerging(keyspace: Keyspace, count: number): ErrorReply | undefined {
   if (!fitsBudget(keyspace, count * REGISTERS_WORK * COST_OF_WORK)) return overWorkBudget(keyspace);
-  return refuseOlderCount(keyspace, count, OLDER_COUNTS.mergedCounters);
+  return refuseCount(count, keyspace.rules.fixedLimits.mergedCounters);
 }
 
 /** The destination is also one of the sources. */

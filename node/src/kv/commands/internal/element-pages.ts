@@ -17,7 +17,6 @@ import type { ValueType } from '../../heap/value-type.ts';
 import { command } from '../../declaration/declaration.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { hasBudgets } from '../../work/budgets.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 
 export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
@@ -83,7 +82,7 @@ class Page {
 
   constructor(limit: number, keyspace: Keyspace) {
     this.limit = limit;
-    const budgetBytes = hasBudgets(keyspace) ? keyspace.atomicUnit.memoryBudgetBytes : 0;
+    const budgetBytes = keyspace.rules.elementPageBudgetBytes(keyspace);
     this.#bytesMax = Math.min(Math.max(REFUSED_BYTES_MIN, budgetBytes), REFUSED_BYTES_MAX);
   }
 

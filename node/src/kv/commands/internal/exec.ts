@@ -14,7 +14,7 @@ import {
 } from '../../wrappers/multi-exec.ts';
 import { ErrorReply, isLimitError, OK, type Reply } from '../../../redis/reply.ts';
 import { textBytes } from '../../work/reply-size.ts';
-import { chargeTransaction, refuseTransaction, transactionWorkMax } from './transaction-bounds.ts';
+import { chargeTransaction } from './transaction-bounds.ts';
 import { command } from '../../declaration/declaration.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
@@ -59,14 +59,10 @@ export const ROLLBACK_ON_ERROR: Command = command({
 /** The memory of a simple reply, without its text. */
 const REPLY_BYTES = 32;
 
-const STOPPED = new ErrorReply(
+export const STOPPED = new ErrorReply(
   'ERR an earlier command of the transaction failed: this command was not executed',
 );
-const NESTED = new ErrorReply('ERR a transaction holds no transaction');
-/** Before version 4, each command after the work limit gets this reply. */
-export const TRANSACTION_TOO_LONG = new ErrorReply(
-  'ERR the transaction takes too long: this command was not executed',
-);
+export const NESTED = new ErrorReply('ERR a transaction holds no transaction');
 
 /**
  * Returns the replies in order, or nil if a watched key has changed. The error of one command does not affect
@@ -81,14 +77,21 @@ function execute(store: StoreScope, args: readonly string[], context: Context): 
     watches.map(({ key }) => key),
     commands.length,
   );
-  const isBounded = store.state.agreedVersion >= SINCE.boundedCommands;
-  const refusal = isBounded ? refuseTransaction(store, watches.length, commands) : undefined;
+  const { rules } = store;
+  const refusal = rules.refuseExec(store, watches.length, commands);
   if (refusal !== undefined) return refusal;
   if (!watchesHold(store, transaction)) return null;
-  const workMax = transactionWorkMax(store, commands, args.length + packedArgumentCount(args));
+  const workMax = rules.transactionWorkMax(store, commands, args.length + packedArgumentCount(args));
   store.work.restartCount();
-  if (store.state.agreedVersion < SINCE.wholeUnits)
-    return executeUntilLimit(store, commands, workMax, context);
+  return rules.runTransaction(store, commands, workMax, context);
+}
+
+export function runTransaction(
+  store: StoreScope,
+  commands: Commands,
+  workMax: number,
+  context: Context,
+): Reply {
   const reply = store.units.runTransaction(() => executeWhole(store, commands, workMax, context));
   recordRunaway(store, context.nowMs);
   store.scripts.host.onWork?.(store.work.counted);
@@ -158,44 +161,4 @@ function tooLarge(reason: string): ErrorReply {
 
 function rolledBack(reason: string): ErrorReply {
   return new ErrorReply(`ERR the transaction was rolled back and has changed nothing, because ${reason}`);
-}
-
-/**
- * The rules of versions 1 to 3, kept for their logs and for upgrades: a limit fails single commands, and the
- * others take effect.
- */
-function executeUntilLimit(
-  store: StoreScope,
-  commands: Commands,
-  workMax: number,
-  context: Context,
-): Reply[] {
-  const replies: Reply[] = [];
-  const isBounded = store.state.agreedVersion >= SINCE.boundedCommands;
-  const bytesOf = store.state.agreedVersion < SINCE.boundedReplies ? outerTextBytes : textBytes;
-  let stopsOnError = false;
-  for (const { code, args } of commands) {
-    if (stopsOnError && replies.at(-1) instanceof ErrorReply) replies.push(STOPPED);
-    else if (code === INTERNAL.exec) replies.push(NESTED);
-    else if (store.work.counted > workMax) replies.push(TRANSACTION_TOO_LONG);
-    else if (code === STOP_ON_ERROR.code) {
-      stopsOnError = true;
-      replies.push(OK);
-    } else {
-      const refused = isBounded ? store.admission.refuseGrowth(code, args) : undefined;
-      const reply = refused ?? store.executor.executeWithin(code, args, context);
-      store.work.charge(bytesOf(reply) / COPIED_BYTES);
-      replies.push(reply);
-    }
-  }
-  return replies;
-}
-
-/** Versions 1 and 2 do not count the texts of nested replies. */
-function outerTextBytes(reply: Reply): number {
-  if (typeof reply === 'string') return reply.length;
-  if (!Array.isArray(reply)) return 0;
-  let length = 0;
-  for (const element of reply as readonly Reply[]) if (typeof element === 'string') length += element.length;
-  return length;
 }

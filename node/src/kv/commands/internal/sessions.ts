@@ -11,7 +11,6 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { SCANNED_BYTES } from '../../limits.ts';
 import { chargeWrapper } from '../../work/wrapper-work.ts';
-import { sessionErrors } from './session-errors.ts';
 
 export const SESSION_COMMANDS: readonly Command[] = [
   storeCommand({
@@ -62,7 +61,7 @@ function end(store: StoreScope, [id]: Arguments<1>): Reply {
 function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
   const [id, sequenceText, fingerprint] = args;
   const { sessions } = store.state;
-  const errors = sessionErrors(store.state.agreedVersion);
+  const errors = store.rules.sessionErrors;
   const session = sessions.touch(id);
   if (session === undefined) return errors.noSession;
   const sequence = Number(sequenceText);

@@ -51,12 +51,12 @@ export const SETTINGS_COMMANDS: readonly Command[] = [
 ];
 
 /** The server has validated the arguments. Parameters that are not cluster-wide settings are ignored. */
-function changesIn({ state }: StoreScope, args: readonly string[], mayUnsetAny: boolean): Changes {
+function changesIn({ rules }: StoreScope, args: readonly string[], mayUnsetAny: boolean): Changes {
   const changes: Changes = new Map();
   for (const [name, text] of pairsIn(args)) {
     const setting = findSetting(name);
     // An older replica may have logged the name as a parameter that it cannot change.
-    if (setting === undefined || setting.since > state.agreedVersion) continue;
+    if (setting === undefined || !rules.supports(setting)) continue;
     const value = mayUnsetAny && text === UNSET ? UNSET : setting.parse(text);
     if (typeof value === 'string') changes.set(name, value);
   }

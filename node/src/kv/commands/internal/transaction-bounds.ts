@@ -1,14 +1,12 @@
 /** The limits of a transaction from any server. It is applied without a pause, so other clients must wait. */
-import { argumentWork, keysCounted, loggedKeysMax } from '../../declaration/command.ts';
+import { argumentWork } from '../../declaration/command.ts';
 import { WORK_OF_ARGUMENT, STEPS_PER_WORK } from '../../limits.ts';
-import { OLDER_TRANSACTION_WORK } from '../../older-limits.ts';
-import { hasBudgets, workBudget } from '../../work/budgets.ts';
+import { workBudget } from '../../work/budgets.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import { TRANSACTION_SCRIPTS_BYTES_MAX } from '../../scripts/limits.ts';
 import { scriptText } from '../../scripts/stored-scripts.ts';
 import type { StoreScope } from '../../scope/store-scope.ts';
 import type { Commands } from '../../wrappers/multi-exec.ts';
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { runsScript } from '../../wrappers/internal-codes.ts';
 import { chargeWrapper, DECODED_COMMAND_WORK } from '../../work/wrapper-work.ts';
 
@@ -20,10 +18,10 @@ export function refuseTransaction(
   keysCompared: number,
   commands: Commands,
 ): ErrorReply | undefined {
-  const keysMax = loggedKeysMax(store.state.agreedVersion);
-  const isTooMuch = commands.length > keysMax || keysCompared > keysMax || keysOf(store, commands) > keysMax;
+  const keysMax = store.rules.transactionKeysMax;
+  const isTooMuch =
+    commands.length > keysMax || keysCompared > keysMax || transactionKeys(store, commands) > keysMax;
   if (!isTooMuch) return refuseScripts(store, commands);
-  // Replicas must agree on replies, so this text must stay the same as in older releases.
   return new ErrorReply(
     `ERR a transaction has at most ${keysMax} commands, with at most ${keysMax} keys in all`,
   );
@@ -54,20 +52,12 @@ function refuseScripts(store: StoreScope, commands: Commands): ErrorReply | unde
 /**
  * Returns the work that a transaction may do before its last command. `argumentCount` is that of `kv.exec`.
  */
-export function transactionWorkMax(store: StoreScope, commands: Commands, argumentCount: number): number {
-  const version = store.state.agreedVersion;
-  if (hasBudgets(store.state))
-    return workBudget(store.keyspace) / STEPS_PER_WORK + WORK_OF_ARGUMENT * argumentCount;
-  if (version < SINCE.boundedCommands) return Number.POSITIVE_INFINITY;
-  const { base, ofKey, ofScripts } = OLDER_TRANSACTION_WORK;
-  if (version < SINCE.moreKeys) return base;
-  const hasScripts = Iterator.from(commands).some(({ code }) => runsScript(code));
-  return base + (hasScripts ? ofScripts : 0) + ofKey * keysOf(store, commands);
+export function transactionWorkMax(store: StoreScope, _commands: Commands, argumentCount: number): number {
+  return workBudget(store.keyspace) / STEPS_PER_WORK + WORK_OF_ARGUMENT * argumentCount;
 }
 
-function keysOf(store: StoreScope, commands: Commands): number {
+export function transactionKeys(store: StoreScope, commands: Commands): number {
   let keys = 0;
-  for (const { code, args } of commands)
-    keys += keysCounted(store.commands.byCode(code), args, store.state.agreedVersion);
+  for (const { code, args } of commands) keys += store.rules.keysCounted(store.commands.byCode(code), args);
   return keys;
 }

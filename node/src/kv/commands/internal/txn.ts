@@ -8,7 +8,6 @@ import type { Reply } from '../../../redis/reply.ts';
 import type { QueuedCommand } from '../../wrappers/multi-exec.ts';
 import { chargeTransaction, refuseTransaction } from './transaction-bounds.ts';
 import { decodeTxn } from '../../wrappers/conditional-txn.ts';
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
 export const TXN_COMMANDS: readonly Command[] = [
@@ -24,11 +23,10 @@ export const TXN_COMMANDS: readonly Command[] = [
   }),
 ];
 
-const TOO_LARGE = `REPLYTOOLARGE the values that the transaction reads are over ${TXN_REPLY_BYTES_MAX} bytes`;
 /** Like `DISK_FULL`, it makes no claim about earlier attempts of the same request. */
-const REPLY_TOO_LARGE = new ErrorReply(`${TOO_LARGE}: this request was not executed`);
-/** Versions 1 and 2 use this text instead. */
-const OLDER_REPLY_TOO_LARGE = new ErrorReply(`${TOO_LARGE}: nothing was done`);
+export const TXN_REPLY_TOO_LARGE = new ErrorReply(
+  `REPLYTOOLARGE the values that the transaction reads are over ${TXN_REPLY_BYTES_MAX} bytes: this request was not executed`,
+);
 
 /**
  * Takes the arguments of `encodeTxn`. Returns [1 or 0 for the first or second branch, the replies of its
@@ -46,14 +44,17 @@ function executeTxn(store: StoreScope, args: readonly string[], context: Context
       conditionHolds(keyspace.revisionOf(keyspace.find(key)), condition.kind, condition.expected) === true,
   );
   const branch = holds ? success : failure;
-  if (readBytesMax(store, branch) > TXN_REPLY_BYTES_MAX) {
-    return store.state.agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_REPLY_TOO_LARGE : REPLY_TOO_LARGE;
-  }
-  const replies =
-    store.state.agreedVersion < SINCE.wholeUnits
-      ? branch.map(({ code, args: own }) => store.executor.executeWithin(code, own, context))
-      : store.units.runTransaction(() => executeWhole(store, branch, context));
+  if (readBytesMax(store, branch) > TXN_REPLY_BYTES_MAX) return store.rules.txnReplyTooLarge;
+  const replies = store.rules.runTxnBranch(store, branch, context);
   return replies instanceof ErrorReply ? replies : [holds ? 1 : 0, replies, store.state.revision];
+}
+
+export function runTxnBranch(
+  store: StoreScope,
+  branch: readonly QueuedCommand[],
+  context: Context,
+): Reply[] | ErrorReply {
+  return store.units.runTransaction(() => executeWhole(store, branch, context));
 }
 
 /** The server has validated the operations, so any error is unexpected and fails the whole branch. */

@@ -59,7 +59,7 @@ export function refuseUserName(name: string): ErrorReply | undefined {
 function setUser(store: StoreScope, [, name, ...rules]: Arguments<2>): Reply {
   const user: UserRecord | ErrorReply =
     refuseUserName(name) ??
-    withRules(usersOf(store.state).get(name)?.record ?? newUser(), rules, store.state.agreedVersion);
+    withRules(usersOf(store.state).get(name)?.record ?? newUser(), rules, store.rules.supports);
   return user instanceof ErrorReply ? user : saveUser(store, name, JSON.stringify(user));
 }
 

@@ -9,7 +9,6 @@ import { countedKeys, keyAt } from '../../declaration/key-specs.ts';
 import type { Notification } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { OLDER_COUNTS } from '../../older-limits.ts';
 import { HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
 import { popCountArgument, readMultiPop } from '../support/pop-arguments.ts';
 import { ELEMENTS_PER_WORK } from './list-limits.ts';
@@ -141,7 +140,7 @@ function elementsBetween(
   // It must be possible to pop any single element.
   const heldBytes = to - from === 1 ? 0 : bytes + (to - from) * HEAP_BYTES.text;
   const refusal =
-    refuseElements(keyspace, to - from, heldBytes, OLDER_COUNTS.listElements) ??
+    refuseElements(keyspace, to - from, heldBytes, keyspace.rules.fixedLimits.listElements) ??
     refusePopped(keyspace, to - from, bytes);
   if (refusal !== undefined) return refusal;
   if (to - from === 1) return [list.get(from)];

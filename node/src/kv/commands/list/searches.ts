@@ -1,8 +1,7 @@
 /** Commands that search a list for an element, in steps if the list is long. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { ListElements } from '../../collections/list.ts';
-import { isSameEntry, SHORT_ENTRY_BYTES_MAX } from '../../collections/pages/long-entry.ts';
+import { isSameEntry } from '../../collections/pages/long-entry.ts';
 import {
   ArgumentReader,
   integerArgument,
@@ -16,7 +15,6 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import { COST, LongWork, type Steps } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { STEP_COST } from '../../limits.ts';
-import { OLDER_COUNTS } from '../../older-limits.ts';
 import { HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
 import { requireLength } from '../support/string-values.ts';
 import { ELEMENTS_PER_WORK } from './list-limits.ts';
@@ -112,16 +110,8 @@ interface Search {
 function startSearch(keyspace: Keyspace, list: ListElements, steps: Steps): Reply | LongWork {
   const first = steps.next();
   if (first.done === true) return first.value;
-  const bytes = Math.min(list.bytes, list.length * passedBytesMax(keyspace));
+  const bytes = Math.min(list.bytes, list.length * keyspace.rules.skippedBytesMax);
   return new LongWork(list.length * COMPARISON_COST + bytes * COST.byte, steps);
-}
-
-/**
- * Returns the maximum number of bytes that are charged for skipping an element. A long element is read and
- * charged only if it is as long as the search target. Older versions charge for the whole element.
- */
-function passedBytesMax({ agreedVersion }: Keyspace): number {
-  return agreedVersion < SINCE.chargedBytes ? Number.POSITIVE_INFINITY : SHORT_ENTRY_BYTES_MAX;
 }
 
 /** Returns the positions of the matching elements, in the direction of the search. */
@@ -131,7 +121,8 @@ function* matches(keyspace: Keyspace, list: ListElements, search: Search): Steps
   let toSkip = skipped;
   let compared = 0;
   let cost = 0;
-  const bytesMax = Math.max(element.length, passedBytesMax(keyspace));
+  // A long element is read and charged only if it is as long as the search target.
+  const bytesMax = Math.max(element.length, keyspace.rules.skippedBytesMax);
   const first = direction === 1 ? 0 : list.length - 1;
   for (const each of list.peekFrom(first, direction)) {
     if (compared >= lengthMax || found.length >= count) break;
@@ -139,7 +130,7 @@ function* matches(keyspace: Keyspace, list: ListElements, search: Search): Steps
       keyspace,
       found.length,
       found.length * HEAP_BYTES.number,
-      OLDER_COUNTS.listElements,
+      keyspace.rules.fixedLimits.listElements,
     );
     if (refusal !== undefined) return refusal;
     cost += COMPARISON_COST + Math.min(each.length, bytesMax) * COST.byte;

@@ -4,13 +4,11 @@
  * the number of receivers from the replicated counts. Otherwise the reply in the log is 0, which the
  * connection replaces.
  */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import type { ChannelMessage } from '../../keyspace/channel-message.ts';
 import { COPIED_BYTES } from '../../limits.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
-import { countReceivers } from './count-subscribers.ts';
 
 const PUBLISH = 608;
 const SPUBLISH = 609;
@@ -52,8 +50,7 @@ export function messageOf(code: number, args: readonly string[]): ChannelMessage
 
 function publish(store: StoreScope, { isInScript }: Context, message: ChannelMessage): number {
   const { keyspace } = store;
-  const isCounted = isInScript === true && keyspace.agreedVersion >= SINCE.subscriberCounts;
-  const receivers = isCounted ? countReceivers(store, message) : 0;
+  const receivers = isInScript === true ? store.rules.countReceivers(store, message) : 0;
   keyspace.chargeWork((message.channel.length + message.payload.length) / COPIED_BYTES);
   keyspace.effects.addMessage(message);
   return receivers;

@@ -1,9 +1,7 @@
 /** The subcommands of `FUNCTION`. Their arguments begin with the name of the subcommand. */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { withLength } from '../../collections/pages/entry-text.ts';
 import type { Context } from '../../declaration/command.ts';
 import { checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
-import { openRedisLibraries } from './redis-libraries.ts';
 import { quotable } from '../../error-replies.ts';
 import { Glob } from '../../../redis/glob.ts';
 import { COPIED_BYTES, MATCH_STEPS, MATCH_STEPS_MAX, PATTERN_BYTES_MAX } from '../../limits.ts';
@@ -175,7 +173,7 @@ function restore(store: StoreScope, args: Arguments<2>, context: Context): Reply
 function codesIn(store: StoreScope, payload: string): string[] | undefined {
   const content = openPayload(payload);
   if (content !== undefined) return [...checkedTexts(content).take(FUNCTIONS_MAX + 1)];
-  return store.state.agreedVersion >= SINCE.redisPayloads ? openRedisLibraries(store, payload) : undefined;
+  return store.rules.openRedisLibraries(store, payload);
 }
 
 function tooManyArguments([subcommand]: readonly string[]): ErrorReply {

@@ -17,7 +17,7 @@ import { requireLengths } from '../support/string-values.ts';
 import { membersBetween } from './set-operations.ts';
 import { HEAP_BYTES, refuseMemory } from '../../work/budgets.ts';
 import { answerRange } from '../../work/long-reads.ts';
-import { readTexts, refusePopped, REPLY_TOO_LARGE } from '../../work/reply-size.ts';
+import { readTexts, refusePopped } from '../../work/reply-size.ts';
 
 export const SET_COMMANDS: readonly Command[] = [
   command({
@@ -195,7 +195,7 @@ function popMembers(keyspace: Keyspace, args: Arguments<1>, { random }: Context)
   const refusal = refuseMemory(keyspace, heldBytes) ?? refuseChanges(keyspace, popped);
   if (refusal !== undefined) return refusal;
   const positions = chosenPositions(set.length, count, random);
-  const refuseBytes = (bytes: number) => refusePopped(keyspace, positions.length, bytes, REPLY_TOO_LARGE);
+  const refuseBytes = (bytes: number) => refusePopped(keyspace, positions.length, bytes, 'values');
   const members = orRefuse(readTexts(keyspace, positions, (position) => set.at(position).name, refuseBytes));
   for (const member of members) set.remove(member);
   set.save();

@@ -17,7 +17,6 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import {
   consumerNamed,
-  deliveredEntriesMax,
   DeliveryBudget,
   endDelivery,
   idleMs,
@@ -130,7 +129,7 @@ function autoClaim(keyspace: Keyspace, args: Arguments<5>, { nowMs }: Context): 
   const open = openGroup(keyspace, key, groupName);
   const { stream, group } = open;
   const consumer = consumerNamed(open, consumerName, nowMs);
-  const visitedMax = Math.min(count * VISITS_PER_ENTRY, deliveredEntriesMax(keyspace));
+  const visitedMax = Math.min(count * VISITS_PER_ENTRY, keyspace.rules.deliveredEntriesMax(keyspace));
   // The additional entry is the cursor for the next call.
   const candidates = group
     .pendingFrom(start)

@@ -7,8 +7,7 @@ import { refuse } from '../../declaration/argument-reader.ts';
 import { quotable } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { COPIED_BYTES, REPLY_BYTES_MAX } from '../../limits.ts';
-import { OLDER_DELIVERED_ENTRIES_MAX } from '../../older-limits.ts';
-import { freeBytes, hasBudgets, HEAP_BYTES } from '../../work/budgets.ts';
+import { freeBytes, HEAP_BYTES } from '../../work/budgets.ts';
 
 export interface OpenGroup {
   readonly stream: Stream;
@@ -61,8 +60,12 @@ const FIELD_BYTES = 16;
 
 /** The entries may take half of the free memory. `DeliveryBudget` leaves the other half to their fields. */
 export function deliveredEntriesMax(keyspace: Keyspace): number {
-  if (!hasBudgets(keyspace)) return OLDER_DELIVERED_ENTRIES_MAX;
   return Math.max(1, Math.floor(freeBytes(keyspace) / 2 / HEAP_BYTES.record));
+}
+
+/** Everything that is delivered must fit into the reply. The other half is for the last entry. */
+export function deliveredBytesMax(keyspace: Keyspace): number {
+  return Math.max(1, Math.min(REPLY_BYTES_MAX / 2, freeBytes(keyspace) / 2));
 }
 
 /**
@@ -72,13 +75,12 @@ export function deliveredEntriesMax(keyspace: Keyspace): number {
 export class DeliveryBudget {
   readonly #keyspace: Keyspace;
   #entries: number;
-  /** Everything that is delivered must fit into the reply. The other half is for the last entry. */
-  #bytes = REPLY_BYTES_MAX / 2;
+  #bytes: number;
 
   constructor(keyspace: Keyspace) {
     this.#keyspace = keyspace;
-    this.#entries = deliveredEntriesMax(keyspace);
-    if (hasBudgets(keyspace)) this.#bytes = Math.max(1, Math.min(this.#bytes, freeBytes(keyspace) / 2));
+    this.#entries = keyspace.rules.deliveredEntriesMax(keyspace);
+    this.#bytes = keyspace.rules.deliveredBytesMax(keyspace);
   }
 
   get entriesLeft(): number {

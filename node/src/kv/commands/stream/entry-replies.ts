@@ -1,21 +1,15 @@
 /** Puts the entries of a stream into a reply, and limits the size of such replies. */
-import { limitError, type Reply } from '../../../redis/reply.ts';
+import type { Reply } from '../../../redis/reply.ts';
 import { idText } from '../../collections/stream/stream-id.ts';
 import type { Stream, StreamEntry } from '../../collections/stream/stream.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COPIED_BYTES, REPLY_BYTES_MAX } from '../../limits.ts';
+import { COPIED_BYTES } from '../../limits.ts';
 import { RefusedCommand } from '../../refused-command.ts';
-import { OLDER_COUNTS } from '../../older-limits.ts';
 import { HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
 import { refuseBuilt } from '../../work/reply-size.ts';
 
-/** The error of version 3. */
-export const TOO_MANY_BYTES = limitError(
-  `ERR the entries are too long: at most ${REPLY_BYTES_MAX} bytes are read at a time, use COUNT`,
-);
-
 function checkSize(keyspace: Keyspace, replyBytes: number): void {
-  const refusal = refuseBuilt(keyspace, replyBytes, TOO_MANY_BYTES);
+  const refusal = refuseBuilt(keyspace, replyBytes, 'entries');
   if (refusal !== undefined) throw new RefusedCommand(refusal);
 }
 
@@ -26,7 +20,7 @@ export function entryReply({ id, fields }: StreamEntry): Reply {
 /** Refuses the command if a reply with `count` entries of `bytes` in all would take too much memory. */
 export function checkEntries(keyspace: Keyspace, count: number, bytes: number): void {
   const heldBytes = count <= 1 ? 0 : count * HEAP_BYTES.record + bytes;
-  const refusal = refuseElements(keyspace, count, heldBytes, OLDER_COUNTS.streamEntries);
+  const refusal = refuseElements(keyspace, count, heldBytes, keyspace.rules.fixedLimits.streamEntries);
   if (refusal !== undefined) throw new RefusedCommand(refusal);
 }
 

@@ -22,7 +22,7 @@ import {
 import { entryReply } from './entry-replies.ts';
 import { idArgument } from './id-arguments.ts';
 import { positionAt } from './lag.ts';
-import { parseReadRequest, type ReadRequest, refuseBlockInScript } from './read-request.ts';
+import { parseReadRequest, type ReadRequest } from './read-request.ts';
 
 export const GROUP_READ_COMMANDS: readonly Command[] = [
   command({
@@ -36,7 +36,6 @@ export const GROUP_READ_COMMANDS: readonly Command[] = [
     keys: [streamKeys(4, 'RO access')],
     notifications: noNotifications,
     scriptStepFactor: 2,
-    refuseInScript: (args) => refuseBlockInScript('xreadgroup', args),
     waiting: planWait,
     run: (keyspace, args, { nowMs }) => deliver(keyspace, parseGroupRead(args), nowMs, () => 0) ?? NULL_ARRAY,
   }),

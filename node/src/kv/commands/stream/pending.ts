@@ -1,6 +1,6 @@
 /** Commands about pending entries, which a group has delivered and which have not been acknowledged yet. */
 import type { Integer } from '../../../redis/integer.ts';
-import { limitError, NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
+import { NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
 import type { StreamGroup } from '../../collections/stream/stream-group.ts';
 import { FIRST_ID, idText, type StreamId } from '../../collections/stream/stream-id.ts';
 import { Stream } from '../../collections/stream/stream.ts';
@@ -11,8 +11,7 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { OLDER_PENDING_VISITS } from '../../older-limits.ts';
-import { hasBudgets, overWorkBudget } from '../../work/budgets.ts';
+import { overWorkBudget, refuseCount } from '../../work/budgets.ts';
 import { COST_OF_WORK, fitsBudget } from '../../work/long-work.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import { idleMs, openGroup } from './delivery.ts';
@@ -105,7 +104,7 @@ function listRange(keyspace: Keyspace, group: StreamGroup, range: PendingRange, 
   const budget = new ListingBudget(keyspace);
   // The entries of one consumer need a lookup each.
   const visitWork = consumer === undefined ? 1 / 8 : 1;
-  const visitedMax = OLDER_PENDING_VISITS[consumer === undefined ? 'group' : 'consumer'];
+  const { pendingOfGroup, pendingOfConsumer } = keyspace.rules.fixedLimits;
   const found: Reply[] = [];
   let visited = 0;
   for (const pending of group.pendingFrom(first, consumer)) {
@@ -113,10 +112,8 @@ function listRange(keyspace: Keyspace, group: StreamGroup, range: PendingRange, 
     visited += 1;
     keyspace.chargeWork(visitWork);
     if (!fitsBudget(keyspace, visited * visitWork * COST_OF_WORK)) return overWorkBudget(keyspace);
-    if (visited > visitedMax && !hasBudgets(keyspace))
-      return limitError(
-        `ERR too many entries: XPENDING looks at ${visitedMax} at most, use a narrower range or XAUTOCLAIM`,
-      );
+    const refusal = refuseCount(visited, consumer === undefined ? pendingOfGroup : pendingOfConsumer);
+    if (refusal !== undefined) return refusal;
     const idle = idleMs(pending.deliveredMs, nowMs);
     if (idle >= idleMsMin)
       found.push([idText(pending.id), budget.listed(group.ownerName(pending)), idle, pending.deliveries]);

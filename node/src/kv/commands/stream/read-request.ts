@@ -2,7 +2,6 @@
 import { ErrorReply } from '../../../redis/reply.ts';
 import { ArgumentReader, flag, refuse } from '../../declaration/argument-reader.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
-import { asKeyword } from '../../declaration/keyword.ts';
 
 const NOT_A_TIMEOUT = new ErrorReply('ERR timeout is not an integer or out of range');
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
@@ -65,16 +64,4 @@ function onlyForGroups(option: string): ErrorReply {
   return new ErrorReply(
     `ERR The ${option} option is only supported by XREADGROUP. You called XREAD instead.`,
   );
-}
-
-/** A script cannot block. This check precedes the parsing of the arguments, so it must tolerate any. */
-export function refuseBlockInScript(name: ReadCommand, args: readonly string[]): ErrorReply | undefined {
-  for (let index = 0; index < args.length; index += 1) {
-    const option = asKeyword(args[index]);
-    if (option === 'STREAMS') break;
-    if (option === 'GROUP') index += 2;
-    if (option === 'BLOCK')
-      return new ErrorReply(`ERR ${name} command is not allowed with BLOCK option from scripts`);
-  }
-  return undefined;
 }

@@ -10,9 +10,9 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { STEP_COST } from '../../limits.ts';
 import { COST, type LongWork } from '../../work/long-work.ts';
-import { checkEntries, entriesFrom, entryReply, TOO_MANY_BYTES } from './entry-replies.ts';
+import { checkEntries, entriesFrom, entryReply } from './entry-replies.ts';
 import { endArgument, idArgument, startArgument } from './id-arguments.ts';
-import { parseReadRequest, refuseBlockInScript } from './read-request.ts';
+import { parseReadRequest } from './read-request.ts';
 import { answerLazily, answerRange, readInParts } from '../../work/long-reads.ts';
 import { LazyKeyed, type LazyList } from '../../work/lazy-reply.ts';
 import { mayStream, refuseUnstreamed } from '../../work/reply-size.ts';
@@ -52,7 +52,6 @@ export const STREAM_READ_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly', 'blocking'],
     keys: [streamKeys(1, 'RO access')],
-    refuseInScript: (args) => refuseBlockInScript('xread', args),
     watching: planWatch,
     run: readStreams,
   }),
@@ -134,7 +133,7 @@ function readStreams(keyspace: Keyspace, args: readonly string[]): Reply | LongW
     entries += length;
     bytes += stream.bytesBetween(position, position + length);
     if (!mayStream(keyspace)) checkEntries(keyspace, entries, bytes);
-    const refusal = refuseUnstreamed(keyspace, bytes, TOO_MANY_BYTES);
+    const refusal = refuseUnstreamed(keyspace, bytes, 'entries');
     if (refusal !== undefined) return refusal;
     found.push({ key, stream, position, length });
   }

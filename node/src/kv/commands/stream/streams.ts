@@ -21,10 +21,8 @@ import { noNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { NO_SUCH_KEY } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { STREAM_ENTRY_BYTES_MAX, STRING_BYTES_MAX } from '../../limits.ts';
 import { idArgument, NOT_AN_ID } from './id-arguments.ts';
 import { checkTrimOptions, planTrim, readTrimOptions, versionOfTrimOptions } from './trim.ts';
-import { hasLongStrings } from '../support/string-values.ts';
 
 export const STREAM_COMMANDS: readonly Command[] = [
   command({
@@ -84,7 +82,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
     run(keyspace, args) {
       const reader = new ArgumentReader(args);
       const key = reader.next();
-      const options = readTrimOptions(reader, 'xtrim', keyspace.agreedVersion);
+      const options = readTrimOptions(reader, 'xtrim', keyspace.rules.isTrimPolicy);
       reader.end();
       checkTrimOptions(options, 'xtrim');
       const stream = new Stream(keyspace, key);
@@ -132,7 +130,7 @@ const ADDED_BELOW_LENGTH = new ErrorReply(
 function add(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
   const reader = new ArgumentReader(args);
   const key = reader.next();
-  const options = readTrimOptions(reader, 'xadd', keyspace.agreedVersion);
+  const options = readTrimOptions(reader, 'xadd', keyspace.rules.isTrimPolicy);
   // A missing ID is reported further down, as a wrong number of arguments.
   const requestedText = reader.remaining === 0 ? '*' : reader.next();
   const requested = requestedText === '*' ? undefined : (parseIdOrTime(requestedText) ?? refuse(NOT_AN_ID));
@@ -145,8 +143,7 @@ function add(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): R
   const id = requested === undefined ? generateId(lastId, nowMs) : completeId(lastId, requested);
   if (id === undefined) return lastId === LAST_ID ? NO_ID_LEFT : NOT_ABOVE_LAST;
   const fields = reader.rest();
-  const bytesMax = hasLongStrings(keyspace) ? STREAM_ENTRY_BYTES_MAX : STRING_BYTES_MAX;
-  if (fieldsBytes(fields) > bytesMax) return TOO_LARGE;
+  if (fieldsBytes(fields) > keyspace.rules.streamEntryBytesMax) return TOO_LARGE;
   keyspace.chargeWork(args.length / 16);
   const trim = planTrim(keyspace, stream, options, id);
   stream.add(id, fields);

@@ -5,7 +5,7 @@ import { ErrorReply } from '../../../redis/reply.ts';
 import { FIRST_ID, type StreamId } from '../../collections/stream/stream-id.ts';
 import type { Stream } from '../../collections/stream/stream.ts';
 import { ArgumentReader, catchRefusal, refuse } from '../../declaration/argument-reader.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
+import type { Keyspace, Rules } from '../../keyspace/keyspace.ts';
 import { planAcknowledged, type PlannedEntries, type PlannedTrim, planWithReferences } from './group-trim.ts';
 import { idArgument } from './id-arguments.ts';
 import { type DeletionPolicy, isDeletionPolicy } from './references.ts';
@@ -45,7 +45,7 @@ export interface TrimOptions {
 export function readTrimOptions(
   reader: ArgumentReader,
   name: 'xadd' | 'xtrim',
-  version: number,
+  isAccepted: Rules['isTrimPolicy'],
 ): TrimOptions {
   let threshold: TrimOptions['threshold'];
   let isApproximate = false;
@@ -67,7 +67,7 @@ export function readTrimOptions(
     } else if (name === 'xadd' && keyword === 'NOMKSTREAM') {
       reader.next();
       mayCreate = false;
-    } else if (policy === undefined && isDeletionPolicy(keyword) && version >= SINCE.newerOptions) {
+    } else if (policy === undefined && isDeletionPolicy(keyword) && isAccepted(keyword)) {
       reader.next();
       policy = keyword;
     } else return { threshold, isApproximate, limit, policy, mayCreate };
@@ -91,7 +91,7 @@ export function checkTrimOptions(
 
 /** The cluster version that the options of a request need. */
 export function versionOfTrimOptions(args: readonly string[], name: 'xadd' | 'xtrim'): number {
-  const options = catchRefusal(() => readTrimOptions(new ArgumentReader(args, 1), name, SINCE.newerOptions));
+  const options = catchRefusal(() => readTrimOptions(new ArgumentReader(args, 1), name, isDeletionPolicy));
   return options instanceof ErrorReply || options.policy === undefined ? 0 : SINCE.newerOptions;
 }
 

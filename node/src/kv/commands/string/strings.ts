@@ -17,8 +17,8 @@ import { countedKeys, type KeyAccess, keyAt, keysFrom } from '../../declaration/
 import { setNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { WRONG_TYPE } from '../../error-replies.ts';
+import type { SetOptions } from '../../keyspace/data-rules.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { KEYS_UNSORTED_MAX } from '../../limits.ts';
 import { DEADLINE_KINDS, type DeadlineKind, positiveDeadlineMs } from '../support/deadline.ts';
 import { answerString, answerStrings } from '../support/string-replies.ts';
 import { requireLength } from '../support/string-values.ts';
@@ -165,10 +165,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     keys: [keysFrom(1, 'RO access')],
     run(keyspace, keys) {
       keyspace.chargeWork(keys.length / 4);
-      if (keyspace.agreedVersion >= SINCE.boundedReplies) return answerStrings(keyspace, keys);
-      // Older versions do not limit the reply. To bound its memory, a repeated key is read only once.
-      const values = new Map([...new Set(keys)].map((key) => [key, keyspace.tryGetString(key)]));
-      return keys.map((key) => values.get(key) ?? null);
+      return answerStrings(keyspace, keys);
     },
   }),
   command({
@@ -230,9 +227,9 @@ const TTL_RIVALS = ['KEEPTTL', ...EXPIRY_KEYWORDS] as const;
 const MSETEX_OPTIONS = { NX: flag, XX: flag, KEEPTTL: flag, ...EXPIRY_OPTIONS };
 const MSETEX_RULES = { exclusive: [['NX', 'XX'], TTL_RIVALS] } as const;
 
-const OLDER_SET_OPTIONS = { ...MSETEX_OPTIONS, GET: flag };
 const SET_OPTIONS = {
-  ...OLDER_SET_OPTIONS,
+  ...MSETEX_OPTIONS,
+  GET: flag,
   IFEQ: readText,
   IFNE: readText,
   IFDEQ: readText,
@@ -278,13 +275,13 @@ function deadlineOf(
   return PXAT === undefined ? 0 : orRefuse(positiveDeadlineMs(PXAT, DEADLINE_KINDS.PXAT, nowMs, name));
 }
 
+export function readSetOptions(args: readonly string[]): SetOptions {
+  return new ArgumentReader(args, 2).options(SET_OPTIONS, SET_RULES);
+}
+
 function setWithOptions(keyspace: Keyspace, args: Arguments<2>, { nowMs }: Context): Reply {
   const [key, value] = args;
-  const reader = new ArgumentReader(args, 2);
-  const options: Options<typeof SET_OPTIONS> =
-    keyspace.agreedVersion >= SINCE.newerOptions
-      ? reader.options(SET_OPTIONS, SET_RULES)
-      : reader.options(OLDER_SET_OPTIONS, MSETEX_RULES);
+  const options = keyspace.rules.readSetOptions(args);
   const deadline = deadlineOf(options, nowMs, 'set');
   const record = keyspace.find(key);
   const previous = options.GET === true ? keyspace.getString(key) : null;
@@ -295,7 +292,7 @@ function setWithOptions(keyspace: Keyspace, args: Arguments<2>, { nowMs }: Conte
   return options.GET === true ? previous : OK;
 }
 
-function meetsConditionOf(keyspace: Keyspace, key: string, options: Options<typeof SET_OPTIONS>): boolean {
+function meetsConditionOf(keyspace: Keyspace, key: string, options: SetOptions): boolean {
   for (const condition of VALUE_CONDITIONS) {
     const operand = options[condition];
     if (operand !== undefined)
@@ -360,7 +357,7 @@ function putAll(keyspace: Keyspace, pairs: readonly Pair[]): void {
 
 /** Many keys are inserted faster in key order. The sort is stable, so a repeated key's last value wins. */
 function inInsertionOrder(keyspace: Keyspace, pairs: readonly Pair[]): readonly Pair[] {
-  const sorts = pairs.length > KEYS_UNSORTED_MAX && keyspace.agreedVersion >= SINCE.sortedKeys;
+  const sorts = pairs.length > keyspace.rules.unsortedKeysMax;
   return sorts ? pairs.toSorted(compareKeys) : pairs;
 }
 

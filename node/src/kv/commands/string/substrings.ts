@@ -5,11 +5,11 @@ import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { STRING_TOO_LONG } from '../../error-replies.ts';
+import { LONG_STRING_TOO_LONG } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { LongWork } from '../../work/long-work.ts';
 import { answerString } from '../support/string-replies.ts';
-import { chargeOlderCopy, offsetFromStart, requireLength } from '../support/string-values.ts';
+import { offsetFromStart, requireLength } from '../support/string-values.ts';
 
 export const SUBSTRING_COMMANDS: readonly Command[] = [
   command({
@@ -27,7 +27,7 @@ export const SUBSTRING_COMMANDS: readonly Command[] = [
       requireLength(keyspace, length);
       if (record === undefined) keyspace.put(key, tail, 0);
       else {
-        if (isCopyDue(previousLength, length)) chargeOlderCopy(keyspace, length);
+        keyspace.chargeWork(keyspace.rules.extraAppendWork(previousLength, length));
         keyspace.append(record, tail);
       }
       return length;
@@ -76,23 +76,9 @@ export const SUBSTRING_COMMANDS: readonly Command[] = [
 ];
 
 const OFFSET_OUT_OF_RANGE = new ErrorReply('ERR offset is out of range');
-/** Redis refuses such a length too, so unlike `STRING_TOO_LONG` this is not a limit of PaxosKV. */
-const LONGER_THAN_IN_REDIS = new ErrorReply(STRING_TOO_LONG.message);
+/** Redis refuses such a length too, so unlike `LONG_STRING_TOO_LONG` this is not a limit of PaxosKV. */
+const LONGER_THAN_IN_REDIS = new ErrorReply(LONG_STRING_TOO_LONG.message);
 const REDIS_STRING_BYTES_MAX = 512 * 1024 * 1024;
-
-/** `isCopyDue` uses this minimum and this share of the length. Replicas must agree on both. */
-const COPY_INTERVAL_BYTES_MIN = 4096;
-const COPY_INTERVAL_SHARE = 1 / 32;
-
-/**
- * Before version 4, `APPEND` is charged for a copy of the whole value whenever the length crosses a multiple
- * of an interval. The interval grows with the length. It is a power of two, so that its multiples rarely
- * move.
- */
-function isCopyDue(previousLength: number, length: number): boolean {
-  const interval = Math.max(COPY_INTERVAL_BYTES_MIN, 2 ** (31 - Math.clz32(length * COPY_INTERVAL_SHARE)));
-  return Math.floor(length / interval) !== Math.floor(previousLength / interval);
-}
 
 function getRange(keyspace: Keyspace, [key, startText, endText]: Arguments<3>): Reply | LongWork {
   const start = integerArgument(startText);
@@ -115,7 +101,7 @@ function setRange(keyspace: Keyspace, [key, offsetText, part]: Arguments<3>): Re
   if (end > REDIS_STRING_BYTES_MAX) return LONGER_THAN_IN_REDIS;
   requireLength(keyspace, end);
   const length = Math.max(previousLength, end);
-  chargeOlderCopy(keyspace, length);
+  keyspace.chargeWork(keyspace.rules.extraStringWork(length));
   keyspace.strings.patch(key, record, [{ offset, text: part }], length);
   return length;
 }

@@ -5,14 +5,13 @@
 import type { Integer } from '../../../redis/integer.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
+import type { Choosable } from '../../keyspace/data-rules.ts';
 import { COST, inBatches, LongWork, type ReadSteps } from '../../work/long-work.ts';
-import { REPLY_BYTES_MAX, STEP_COST } from '../../limits.ts';
-import { answerLazily, PART_COST } from '../../work/long-reads.ts';
+import { STEP_COST } from '../../limits.ts';
+import { PART_COST, returning } from '../../work/long-reads.ts';
 import { LazyList, type ReplyPart } from '../../work/lazy-reply.ts';
-import { REPLY_TOO_LONG } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { OLDER_COUNTS } from '../../older-limits.ts';
-import { hasBudgets, refuseOlderCount } from '../../work/budgets.ts';
+import { refuseCount } from '../../work/budgets.ts';
 
 /** Redis's `LONG_MAX`. */
 const COUNT_MAX = 2n ** 63n - 1n;
@@ -48,14 +47,6 @@ export function parseChoice(args: readonly string[], pairsKeyword?: string): Cho
   return { count, isInPairs };
 }
 
-/** The collection to choose from, and the form of the reply. */
-interface Choosable<Element> {
-  readonly length: number;
-  readonly at: (position: number) => Element;
-  readonly bytesOf: (element: Element) => number;
-  readonly reply: (elements: Element[]) => ReplyPart;
-}
-
 /** `count` is that of `Choice`. */
 export function answerChoice<Element>(
   keyspace: Keyspace,
@@ -65,7 +56,7 @@ export function answerChoice<Element>(
 ): LongWork | ErrorReply {
   const { length } = source;
   const chosen = count < 0 && length > 0 ? -Number(count) : Math.min(length, Math.abs(Number(count)));
-  const refusal = refuseOlderCount(keyspace, chosen, OLDER_COUNTS.randomElements);
+  const refusal = refuseCount(chosen, keyspace.rules.fixedLimits.randomElements);
   if (refusal !== undefined) return refusal;
   const cost = chosen * COST.lookup;
   let positions: IteratorObject<number>;
@@ -74,11 +65,18 @@ export function answerChoice<Element>(
     positions =
       cost > STEP_COST ? permutation(length, random) : chosenPositions(length, chosen, random).values();
   positions = positions.take(chosen);
-  if (!hasBudgets(keyspace)) return new LongWork(cost, readWithinLimit(source, positions));
-  return answerLazily(cost, new LazyList(chosen, readChosen(source, positions)));
+  return new LongWork(cost, keyspace.rules.readChoice(source, positions, chosen));
 }
 
-function batchesOf<Element>(
+export function readChoice<Element>(
+  source: Choosable<Element>,
+  positions: IteratorObject<number>,
+  count: number,
+): ReadSteps {
+  return returning(new LazyList(count, readChosen(source, positions)));
+}
+
+export function batchesOf<Element>(
   { at, bytesOf }: Choosable<Element>,
   positions: IteratorObject<number>,
   batchCost: number,
@@ -92,21 +90,6 @@ function* readChosen<Element>(
 ): Generator<ReplyPart> {
   for (const batch of batchesOf(source, positions, PART_COST)) yield source.reply(batch);
   yield source.reply([]);
-}
-
-/** The rule of version 3, where an error replaces a reply that is too large. */
-function* readWithinLimit<Element>(source: Choosable<Element>, positions: IteratorObject<number>): ReadSteps {
-  const parts: ReplyPart[] = [];
-  let bytes = 0;
-  let length = 0;
-  for (const batch of batchesOf(source, positions, STEP_COST)) {
-    for (const element of batch) bytes += source.bytesOf(element);
-    if (bytes > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
-    length += batch.length;
-    parts.push(source.reply(batch));
-    yield;
-  }
-  return new LazyList(length, [...parts, source.reply([])]);
 }
 
 /**

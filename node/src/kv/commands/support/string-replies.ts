@@ -38,7 +38,7 @@ export function answerStringWith(
 
 /** Replies with the string of each key, or nil if it has none. */
 export function answerStrings(keyspace: Keyspace, keys: readonly string[]): Reply | LongWork {
-  if (!mayStream(keyspace)) return readTexts(keyspace, keys, (key) => keyspace.tryGetString(key) ?? null);
+  if (!mayStream(keyspace)) return keyspace.rules.readStrings(keyspace, keys);
   const texts: (string | null)[] = [];
   let bytes = 0;
   for (const key of keys) {
@@ -54,6 +54,11 @@ export function answerStrings(keyspace: Keyspace, keys: readonly string[]): Repl
     texts.push(found === null || typeof found === 'string' ? found : keyspace.strings.read(found));
   }
   return texts;
+}
+
+/** Like `answerStrings`, but builds the reply as a whole. */
+export function readStrings(keyspace: Keyspace, keys: readonly string[]): Reply {
+  return readTexts(keyspace, keys, (key) => keyspace.tryGetString(key) ?? null);
 }
 
 function partsOf(pinned: PinnedStrings, count: number): Iterable<LazyPart> {

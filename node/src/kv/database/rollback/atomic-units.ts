@@ -1,6 +1,5 @@
 /** Runs transactions and scripts so that they take effect either completely or not at all. */
 import assert from 'node:assert/strict';
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { OUT_OF_MEMORY } from '../../error-replies.ts';
 import type { AtomicUnitLimits } from '../../keyspace/keyspace.ts';
@@ -39,7 +38,7 @@ export class AtomicUnits implements AtomicUnitLimits {
   #isInScript = false;
   /** The size of the data when the journal was opened, and the room that it had then (`Quota.roomBytes`). */
   #freeDataBytes = 0;
-  /** Set by a script before each of its commands, from version 4 on. */
+  /** Set by a script before each of its commands. */
   #scriptHeldBytes: number | undefined;
   #scriptStepsLeft: number | undefined;
 
@@ -57,9 +56,7 @@ export class AtomicUnits implements AtomicUnitLimits {
   }
 
   get rollsBackAtLimit(): boolean {
-    return (
-      this.#shared.databases.journal !== undefined && this.#shared.state.agreedVersion >= SINCE.wholeUnits
-    );
+    return this.#shared.databases.journal !== undefined && this.#shared.state.rules.rollsBackAtLimit;
   }
 
   get memoryBudgetBytes(): number {

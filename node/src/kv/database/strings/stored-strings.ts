@@ -1,9 +1,8 @@
 /**
  * Reads and writes the strings of one database, and charges the bytes that it touches. A short string is the
- * value of its record. From version 4 on, a long one is stored in pieces. The choice depends only on the log,
- * because snapshots and work counts show it.
+ * value of its record. A long one is stored in pieces. The choice depends only on the log, because snapshots
+ * and work counts show it.
  */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import { limitError } from '../../../redis/reply.ts';
 import { OUT_OF_MEMORY } from '../../error-replies.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
@@ -23,15 +22,15 @@ import { buildPieces } from './piece-tree.ts';
 import { PIECE_BYTES, storedValueOf, StringPieces } from './string-pieces.ts';
 
 /** A string that is written as a whole stays in its record up to this length, where it is read fastest. */
-const WHOLE_BYTES_MAX = 256 * 1024;
+export const WHOLE_BYTES_MAX = 256 * 1024;
 
 /**
  * A longer string goes into pieces when its expiry time or its name changes, so that it is copied only once.
  */
-const RELABELED_BYTES_MAX = 32 * 1024;
+export const RELABELED_BYTES_MAX = 32 * 1024;
 
 /** A string that is changed in part stays in its record up to this length, because each change copies it. */
-const PATCHED_BYTES_MAX = 8 * 1024;
+export const PATCHED_BYTES_MAX = 8 * 1024;
 
 /** Every replica has the memory for a string of this length, whatever the memory budget is. */
 const AFFORDABLE_BYTES_MIN = 8 * 1024 * 1024;
@@ -70,10 +69,6 @@ export class StoredStrings implements StringStorage {
     this.#limits = limits;
   }
 
-  get #usesPieces(): boolean {
-    return this.#state.agreedVersion >= SINCE.stringsInPieces;
-  }
-
   read(record: KeyRecord, start = 0, end = record.valueBytes): string {
     const bytes = end - start;
     this.#requireAffordable(bytes);
@@ -82,7 +77,7 @@ export class StoredStrings implements StringStorage {
   }
 
   chargeRead(bytes: number): void {
-    if (this.#usesPieces) this.#work.charge(bytes / COPIED_BYTES);
+    if (this.#state.rules.chargesBytes) this.#work.charge(bytes / COPIED_BYTES);
   }
 
   open(record: KeyRecord): ((start: number, end: number) => string) | undefined {
@@ -93,7 +88,8 @@ export class StoredStrings implements StringStorage {
 
   /** Creates a string, or overwrites a key of any type. */
   put(key: string, value: string, expiresAtMs: number): void {
-    if (value.length > WHOLE_BYTES_MAX && this.#usesPieces) return this.putInPieces(key, value, expiresAtMs);
+    if (value.length > this.#state.rules.wholeStringBytesMax)
+      return this.putInPieces(key, value, expiresAtMs);
     this.#work.charge(1 + value.length / COPIED_BYTES);
     this.#writer.put(key, 'string', value, expiresAtMs);
   }
@@ -101,7 +97,7 @@ export class StoredStrings implements StringStorage {
   /** Whether a new expiry time or name is a reason to store the record's string with `putInPieces`. */
   isDueForPieces(record: KeyRecord): boolean {
     const isWhole = record.type === 'string' && !(record instanceof LongStringRecord);
-    return isWhole && record.valueBytes > RELABELED_BYTES_MAX && this.#usesPieces;
+    return isWhole && record.valueBytes > this.#state.rules.relabeledStringBytesMax;
   }
 
   putInPieces(key: string, value: string, expiresAtMs: number): void {
@@ -113,7 +109,7 @@ export class StoredStrings implements StringStorage {
   }
 
   putParts(key: string, length: number, parts: Iterable<string>, expiresAtMs: number): void {
-    if (length <= WHOLE_BYTES_MAX || !this.#usesPieces)
+    if (length <= this.#state.rules.wholeStringBytesMax)
       return this.put(key, [...parts].join(''), expiresAtMs);
     const replaced = this.#storage.records.get(key);
     this.#requireRoom(replaced?.type === 'string' ? replaced.valueBytes : 0, length);
@@ -138,7 +134,7 @@ export class StoredStrings implements StringStorage {
 
   /** Overwrites a string and keeps its expiry time. */
   setValue(record: KeyRecord, value: string): void {
-    if (record instanceof LongStringRecord || (value.length > WHOLE_BYTES_MAX && this.#usesPieces))
+    if (record instanceof LongStringRecord || value.length > this.#state.rules.wholeStringBytesMax)
       return this.put(record.key, value, record.expiresAtMs);
     this.#work.charge((value.length + record.valueBytes) / COPIED_BYTES);
     this.#writer.overwrite(record, 'string', value, record.expiresAtMs);
@@ -146,14 +142,14 @@ export class StoredStrings implements StringStorage {
 
   append(record: KeyRecord, tail: string): void {
     const length = record.valueBytes + tail.length;
-    if (length > PATCHED_BYTES_MAX && this.#usesPieces)
+    if (length > this.#state.rules.patchedStringBytesMax)
       return this.patch(record.key, record, [{ offset: record.valueBytes, text: tail }], length);
     this.#work.charge((length + record.valueBytes) / COPIED_BYTES);
     this.#writer.append(record, tail);
   }
 
   patch(key: string, record: KeyRecord | undefined, patches: readonly StringPatch[], length: number): void {
-    if (length <= PATCHED_BYTES_MAX || !this.#usesPieces) {
+    if (length <= this.#state.rules.patchedStringBytesMax) {
       const value = patched(record?.value ?? '', patches, length);
       return record === undefined ? this.put(key, value, 0) : this.setValue(record, value);
     }

@@ -1,0 +1,184 @@
+/**
+ * The behavior of data commands and databases that differs between cluster versions. `rules/current.ts` has
+ * today's rules, and `scope/execution-rules.ts` declares those that need more than a keyspace.
+ */
+import type { Integer } from '../../redis/integer.ts';
+import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { KeyRecord } from '../heap/key-record.ts';
+import type { LazyReply, ReplyPart } from '../work/lazy-reply.ts';
+
+/** `Keyspace` is a parameter because that interface contains this one. Other files use the alias `Rules`. */
+export interface DataRules<Keyspace> {
+  readonly supports: Supports;
+
+  // Keys and space.
+
+  readonly databasesMax: number;
+  /** What a key counts towards the data size, in addition to its name and its value. */
+  readonly recordBytes: number;
+  /** A command with more keys processes them in key order. */
+  readonly unsortedKeysMax: number;
+  /** Whether an expired key is absent for commands even before it has been deleted. */
+  readonly hidesExpiredKeys: boolean;
+  /** The expired keys that one batch deletes. */
+  readonly expireKeysMax: number;
+  /** Returns the revision that `DeletionHistory` stores for a deleted key. */
+  readonly revisionForWatch: (record: KeyRecord, deletedAt: number) => number;
+  readonly diskFull: ErrorReply;
+  /** Whether a lack of space stops a command with `onlyMoves`. `refusesMoves` is that of `Quota`. */
+  readonly isMoveGrowth: (move: { readonly grows: boolean }, refusesMoves: boolean) => boolean;
+  /** The share by which the data may exceed the safe quota until `Quota.refusesMoves` holds. */
+  readonly movesMarginShare: number;
+
+  // Work and memory.
+
+  /** Whether work includes the bytes of arguments, and the bytes and elements that a command touches. */
+  readonly chargesBytes: boolean;
+  /** Whether a transaction or a script is rolled back if one of its commands reaches a limit. */
+  readonly rollsBackAtLimit: boolean;
+  readonly fitsWorkBudget: (keyspace: Keyspace, cost: number) => boolean;
+  readonly fitsMemoryBudget: (keyspace: Keyspace, bytes: number) => boolean;
+  /** The memory budget, unless it follows from the memory of the members. */
+  readonly fixedMemoryBudgetBytes: number | undefined;
+  /** The temporary memory that all paused reads may hold together. */
+  readonly pausedReadsBytesMax: (keyspace: Keyspace) => number;
+  readonly fixedLimits: FixedLimits;
+  /** The limits of `KEYS` in a transaction or a script. */
+  readonly keysMatching: MatchLimits;
+  readonly scanMatching: Omit<MatchLimits, 'walkStepsMax'>;
+
+  // Replies.
+
+  readonly streamsReplies: boolean;
+  /** Checks the size of a reply that is built as a whole. Commands call `refuseBuilt`. */
+  readonly refuseLargeReply: (
+    keyspace: Keyspace,
+    bytes: number,
+    content: ReplyContent,
+  ) => ErrorReply | undefined;
+  /** Returns the size that is checked for a reply with `count` popped elements of `bytes` in all. */
+  readonly poppedReplyBytes: (count: number, bytes: number) => number;
+  /** The memory that a page of elements in the HTTP API may take, if that is more than its minimum. */
+  readonly elementPageBudgetBytes: (keyspace: Keyspace) => number;
+  /** Converts an expiry time or a TTL, which may not fit into 64 bits. */
+  readonly expiryReply: (amount: number) => Integer;
+  /** Converts the estimate of a HyperLogLog, which may not fit into 64 bits. */
+  readonly estimateReply: (estimate: Integer) => Integer;
+  /** Returns the error that takes precedence over an ACL denial, if there is one. */
+  readonly errorInsteadOf: (denial: DeniedCommand) => ErrorReply | undefined;
+
+  // Strings and bitmaps.
+
+  readonly stringBytesMax: number;
+  readonly stringTooLong: ErrorReply;
+  readonly bitOffsetTooHigh: ErrorReply;
+  /** A longer string is stored in pieces when it is written as a whole. */
+  readonly wholeStringBytesMax: number;
+  /** A longer string is stored in pieces when its expiry time or its name changes. */
+  readonly relabeledStringBytesMax: number;
+  /** A longer string is stored in pieces when a part of it changes. */
+  readonly patchedStringBytesMax: number;
+  /** Returns the work of accessing a string of this length, beyond what the keyspace charges. */
+  readonly extraStringWork: (length: number) => number;
+  /** Returns the work of `APPEND`, beyond what the keyspace charges. */
+  readonly extraAppendWork: (previousLength: number, length: number) => number;
+  /** `args` are all arguments of `SET`. */
+  readonly readSetOptions: (args: readonly string[]) => SetOptions;
+  /** Builds the reply of `MGET` as a whole. */
+  readonly readStrings: (keyspace: Keyspace, keys: readonly string[]) => Reply;
+  readonly bitOperations: readonly BitOperation[];
+  /** Returns the work of `BITOP` for sources of these lengths, or an error if they are too long. */
+  readonly bitOperationWork: (lengths: readonly number[], longest: number) => number | ErrorReply;
+
+  // Collections and streams.
+
+  /** The most bytes that are charged for an element that a command skips. */
+  readonly skippedBytesMax: number;
+  /** Returns how many bytes of a value count if `HRANDFIELD` returns only its field. */
+  readonly omittedValueBytes: (valueBytes: number) => number;
+  /** Returns the steps that reply with the elements at `count` random positions. */
+  readonly readChoice: <Element>(
+    source: Choosable<Element>,
+    positions: IteratorObject<number>,
+    count: number,
+  ) => Generator<undefined, Reply | LazyReply, undefined>;
+  readonly streamEntryBytesMax: number;
+  /** Whether `XADD` and `XTRIM` accept this deletion policy. */
+  readonly isTrimPolicy: (keyword: string) => boolean;
+  /** The entries that one command delivers to a consumer. The next command gets the rest. */
+  readonly deliveredEntriesMax: (keyspace: Keyspace) => number;
+  readonly deliveredBytesMax: (keyspace: Keyspace) => number;
+
+  // DUMP and RESTORE.
+
+  readonly dumpRowsMax: number;
+  readonly dumpTooLarge: ErrorReply;
+  /** Whether `RESTORE` reads this as a payload of Redis or Valkey. */
+  readonly isRedisPayload: (payload: string) => boolean;
+}
+
+/** Whether a command, a setting or an ACL rule exists yet. Only the code that looks them up may call it. */
+export type Supports = (declared: { readonly since: number }) => boolean;
+
+/** The part of a `Denial` that names the command. */
+export interface DeniedCommand {
+  readonly object: string;
+  readonly unknownSubcommand?: string | undefined;
+}
+
+export interface FixedLimit {
+  readonly max: number;
+  readonly error: (count: number) => ErrorReply;
+}
+
+/** Limits of one command that do not follow from a budget. A limit that is absent does not apply. */
+export interface FixedLimits {
+  /** The cost of a command that does not pause. */
+  readonly costAtOnce?: FixedLimit;
+  readonly pausedReadCost?: FixedLimit;
+  readonly pausedWriteCost?: FixedLimit;
+  readonly listElements?: FixedLimit;
+  readonly sortedElements?: FixedLimit;
+  readonly sortResults?: FixedLimit;
+  readonly randomElements?: FixedLimit;
+  /** The results of a geo search. */
+  readonly places?: FixedLimit;
+  /** The HyperLogLogs that are merged. */
+  readonly mergedCounters?: FixedLimit;
+  readonly streamEntries?: FixedLimit;
+  /** The entries that `XPENDING` visits in a whole group. */
+  readonly pendingOfGroup?: FixedLimit;
+  readonly pendingOfConsumer?: FixedLimit;
+  /** The keys that `KEYS` visits in a transaction or a script. */
+  readonly visitedKeys?: FixedLimit;
+  /** The size of all arguments of a command that a script calls. */
+  readonly scriptCallBytes?: FixedLimit;
+}
+
+/** The steps of matching keys against a pattern. */
+export interface MatchLimits {
+  /** The command fails if one key takes more. */
+  readonly keyStepsMax: number;
+  /** A slice of keys ends early after this many. */
+  readonly sliceStepsMax: number;
+  /** The command fails if all keys together take more. */
+  readonly walkStepsMax: number;
+}
+
+/** A reply consists of values, elements of a collection, entries of a stream or names of keys. */
+export type ReplyContent = 'values' | 'elements' | 'entries' | 'names';
+
+export type SetOptions = Partial<
+  Record<'NX' | 'XX' | 'KEEPTTL' | 'GET', true> &
+    Record<'EX' | 'PX' | 'EXAT' | 'PXAT' | 'IFEQ' | 'IFNE' | 'IFDEQ' | 'IFDNE', string>
+>;
+
+export type BitOperation = 'AND' | 'OR' | 'XOR' | 'NOT' | 'DIFF' | 'DIFF1' | 'ANDOR' | 'ONE';
+
+/** The collection to choose random elements from, and the form of the reply. */
+export interface Choosable<Element> {
+  readonly length: number;
+  readonly at: (position: number) => Element;
+  readonly bytesOf: (element: Element) => number;
+  readonly reply: (elements: Element[]) => ReplyPart;
+}

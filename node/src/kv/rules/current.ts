@@ -1,0 +1,149 @@
+/**
+ * The rules of the newest cluster version. A rule that needs more than a line is implemented next to its
+ * command. Once the version is released, a rule may change only if its old value moves to a version file.
+ */
+import { clampedInteger } from '../../redis/integer.ts';
+import { errorInsteadOf } from '../acl/denial.ts';
+import { SHORT_ENTRY_BYTES_MAX } from '../collections/pages/long-entry.ts';
+import { BIT_OFFSET_TOO_HIGH } from '../commands/bitmap/bit-offsets.ts';
+import { BIT_OPERATIONS } from '../commands/bitmap/bit-operations.ts';
+import { DUMP_TOO_LARGE } from '../commands/generic/dump.ts';
+import { SLICED_MATCHING } from '../commands/generic/key-walk.ts';
+import { runTransaction } from '../commands/internal/exec.ts';
+import { SESSION_ERRORS } from '../commands/internal/session-errors.ts';
+import { refuseTransaction, transactionWorkMax } from '../commands/internal/transaction-bounds.ts';
+import { runTxnBranch, TXN_REPLY_TOO_LARGE } from '../commands/internal/txn.ts';
+import { countReceivers } from '../commands/pubsub/count-subscribers.ts';
+import { openRedisLibraries } from '../commands/scripting/redis-libraries.ts';
+import { deliveredBytesMax, deliveredEntriesMax } from '../commands/stream/delivery.ts';
+import { isDeletionPolicy } from '../commands/stream/references.ts';
+import { readSetOptions } from '../commands/string/strings.ts';
+import { readChoice } from '../commands/support/random-choice.ts';
+import { readStrings } from '../commands/support/string-replies.ts';
+import { MOVES_MARGIN_SHARE } from '../database/quota.ts';
+import {
+  PATCHED_BYTES_MAX,
+  RELABELED_BYTES_MAX,
+  WHOLE_BYTES_MAX,
+} from '../database/strings/stored-strings.ts';
+import { keysCounted } from '../declaration/command.ts';
+import { hasRedisVersion } from '../dump/redis-payload.ts';
+import { DISK_FULL, LONG_STRING_TOO_LONG } from '../error-replies.ts';
+import {
+  COMMAND_KEYS_MAX,
+  DATABASES_MAX,
+  EXPIRE_KEYS_MAX,
+  KEYS_UNSORTED_MAX,
+  LONG_STRING_BYTES_MAX,
+  RECORD_BYTES,
+  STREAM_ENTRY_BYTES_MAX,
+  VERSION_3_COMMAND_KEYS_MAX,
+  WORK_BUDGET_SETTING,
+} from '../limits.ts';
+import type { StoreRules } from '../scope/store-scope.ts';
+import { endRunaway, scriptBudget } from '../scripts/run-script.ts';
+import { executeInScript, isAllowedWhenFull } from '../scripts/script-client.ts';
+import { createScriptGlobals, serverVariables } from '../scripts/script-globals.ts';
+import { agreedScriptMemory } from '../state/script-memory.ts';
+import { freeBytes } from '../work/budgets.ts';
+import { STEPS_PER_COST } from '../work/long-work.ts';
+import { refuseLargeReply } from '../work/reply-size.ts';
+import { INTERNAL } from '../wrappers/internal-codes.ts';
+
+export const CURRENT_RULES: StoreRules = {
+  supports: () => true,
+
+  // Keys and space.
+  databasesMax: DATABASES_MAX,
+  recordBytes: RECORD_BYTES,
+  unsortedKeysMax: KEYS_UNSORTED_MAX,
+  hidesExpiredKeys: true,
+  expireKeysMax: EXPIRE_KEYS_MAX,
+  // A client that watches an absent key needs to know whether the key has existed since. That is the case if
+  // it was created later, but not if it had expired already and was merely deleted later.
+  revisionForWatch: (record) => record.createRevision,
+  diskFull: DISK_FULL,
+  isMoveGrowth: (_move, refusesMoves) => refusesMoves,
+  movesMarginShare: MOVES_MARGIN_SHARE,
+
+  // Work and memory.
+  chargesBytes: true,
+  rollsBackAtLimit: true,
+  fitsWorkBudget: ({ atomicUnit }, cost) => cost * STEPS_PER_COST <= atomicUnit.stepsLeft,
+  fitsMemoryBudget: (keyspace, bytes) => bytes <= freeBytes(keyspace),
+  fixedMemoryBudgetBytes: undefined,
+  pausedReadsBytesMax: ({ atomicUnit }) => atomicUnit.memoryBudgetBytes,
+  fixedLimits: {},
+  keysMatching: SLICED_MATCHING,
+  scanMatching: SLICED_MATCHING,
+
+  // Replies.
+  streamsReplies: true,
+  refuseLargeReply,
+  poppedReplyBytes: (count, bytes) => (count > 1 ? bytes : 0),
+  elementPageBudgetBytes: ({ atomicUnit }) => atomicUnit.memoryBudgetBytes,
+  expiryReply: clampedInteger,
+  estimateReply: clampedInteger,
+  errorInsteadOf,
+
+  // Strings and bitmaps.
+  stringBytesMax: LONG_STRING_BYTES_MAX,
+  stringTooLong: LONG_STRING_TOO_LONG,
+  bitOffsetTooHigh: BIT_OFFSET_TOO_HIGH,
+  wholeStringBytesMax: WHOLE_BYTES_MAX,
+  relabeledStringBytesMax: RELABELED_BYTES_MAX,
+  patchedStringBytesMax: PATCHED_BYTES_MAX,
+  extraStringWork: () => 0,
+  extraAppendWork: () => 0,
+  readSetOptions,
+  readStrings,
+  bitOperations: BIT_OPERATIONS,
+  bitOperationWork: (lengths) => lengths.length / 4,
+
+  // Collections and streams.
+  skippedBytesMax: SHORT_ENTRY_BYTES_MAX,
+  omittedValueBytes: () => 0,
+  readChoice,
+  streamEntryBytesMax: STREAM_ENTRY_BYTES_MAX,
+  isTrimPolicy: isDeletionPolicy,
+  deliveredEntriesMax,
+  deliveredBytesMax,
+
+  // DUMP and RESTORE. Only the size of a payload is limited, and a row takes at least one byte.
+  dumpRowsMax: LONG_STRING_BYTES_MAX,
+  dumpTooLarge: DUMP_TOO_LARGE,
+  isRedisPayload: hasRedisVersion,
+
+  // Requests.
+  acceptsLargeRequests: true,
+  requestKeysMin: VERSION_3_COMMAND_KEYS_MAX,
+  commandKeysMax: COMMAND_KEYS_MAX,
+  keysCounted,
+  hasQuotaSetting: true,
+  hasManagedSettings: true,
+
+  // Transactions and sessions.
+  transactionKeysMax: COMMAND_KEYS_MAX,
+  refuseExec: refuseTransaction,
+  transactionWorkMax,
+  runTransaction,
+  runTxnBranch,
+  txnReplyTooLarge: TXN_REPLY_TOO_LARGE,
+  sessionErrors: SESSION_ERRORS,
+
+  // Scripts.
+  scriptGlobals: createScriptGlobals(serverVariables),
+  scriptBudget,
+  scriptFootprintBytesMax: agreedScriptMemory,
+  endRunaway,
+  scriptStepsRemedy: `do the work in parts or raise ${WORK_BUDGET_SETTING} with CONFIG SET`,
+  openRedisLibraries,
+
+  // The commands that scripts call.
+  isAllowedInScript: () => true,
+  refuseScriptOptions: () => undefined,
+  isAllowedWhenFull,
+  executeInScript,
+  selectInScript: (args, execute) => execute(INTERNAL.select, args),
+  countReceivers,
+};

@@ -1,0 +1,58 @@
+/** Selects the rules of a cluster version. Only this file and older versions import a version file. */
+import assert from 'node:assert/strict';
+import { VERSION, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
+import type { StoreRules } from '../scope/store-scope.ts';
+import { ClusterState } from '../state/cluster-state.ts';
+import { CURRENT_RULES } from './current.ts';
+import { VERSION_1 } from './version-1.ts';
+import { VERSION_2 } from './version-2.ts';
+import { VERSION_3 } from './version-3.ts';
+
+/** How each old version differs from the next one, newest first. */
+const DIFFERENCES = [VERSION_3, VERSION_2, VERSION_1];
+
+const RULES_BY_VERSION = assembleRules();
+
+/** One expression creates all the objects, so that they have one shape and V8 reads a rule directly. */
+function assembleRules(): ReadonlyMap<number, StoreRules> {
+  assert(DIFFERENCES.length === VERSION - VERSION_OLDEST, 'version-has-rules: each old version needs a file');
+  const byVersion = new Map<number, StoreRules>();
+  let rules = CURRENT_RULES;
+  for (const [age, differences] of [{}, ...DIFFERENCES].entries()) {
+    const version = VERSION - age;
+    rules = { ...rules, ...differences, supports: ({ since }) => since <= version };
+    byVersion.set(version, rules);
+  }
+  return byVersion;
+}
+
+export function rulesOf(version: number): StoreRules {
+  const rules = RULES_BY_VERSION.get(version);
+  assert(rules !== undefined, `version-has-rules: cluster version ${version} is unknown`);
+  return rules;
+}
+
+/** Returns the rules for the status of a replica, or undefined while it knows no configuration. */
+export function agreedRules({ version }: { readonly version: number | undefined }): StoreRules | undefined {
+  return version === undefined ? undefined : rulesOf(version);
+}
+
+/** The state as the replica sees it. Commands get it as a `ClusterState`, which has no version. */
+export class VersionedState extends ClusterState {
+  #agreedVersion = VERSION;
+  #rules = rulesOf(VERSION);
+
+  override get rules(): StoreRules {
+    return this.#rules;
+  }
+
+  /** The cluster version at the current slot. A configuration in the log or in a snapshot sets it. */
+  get agreedVersion(): number {
+    return this.#agreedVersion;
+  }
+
+  set agreedVersion(version: number) {
+    this.#rules = rulesOf(version);
+    this.#agreedVersion = version;
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * The behavior of requests, transactions, sessions and scripts that differs between cluster versions.
+ * `rules/current.ts` has today's rules.
+ */
+import type { BudgetExceeded } from '../../lua/budget.ts';
+import type { LuaTable } from '../../lua/values.ts';
+import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { Command, Context, KeyCountRules } from '../declaration/command.ts';
+import type { ChannelMessage } from '../keyspace/channel-message.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { Commands, QueuedCommand } from '../wrappers/multi-exec.ts';
+
+/** `Store` is a parameter because `StoreScope` contains this interface. Other files use `StoreRules`. */
+export interface ExecutionRules<Store> extends KeyCountRules {
+  // What the servers accept.
+
+  /** Whether the limits of a request grow with the memory of the replica. */
+  readonly acceptsLargeRequests: boolean;
+  /** The keys that a request may name, however little memory the replica has. */
+  readonly requestKeysMin: number;
+  /** Whether `maxmemory` can replace the quota of the leader's command line. */
+  readonly hasQuotaSetting: boolean;
+  /** Whether the operator can manage settings. */
+  readonly hasManagedSettings: boolean;
+
+  // Transactions and sessions.
+
+  /** The keys of a transaction in the log, and also its commands. */
+  readonly transactionKeysMax: number;
+  /** Returns an error if the transaction of `kv.exec` is too large. */
+  readonly refuseExec: (store: Store, watchedKeys: number, commands: Commands) => ErrorReply | undefined;
+  readonly transactionWorkMax: (store: Store, commands: Commands, argumentCount: number) => number;
+  readonly runTransaction: (store: Store, commands: Commands, workMax: number, context: Context) => Reply;
+  readonly runTxnBranch: (
+    store: Store,
+    branch: readonly QueuedCommand[],
+    context: Context,
+  ) => Reply[] | ErrorReply;
+  readonly txnReplyTooLarge: ErrorReply;
+  readonly sessionErrors: SessionErrors;
+
+  // Scripts.
+
+  readonly scriptGlobals: ScriptGlobals;
+  readonly scriptBudget: (store: Store, name: string, stepsMax: number, nowMs: number) => ScriptBudget;
+  /** The memory of a script, including the overhead of the host. */
+  readonly scriptFootprintBytesMax: (state: ClusterState) => number;
+  /** Lowers the budget of later scripts, and returns the outcome of the one that was rolled back. */
+  readonly endRunaway: (store: Store, runaway: Runaway, nowMs: number) => ErrorReply | BudgetExceeded;
+  /** The advice in the error of a script that has run out of steps. */
+  readonly scriptStepsRemedy: string;
+  /** Returns the code of the libraries in a `FUNCTION DUMP` of Redis or Valkey, or undefined if invalid. */
+  readonly openRedisLibraries: (store: Store, payload: string) => string[] | undefined;
+
+  // The commands that scripts call.
+
+  /** It is asked only for commands without the flag `noscript`. */
+  readonly isAllowedInScript: (command: Command) => boolean;
+  readonly refuseScriptOptions: (command: Command, args: readonly string[]) => ErrorReply | undefined;
+  /** Whether a call that may enlarge the data is executed although there is no space. */
+  readonly isAllowedWhenFull: (store: Store, command: Command, args: readonly string[]) => boolean;
+  /** Executes a call, and charges the script for its work and its memory. */
+  readonly executeInScript: (caller: ScriptCaller<Store>, command: Command, args: readonly string[]) => Reply;
+  readonly selectInScript: (args: readonly string[], execute: ExecuteInScript) => Reply;
+  /** Returns the reply of `PUBLISH`. */
+  readonly countReceivers: (store: Store, message: ChannelMessage) => number;
+}
+
+export interface SessionErrors {
+  readonly noSession: ErrorReply;
+  readonly otherRequest: ErrorReply;
+  readonly oldSequence: (sequence: number, last: number) => ErrorReply;
+  readonly replyNotKept: (bytesMax: number) => ErrorReply;
+}
+
+export interface ScriptGlobals {
+  readonly scripts: LuaTable;
+  readonly functions: LuaTable;
+  /**
+   * The metatable of a library's environment while its body runs. A body cannot catch the error from reading
+   * an undefined name. A body that loaded under an earlier version therefore never reads names that later
+   * versions add, and still registers the same functions.
+   */
+  readonly whileLoading: LuaTable;
+  readonly afterLoading: LuaTable;
+}
+
+/** `lua/budget.ts` explains the fields that have no comment here. */
+export interface ScriptBudget {
+  readonly steps: number;
+  /** What `steps` would be if no script had run away. */
+  readonly wholeSteps: number;
+  readonly bytes: number;
+  readonly stepsWithoutOverhead: number;
+  readonly reclaimsGarbage: boolean;
+}
+
+/** A script that was rolled back. */
+export interface Runaway {
+  readonly name: string;
+  /** It is an error reply if a command of the script has reached a limit. */
+  readonly cause: ErrorReply | BudgetExceeded;
+  readonly usedSteps: number;
+  /** Whether earlier runaways had lowered its budget. */
+  readonly isReduced: boolean;
+}
+
+export interface ScriptCaller<Store> {
+  readonly store: Store;
+  /** Executes a command, and charges the script for its work but not for its memory. */
+  executeAndSpendSteps(command: Command, args: readonly string[]): Reply;
+  /** Returns by how much the changes have grown beyond their earlier peak. */
+  takeUnpaidChangesBytes(): number;
+}
+
+/** Executes a command of the store, and charges the script for it. */
+export type ExecuteInScript = (code: number, args: readonly string[]) => Reply;
