@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 1d46e21ef8b168aa788cce31e236fe365105125290954ca96af673a94701d387
+# sha256 of the chart's files: 79a3f7709d8249b1501e96f84dc6e3d13c2b31812733649887e0a26d1ac880af
 ---
 apiVersion: v1
 kind: Namespace
@@ -23,7 +23,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 spec:
   podSelector:
     matchLabels:
@@ -64,7 +64,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -76,7 +76,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
   annotations:
     argocd.argoproj.io/sync-options: Prune=false,ServerSideApply=true
 spec:
@@ -208,10 +208,10 @@ spec:
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[a-z0-9]([-a-zA-Z0-9._/]|:[0-9]+[/])*[a-zA-Z0-9](:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}|@sha256:[a-f0-9]{64}|:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}@sha256:[a-f0-9]{64})$')
-                      message: must be an image with a tag or a digest, such as paxoskv/node:0.3.0
+                      message: must be an image with a tag or a digest, such as paxoskv/node:0.4.0
                     - rule: '!self.endsWith('':latest'')'
-                      message: 'must name a version, such as paxoskv/node:0.3.0: with "latest", pods of one cluster can run different releases'
-                  default: paxoskv/node:0.3.0
+                      message: 'must name a version, such as paxoskv/node:0.4.0: with "latest", pods of one cluster can run different releases'
+                  default: paxoskv/node:0.4.0
                 imagePullPolicy:
                   description: When nodes pull the image.
                   type: string
@@ -3549,7 +3549,7 @@ spec:
                   fieldPath: .tls
               default:
                 replicas: 3
-                image: paxoskv/node:0.3.0
+                image: paxoskv/node:0.4.0
                 imagePullPolicy: IfNotPresent
                 storage:
                   size: 10Gi
@@ -4146,7 +4146,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 rules:
   - apiGroups:
       - paxoskv.dev
@@ -4332,7 +4332,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
     servicebinding.io/controller: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
@@ -4358,7 +4358,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
 rules:
@@ -4383,7 +4383,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -4403,7 +4403,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 rules:
   - apiGroups:
       - coordination.k8s.io
@@ -4431,7 +4431,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -4451,7 +4451,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 spec:
   type: ClusterIP
   selector:
@@ -4474,7 +4474,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 spec:
   replicas: 1
   strategy:
@@ -4491,7 +4491,7 @@ spec:
         app.kubernetes.io/instance: paxoskv-operator
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: paxoskv
-        app.kubernetes.io/version: 0.3.0
+        app.kubernetes.io/version: 0.4.0
     spec:
       serviceAccountName: paxoskv-operator
       automountServiceAccountToken: true
@@ -4503,7 +4503,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: paxoskv/operator:0.3.0
+          image: paxoskv/operator:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - --lease-namespace=paxoskv-system

@@ -10,7 +10,7 @@ annotations: {}
 # -- The number of replicas: 1, 3, 5 or 7. These tolerate 0, 1, 2 and 3 failures, respectively. The operator adds or removes one replica at a time.
 replicas: 3
 # -- The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.
-image: paxoskv/node:0.3.0
+image: paxoskv/node:0.4.0
 # -- When nodes pull the image.
 imagePullPolicy: IfNotPresent
 # -- Secrets with credentials for image registries.
