@@ -9,21 +9,21 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { readRecords } from '../../node/ctl/offline/log-records.ts';
-import { ReadOnlyFiles } from '../../node/ctl/offline/read-only-files.ts';
-import { ReplicaDirectory } from '../../node/ctl/offline/replica-directory.ts';
-import { ReplicaState } from '../../node/ctl/offline/replica-state.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { addressesFor, paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { type Release, RELEASES } from '../testing/releases.ts';
+import { type Release, RELEASES, releasesSupporting } from '../testing/releases.ts';
 import { type Answers, answersOf } from './testing/answers.ts';
+import { recordedCommands } from './testing/command-list.ts';
 import { type Content, contentOf, definitionsOf } from './testing/content.ts';
 import { MENDED } from './testing/mended.ts';
 import { type Names, namesOf } from './testing/names.ts';
 import { unpackDirectory, unpackFile } from './testing/packed-directory.ts';
+import { commandsOf, logTailOf, snapshotStateOf } from './testing/stored-state.ts';
 import { BLOCKED_CLIENTS } from './testing/stored-types.ts';
+import { CACHE_BYTES, CACHED_KEYS, CACHES, type Part } from './testing/stored-version-4.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');
 const DIRECTORIES = ['log-alone', 'trimmed', 'from-a-peer'];
@@ -35,6 +35,19 @@ const DIRECTORIES = ['log-alone', 'trimmed', 'from-a-peer'];
 const RECORD_KINDS = 'chosen commands configuration header joined noop promise skipped start trimmed'.split(
   ' ',
 );
+
+/** In a wrapper, 200 is the code of `kv.exec`, 487 that of `PXKV.ROLLBACKONERROR`, and 576 that of `EVAL`. */
+const VERSION_4_ENTRIES = {
+  'piece of an upload': /^kv.upload.piece /,
+  'completed upload': /^kv.upload.run /,
+  'candidates for eviction': /^kv.evict /,
+  'subscriber count': /^kv.subscribers /,
+  'content check': /^kv.check/,
+  'packed transaction': /^kv.in 1 200 .* tail:packed 0 3 /,
+  'transaction that fails': /^kv.in 1 200 .* 487 .*tail:undone/,
+  'transaction that reaches a limit': /^kv.in 1 200 .*tail:undone.*while true/,
+  'script that reaches a limit': /^kv.in 1 576 .*tail:undone.*while true/,
+};
 
 function recorded(release: string, name: string): unknown {
   return JSON.parse(readFileSync(path.join(import.meta.dirname, release, name), 'utf8'));
@@ -57,7 +70,7 @@ test('programs written against a release get the answers that they got', async (
   const wrong: string[] = [];
   for (const { name: release } of RELEASES) {
     const was = recorded(release, 'answers.json') as Answers;
-    for (const port of ['redis', 'redisCluster', 'dataTypes', 'http', 'paxosctl'] as const) {
+    for (const port of Object.keys(was) as (keyof Answers)[]) {
       for (const [request, answer] of Object.entries(was[port] ?? {})) {
         const name = `${port} ${request}`;
         if (isKept(answer, is[port]?.[request]) === name in (MENDED[release] ?? {}))
@@ -134,6 +147,58 @@ for (const release of RELEASES.filter(hasTypes)) {
   });
 }
 
+for (const release of releasesSupporting(4)) {
+  for (const kept of DIRECTORIES) {
+    test(`the data of ${release.name} has the features of version 4: ${kept}`, async (t) => {
+      const directory = temporaryDirectory(t);
+      unpackDirectory(dataOf(release, kept), directory);
+      const { keys } = recorded(release.name, `data/${kept}.json`) as Content;
+      const state = await snapshotStateOf(directory);
+      const { store } = state.applier;
+      assertPartStored(keys, 'tail', store.state.revision);
+      if (kept !== 'log-alone') {
+        assertPartStored(keys, 'snapshot', store.state.revision);
+        assert.ok(store.state.uploads.receivedBytes() > 0, 'the snapshot has an unfinished upload');
+        assert.ok('across the snapshot' in keys);
+      }
+
+      const tail = await logTailOf(directory);
+      const names = new Map(recordedCommands(release.name).map(({ code, name }) => [code, name]));
+      const lines = Array.from(commandsOf(tail), ({ code, args }) => [names.get(code), ...args].join(' '));
+      for (const [what, pattern] of Object.entries(VERSION_4_ENTRIES))
+        assert.ok(
+          lines.some((line) => pattern.test(line)),
+          `the log has no ${what}`,
+        );
+      for (const entry of tail) state.apply(entry);
+      assert.ok(store.evictor.evictedKeys > CACHED_KEYS, 'the replay evicts keys from both caches');
+    });
+  }
+}
+
+/** The keys of `storeVersion4` exist, and were last changed on the intended side of the snapshot. */
+function assertPartStored(keys: Content['keys'], part: Part, snapshotRevision: number): void {
+  const own = Object.keys(keys).filter((key) => key.includes(`/${part}:`));
+  for (const key of [
+    `db1/${part}:long`,
+    `db1/${part}:uploaded`,
+    `db1/${part}:elements`,
+    `db2/${part}:moved`,
+  ]) {
+    assert.ok(own.includes(key), `${key} is missing`);
+    const revision = Number(/revision (\d+)/.exec(keys[key] ?? '')?.[1]);
+    assert.equal(revision <= snapshotRevision ? 'snapshot' : 'tail', part, key);
+  }
+  assert.deepEqual(
+    own.filter((key) => key.endsWith(':undone')),
+    [],
+  );
+  for (const database of Object.keys(CACHES[part])) {
+    const { length } = own.filter((key) => key.startsWith(`db${database}/`));
+    assert.ok(length > 0 && length < CACHED_KEYS, `database ${database} has ${length} keys`);
+  }
+}
+
 async function assertRestored(t: TestContext, release: Release, source: readonly string[]): Promise<void> {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-released-'));
   const portBase = await freePortBase(1);
@@ -155,15 +220,20 @@ async function assertRestored(t: TestContext, release: Release, source: readonly
 }
 
 async function blockedClientsIn(name: string): Promise<number> {
-  const directory = await ReplicaDirectory.open(name, new ReadOnlyFiles(name));
-  const state = await ReplicaState.of(directory, () => {});
-  for (const entry of directory.accepted) state.apply(entry);
-  await directory.close();
+  const state = await snapshotStateOf(name);
+  for (const entry of await logTailOf(name)) state.apply(entry);
   return state.applier.store.state.waits.size;
 }
 
 async function assertTypesWork(cluster: RealCluster, release: Release, kept: string): Promise<void> {
   assert.deepEqual(await definitionsOf(cluster, 0), recorded(release.name, `data/${kept}.definitions.json`));
+  for (const [database, policy] of Object.entries(release.version >= 4 ? CACHES.tail : {})) {
+    const [quotaName, policyName] = [`db${database}-maxmemory`, `db${database}-maxmemory-policy`];
+    assert.deepEqual(await execute(cluster, [`CONFIG GET ${quotaName}`, `CONFIG GET ${policyName}`]), [
+      [quotaName, CACHE_BYTES],
+      [policyName, policy],
+    ]);
+  }
   // The blocked clients were disconnected when their replica exited, so an element goes to the next client.
   await execute(cluster, ['RPUSH awaited:list job']);
   const [popped] = await eventually('the element is handed out', async () => {

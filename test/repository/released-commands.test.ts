@@ -7,8 +7,8 @@ import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { commandListOf, recordedCommands } from '../released/testing/command-list.ts';
 import { RELEASES } from '../testing/releases.ts';
 
-test('a released version has exactly its commands, so a new command needs the newest version as "since"', async () => {
-  assert.ok(RELEASES.length >= 2 && RELEASES.every(({ version }) => version < VERSION));
+test('a released version has exactly its commands, so a new command needs an unreleased version as "since"', async () => {
+  assert.ok(RELEASES.length >= 3 && RELEASES.every(({ version }) => version <= VERSION));
   const today = Object.entries(await commandListOf(path.join(import.meta.dirname, '../..')));
   for (const release of RELEASES) {
     assert.deepEqual(

@@ -22,6 +22,17 @@ export const RELEASES: readonly Release[] = [
   ...readFileSync(path.join(ROOT, 'docs/operate/upgrades.md'), 'utf8').matchAll(TABLE_ROW),
 ].map(([, name = '', commit = '', version]) => ({ name, commit, version: Number(version) }));
 
+/** The cluster versions that a release supports, in ascending order. Their rules can no longer change. */
+export const RELEASED_VERSIONS: readonly number[] = Array.from(
+  { length: Math.max(...RELEASES.map(({ version }) => version)) },
+  (_, index) => index + 1,
+);
+
+/** Returns the releases that support a cluster version, oldest first. */
+export function releasesSupporting(version: number): Release[] {
+  return RELEASES.filter((release) => release.version >= version);
+}
+
 export function releaseNamed(name: string): Release {
   const release = RELEASES.find((each) => each.name === name);
   assert.ok(release !== undefined, `docs/operate/upgrades.md lists no commit for the release "${name}"`);
@@ -29,12 +40,11 @@ export function releaseNamed(name: string): Release {
 }
 
 /** The reason to skip a test in a checkout without history, or false if the sources are available. */
-export function sourcesMissing({ name, commit }: Release): string | false {
-  const { status } = spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], {
-    cwd: ROOT,
-    stdio: 'ignore',
-  });
-  return status === 0 ? false : `the git history does not contain release ${name}`;
+export function sourcesMissing(...releases: readonly Release[]): string | false {
+  const missing = releases.find(
+    ({ commit }) => spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status !== 0,
+  );
+  return missing !== undefined && `the git history does not contain release ${missing.name}`;
 }
 
 export interface ReleasePrograms {

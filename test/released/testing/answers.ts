@@ -2,11 +2,12 @@
 import type { TestContext } from 'node:test';
 import { paxosctlAt } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
-import { RespConnection } from '../../testing/resp-connection.ts';
+import { RespConnection, valueOf } from '../../testing/resp-connection.ts';
 import { DATA_TYPES_PROGRAM } from './data-types-program.ts';
 import { type HttpAnswer, runHttpProgram } from './http-program.ts';
 import { type PaxosctlAnswer, runPaxosctlProgram } from './paxosctl-program.ts';
-import { type Answer, runRedisProgram } from './redis-program.ts';
+import { type Answer, type Fields, runRedisProgram } from './redis-program.ts';
+import { SENTINEL_PROGRAM, VERSION_4_PROGRAM } from './version-4-program.ts';
 
 export interface Answers {
   readonly redis: Readonly<Record<string, Answer>>;
@@ -14,6 +15,11 @@ export interface Answers {
   readonly redisCluster: Readonly<Record<string, Answer>>;
   /** Not recorded for 0.1.0. */
   readonly dataTypes?: Readonly<Record<string, Answer>>;
+  /** This and the next two are recorded from 0.3.0 on. */
+  readonly version4?: Readonly<Record<string, Answer>>;
+  readonly sentinel?: Readonly<Record<string, Answer>>;
+  /** The names that a running replica lists. */
+  readonly names?: Readonly<Record<string, Fields>>;
   readonly http: Readonly<Record<string, HttpAnswer>>;
   readonly paxosctl: Readonly<Record<string, PaxosctlAnswer>>;
 }
@@ -29,7 +35,7 @@ export async function answersOf(t: TestContext, release: Release = {}): Promise<
   const options = release.paxosctl === undefined ? {} : { program: release.paxosctl };
   const overHttp = await RealCluster.start(t, 1, choices);
   const http = await runHttpProgram(overHttp.address(0));
-  const cluster = await RealCluster.start(t, 1, choices);
+  const cluster = await RealCluster.start(t, 1, { ...choices, sentinel: { masterName: 'mymaster' } });
   const paxosctl = await runPaxosctlProgram(cluster, (args) =>
     paxosctlAt(cluster, [0], args, { ...options, cwd: cluster.directory }),
   );
@@ -38,11 +44,26 @@ export async function answersOf(t: TestContext, release: Release = {}): Promise<
     redis: await atPort(redisPort),
     redisCluster: await atPort(clusterPort),
     dataTypes: await atPort(redisPort, DATA_TYPES_PROGRAM),
+    version4: await atPort(redisPort, VERSION_4_PROGRAM),
+    sentinel: await atPort(cluster.sentinelPort(0), SENTINEL_PROGRAM),
+    names: {
+      commands: await namesIn(redisPort, 'COMMAND LIST', 1),
+      categories: await namesIn(redisPort, 'ACL CAT', 1),
+      settings: await namesIn(redisPort, 'CONFIG GET *', 2),
+      master: await namesIn(cluster.sentinelPort(0), 'SENTINEL MASTER mymaster', 2),
+    },
     http,
     paxosctl,
   };
   await Promise.all([overHttp.end(), cluster.end()]);
   return answers;
+}
+
+/** `step` is 1 if the reply is a list of names, and 2 if each name is followed by a value. */
+async function namesIn(port: number, request: string, step: 1 | 2): Promise<Fields> {
+  const connection = await RespConnection.open(port);
+  const reply = await connection.ask(...request.split(' ')).finally(() => connection.close());
+  return { fields: (valueOf(reply ?? '') as string[]).filter((_, index) => index % step === 0).toSorted() };
 }
 
 async function atPort(port: number, program?: readonly string[]): Promise<Record<string, Answer>> {

@@ -1,6 +1,7 @@
-/** Everything that a replica reports about its data, through the API that every release has. */
+/** Everything that a replica reports about its data, through its public API. */
 import { createHash } from 'node:crypto';
 import type { ValueType } from '../../../node/src/kv/heap/value-type.ts';
+import type { Addresses } from '../../../node/src/paxos/configuration.ts';
 import type { RealCluster, Status } from '../../testing/real-cluster.ts';
 import { type RawReply, RespConnection } from '../../testing/resp-connection.ts';
 import { LAST_SEQUENCE } from './stored-data.ts';
@@ -15,7 +16,7 @@ export interface Content {
   readonly digest: Status['digest'];
   /** The reply to a retry of the session's last request. */
   readonly sentAgain: string;
-  /** The revisions, the expiry time and a hash of the value of each key. */
+  /** The revisions, the expiry time and a hash of the value of each key. Keys outside of database 0 have a prefix such as `db1/`. */
   readonly keys: Readonly<Record<string, string>>;
 }
 
@@ -42,15 +43,12 @@ interface Item {
   readonly revision: number;
 }
 
-export async function contentOf(cluster: RealCluster, index: number): Promise<Content> {
-  const { host, httpPort, redisPort } = cluster.address(index);
+async function keysOf({ host, httpPort, redisPort }: Addresses, database: string): Promise<Content['keys']> {
   const connection = await RespConnection.open(redisPort);
-  const status = (await cluster.status(index)) as Status & {
-    readonly removed: readonly string[];
-    readonly revision: number;
-  };
+  await connection.ask('SELECT', database);
+  const prefix = database === '0' ? '' : `db${database}/`;
   const keys: Record<string, string> = {};
-  let next: string | undefined = '/v1/kv?limit=1000';
+  let next: string | undefined = `/v1/kv?limit=1000&db=${database}`;
   while (next !== undefined) {
     const response = await fetch(`http://${host}:${httpPort}${next}`);
     const page = (await response.json()) as { readonly items: readonly Item[]; readonly next?: string };
@@ -60,10 +58,23 @@ export async function contentOf(cluster: RealCluster, index: number): Promise<Co
       const [deadline = '', ...parts] = await connection.pipeline([['PEXPIRETIME', bytes], ...reads]);
       const value = parts.join('');
       const hash = createHash('sha256').update(value, 'latin1').digest('hex').slice(0, 16);
-      keys[key] = `revision ${revision}, deadline ${deadline.slice(1).trim()}, value ${hash}`;
+      keys[prefix + key] = `revision ${revision}, deadline ${deadline.slice(1).trim()}, value ${hash}`;
     }
     ({ next } = page);
   }
+  connection.close();
+  return keys;
+}
+
+export async function contentOf(cluster: RealCluster, index: number): Promise<Content> {
+  const connection = await RespConnection.open(cluster.address(index).redisPort);
+  const status = (await cluster.status(index)) as Status & {
+    readonly removed: readonly string[];
+    readonly revision: number;
+  };
+  const keys: Record<string, string> = {};
+  for (const database of (await connection.ask('INFO', 'keyspace'))?.match(/(?<=^db)\d+/gm) ?? [])
+    Object.assign(keys, await keysOf(cluster.address(index), database));
   const session = (await connection.ask('GET', 'session'))?.split('\r\n')[1] ?? '';
   const again = await connection.ask(
     'PXKV.ONCE',

@@ -21,6 +21,7 @@ export interface HttpAnswer {
 }
 
 const KV = '/v1/kv';
+const JSON_BODY = { 'Content-Type': 'application/json' };
 const TXN = JSON.stringify({
   compare: [
     { key: 't', exists: false },
@@ -103,6 +104,35 @@ export const HTTP_PROGRAM: readonly Request[] = [
   { port: 'admin', line: 'POST /v1/bootstrap', body: '{}' },
   { port: 'admin', line: 'GET /console/' },
   { port: 'admin', line: 'GET /metrics' },
+  { port: 'http', line: `PUT ${KV}/d?db=2`, body: 'two' },
+  { port: 'http', line: `GET ${KV}/d?db=2` },
+  { port: 'http', line: `GET ${KV}/d?db=16` },
+  { port: 'http', line: `GET ${KV}?db=2` },
+  { port: 'http', line: 'POST /v1/txn?db=2', body: TXN },
+  { port: 'http', line: 'GET /v1/watch?prefix=&from=1&db=2' },
+  { port: 'http', line: `DELETE ${KV}/d?db=2` },
+  { port: 'admin', line: 'GET /v1/settings' },
+  {
+    port: 'admin',
+    line: 'PUT /v1/settings/managed',
+    headers: JSON_BODY,
+    body: '{"settings":{"db9-maxmemory":"1mb"}}',
+  },
+  {
+    port: 'admin',
+    line: 'POST /v1/settings',
+    headers: JSON_BODY,
+    body: '{"settings":{"db9-maxmemory":null}}',
+  },
+  {
+    port: 'admin',
+    line: 'POST /v1/settings',
+    headers: JSON_BODY,
+    body: '{"settings":{"db9-maxmemory":"2mb"},"force":true}',
+  },
+  { port: 'admin', line: 'GET /v1/content-checks' },
+  { port: 'admin', line: 'POST /v1/content-checks' },
+  { port: 'admin', line: 'POST /v1/members/000000000001/trust' },
 ];
 
 const HEADERS = ['etag', 'allow', 'content-type', 'retry-after', 'paxoskv-revision', 'paxoskv-replayed'];

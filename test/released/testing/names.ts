@@ -1,16 +1,14 @@
 /**
  * Reads from a checkout the names on which programs, charts and alerts rely: fields of the resource, chart
- * values, metrics, alerts, conditions with their reasons, and the options of each program.
+ * values, metrics, alerts, conditions with their reasons, log events, and the options of each program.
  */
 import { execFileSync } from 'node:child_process';
-import { existsSync, globSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { modulePath } from '../../testing/module-path.ts';
 import { load } from 'js-yaml';
 
 const METRICS_PAGE = 'docs/reference/metrics.md';
-/** The location up to release 0.2.0. */
-const EARLIER_METRICS_PAGE = 'docs/metrics.md';
 
 export type Names = Readonly<Record<string, readonly string[]>>;
 
@@ -36,20 +34,34 @@ interface Rules {
   }[];
 }
 
+/** Runs a module in the checkout, and parses the JSON that it prints. */
+function printedBy(root: string, source: string): unknown {
+  return JSON.parse(
+    execFileSync(process.execPath, ['--input-type=module', '--eval', source], {
+      cwd: root,
+      encoding: 'utf8',
+    }),
+  );
+}
+
+function pluginOptionsOf(root: string): string[] {
+  const source = `const { PLUGIN } = await import('./operator/plugin/program.ts');
+    const commands = [{ name: 'every command', options: PLUGIN.commonOptions }, ...PLUGIN.commands];
+    console.log(JSON.stringify(commands.flatMap(({ name, options = [] }) =>
+      [name, ...options.map((option) => name + ' --' + option.name)])))`;
+  return printedBy(root, source) as string[];
+}
+
 /** By program: its commands, each as words. */
 function programsOf(root: string): Record<string, string[][]> {
   const commandList = modulePath(root, 'node/ctl/cli/command-list.ts', 'node/ctl/command-list.ts');
   const list = `const { COMMANDS } = await import(${JSON.stringify(commandList)});
     console.log(JSON.stringify(COMMANDS.map(({ name }) => name.split(' '))))`;
-  const printed = execFileSync(process.execPath, ['--input-type=module', '--eval', list], {
-    cwd: root,
-    encoding: 'utf8',
-  });
   return {
     'node/src/main.ts': [[]],
     'node/local/main.ts': [[]],
     'operator/src/main.ts': [[]],
-    'node/ctl/main.ts': JSON.parse(printed) as string[][],
+    'node/ctl/main.ts': printedBy(root, list) as string[][],
   };
 }
 
@@ -59,7 +71,7 @@ export function namesOf(root: string): Names {
   const definition = load(read('manifests/crd.yaml')) as Definition;
   const rules = load(read('manifests/prometheus-rules.yaml')) as Rules | { readonly spec: Rules };
   const { groups } = 'spec' in rules ? rules.spec : rules;
-  const metricsPage = read(existsSync(path.join(root, METRICS_PAGE)) ? METRICS_PAGE : EARLIER_METRICS_PAGE);
+  const metricsPage = read(METRICS_PAGE);
   return {
     resource: definition.spec.versions.flatMap(({ name, schema }) => fields(schema.openAPIV3Schema, name)),
     operatorChart: fields(JSON.parse(read('charts/paxoskv-operator/values.schema.json')) as Schema, ''),
@@ -69,6 +81,14 @@ export function namesOf(root: string): Names {
       ([, name, type, labels]) => `${name} ${type} ${labels?.trim()}`,
     ),
     reasons: reasonsOf(root),
+    plugin: pluginOptionsOf(root),
+    logEvents: [
+      ...new Set(
+        read('docs/reference/logs.md').match(
+          /(?<=^\| `)[\w.-]+(?=` \| (?:error|warn|info|debug|trace|varies))/gm,
+        ),
+      ),
+    ],
     ...Object.fromEntries(
       Object.entries(programsOf(root)).map(([program, commands]) => [
         program,

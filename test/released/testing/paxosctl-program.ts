@@ -37,6 +37,8 @@ export const PAXOSCTL_PROGRAM: readonly string[] = requests(`
   recover ${DIRECTORY} --into recovered --address ${NEW_ADDRESS} | prepare ${PREPARE}
   status --endpoints 127.0.0.1:1 --timeout 1s | nonsense | status --nonsense | --help
   list | list a --limit 1 | export exported | import exported | del --prefix none | archive list --from restored
+  put d 1 --db 2 | get d --db 2 | config set db2-maxmemory 1mb --force | config get db2-* | config unset db2-maxmemory
+  member trust 000000000002 --yes
 `);
 
 /** `run` receives the arguments, including the option for JSON output. */

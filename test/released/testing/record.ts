@@ -1,12 +1,13 @@
 /**
  * Records what a release offers to programs and what it stores, for the tests beside this file:
  *
- *     node_modules/.bin/node test/released/testing/record.ts 0.2.0
+ *     node_modules/.bin/node test/released/testing/record.ts 0.3.0
  *
  * It takes the release from git, runs its replicas with the same programs as the tests, and writes
  * `answers.json`, `names.json` and `commands.json` into the folder of the release. Below `data/` it keeps
  * three data directories (of a replica with its whole log, of one whose log was trimmed, and of one that got
  * a snapshot from a peer), a backup and an archive. Record a release once: what is recorded never changes.
+ * The programs follow the newest release, so extend them with its features before you record it.
  */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -26,6 +27,7 @@ import { namesOf } from './names.ts';
 import { packDirectory, packFile } from './packed-directory.ts';
 import { fillStore, overfillLog } from './stored-data.ts';
 import { blockClients, storeTypes } from './stored-types.ts';
+import { snapshotDuringUpload, storeVersion4 } from './stored-version-4.ts';
 
 const { name: releaseName, commit } = releaseNamed(process.argv[2] ?? '');
 const target = path.join(import.meta.dirname, '..', releaseName);
@@ -58,6 +60,7 @@ test(`records ${releaseName}`, async (t) => {
   const left = (await full.leader()) === 0 ? 1 : 0;
   await fillStore(full, await full.leader());
   await storeTypes(full, await full.leader());
+  await storeVersion4(full, await full.leader(), 'snapshot');
   await full.kill(left);
   await overfillLog(full, await full.leader());
   full.restart(left);
@@ -79,7 +82,8 @@ test(`records ${releaseName}`, async (t) => {
     const cluster = await RealCluster.start(t, 3, { program, directory, portBase });
     await removeOthers(cluster, last);
     await blockClients(t, cluster, last);
-    succeeded(await paxosctlAt(cluster, [last], ['snapshot']));
+    await snapshotDuringUpload(cluster, last);
+    await storeVersion4(cluster, last, 'tail');
     const connection = await RespConnection.open(cluster.address(last).redisPort);
     await connection.ask('SET', 'written last', name);
     connection.close();
@@ -105,6 +109,7 @@ async function recordAlone(t: TestContext, program: string, paxosctl: string): P
   await archiver.backUp('first');
   await fillStore(alone, 0);
   await storeTypes(alone, 0);
+  await storeVersion4(alone, 0, 'tail');
   await blockClients(t, alone, 0);
   await describe(alone, 0, 'log-alone');
   const backup = path.join(alone.directory, 'backup');

@@ -53,7 +53,7 @@ export const REDIS_PROGRAM: readonly string[] = requests(`
 
 /** The replies to these commands differ between runs, so only their type and field names are compared. */
 const CHANGING = new Set(
-  'TIME RANDOMKEY SCAN TTL PTTL PXKV.SESSION ROLE CLIENT COMMAND CONFIG INFO HELLO CLUSTER OBJECT SLOWLOG LATENCY MEMORY KEYS'.split(
+  'TIME RANDOMKEY SCAN TTL PTTL PXKV.SESSION ROLE CLIENT COMMAND CONFIG INFO HELLO CLUSTER OBJECT SLOWLOG LATENCY MEMORY KEYS SENTINEL'.split(
     ' ',
   ),
 );

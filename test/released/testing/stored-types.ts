@@ -47,25 +47,6 @@ export async function storeTypes(cluster: RealCluster, index: number): Promise<v
     (await connection.ask(...words)) ?? '-lost';
   for (const words of WRITES) assert.doesNotMatch(await ask(...words), /^-/, words.slice(0, 3).join(' '));
 
-  // Version 3 executes a transaction until its work is used up, and drops the rest.
-  await ask('MULTI');
-  await ask('SET', 'before the cut', 'x');
-  await ask('SETRANGE', 'copied', '4000000', 'x');
-  for (let copy = 0; copy < 40; copy += 1) {
-    await ask('COPY', 'copied', 'copy', 'REPLACE');
-    await ask('INCR', 'copies before the cut');
-  }
-  await ask('SET', 'behind the cut', 'x');
-  assert.match(await ask('EXEC'), /takes too long/);
-  await ask('DEL', 'copied', 'copy');
-
-  const write = "redis.call('SET', 'undone', 'x')";
-  assert.match(await ask('EVAL', `${write} while true do end`, '0'), /budget of \d+ steps/);
-  assert.match(
-    await ask('EVAL', `${write} local s = ('x'):rep(2^20) while true do s:rep(8) end`, '0'),
-    /budget of \d+ bytes/,
-  );
-
   assert.equal(await ask('AUTH', 'writer', 'secret'), '+OK\r\n');
   assert.equal(await ask('SET', 'by user', 'x'), '+OK\r\n');
   assert.match(await ask('EVAL', "return redis.call('SET', 'forbidden', 'x')", '0'), /^-/);
@@ -103,6 +84,7 @@ export const DEFINITION_READS: readonly (readonly string[])[] = [
   ['CONFIG', 'GET', 'slowlog-max-len'],
   ['XPENDING', 'stream', 'group'],
   ['HPEXPIRETIME', 'hash', 'FIELDS', '2', 'a', 'b'],
+  // The data of 0.2.0 contains a transaction that was cut short, and scripts that were rolled back.
   ['MGET', 'before the cut', 'copies before the cut', 'behind the cut', 'undone', 'forbidden'],
   ['ACL', 'LIST'],
   ['AUTH', 'writer', 'secret'],

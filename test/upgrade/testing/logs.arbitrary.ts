@@ -1,4 +1,4 @@
-/** Random commands of the log at version 3: every family of commands, alone and in each wrapper. */
+/** Random commands of the log at a cluster version: every family of commands, alone and in each wrapper. */
 import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { FAMILIES } from '../../testing/families/all-families.ts';
@@ -14,6 +14,8 @@ import {
   asUser,
   beginWait,
   growth,
+  inDatabase,
+  packedMulti,
   isKnown,
   multi,
   once,
@@ -98,7 +100,7 @@ const HTTP = fc.oneof(
 );
 
 const RULES =
-  '+@all -@write +@string -set +get allkeys ~a %W~b resetkeys on off nopass reset +object|encoding +nonsense +delifeq -delifeq (~d) &a'.split(
+  '+@all -@write +@string -set +get allkeys ~a %W~b resetkeys on off nopass reset +object|encoding +nonsense +delifeq -delifeq (~d) &a db=1 alldbs resetdbs'.split(
     ' ',
   );
 
@@ -126,7 +128,7 @@ const ADMINISTRATION = fc.oneof(
   fc.oneof(words(one('kv.memory.usage', 'kv.watch'), key), words('kv.elements', key, '', '5')),
   fc.constantFrom<Words>(
     ['kv.nop'],
-    ['kv.list', '', '', '10', 'records'],
+    ['kv.list', '', '', '10', 'values'],
     ['kv.session.end', SESSION],
     ['kv.acl.deluser', 'DELUSER', 'changing'],
     ['kv.user.manage', 'changing', ''],
@@ -138,6 +140,44 @@ const ADMINISTRATION = fc.oneof(
     ['kv.function.stats', 'STATS'],
     ['kv.function.dump', 'DUMP'],
   ),
+);
+
+const database = one('0', '1', '2', '16');
+const streamId = one('1-1', '2-1');
+const deletionPolicy = one('KEEPREF', 'DELREF', 'ACKED');
+
+/** Scripts can attempt these at version 3, too. */
+const VERSION_4_REQUESTS = fc.oneof(
+  words('XADD', key, streamId, field, value),
+  words('XGROUP', 'CREATE', key, 'g', '0', 'MKSTREAM'),
+  words('XREADGROUP', 'GROUP', 'g', 'consumer', 'STREAMS', key, '>'),
+  words('XDELEX', key, deletionPolicy, 'IDS', '1', streamId),
+  words('XACKDEL', key, 'g', deletionPolicy, 'IDS', '1', streamId),
+  words('XTRIM', key, 'MAXLEN', '1', deletionPolicy),
+  words('XADD', key, deletionPolicy, 'MAXLEN', '1', '*', field, value),
+  words('HSETEX', key, one('FNX', 'FXX'), 'PX', lifetime, 'FIELDS', '1', field, value),
+  words('HGETEX', key, 'PX', lifetime, 'FIELDS', '1', field),
+  words('HGETDEL', key, 'FIELDS', '1', field),
+  words('SET', key, field, one('IFEQ', 'IFNE'), field),
+  words('DELEX', key, one('IFEQ', 'IFNE'), field),
+  words('DELIFEQ', key, field),
+  words('MSETEX', '1', key, field, one('NX', 'XX'), 'PX', lifetime),
+  words('DIGEST', key),
+  words('BITOP', one('DIFF', 'DIFF1', 'ANDOR', 'ONE'), key, key, key),
+  words('MOVE', key, database),
+  words('COPY', key, key, 'DB', database),
+  words('SWAPDB', database, database),
+  words(one('SELECT', 'kv.select'), database),
+  words('PXKV.ROLLBACKONERROR'),
+);
+
+const VERSION_4_ADMINISTRATION = fc.oneof(
+  words('kv.check'),
+  words('kv.safequota', one('2000', '100000000'), one('0', '1')),
+  words('kv.scriptmemory', one('16777216', '268435456')),
+  words('kv.subscribers', one('channel', 'pattern', 'shard'), key, one('0', '2')),
+  words('kv.settings', one('set', 'force', 'manage'), 'db1-maxmemory', one('0', '500')),
+  words('kv.config.set', 'SET', 'maxmemory-policy', one('noeviction', 'allkeys-random', 'volatile-ttl')),
 );
 
 const SCRIPT_CALL = fc.constantFrom<Words>(
@@ -156,17 +196,33 @@ const SCRIPT_CALL = fc.constantFrom<Words>(
   ['FCALL_RO', 'read', '0'],
 );
 
-export const LOG_FAMILIES: Readonly<Record<string, Pick<Family, 'requests' | 'prepare'>>> = {
-  ...FAMILIES,
+export type LogFamily = Pick<Family, 'requests' | 'prepare'>;
+
+const STRING_FAMILIES = {
   'strings and keys': { requests: dataRequestArbitrary },
   'expiring keys and fields': { requests: EXPIRING },
+};
+
+const LOG_FAMILIES: Readonly<Record<string, LogFamily>> = {
+  ...FAMILIES,
+  ...STRING_FAMILIES,
+  'databases and the commands of version 4': { requests: VERSION_4_REQUESTS },
 };
 
 /** A sequence number of 0 stands for the next one: see `numbered`. */
 const inSession = (command: Words): Words => once(0, command);
 
+/** Versions 1 and 2 have only strings. */
+export function familiesAt(version: number): typeof LOG_FAMILIES {
+  return version >= 3 ? LOG_FAMILIES : STRING_FAMILIES;
+}
+
 /** Mostly requests of one family, so that they find values of their type. */
-export function logCommands(family: fc.Arbitrary<Words>): fc.Arbitrary<Words> {
+export function logCommands(family: fc.Arbitrary<Words>, version: number): fc.Arbitrary<Words> {
+  const since = (first: number, arbitrary: fc.Arbitrary<Words>, weight = 1): fc.WeightedArbitrary<Words> => ({
+    arbitrary,
+    weight: version >= first ? weight : 0,
+  });
   const request = fc.oneof(
     { arbitrary: family, weight: 20 },
     dataRequestArbitrary,
@@ -175,23 +231,44 @@ export function logCommands(family: fc.Arbitrary<Words>): fc.Arbitrary<Words> {
     BLOCKING,
   );
   const command = fc.oneof(
-    { arbitrary: request.filter(isKnown), weight: 4 },
-    fc.tuple(SCRIPT_CALL, request).map((parts) => parts.flat()),
+    { arbitrary: request.filter((each) => isKnown(each, version)), weight: 4 },
+    since(
+      3,
+      fc.tuple(SCRIPT_CALL, request).map((parts) => parts.flat()),
+    ),
   );
   const commands = fc.array(command, { maxLength: 5 });
-  const unit = fc.oneof(
+  const inDatabase0 = fc.oneof(
     { arbitrary: command, weight: 14 },
     { arbitrary: commands.map((all) => multi(...all)), weight: 4 },
     fc.tuple(key, fc.nat(1), commands).map(([watched, revision, all]) => watching(watched, revision, ...all)),
     HTTP,
+    since(
+      4,
+      commands.map((all) => packedMulti(['PXKV.ROLLBACKONERROR'], ...all)),
+    ),
+  );
+  const unit = fc.oneof(
+    { arbitrary: inDatabase0, weight: 5 },
+    since(
+      4,
+      inDatabase0.map((each) => inDatabase(1, each)),
+    ),
   );
   return fc.oneof(
     { arbitrary: unit, weight: 12 },
     { arbitrary: unit.map(inSession), weight: 2 },
-    fc.tuple(user, unit).map(([name, each]) => asUser(name, each)),
-    fc.tuple(user, unit).map(([name, each]) => asUser(name, inSession(each))),
-    { arbitrary: WAITS, weight: 2 },
-    ADMINISTRATION,
+    since(
+      3,
+      fc.tuple(user, unit).map(([name, each]) => asUser(name, each)),
+    ),
+    since(
+      3,
+      fc.tuple(user, unit).map(([name, each]) => asUser(name, inSession(each))),
+    ),
+    since(3, WAITS, 2),
+    ADMINISTRATION.filter((each) => isKnown(each, version)),
+    since(4, VERSION_4_ADMINISTRATION),
   );
 }
 

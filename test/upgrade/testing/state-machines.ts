@@ -1,4 +1,4 @@
-/** Applies one log with the sources of a release and with today's, and fails at the first difference. */
+/** Applies one log with the sources of the releases and with today's, and fails at the first difference. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import type * as Batches from '../../../node/src/codec/command-batch.ts';
@@ -9,20 +9,24 @@ import type * as Appliers from '../../../node/src/replica/apply/applier.ts';
 import type { PendingBundle } from '../../../node/src/replica/writes/pending-writes.ts';
 import type * as Snapshots from '../../../node/src/snapshot/format/snapshot.ts';
 import { modulePath } from '../../testing/module-path.ts';
-import { codeOf, isRead, multi, type Words } from './log-commands.ts';
+import type { Release } from '../../testing/releases.ts';
+import { codeOf, isKnown, isRead, multi, type Words } from './log-commands.ts';
 
 /** The modules of one release. What is used of them here has kept its types, except for the store. */
-export type Sources = typeof Batches & typeof Appliers & typeof Snapshots;
+export type Sources = typeof Batches & typeof Appliers & typeof Snapshots & Pick<Release, 'name' | 'version'>;
 
-export async function loadSources(root: string): Promise<Sources> {
+export async function loadSources(
+  root: string,
+  { name, version }: Pick<Release, 'name' | 'version'>,
+): Promise<Sources> {
   const sources = path.join(root, 'node/src');
   const files = [
-    modulePath(sources, 'codec/command-batch.ts'),
+    modulePath(sources, 'codec/command-batch.ts', 'codec/batch.ts'),
     modulePath(sources, 'replica/apply/applier.ts', 'replica/applier.ts'),
-    modulePath(sources, 'snapshot/format/snapshot.ts'),
+    modulePath(sources, 'snapshot/format/snapshot.ts', 'codec/snapshot.ts'),
   ];
   const modules = await Promise.all(files.map(async (file) => (await import(file)) as object));
-  return Object.assign({}, ...modules) as Sources;
+  return Object.assign({ name, version }, ...modules) as Sources;
 }
 
 const PROCESS = 7;
@@ -40,7 +44,7 @@ interface Outcome {
   readonly digest: string;
 }
 
-/** The store of release 0.3, which was a single class. */
+/** The store of releases 0.1.0 and 0.2.0, which was a single class. */
 interface SingleClassStore {
   readonly workCounted: number;
   readonly bytes: number;
@@ -61,18 +65,13 @@ function emptyStoreLike(store: Store | SingleClassStore): Store {
 }
 
 class StateMachine {
-  readonly #sources: Sources;
-  readonly #configuration: Configuration;
+  readonly sources: Sources;
   #applier: Appliers.Applier;
   #outcomes: Outcome[] = [];
 
-  constructor(sources: Sources, version: number) {
-    this.#sources = sources;
-    const members = [{ id: 1, voter: true, addresses: ADDRESSES }];
-    const configuration = { version, alpha: 8, members, removed: [] };
-    this.#configuration = configuration;
+  constructor(sources: Sources) {
+    this.sources = sources;
     this.#applier = this.#newApplier();
-    this.apply({ slot: 1, ballot: BALLOT, value: { kind: 'configuration', configuration } });
   }
 
   apply(entry: Entry): Outcome[] {
@@ -81,16 +80,18 @@ class StateMachine {
     return this.#outcomes;
   }
 
-  snapshot(): Buffer {
+  snapshot(configuration: Configuration): Buffer {
     const view = this.#applier.store.openView();
-    const configurations = [{ from: 1, configuration: this.#configuration }];
+    const configurations = [{ from: 1, configuration }];
     const header = {
       cluster: 'c'.repeat(32),
       applier: this.#applier.state,
       configurations,
+      // This is the name of the field in release 0.1.0.
+      rulings: configurations,
       store: view.header,
     };
-    const writer = new this.#sources.SnapshotWriter(header, view);
+    const writer = new this.sources.SnapshotWriter(header, view);
     const chunks: Buffer[] = [];
     for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next())
       chunks.push(Buffer.from(chunk));
@@ -101,7 +102,7 @@ class StateMachine {
   restartFrom(snapshot: Buffer): void {
     this.#applier = this.#newApplier();
     const store = emptyStoreLike(this.#applier.store);
-    const reader = new this.#sources.SnapshotReader(store);
+    const reader = new this.sources.SnapshotReader(store);
     reader.push(snapshot);
     while (reader.step());
     this.#applier.takeOver(reader.finish().header.applier, store);
@@ -111,7 +112,7 @@ class StateMachine {
     const settle = (_index: number, reply: unknown): void => {
       this.#outcomes.push({ reply: replyText(reply), ...countersOf(this.#applier.store) });
     };
-    return new this.#sources.Applier(
+    return new this.sources.Applier(
       PROCESS,
       () => ({ settle, lacksRoom: () => false }) as unknown as PendingBundle,
     );
@@ -127,17 +128,51 @@ function replyText(reply: unknown): string {
   });
 }
 
+/**
+ * Release 0.1.0 counts work differently from all later releases in two ways, so no program can match them all.
+ * It counts less for deleting expired keys between commands, which no limit depends on. It also counts one unit
+ * more for renaming a key: see "From 0.1.0" in docs/operate/upgrades.md. Its work is therefore compared only
+ * after a transaction, which resets the counter when it runs, and only if that renames no key.
+ */
+function isWorkComparable(release: string, words: Words, { reply }: Outcome): boolean {
+  if (release !== '0.1.0') return true;
+  const hasRun = words[0] === 'kv.exec' && words[2] === '0' && !reply.startsWith('["ErrorReply"');
+  return hasRun && !['RENAME', 'RENAMENX'].some((name) => words.includes(String(codeOf([name]))));
+}
+
+function configurationAt(version: number): Configuration {
+  return { version, alpha: 8, members: [{ id: 1, voter: true, addresses: ADDRESSES }], removed: [] };
+}
+
+/** Today's state machine, and that of each release that supports the cluster version. */
 export class StateMachines {
   readonly #encoder: Sources;
-  readonly #released: StateMachine;
   readonly #present: StateMachine;
+  #released: StateMachine[];
+  #version = 0;
+  #slot = 0;
   #batches = 0;
   #stampMs = START_MS;
 
-  constructor(released: Sources, present: Sources, version: number) {
-    this.#encoder = released;
-    this.#released = new StateMachine(released, version);
-    this.#present = new StateMachine(present, version);
+  /** The last of `released` encodes the batches. */
+  constructor(released: readonly Sources[], present: Sources, version: number) {
+    this.#encoder = released.at(-1) ?? assert.fail('there is no release to compare with');
+    this.#released = released.map((sources) => new StateMachine(sources));
+    this.#present = new StateMachine(present);
+    this.agreeOn(version);
+  }
+
+  get version(): number {
+    return this.#version;
+  }
+
+  /** Logs a configuration with this version. Releases that do not support it leave the comparison. */
+  agreeOn(version: number): void {
+    this.#version = version;
+    this.#released = this.#released.filter(({ sources }) => sources.version >= version);
+    assert.ok(this.#released.length > 0, `no release supports version ${version}`);
+    const entry = this.#nextEntry({ kind: 'configuration', configuration: configurationAt(version) });
+    for (const machine of [...this.#released, this.#present]) machine.apply(entry);
   }
 
   wait(durationMs: number): void {
@@ -145,10 +180,12 @@ export class StateMachines {
   }
 
   /**
-   * Applies the commands as one batch, and returns the release's replies. A read is put into a transaction:
+   * Applies the commands as one batch, and returns the common replies. A read is put into a transaction:
    * only there do all replicas execute it, so that its reply is part of the rules.
    */
   apply(...given: readonly Words[]): string[] {
+    for (const words of given)
+      assert.ok(isKnown(words, this.#version), `version ${this.#version} has no command ${words[0]}`);
     const commands = given.map((words) => (isRead(words) ? multi(words) : words));
     const writer = new this.#encoder.BundleWriter(PROCESS);
     for (const words of commands) writer.add(codeOf(words), words.slice(1));
@@ -160,29 +197,46 @@ export class StateMachines {
       expire: this.#batches % 3 === 0,
     };
     const { bytes } = this.#encoder.encodeBatch(header, [writer.seal(1)]);
-    const entry: Entry = { slot: this.#batches + 1, ballot: BALLOT, value: { kind: 'commands', bytes } };
-    const expected = this.#released.apply(entry);
+    const entry = this.#nextEntry({ kind: 'commands', bytes });
     const actual = this.#present.apply(entry);
-    assert.deepEqual([expected.length, actual.length], [commands.length, commands.length]);
-    for (const [index, words] of commands.entries()) {
-      const [was, is] = [expected[index], actual[index]] as [Outcome, Outcome];
-      const field = (Object.keys(was) as (keyof Outcome)[]).find((name) => was[name] !== is[name]);
-      if (field === undefined) continue;
-      assert.fail(
-        `"${field}" differs in slot ${entry.slot} after ${shortened(JSON.stringify(words))}\n` +
-          `release: ${shortened(JSON.stringify({ ...was, reply: undefined }) + was.reply)}\n` +
-          `today:   ${shortened(JSON.stringify({ ...is, reply: undefined }) + is.reply)}`,
-      );
+    for (const machine of this.#released) {
+      const expected = machine.apply(entry);
+      assert.deepEqual([expected.length, actual.length], [commands.length, commands.length]);
+      for (const [index, words] of commands.entries())
+        this.#compare(machine.sources, words, expected[index] as Outcome, actual[index] as Outcome);
     }
-    return expected.map(({ reply }) => reply);
+    return actual.map(({ reply }) => reply);
   }
 
-  /** Both must write the same snapshot, byte for byte. They continue from it. */
+  /** All must write the same snapshot, byte for byte. They continue from it. */
   restart(): void {
-    const snapshot = this.#released.snapshot();
-    assert.ok(this.#present.snapshot().equals(snapshot), `the snapshots of slot ${this.#batches + 1} differ`);
-    this.#released.restartFrom(snapshot);
+    const configuration = configurationAt(this.#version);
+    const snapshot = this.#present.snapshot(configuration);
+    for (const machine of this.#released) {
+      assert.ok(
+        machine.snapshot(configuration).equals(snapshot),
+        `the snapshot of slot ${this.#slot} differs from that of ${machine.sources.name}`,
+      );
+      machine.restartFrom(snapshot);
+    }
     this.#present.restartFrom(snapshot);
+  }
+
+  #nextEntry(value: Entry['value']): Entry {
+    this.#slot += 1;
+    return { slot: this.#slot, ballot: BALLOT, value };
+  }
+
+  #compare({ name }: Sources, words: Words, was: Outcome, is: Outcome): void {
+    const field = (Object.keys(was) as (keyof Outcome)[]).find(
+      (each) => was[each] !== is[each] && (each !== 'work' || isWorkComparable(name, words, was)),
+    );
+    if (field === undefined) return;
+    assert.fail(
+      `"${field}" differs at version ${this.#version} in slot ${this.#slot} after ${shortened(JSON.stringify(words))}\n` +
+        `${name}: ${shortened(JSON.stringify({ ...was, reply: undefined }) + was.reply)}\n` +
+        `today: ${shortened(JSON.stringify({ ...is, reply: undefined }) + is.reply)}`,
+    );
   }
 }
 
