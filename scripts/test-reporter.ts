@@ -1,8 +1,6 @@
 /**
  * The reporter of `npm test`. It prints failures and a summary, and nothing for a test that passes. What a
  * test file writes is shown only if that file fails.
- *
- * `.ci/run` repeats the lines that begin with `ℹ`, and everything after `✖ failing tests:`.
  */
 import path from 'node:path';
 import type { EventData } from 'node:test';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../src/testing/fast-check.ts';
 import { readEvents } from './event-stream.ts';
 
 const STREAM =

@@ -21,6 +21,7 @@ import { CommandLine } from '../../node/lib/cli/command-line.ts';
 import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { freePort } from '../../node/src/net/free-port.ts';
+import { SEED } from '../../node/src/testing/seed.ts';
 import { Authority, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
 import { paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster, SMALL_REPLICAS } from '../testing/real-cluster.ts';
@@ -36,7 +37,6 @@ import {
 import type { RespConnection } from '../testing/resp-connection.ts';
 
 const NEEDS_REDIS = { skip: !existsSync(REDIS), timeout: 300_000 };
-const SEED = Number(process.env['PAXOSKV_TEST_SEED'] ?? 1);
 
 interface Following {
   readonly ended: Promise<Said>;

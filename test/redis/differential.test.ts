@@ -9,21 +9,16 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
-import * as fc from 'fast-check';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
+import * as fc from '../../node/src/testing/fast-check.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { type RawReply, RespConnection, valueOf } from '../testing/resp-connection.ts';
 import { requestArbitrary, type Words } from '../testing/requests.arbitrary.ts';
 import { isSameApartFromOrderAndClock } from '../testing/same-reply.ts';
 
 const REDIS_SERVER = '/usr/bin/redis-server';
-/**
- * The seed is fixed unless a number of runs is given, so that a rare difference does not fail an unrelated
- * change.
- */
-const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
-const RUNS = runsGiven === undefined ? { numRuns: 250, seed: 1 } : { numRuns: Number(runsGiven) };
+const RUNS = { numRuns: Number(process.env['PAXOSKV_TEST_RUNS'] ?? 250) };
 
 interface Difference {
   readonly why: string;

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../../node/src/testing/fast-check.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { Store } from '../../node/src/kv/store.ts';
@@ -15,12 +15,7 @@ import { keyArbitrary, one, type Words, words } from '../testing/families/family
 import { FAMILIES } from '../testing/families/all-families.ts';
 import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
 
-/**
- * The seed is fixed unless a number of runs is given, so that a rare difference does not fail an unrelated
- * change.
- */
-const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
-const RUNS = runsGiven === undefined ? { numRuns: 150, seed: 1 } : { numRuns: Number(runsGiven) };
+const RUNS = { numRuns: Number(process.env['PAXOSKV_TEST_RUNS'] ?? 150) };
 
 /** Commands that are mixed into every family: they create other types, and delete, copy or rename keys. */
 const GENERAL: fc.Arbitrary<Words> = fc.oneof(

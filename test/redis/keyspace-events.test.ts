@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
 import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
 import { runServer } from '../../node/src/resp/testing/running-server.ts';
+import * as fc from '../../node/src/testing/fast-check.ts';
 import { BITMAPS } from '../testing/families/bitmaps.ts';
 import type { Family, Words } from '../testing/families/family.ts';
 import { HASHES } from '../testing/families/hashes.ts';
@@ -85,7 +85,7 @@ for (const [title, { requests, prepare }] of Object.entries(FAMILIES)) {
       for (const [, client] of clients)
         await client.ask('CONFIG SET notify-keyspace-events EAn', 'PSUBSCRIBE *');
       let compared = 0;
-      for (const words of inRounds(fc.sample(requests, { numRuns: REQUESTS, seed: 1 }), prepare)) {
+      for (const words of inRounds(fc.sample(requests, { numRuns: REQUESTS }), prepare)) {
         const [ours = [], redis = []] = await Promise.all(clients.map((client) => eventsOf(client, words)));
         compared += redis.length;
         if (!mayDiffer(words, ours)) assert.deepEqual(ours, redis, JSON.stringify(words));

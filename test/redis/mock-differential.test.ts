@@ -5,19 +5,14 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import RedisMock from 'ioredis-mock';
+import * as fc from '../../node/src/testing/fast-check.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { dataRequestArbitrary, type Words } from '../testing/requests.arbitrary.ts';
 import { type ReplyValue, RespConnection, valueOf } from '../testing/resp-connection.ts';
 import { isSameApartFromOrderAndClock } from '../testing/same-reply.ts';
 
-/**
- * The seed is fixed unless a number of runs is given, so that a rare difference does not fail an unrelated
- * change.
- */
-const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
-const RUNS = runsGiven === undefined ? { numRuns: 250, seed: 1 } : { numRuns: Number(runsGiven) };
+const RUNS = { numRuns: Number(process.env['PAXOSKV_TEST_RUNS'] ?? 250) };
 
 /** Where the mock differs from Redis, and which requests are excluded for that reason. */
 const MOCK_DIFFERENCES: readonly { readonly why: string; readonly excludes: (words: Words) => boolean }[] = [

@@ -4,7 +4,6 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { queued, wordsArbitrary } from '../../node/src/kv/testing/commands.arbitrary.ts';
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { INTERNAL } from '../../node/src/kv/wrappers/internal-codes.ts';
@@ -12,11 +11,11 @@ import { encodeTransaction } from '../../node/src/kv/wrappers/multi-exec.ts';
 import { ErrorReply, type Reply } from '../../node/src/redis/reply.ts';
 import { Caller } from '../../node/src/kv/testing/caller.ts';
 import { restored, snapshotOf } from '../../node/src/snapshot/format/testing/store-snapshots.ts';
+import * as fc from '../../node/src/testing/fast-check.ts';
 import { FAMILIES } from '../testing/families/all-families.ts';
 import { keyArbitrary, one, type Words, words } from '../testing/families/family.ts';
 
-const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
-const RUNS = runsGiven === undefined ? { numRuns: 8, seed: 1 } : { numRuns: Number(runsGiven) };
+const RUNS = { numRuns: Number(process.env['PAXOSKV_TEST_RUNS'] ?? 8) };
 
 /**
  * The arguments are commands, each preceded by its number of words. If a key is given, the script runs out of

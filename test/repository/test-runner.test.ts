@@ -1,12 +1,11 @@
 /** What `npm test` prints, and the order in which it starts files. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
 import { SLOW_FILES, slowestFirst } from '../../scripts/test-order.ts';
-import { filesOfPart, FIRST_PART, PARTS } from '../../scripts/test-parts.ts';
 
 const root = path.join(import.meta.dirname, '../..');
 
@@ -49,26 +48,28 @@ test('slow files start first, and the others in the order of their names', () =>
   assert.deepEqual(slowestFirst(['z.test.ts', slow, 'a.test.ts']), [slow, 'a.test.ts', 'z.test.ts']);
 });
 
-test('each file is in exactly one part, and CI has a stage for each part', () => {
-  const files = [
-    'test/durability/kill.test.ts',
-    'test/durability/halt.test.ts',
-    ...Array.from('abcdefg', (name) => `${name}.ts`),
-  ];
-  const numbers = Array.from({ length: PARTS }, (_, index) => index + 1);
-  const parts = numbers.map((part) => filesOfPart(files, part));
-  assert.deepEqual(parts[0], ['test/durability/kill.test.ts']);
-  assert.deepEqual(parts.flat().toSorted(), files.toSorted());
-  const stages = readFileSync(path.join(root, '.ci/run'), 'utf8').matchAll(/test:cluster -- --part=(\d+)/g);
+test('each file that is listed as slow exists', () => {
   assert.deepEqual(
-    Array.from(stages, ([, part]) => Number(part)),
-    numbers,
+    SLOW_FILES.filter((file) => !existsSync(path.join(root, file))),
+    [],
   );
 });
 
-test('each file that is listed as slow or in the first part exists', () => {
-  assert.deepEqual(
-    [...SLOW_FILES, ...FIRST_PART].filter((file) => !existsSync(path.join(root, file))),
-    [],
-  );
+function npmTest(...args: string[]) {
+  const env = { ...process.env, NODE_TEST_CONTEXT: undefined, KUBECONFIG: undefined };
+  return spawnSync(process.execPath, ['scripts/test.ts', ...args], { cwd: root, env, encoding: 'utf8' });
+}
+
+test('a filter that matches no file is an error, even if other filters match', () => {
+  const { status, stderr } = npmTest('backoff', 'no-such-file');
+  assert.equal(status, 1);
+  assert.match(stderr, /No test file's path contains "no-such-file"/);
+});
+
+test('with --fail-on-skip, a skipped test fails the run and is named', () => {
+  const file = 'test/kubernetes/runtime/runtime.test.ts';
+  assert.equal(npmTest(file).status, 0);
+  const { status, stderr } = npmTest(file, '--fail-on-skip');
+  assert.equal(status, 1);
+  assert.match(stderr, /the runtime against a real API server: KUBECONFIG/);
 });

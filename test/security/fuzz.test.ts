@@ -8,12 +8,12 @@ import { connect } from 'node:net';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/src/testing/eventually.ts';
+import { SEED } from '../../node/src/testing/seed.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 
 /** Raise this for a longer manual run. */
 const FUZZ_MS = Number(process.env['PAXOSKV_TEST_FUZZ_MS'] ?? 4_000);
-const SEED = Number(process.env['PAXOSKV_TEST_FUZZ_SEED'] ?? Date.now() % 1_000_000);
 const CONNECTIONS = 24;
 /** None of the input needs to be kept in memory for long. */
 const RESIDENT_MIB_MAX = 1_200;
@@ -147,7 +147,7 @@ test('random bytes and broken requests at the Redis and HTTP ports do not distur
   const cluster = await RealCluster.start(t, 1);
   const pid = cluster.pid(0);
   const { redisPort, clusterPort, httpPort, adminPort } = cluster.address(0);
-  t.diagnostic(`PAXOSKV_TEST_FUZZ_SEED=${SEED}`);
+  t.diagnostic(`PAXOSKV_TEST_SEED=${SEED}`);
   const endMs = performance.now() + FUZZ_MS;
   const pests = Array.from({ length: CONNECTIONS }, (_, index) => {
     const chance = generator(SEED + index);

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
 import { RawClient } from '../../node/src/resp/testing/raw-client.ts';
 import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
 import { runServer } from '../../node/src/resp/testing/running-server.ts';
+import * as fc from '../../node/src/testing/fast-check.ts';
 
 const RULES =
   `+@all -@all +@read -@write +@list -@dangerous +@pubsub -@slow +get -SET +client -client|kill +client|id +select|0
@@ -51,7 +51,7 @@ test(
         const listed = (await ours.expectMatch(/user u .*\r\n/)).split('user u ')[1] as string;
         assert.deepEqual((await verdicts(ours, listed.trim())).slice(2), expected.slice(2));
       }),
-      { numRuns: 300, seed: 1 },
+      { numRuns: 300 },
     );
   },
 );

@@ -1,8 +1,8 @@
 /** Fills a Redis with values of all types and encodings, and compares what two servers hold. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import * as fc from 'fast-check';
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
+import * as fc from '../../node/src/testing/fast-check.ts';
 import { FAMILIES } from './families/all-families.ts';
 import { keyArbitrary, one, type Words, words } from './families/family.ts';
 import { type ReplyValue, RespConnection, valueOf } from './resp-connection.ts';

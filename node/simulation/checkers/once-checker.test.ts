@@ -1,7 +1,6 @@
 /** The session checker must detect a request that was executed twice or got two different replies. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { encodeOnce } from '../../src/kv/wrappers/session-command.ts';
@@ -9,6 +8,7 @@ import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { SESSION_BYTES } from '../../src/kv/state/session-limits.ts';
 import { Store } from '../../src/kv/store.ts';
 import type { Outcome } from '../../src/replica/replica-api.ts';
+import * as fc from '../../src/testing/fast-check.ts';
 import { History } from './history.ts';
 import { NaiveStore } from '../model/naive-store.ts';
 import { checkOnce } from './once-checker.ts';

@@ -1,9 +1,9 @@
 /** Generators of the data that replicas send and store: entries, records and messages. */
-import * as fc from 'fast-check';
 import { VERSION } from '../paxos/cluster-version.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Configuration } from '../paxos/configuration.ts';
 import { type Entry, NOOP, type Value } from '../paxos/entry.ts';
+import * as fc from '../testing/fast-check.ts';
 import { BundleWriter } from './command-batch.ts';
 import type { PeerMessage } from './peer-message.ts';
 import { SUBSCRIPTION_KINDS } from './pubsub-message.ts';

@@ -1,8 +1,8 @@
 /** Tests that commands collected in bundles and batches are read back one by one. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { Corruption } from '../../lib/errors.ts';
+import * as fc from '../testing/fast-check.ts';
 import { type BatchHeader, BatchReader, encodeBatch, bundleHeader, BundleWriter } from './command-batch.ts';
 import { record, someBallot, uint48 } from './codec.arbitrary.ts';
 

@@ -1,9 +1,9 @@
 /** Tests that configurations round-trip through JSON, and that errors name the invalid field. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { Corruption, NewerData } from '../../lib/errors.ts';
 import { VERSION } from '../paxos/cluster-version.ts';
+import * as fc from '../testing/fast-check.ts';
 import { someConfiguration } from './codec.arbitrary.ts';
 import { decodeConfiguration, encodeConfiguration } from './configuration.ts';
 

@@ -1,9 +1,9 @@
 /** Tests message frames: round trips, and the handling of truncated, modified and random frames. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { Corruption } from '../../lib/errors.ts';
 import { BALLOT_NONE } from '../paxos/ballot.ts';
+import * as fc from '../testing/fast-check.ts';
 import { someMessage } from './codec.arbitrary.ts';
 import { decodeMessage, encodeInParts, encodeMessage } from './message.ts';
 import type { PeerMessage } from './peer-message.ts';

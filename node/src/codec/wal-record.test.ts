@@ -1,9 +1,9 @@
 /** Tests that log records round-trip, and that corruption is detected. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { Corruption, NewerData } from '../../lib/errors.ts';
 import type { Entry } from '../paxos/entry.ts';
+import * as fc from '../testing/fast-check.ts';
 import { someEntry, someRecord } from './codec.arbitrary.ts';
 import {
   allocateCommands,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../testing/fast-check.ts';
 import { START_MS, logArbitrary, queued } from './testing/commands.arbitrary.ts';
 import type { LogStep } from './testing/commands.arbitrary.ts';
 import { commandByCode } from './execution/registry.ts';

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import * as fc from 'fast-check';
-
 import { NodeError } from '../../lib/errors.ts';
+import * as fc from '../testing/fast-check.ts';
 import {
   HELLO_BYTES_MAX,
   encodeHello,

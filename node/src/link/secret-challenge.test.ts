@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { Secret } from '../auth/secret.ts';
 import { NodeError } from '../../lib/errors.ts';
+import * as fc from '../testing/fast-check.ts';
 import { encodeProofs, parseProofs, secretsProven, type Role, type Transcript } from './secret-challenge.ts';
 
 const transcripts: fc.Arbitrary<Transcript> = fc.record({

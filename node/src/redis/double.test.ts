@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../testing/fast-check.ts';
 import { doubleText, parseAnyDouble, parseDouble } from './double.ts';
 
 describe('floating-point numbers', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../testing/fast-check.ts';
 import { addIntegers, multiplyIntegers, negateInteger, parseInteger } from './integer.ts';
 
 const MAX = 2n ** 63n - 1n;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../testing/fast-check.ts';
 import { InvalidResp, LINE_BYTES_MAX, RespReader, type ValueBuilder } from './resp-reader.ts';
 
 type Tree = null | readonly [type: string, content: string | readonly Tree[]];

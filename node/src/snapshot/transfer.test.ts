@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { decodeMessage } from '../codec/message.ts';
 import type { PeerMessage } from '../codec/peer-message.ts';
+import * as fc from '../testing/fast-check.ts';
 import { SnapshotWriter } from './format/snapshot.ts';
 import { isSnapshotMessage, type SnapshotMessage } from '../codec/snapshot-message.ts';
 import { commandByName } from '../kv/execution/registry.ts';

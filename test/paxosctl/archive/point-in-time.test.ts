@@ -1,11 +1,12 @@
 /** `PAXOSKV_TEST_ROUNDS=600` selects a long run, and `PAXOSKV_TEST_SEED` repeats the requests of a run. */
 import assert from 'node:assert/strict';
-import { randomBytes, randomInt } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import path from 'node:path';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { freePortBase } from '../../../node/local/free-ports.ts';
 import { eventually } from '../../../node/src/testing/eventually.ts';
+import * as fc from '../../../node/src/testing/fast-check.ts';
+import { SEED } from '../../../node/src/testing/seed.ts';
 import { FAMILIES } from '../../testing/families/all-families.ts';
 import type { Words } from '../../testing/families/family.ts';
 import { addressesFor, jsonOf, paxosctl, succeeded } from '../../testing/paxosctl.ts';
@@ -15,7 +16,6 @@ import { destinationAt, replyAt } from './testing/past-state.ts';
 import { archiveDirectory, RunningArchiver } from './testing/running-archiver.ts';
 
 const ROUNDS = Number(process.env['PAXOSKV_TEST_ROUNDS'] ?? 16);
-const SEED = Number(process.env['PAXOSKV_TEST_SEED'] ?? randomInt(2 ** 31));
 
 /** Returns the log's time, followed by every key with its expiry time and a hash of its value. */
 const EVERY_KEY = `

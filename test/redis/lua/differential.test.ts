@@ -1,20 +1,19 @@
 /**
  * Runs the same scripts in our Lua and in that of a real Redis. Results and error messages must be equal.
- * `PAXOSKV_TEST_RUNS=10000` runs more scripts, with a new seed each time. That can reveal two known
+ * `PAXOSKV_TEST_RUNS=10000` runs more scripts. More scripts or another seed can reveal two known
  * differences: Redis names the variable of an operand like `(1 and b)`, and glibc drops the zeros of `%#g`
  * for 999999.5.
  */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { evaluate } from '../../../node/src/lua/testing/evaluate.ts';
 import { REDIS, startRedis } from '../../../node/src/resp/testing/redis-server.ts';
+import * as fc from '../../../node/src/testing/fast-check.ts';
 import { RespConnection, valueOf } from '../../testing/resp-connection.ts';
 import { literal, SCRIPTS } from './scripts.arbitrary.ts';
 
-const RUNS = process.env['PAXOSKV_TEST_RUNS'];
-const SAMPLING = RUNS === undefined ? { numRuns: 300, seed: 1 } : { numRuns: Number(RUNS) };
+const SAMPLING = { numRuns: Number(process.env['PAXOSKV_TEST_RUNS'] ?? 300) };
 const BATCH_SCRIPTS = 100;
 
 /** Hides the expected differences: the order of fields, addresses, and the sign of NaN. */

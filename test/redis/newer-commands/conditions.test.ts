@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { StoreReplica } from '../../../node/src/replica/testing/store-replica.ts';
 import { runServer } from '../../../node/src/resp/testing/running-server.ts';
 import { eventually } from '../../../node/src/testing/eventually.ts';
+import * as fc from '../../../node/src/testing/fast-check.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 import { compareWith, needs, type Request, startReference } from './testing/comparison.ts';
 

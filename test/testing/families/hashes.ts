@@ -1,4 +1,4 @@
-import * as fc from 'fast-check';
+import * as fc from '../../../node/src/testing/fast-check.ts';
 import {
   type Family,
   integerArbitrary,

@@ -1,4 +1,4 @@
-import * as fc from 'fast-check';
+import * as fc from '../../../node/src/testing/fast-check.ts';
 import { withEqualDoubles } from './doubles.ts';
 import { type Family, integerArbitrary, keyArbitrary, one, repeated, type Words, words } from './family.ts';
 

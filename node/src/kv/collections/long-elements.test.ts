@@ -1,12 +1,12 @@
 /** Elements that are longer than a page, a chunk of a snapshot and a slab. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { ErrorReply, OK } from '../../redis/reply.ts';
 import { ChunkReader } from '../../snapshot/format/chunk.ts';
 import { contentDigestOf } from '../../snapshot/format/content-digest.ts';
 import { restored, snapshotChunks, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
 import { TrialLoad } from '../../snapshot/trial-load.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { PausedRead } from '../execution/paused-command.ts';
 import { Caller } from '../testing/caller.ts';
 import { queued } from '../testing/commands.arbitrary.ts';

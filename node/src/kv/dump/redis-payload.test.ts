@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { ErrorReply, OK, type Reply } from '../../redis/reply.ts';
 import { PAYLOADS } from '../../redis/testing/dump-payloads.ts';
 import {
@@ -15,6 +14,7 @@ import {
   stream,
   text,
 } from '../../redis/testing/rdb-values.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { Caller } from '../testing/caller.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 

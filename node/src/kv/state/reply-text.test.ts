@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import {
   Double,
   ErrorReply,
@@ -13,6 +12,7 @@ import {
   Status,
 } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { replyOfText, replyText } from './reply-text.ts';
 
 const text = fc.string({ unit: fc.integer({ min: 0, max: 255 }).map((code) => String.fromCharCode(code)) });

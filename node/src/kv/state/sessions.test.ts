@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../../testing/fast-check.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
 import { growsData, commandByCode } from '../execution/registry.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../../testing/fast-check.ts';
 import * as functions from './elementary-functions.ts';
 
 const elementary = { ...functions };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../../testing/fast-check.ts';
 import { power } from './power.ts';
 
 test('whole powers are rounded correctly', () => {
@@ -27,6 +27,6 @@ test('any power differs from that of the platform in the last bit at most', () =
         );
       },
     ),
-    { numRuns: 3000, seed: 1 },
+    { numRuns: 3000 },
   );
 });

@@ -1,12 +1,12 @@
 /** How the log changes the state, and which requests it answers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { encodeBatch, BundleWriter } from '../../codec/command-batch.ts';
 import { Corruption } from '../../../lib/errors.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { type Ballot, compareBallots } from '../../paxos/ballot.ts';
 import { type Entry, NOOP } from '../../paxos/entry.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { Applier } from './applier.ts';
 import { PendingWrites } from '../writes/pending-writes.ts';
 import { Outcomes } from '../testing/outcomes.ts';

@@ -1,10 +1,10 @@
 /** A leader takes each forwarded bundle exactly once, in the order of its process. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { bundleHeader, BundleWriter } from '../../codec/command-batch.ts';
 import type { Forward } from '../../codec/peer-message.ts';
 import { Corruption } from '../../../lib/errors.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
 import { BATCH_BYTES_MAX, FORWARDED_WAITING_BYTES_MAX } from '../limits.ts';
 

@@ -1,10 +1,10 @@
 /** Local writes are bundled, submitted to one leadership at a time, and settled once. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { bundleHeader } from '../../codec/command-batch.ts';
 import { SCRIPT_CODES } from '../../kv/wrappers/internal-codes.ts';
 import type { Ballot } from '../../paxos/ballot.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { Failure, type Outcome } from '../replica-api.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
 import { BATCH_BYTES_MAX } from '../limits.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { MapReply, SetReply } from '../../redis/reply.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { ReplyQueue } from './reply-queue.ts';
 
 const ROUTES = ['server', 'read', 'write', 'readInLog'] as const;

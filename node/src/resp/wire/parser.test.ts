@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import * as fc from 'fast-check';
+import * as fc from '../../testing/fast-check.ts';
 import {
   ANNOUNCED_ARGUMENTS_MAX,
   ANNOUNCED_BULK_BYTES_MAX,

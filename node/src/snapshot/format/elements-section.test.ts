@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import * as fc from 'fast-check';
 import { Caller } from '../../kv/testing/caller.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { restored, snapshotOf } from './testing/store-snapshots.ts';
 
 const KEYS = ['a', 'b', 'c'];

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { Corruption } from '../../../lib/errors.ts';
 import { StoreRestorer } from '../../kv/store-restorer.ts';
 import { Store } from '../../kv/store.ts';
 import type { SessionImage } from '../../kv/state/sessions.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { CHUNK_HEADER_BYTES, ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
 import { readSessions, SessionsWriter } from './sessions-section.ts';

@@ -1,6 +1,6 @@
 /** Generators for the part of a snapshot that does not come from the store. */
-import * as fc from 'fast-check';
 import { record, someBallot, someConfiguration, uint48 } from '../../codec/codec.arbitrary.ts';
+import * as fc from '../../testing/fast-check.ts';
 import type { SnapshotHeader } from './header.ts';
 
 /** A snapshot header without the fields that the store provides. */

@@ -1,12 +1,12 @@
 /** Tests that snapshots round-trip despite concurrent writes, and that corruption is detected. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { Corruption } from '../../../lib/errors.ts';
 import { type LogStep, logArbitrary, queued, START_MS } from '../../kv/testing/commands.arbitrary.ts';
 import type { RecordImage } from '../../kv/heap/key-record.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { Store } from '../../kv/store.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { type SnapshotDraft, someSnapshotDraft } from './snapshot.arbitrary.ts';
 import { CHUNK_BODY_BYTES_MAX, CHUNK_FIELDS_BYTES, ChunkBuffer, sealChunk } from './chunk.ts';
 import { encodeHeader, SNAPSHOT_VERSION } from './header.ts';

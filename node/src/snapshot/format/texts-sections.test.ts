@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { DEFINITION_KINDS } from '../../kv/state/definitions.ts';
 import { StoreRestorer } from '../../kv/store-restorer.ts';
 import { Store } from '../../kv/store.ts';
+import * as fc from '../../testing/fast-check.ts';
 import { CHUNK_HEADER_BYTES, ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
 import { KIND_DEFINITIONS, readDefinitions, TextsWriter } from './texts-sections.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import * as fc from 'fast-check';
 import type { MapReply } from '../../../redis/reply.ts';
+import * as fc from '../../../testing/fast-check.ts';
 import { Caller } from '../../testing/caller.ts';
 
 interface Field {

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { SEED } from '../../../testing/seed.ts';
 import { keyHash } from '../../heap/key-hash.ts';
 import { RecordHeap } from '../../heap/record-heap.ts';
 import { textsIn, withLength } from './entry-text.ts';
@@ -14,7 +15,6 @@ import { Pages } from './pages.ts';
 import { Sequence, type SequenceRoot } from './sequence.ts';
 
 const OPERATIONS = Number(process.env['PAXOSKV_TEST_OPERATIONS'] ?? 15_000);
-const SEED = process.env['PAXOSKV_TEST_SEED'] ?? '1';
 /** Small pages, so that a few entries make a tall tree. */
 const SIZES = { leafBytes: 100, leafEntries: 6, children: 4 };
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../../../testing/fast-check.ts';
 import { textsIn, withLength } from '../../collections/pages/entry-text.ts';
 import { openPayload, sealPayload } from '../../dump/payload.ts';
 import { ErrorReply, OK } from '../../../redis/reply.ts';

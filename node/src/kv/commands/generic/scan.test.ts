@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../../../testing/fast-check.ts';
 import { keyArbitrary, queued } from '../../testing/commands.arbitrary.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { Store } from '../../store.ts';

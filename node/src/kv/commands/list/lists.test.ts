@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import * as fc from 'fast-check';
+import * as fc from '../../../testing/fast-check.ts';
 import { WRONG_TYPE } from '../../error-replies.ts';
 import { ErrorReply, NULL_ARRAY, OK } from '../../../redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';

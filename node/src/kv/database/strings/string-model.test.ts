@@ -1,10 +1,10 @@
 /** Random changes of strings around the sizes at which their storage changes, compared with plain buffers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as fc from 'fast-check';
 import { ErrorReply } from '../../../redis/reply.ts';
 import { SnapshotWriter } from '../../../snapshot/format/snapshot.ts';
 import { restored, snapshotOf } from '../../../snapshot/format/testing/store-snapshots.ts';
+import * as fc from '../../../testing/fast-check.ts';
 import { Recorder } from '../../../watch/testing/recorder.ts';
 import { WatchedStore } from '../../../watch/testing/watched-store.ts';
 import type { Store } from '../../store.ts';

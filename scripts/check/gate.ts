@@ -1,0 +1,64 @@
+/**
+ * The stages that every change must pass, the cheapest first. Together they must take less than 20 minutes
+ * on two cores. A test that does not fit belongs in the release check.
+ */
+import type { Stage } from './stage.ts';
+
+export const STATIC_STAGES: readonly Stage[] = [
+  { name: 'format', commands: ['npm run format'] },
+  { name: 'generated', commands: ['npm run generate -- --check'], needs: ['helm'] },
+  { name: 'types', commands: ['npm run types'] },
+  { name: 'lint', commands: ['npm run lint'] },
+];
+
+function tests(folder: string, names: readonly string[]): string {
+  return names.map((name) => `test/${folder}/${name}.test.ts`).join(' ');
+}
+
+const DURABILITY = [
+  tests('durability', [
+    'bootstrap',
+    'copied-directory',
+    'exactly-once',
+    'full-disk',
+    'kill',
+    'members',
+    'restart',
+    'snapshot-catch-up',
+    'whole-transactions',
+  ]),
+  tests('paxosctl', ['archive/restore']),
+  tests('local', ['start']),
+];
+
+export const GATE: readonly Stage[] = [
+  ...STATIC_STAGES,
+  { name: 'simulator', commands: ['npm run simulate -- --seeds 50 --quiet'] },
+  {
+    name: 'redis',
+    commands: [
+      `npm test -- ${tests('redis', ['clients', 'differential', 'scripts-like-redis'])}`,
+      'npm run test:redis -- incr list expire keyspace multi pubsub tracking functions introspection slowlog quit',
+    ],
+    needs: ['redis', 'tcl'],
+  },
+  { name: 'durability', commands: [`npm test -- ${DURABILITY.join(' ')}`], needs: ['git history'] },
+  {
+    name: 'releases',
+    commands: [
+      `npm test -- --fail-on-skip test/released/ ${tests('upgrade', ['newer-data', 'rolling-restart', 'same-rules'])}`,
+    ],
+    needs: ['git history'],
+  },
+  { name: 'quick', commands: ['npm test'], needs: ['git history', 'openssl', 'redis'] },
+  {
+    name: 'kubernetes',
+    commands: [
+      `npm test -- --fail-on-skip ${tests('kubernetes', ['charts', 'images', 'manifests'])}`,
+      'npm run test:crd',
+      'npm run test:e2e -- --story readme --story leader-killed',
+    ],
+    needs: ['helm', 'kubectl', 'kubernetes'],
+    images: 'current',
+  },
+];

@@ -1,0 +1,53 @@
+/** No test is forgotten: what the gate leaves out, the release check runs. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import { test } from 'node:test';
+import manifest from '../../package.json' with { type: 'json' };
+import { hasOwnScript, startsClusters, testFiles } from '../test-files.ts';
+import { GATE } from './gate.ts';
+import { RELEASE_CHECK } from './release-check.ts';
+import type { Stage } from './stage.ts';
+
+const files = testFiles();
+const commandsOf = (stages: readonly Stage[]) => stages.flatMap(({ commands }) => commands);
+const filtersOf = (stages: readonly Stage[]) =>
+  commandsOf(stages)
+    .flatMap((command) => /npm test -- (.*)/.exec(command)?.[1]?.split(' ') ?? [])
+    .filter((word) => !word.startsWith('-'));
+const testScripts = Object.entries(manifest.scripts).filter(([name]) => /^test:(?!cluster$)/.test(name));
+
+test('the release check runs the quick tests and every cluster test', () => {
+  assert.ok(commandsOf(RELEASE_CHECK).includes('npm test -- --fail-on-skip'));
+  const filters = filtersOf(RELEASE_CHECK);
+  const clusterTests = files.filter((file) => startsClusters(file) && !hasOwnScript(file));
+  assert.deepEqual(
+    clusterTests.filter((file) => !filters.some((filter) => file.includes(filter))),
+    [],
+  );
+});
+
+test('the release check runs every test script', () => {
+  const words = commandsOf(RELEASE_CHECK).flatMap((command) => command.split(' '));
+  assert.deepEqual(
+    testScripts.filter(([name]) => !words.includes(name)),
+    [],
+  );
+});
+
+test('each test that npm test leaves out has a script', () => {
+  // Another test checks that the list of stories is complete.
+  const patterns = ['test/e2e/*', ...testScripts.flatMap(([, command]) => command.split(' '))];
+  const isRun = (file: string) => patterns.some((pattern) => path.matchesGlob(file, pattern));
+  assert.deepEqual(
+    files.filter((file) => hasOwnScript(file) && !isRun(file)),
+    [],
+  );
+});
+
+test('each path in a stage matches a test', () => {
+  const filters = filtersOf([...GATE, ...RELEASE_CHECK]);
+  assert.deepEqual(
+    filters.filter((filter) => !files.some((file) => file.includes(filter))),
+    [],
+  );
+});

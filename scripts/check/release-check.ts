@@ -1,0 +1,102 @@
+/** The stages of the release check. A test verifies that they run every test file and every test script. */
+import { STATIC_STAGES } from './gate.ts';
+import type { Requirement } from './requirements.ts';
+import type { Stage } from './stage.ts';
+
+const TEST = 'npm test -- --fail-on-skip';
+const LANGUAGES: readonly Requirement[] = ['go', 'java', 'python', 'sidekiq'];
+const KUBERNETES: readonly Requirement[] = ['helm', 'kubectl', 'kubernetes'];
+const IMPORTS = 'test/paxosctl/migration test/paxosctl/redis-files';
+
+/** Runs the folder of `test/` that has the name of the stage. */
+function area(name: string, ...needs: readonly Requirement[]): Stage {
+  return { name, commands: [`${TEST} test/${name}/`], needs };
+}
+
+/** Runs the script `test:NAME`. */
+function script(name: string, ...needs: readonly Requirement[]): Stage {
+  return { name, commands: [`npm run test:${name}`], needs };
+}
+
+export const RELEASE_CHECK: readonly Stage[] = [
+  ...STATIC_STAGES,
+  { name: 'quick', commands: [TEST], needs: ['git history', 'openssl', 'redis', 'zsh'] },
+  area('local'),
+  area('http'),
+  area('security', 'openssl', 'redis'),
+  area('released'),
+  area('upgrade', 'git history', 'redis'),
+  area('redis', 'redis', 'redis 8', 'valkey'),
+  area('durability', 'btrfs', 'git history', 'root'),
+  area('paxosctl', 'openssl', 'redis', 'seaweedfs'),
+  area('monitoring', 'chromium', 'openssl', 'prometheus', 'redis', 'redis_exporter'),
+  {
+    name: 'load',
+    commands: [`PAXOSKV_TEST_LARGEST=1 PAXOSKV_TEST_LOAD_SECONDS=10 REPLY_MIB=1024 ${TEST} test/load/`],
+    needs: ['redis'],
+  },
+  {
+    name: 'random-input',
+    commands: [
+      `PAXOSKV_TEST_RUNS=5000 ${TEST} test/redis/differential test/redis/mock-differential`,
+      `PAXOSKV_TEST_RUNS=50 ${TEST} hostile-values`,
+      `PAXOSKV_TEST_OPERATIONS=1000000 ${TEST} collections/pages/pages`,
+    ],
+    needs: ['redis'],
+  },
+  {
+    name: 'newer-imports',
+    commands: [
+      `PAXOSKV_TEST_REDIS=$PAXOSKV_TEST_REDIS_8 ${TEST} ${IMPORTS}`,
+      `PAXOSKV_TEST_REDIS=$PAXOSKV_TEST_VALKEY ${TEST} ${IMPORTS}`,
+    ],
+    needs: ['openssl', 'redis', 'redis 8', 'valkey'],
+  },
+  script('package'),
+  script('lua', 'go'),
+  script('ecosystem', 'go', 'helm'),
+  { name: 'redis-suite', commands: ['npm run test:redis'], needs: ['redis', 'tcl'] },
+  {
+    name: 'client-suites',
+    commands: ['npm run test:clients -- redis-py', 'npm run test:clients -- go-redis'],
+    needs: ['go', 'python', 'redis'],
+  },
+  {
+    name: 'programs',
+    commands: ['PAXOSKV_TEST_UNBROKEN=1 npm run test:programs', 'npm run test:programs'],
+    needs: LANGUAGES,
+  },
+  script('sentinel', ...LANGUAGES),
+  script('scale', ...LANGUAGES),
+  script('superset', 'python'),
+  {
+    name: 'alerts',
+    commands: [`${TEST} monitoring/alerts/`, 'npm run test:alerts'],
+    needs: ['git history', 'openssl', 'prometheus', 'root'],
+  },
+  script('memory', 'cgroups'),
+  {
+    name: 'containers',
+    commands: ['docker buildx bake --load', 'npm run test:containers'],
+    needs: ['docker'],
+  },
+  {
+    name: 'kubernetes',
+    commands: [`${TEST} test/kubernetes/`, 'npm run test:crd'],
+    needs: KUBERNETES,
+    images: 'none',
+  },
+  {
+    ...script('e2e', ...KUBERNETES, 'bounded volumes', 'chromium', 'git history', 'prometheus', 'seaweedfs'),
+    images: 'all releases',
+  },
+  { name: 'soak', commands: ['npm run test:e2e -- --story measure'], needs: KUBERNETES, images: 'current' },
+  script('simulation'),
+  { name: 'mutants', commands: ['npm run mutants'] },
+  {
+    name: 'new-seeds',
+    commands: [
+      'npm run simulate -- --quiet --first-seed $PAXOSKV_TEST_SEED --seeds ${PAXOSKV_TEST_NEW_SEEDS:-20000}',
+    ],
+  },
+];

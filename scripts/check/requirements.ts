@@ -1,0 +1,60 @@
+/** The programs and privileges that stages need, and how to detect them. */
+import { spawnSync } from 'node:child_process';
+
+/** A shell command that succeeds if the requirement is met, and what to do if it is not. */
+const REQUIREMENTS = {
+  btrfs: ['mkfs.btrfs --version', 'install btrfs-progs'],
+  cgroups: [
+    'test -w /sys/fs/cgroup/memory || test -w /sys/fs/cgroup/cgroup.subtree_control',
+    'run as root on a machine with writable memory cgroups',
+  ],
+  chromium: ['test -x "${CHROMIUM:-/usr/bin/chromium}"', 'install chromium, or set CHROMIUM to its path'],
+  docker: ['docker info', 'install Docker and start its engine'],
+  'git history': ['test "$(git rev-parse --is-shallow-repository)" = false', 'run "git fetch --unshallow"'],
+  go: ['go version', 'install Go'],
+  helm: ['helm version', 'install Helm'],
+  java: ['javac --release 17 --version && mvn --version', 'install Maven and JDK 17 or newer'],
+  kubectl: ['kubectl version --client', 'install kubectl'],
+  kubernetes: [
+    'test -n "$PAXOSKV_TEST_KUBERNETES" || { test -n "$KUBECONFIG" && kubectl version --request-timeout=10s; }',
+    'set KUBECONFIG to a running test cluster, or set PAXOSKV_TEST_KUBERNETES (see CONTRIBUTING.md)',
+  ],
+  'bounded volumes': [
+    'test -n "$E2E_BOUNDED_STORAGE_CLASS"',
+    'set E2E_BOUNDED_STORAGE_CLASS (see test/e2e/README.md)',
+  ],
+  openssl: ['openssl version', 'install openssl'],
+  prometheus: ['prometheus --version && promtool --version', 'install prometheus and promtool'],
+  python: [
+    "python3 -c 'import ensurepip, sys; assert sys.version_info >= (3, 11)'",
+    'install Python 3.11 or newer with venv',
+  ],
+  redis: [
+    '"${PAXOSKV_TEST_REDIS:-/usr/bin/redis-server}" --version && redis-cli --version',
+    'install redis-server and redis-tools',
+  ],
+  'redis 8': ['"$PAXOSKV_TEST_REDIS_8" --version', 'set PAXOSKV_TEST_REDIS_8 to the server of Redis 8'],
+  redis_exporter: [
+    'command -v "${PAXOSKV_TEST_REDIS_EXPORTER:-prometheus-redis-exporter}"',
+    'install prometheus-redis-exporter',
+  ],
+  root: ['test "$(id -u)" = 0', 'run as root, because the tests mount small file systems'],
+  seaweedfs: ['weed version', 'install SeaweedFS'],
+  sidekiq: ['sidekiq --version', 'install ruby-sidekiq'],
+  tcl: ['command -v tclsh', 'install tcl'],
+  valkey: ['"$PAXOSKV_TEST_VALKEY" --version', 'set PAXOSKV_TEST_VALKEY to the server of Valkey'],
+  zsh: ['zsh --version', 'install zsh'],
+} as const satisfies Record<string, readonly [probe: string, remedy: string]>;
+
+export type Requirement = keyof typeof REQUIREMENTS;
+
+const PROBE_TIMEOUT_MS = 60_000;
+
+/** Returns one sentence for each requirement that this machine does not meet. */
+export function unmetRequirements(requirements: readonly Requirement[]): string[] {
+  return requirements.flatMap((name) => {
+    const [probe, remedy] = REQUIREMENTS[name];
+    const { status } = spawnSync(probe, { shell: true, stdio: 'ignore', timeout: PROBE_TIMEOUT_MS });
+    return status === 0 ? [] : [`The requirement "${name}" is missing: ${remedy}.`];
+  });
+}

@@ -1,0 +1,16 @@
+/** The description of a stage of the gate or the release check. */
+import type { Requirement } from './requirements.ts';
+
+export type Environment = Readonly<Record<string, string>>;
+
+export interface Stage {
+  readonly name: string;
+  /**
+   * Shell commands, which run one after the other until one fails. A person can paste them to repeat them.
+   */
+  readonly commands: readonly string[];
+  /** The stage fails if one of these is missing, because its tests would otherwise skip themselves. */
+  readonly needs?: readonly Requirement[];
+  /** The stage runs on a Kubernetes cluster that has these images. */
+  readonly images?: 'none' | 'current' | 'all releases';
+}

@@ -1,0 +1,27 @@
+/** Finds the test files, and tells their kinds apart. Paths are relative to the root of the repository. */
+import { globSync } from 'node:fs';
+import path from 'node:path';
+
+const OWN_SCRIPT =
+  /^test\/(?:containers|crd|ecosystem|lua-suite|e2e|memory|package|alerts|programs|simulation)\//;
+
+export function testFiles(): string[] {
+  return globSync('{node,operator,test,bench,monitoring,scripts}/**/*.test.ts', {
+    cwd: path.join(import.meta.dirname, '..'),
+    exclude: (file) => path.basename(file) === 'node_modules',
+  });
+}
+
+/** `npm test` does not run these files. Each folder has a script, such as `npm run test:crd`. */
+export function hasOwnScript(file: string): boolean {
+  return OWN_SCRIPT.test(file);
+}
+
+/**
+ * Tests next to the sources are quick, except the alert tests, which run Prometheus. Tests that only read the
+ * repository are also quick.
+ */
+export function startsClusters(file: string): boolean {
+  if (file.startsWith('monitoring/alerts/')) return true;
+  return file.startsWith('test/') && !/^test\/(?:repository|testing)\//.test(file);
+}
