@@ -35,6 +35,8 @@ const TIMEOUT_MS = 30_000;
 const ATTEMPT_TIMEOUT_MS = 5_000;
 /** This is a fraction of the time that an election takes. */
 const RETRY_DELAY_MS = 100;
+/** Timers can fire this much too early. An attempt that has used the whole timeout must still be the last. */
+const TIMER_ERROR_MS = 5;
 
 export class Endpoints {
   readonly urls: readonly string[];
@@ -94,7 +96,7 @@ export class Endpoints {
       if (failure.outcome === 'done') throw failure;
       if (failure.code === 'unavailable') {
         if (isWrite && failure.outcome === 'unknown') outcome = 'unknown';
-        if (performance.now() < deadlineMs) return;
+        if (performance.now() + TIMER_ERROR_MS < deadlineMs) return;
         // The next request must not start at this endpoint either.
         this.#advancePast(url);
       }
