@@ -6,15 +6,15 @@
 /** The slowest first. Quick tests and cluster tests typically run apart, so each kind has its own order. */
 export const SLOW_FILES: readonly string[] = [
   // Quick tests.
-  'node/simulation/simulate.test.ts',
-  'node/src/kv/collections/element-memory.test.ts',
-  'node/src/kv/database/memory/memory-return.test.ts',
-  'node/src/kv/heap/record-heap.test.ts',
-  'operator/testing/takeover.test.ts',
-  'operator/src/controller/paxos-cluster-controller.test.ts',
-  'node/client/client.test.ts',
-  'node/src/resp/dispatch/hostile-values.test.ts',
   'operator/src/kube/leader-election.test.ts',
+  'node/client/client.test.ts',
+  'node/simulation/simulate.test.ts',
+  'operator/src/controller/paxos-cluster-controller.test.ts',
+  'operator/testing/takeover.test.ts',
+  'node/src/resp/connection/pipelines.test.ts',
+  'node/src/resp/client/authentication.test.ts',
+  'node/src/resp/dispatch/hostile-values.test.ts',
+  'node/src/kv/execution/work-bounds.test.ts',
   // Cluster tests.
   'test/monitoring/dashboards.test.ts',
   'test/load/real-load.test.ts',

@@ -8,8 +8,8 @@ import { ANSWERS_MIN } from './run.ts';
 import { cleanRuns } from './testing/clean-runs.ts';
 
 /** A seed takes about a second. `npm run test:simulation` runs this file with 50 seeds. */
-const SEEDS = Number(process.env['PAXOSKV_TEST_SEEDS'] ?? 10);
-const REPEATED = 3;
+const SEEDS = Number(process.env['PAXOSKV_TEST_SEEDS'] ?? 3);
+const REPEATED = Math.min(3, Math.ceil(SEEDS / 3));
 
 test(`${SEEDS} seeds pass, each is hard, and a seed repeats exactly`, async (t) => {
   const results = await cleanRuns(1, SEEDS);

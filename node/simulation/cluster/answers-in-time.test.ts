@@ -8,11 +8,12 @@ import { commandByName } from '../../src/kv/execution/registry.ts';
 import { TIMING } from '../../src/paxos/timing.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
+import { THOROUGH } from '../../src/testing/thorough.ts';
 import type { Machine } from './machine.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
 
-const SEEDS = 40;
+const SEEDS = THOROUGH ? 40 : 10;
 const CLIENT_MS = 2_000;
 /** The clocks of simulated machines run up to 10% slow, but those of clients do not. */
 const SLOWEST = 1.1;
@@ -54,7 +55,7 @@ function stories(tell: (story: SmallStory) => void): void {
     tell(story);
     told += 1;
   }
-  assert.ok(told >= 5, `${told} stories`);
+  assert.ok(told >= SEEDS / 8, `${told} stories`);
 }
 
 test('without a quorum every request is answered before usual clients give up', () => {

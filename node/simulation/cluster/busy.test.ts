@@ -7,11 +7,12 @@ import { TIMING } from '../../src/paxos/timing.ts';
 import { Broker } from '../../src/pubsub/broker.ts';
 import type { AdminAnswer } from '../../src/replica/admin-api.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
+import { THOROUGH } from '../../src/testing/thorough.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
 import type { Machine } from './machine.ts';
 
-const STORIES = 5;
+const STORIES = THOROUGH ? 5 : 1;
 /** Two election timeouts, in case the first two candidates prevent each other, on slow clocks. */
 const REPLACED_MS = 3_000;
 const FOREVER_MS = 600_000;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TIMING } from '../../src/paxos/timing.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
+import { THOROUGH_ONLY } from '../../src/testing/thorough.ts';
 import { Cluster } from './cluster.ts';
 import { drawDiskOptions } from '../disk/disk.ts';
 import { Network } from '../network/network.ts';
@@ -38,30 +39,34 @@ function settled(seed: number): Story | undefined {
   return cluster.leader === undefined ? undefined : { time, network, cluster };
 }
 
-test('replicas that stood still for longer than a lease keep the one that they grant when they go on', () => {
-  let stories = 0;
-  for (let seed = 1; seed <= SEEDS; seed += 1) {
-    const story = settled(seed);
-    if (story === undefined) continue;
-    const { time, network, cluster } = story;
-    const leader = cluster.leader?.place ?? 0;
-    const others = [0, 1, 2].filter((place) => place !== leader);
-    const { leaseMs } = cluster.options.timing;
-    for (const place of others) cluster.pause(place);
-    time.runUntil(time.now + 1.2 * leaseMs);
-    for (const place of others) cluster.resume(place);
-    time.runUntil(time.now + HEARD_MS);
-    if (cluster.leader?.place !== leader) continue;
-    stories += 1;
-    for (const place of others) network.cut(leader, place);
-    for (const place of others) network.cut(place, leader);
-    // Allow for the fastest clock. See `Clock`.
-    const boundUntilMs = time.now + 0.9 * leaseMs - HEARD_MS;
-    while (time.now < boundUntilMs) {
-      time.runUntil(time.now + 10);
-      const leads: number = cluster.leader?.place ?? leader;
-      assert.equal(leads, leader, `LeaseIsKept: seed ${seed}, ${leads} leads at ${time.now} ms`);
+test(
+  'replicas that stood still for longer than a lease keep the one that they grant when they go on',
+  THOROUGH_ONLY,
+  () => {
+    let stories = 0;
+    for (let seed = 1; seed <= SEEDS; seed += 1) {
+      const story = settled(seed);
+      if (story === undefined) continue;
+      const { time, network, cluster } = story;
+      const leader = cluster.leader?.place ?? 0;
+      const others = [0, 1, 2].filter((place) => place !== leader);
+      const { leaseMs } = cluster.options.timing;
+      for (const place of others) cluster.pause(place);
+      time.runUntil(time.now + 1.2 * leaseMs);
+      for (const place of others) cluster.resume(place);
+      time.runUntil(time.now + HEARD_MS);
+      if (cluster.leader?.place !== leader) continue;
+      stories += 1;
+      for (const place of others) network.cut(leader, place);
+      for (const place of others) network.cut(place, leader);
+      // Allow for the fastest clock. See `Clock`.
+      const boundUntilMs = time.now + 0.9 * leaseMs - HEARD_MS;
+      while (time.now < boundUntilMs) {
+        time.runUntil(time.now + 10);
+        const leads: number = cluster.leader?.place ?? leader;
+        assert.equal(leads, leader, `LeaseIsKept: seed ${seed}, ${leads} leads at ${time.now} ms`);
+      }
     }
-  }
-  assert.ok(stories >= 10, `${stories} stories`);
-});
+    assert.ok(stories >= 10, `${stories} stories`);
+  },
+);

@@ -6,11 +6,12 @@ import { commandByName } from '../../src/kv/execution/registry.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { TIMING } from '../../src/paxos/timing.ts';
 import { Failure, type Outcome, type ReplySink } from '../../src/replica/replica-api.ts';
+import { THOROUGH } from '../../src/testing/thorough.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
 import type { Machine } from './machine.ts';
 
-const STORIES = 3;
+const STORIES = THOROUGH ? 3 : 1;
 const MESSAGE = { isSharded: false, channel: 'news', payload: 'text' };
 const IGNORED: ReplySink = { settle: () => undefined };
 

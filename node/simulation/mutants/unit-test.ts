@@ -14,8 +14,8 @@ export function passes(copy: Checkout, { file, name }: UnitTest): boolean {
   const { status, stdout, error } = spawnSync(process.execPath, [...options, path.join(copy.folder, file)], {
     encoding: 'utf8',
     timeout: TEST_MS_MAX,
-    // Otherwise a nested test runner would report to the outer one.
-    env: { ...process.env, NODE_TEST_CONTEXT: undefined },
+    // With the context, a nested test runner would report to the outer one.
+    env: { ...process.env, NODE_TEST_CONTEXT: undefined, PAXOSKV_TEST_THOROUGH: '1' },
   });
   if (error !== undefined) throw error;
   if (!/^# tests 1$/m.test(stdout)) throw new Error(`no test "${name}" ran: ${stdout}`);

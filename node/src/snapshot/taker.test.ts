@@ -9,6 +9,7 @@ import { configuration } from '../paxos/testing/members.ts';
 import { TIMING } from '../paxos/timing.ts';
 import { toPromise } from '../storage/to-promise.ts';
 import { MemoryFiles } from '../storage/files/memory-files.ts';
+import { THOROUGH_ONLY } from '../testing/thorough.ts';
 import { Snapshots } from './snapshots.ts';
 import { Applier } from '../replica/apply/applier.ts';
 import { Outbox } from '../replica/peers/outbox.ts';
@@ -162,13 +163,17 @@ test('replicas part again when snapshots were asked for everywhere at once', asy
   assert.ok(cluster.nearest(2.5 * EVERY_BYTES + STEP_BYTES) >= EVERY_BYTES / 4);
 });
 
-test('while all that is written is kept, there is a snapshot whenever the data has doubled', async () => {
-  const cluster = await Cluster.start();
-  await cluster.grow(20 * EVERY_BYTES, true);
-  for (const taken of cluster.taken.values()) {
-    assert.ok((taken.at(-1) ?? 0) >= 10 * EVERY_BYTES - STEP_BYTES, `the last one was at ${taken.at(-1)}`);
-  }
-});
+test(
+  'while all that is written is kept, there is a snapshot whenever the data has doubled',
+  THOROUGH_ONLY,
+  async () => {
+    const cluster = await Cluster.start();
+    await cluster.grow(20 * EVERY_BYTES, true);
+    for (const taken of cluster.taken.values()) {
+      assert.ok((taken.at(-1) ?? 0) >= 10 * EVERY_BYTES - STEP_BYTES, `the last one was at ${taken.at(-1)}`);
+    }
+  },
+);
 
 test('no replica lets the log grow by more than is due before a snapshot', async () => {
   const cluster = await Cluster.start();

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { VERSION } from '../../paxos/cluster-version.ts';
+import { THOROUGH_ONLY } from '../../testing/thorough.ts';
 import { commandByName } from '../execution/registry.ts';
 import { Store } from '../store.ts';
 
@@ -14,8 +15,8 @@ const collectGarbage = runInNewContext('gc') as () => void;
  * time to add.
  */
 const SIZES = [
-  { elementBytes: 24, dataBytes: 10_000_000 },
-  { elementBytes: 1_000, dataBytes: 30_000_000 },
+  { elementBytes: 24, dataBytes: 10_000_000, options: THOROUGH_ONLY },
+  { elementBytes: 1_000, dataBytes: 30_000_000, options: {} },
 ];
 
 const COMMANDS_PER_TURN = 50;
@@ -74,17 +75,21 @@ class MeasuredStore {
 }
 
 for (const [name, argumentsOf] of Object.entries(ARGUMENTS)) {
-  for (const { elementBytes, dataBytes } of SIZES) {
+  for (const { elementBytes, dataBytes, options } of SIZES) {
     // The size overestimates lists of short elements: see docs/reference/limits.md.
     const percent = name === 'RPUSH' && elementBytes === 24 ? 12 : 10;
-    test(`the size of the data is within ${percent} % of the memory that ${name} takes for elements of ${elementBytes} bytes`, () => {
-      const store = new MeasuredStore();
-      for (let index = 0; store.bytes < dataBytes && index < dataBytes / elementBytes; index += 1) {
-        const scattered = Math.imul(index, 0x9e3779b1) >>> 0;
-        store.execute(name, ...argumentsOf(scattered.toString(16).padEnd(elementBytes, 'x'), scattered));
-      }
-      store.assertMemoryWithin(percent / 100);
-    });
+    test(
+      `the size of the data is within ${percent} % of the memory that ${name} takes for elements of ${elementBytes} bytes`,
+      options,
+      () => {
+        const store = new MeasuredStore();
+        for (let index = 0; store.bytes < dataBytes && index < dataBytes / elementBytes; index += 1) {
+          const scattered = Math.imul(index, 0x9e3779b1) >>> 0;
+          store.execute(name, ...argumentsOf(scattered.toString(16).padEnd(elementBytes, 'x'), scattered));
+        }
+        store.assertMemoryWithin(percent / 100);
+      },
+    );
   }
 }
 
@@ -96,37 +101,53 @@ test('the memory of a hash stays within a tenth of its size when every third fie
   store.assertMemoryWithin(0.1);
 });
 
-test('the memory of a hash stays within 15 % of its size when its values become shorter', () => {
-  const store = new MeasuredStore();
-  for (const value of ['x'.repeat(700), 'x'.repeat(100)])
-    for (let field = 0; field < 120_000; field += 1) store.execute('HSET', String(field), value);
-  // The unused part of the newest slab is a sixteenth of what is left.
-  store.assertMemoryWithin(0.15);
-});
+test(
+  'the memory of a hash stays within 15 % of its size when its values become shorter',
+  THOROUGH_ONLY,
+  () => {
+    const store = new MeasuredStore();
+    for (const value of ['x'.repeat(700), 'x'.repeat(100)])
+      for (let field = 0; field < 120_000; field += 1) store.execute('HSET', String(field), value);
+    // The unused part of the newest slab is a sixteenth of what is left.
+    store.assertMemoryWithin(0.15);
+  },
+);
 
-test('the memory of a list stays within a tenth of its size when its elements become shorter', () => {
-  const store = new MeasuredStore();
-  const elements = 100_000;
-  for (let index = 0; index < elements; index += 1) store.execute('RPUSH', 'x'.repeat(700));
-  for (let index = 0; index < elements; index += 1)
-    store.execute('LSET', String((index * 7919) % elements), 'x'.repeat(300));
-  store.assertMemoryWithin(0.1);
-});
+test(
+  'the memory of a list stays within a tenth of its size when its elements become shorter',
+  THOROUGH_ONLY,
+  () => {
+    const store = new MeasuredStore();
+    const elements = 100_000;
+    for (let index = 0; index < elements; index += 1) store.execute('RPUSH', 'x'.repeat(700));
+    for (let index = 0; index < elements; index += 1)
+      store.execute('LSET', String((index * 7919) % elements), 'x'.repeat(300));
+    store.assertMemoryWithin(0.1);
+  },
+);
 
-test('the memory of a stream stays within a tenth of its size when entries are removed here and there', () => {
-  const store = new MeasuredStore();
-  const entries = 150_000;
-  for (let id = 1; id <= entries; id += 1) store.execute('XADD', `${id}-0`, 'field', 'x'.repeat(300));
-  for (let index = 0; index < entries / 3; index += 1)
-    store.execute('XDEL', `${((index * 7919) % entries) + 1}-0`);
-  store.assertMemoryWithin(0.1);
-});
+test(
+  'the memory of a stream stays within a tenth of its size when entries are removed here and there',
+  THOROUGH_ONLY,
+  () => {
+    const store = new MeasuredStore();
+    const entries = 150_000;
+    for (let id = 1; id <= entries; id += 1) store.execute('XADD', `${id}-0`, 'field', 'x'.repeat(300));
+    for (let index = 0; index < entries / 3; index += 1)
+      store.execute('XDEL', `${((index * 7919) % entries) + 1}-0`);
+    store.assertMemoryWithin(0.1);
+  },
+);
 
 for (const name of ['RPUSH', 'APPEND']) {
-  test(`the memory of many short values stays within a tenth of their size while ${name} lets them grow`, () => {
-    const store = new MeasuredStore();
-    for (let round = 0; round < 5; round += 1)
-      for (let key = 0; key < 30_000; key += 1) store.executeOn(`key ${key}`, name, 'x'.repeat(300));
-    store.assertMemoryWithin(0.1);
-  });
+  test(
+    `the memory of many short values stays within a tenth of their size while ${name} lets them grow`,
+    THOROUGH_ONLY,
+    () => {
+      const store = new MeasuredStore();
+      for (let round = 0; round < 5; round += 1)
+        for (let key = 0; key < 30_000; key += 1) store.executeOn(`key ${key}`, name, 'x'.repeat(300));
+      store.assertMemoryWithin(0.1);
+    },
+  );
 }

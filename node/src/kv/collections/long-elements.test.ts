@@ -7,6 +7,7 @@ import { contentDigestOf } from '../../snapshot/format/content-digest.ts';
 import { restored, snapshotChunks, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
 import { TrialLoad } from '../../snapshot/trial-load.ts';
 import * as fc from '../../testing/fast-check.ts';
+import { THOROUGH_ONLY } from '../../testing/thorough.ts';
 import { PausedRead } from '../execution/paused-command.ts';
 import { Caller } from '../testing/caller.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
@@ -187,7 +188,7 @@ function transferred({ store }: Caller): Caller {
   return new Caller(copy);
 }
 
-test('an element of 100 MiB survives a snapshot, DUMP and RESTORE, and is stored once', () => {
+test('an element of 100 MiB survives a snapshot, DUMP and RESTORE, and is stored once', THOROUGH_ONLY, () => {
   const long = text(100 * MIB);
   for (const [write, read, copies] of [
     [['HSET', 'k', 'field', long], 'HGET k field', 1],

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { THOROUGH_ONLY } from '../../testing/thorough.ts';
 import type { Command } from '../declaration/command.ts';
 import type { Store } from '../store.ts';
 import type { Reply } from '../../redis/reply.ts';
@@ -161,7 +162,7 @@ test('a command that needs no long value or element reads and copies none', () =
   );
 });
 
-test('the work that a command is charged bounds the work that it does', () => {
+test('the work that a command is charged bounds the work that it does', THOROUGH_ONLY, () => {
   check(OTHER_REQUESTS, () => Number.POSITIVE_INFINITY);
 });
 
@@ -178,17 +179,25 @@ test('the same holds for transactions, scripts, and the commands on the state of
   assert.deepEqual(problems, []);
 });
 
-test('the same holds for every function of Lua, with long strings and large tables as arguments', () => {
-  const names = caller.words('EVAL', LUA_FUNCTION_NAMES, '0') as string[];
-  assert.ok(names.includes('cjson.decode') && names.includes('tostring'));
-  checkLua(names.flatMap((name) => LUA_ARGUMENTS.map((args) => `pcall(${name}, ${args})`)));
-});
+test(
+  'the same holds for every function of Lua, with long strings and large tables as arguments',
+  THOROUGH_ONLY,
+  () => {
+    const names = caller.words('EVAL', LUA_FUNCTION_NAMES, '0') as string[];
+    assert.ok(names.includes('cjson.decode') && names.includes('tostring'));
+    checkLua(names.flatMap((name) => LUA_ARGUMENTS.map((args) => `pcall(${name}, ${args})`)));
+  },
+);
 
-test('the same holds for the operators of Lua, and for calls that need arguments of a special form', () => {
-  checkLua(LUA_CALLS);
-});
+test(
+  'the same holds for the operators of Lua, and for calls that need arguments of a special form',
+  THOROUGH_ONLY,
+  () => {
+    checkLua(LUA_CALLS);
+  },
+);
 
-test('a replica whose pages differ charges exactly the same work', () => {
+test('a replica whose pages differ charges exactly the same work', THOROUGH_ONLY, () => {
   stopCounting();
   const { store } = restored(snapshotOf(caller.store));
   for (const request of inEachShape([...SPARING_REQUESTS, ...OTHER_REQUESTS])) {

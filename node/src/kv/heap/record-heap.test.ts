@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
+import { THOROUGH } from '../../testing/thorough.ts';
 import { RecordHeap } from './record-heap.ts';
 
 /** A seeded random number generator, so that runs are reproducible. */
@@ -16,17 +17,19 @@ function textOf(length: number, mark: number): string {
   return String.fromCharCode(mark % 256).repeat(length);
 }
 
-test('RecordHeap holds what a map holds through a million changes of any size, and little more memory', () => {
+test('RecordHeap holds what a map holds through many changes of any size, and little more memory', () => {
+  const steps = THOROUGH ? 1_000_000 : 100_000;
+  const tenth = steps / 10;
   const draw = generator(42);
   const heap = new RecordHeap();
   const expected = new Map<number, { key: string; value: string }>();
   const ids: number[] = [];
   let sequence = 0;
   // The heap is filled, then mostly updated, then emptied.
-  for (let step = 0; step < 1_000_000; step += 1) {
-    const isFilling = step < 100_000;
-    const isEmptying = step >= 900_000;
-    if (step % 50_000 === 0) heap.budgetBytes = step % 100_000 === 0 ? 0 : Number.POSITIVE_INFINITY;
+  for (let step = 0; step < steps; step += 1) {
+    const isFilling = step < tenth;
+    const isEmptying = step >= steps - tenth;
+    if (step % (tenth / 2) === 0) heap.budgetBytes = step % tenth === 0 ? 0 : Number.POSITIVE_INFINITY;
     const kind = draw(10);
     const length = draw(50) === 0 ? draw(20_000) : draw(300);
     if (ids.length < 2_000 || (isFilling && kind < 8) || (!isEmptying && kind === 0)) {
@@ -69,7 +72,7 @@ test('RecordHeap holds what a map holds through a million changes of any size, a
       assert.ok(heap.hasKey(id, record.key));
       assert.equal(heap.valueOf(id), record.value);
     }
-    if (step === 899_999) {
+    if (step === steps - tenth - 1) {
       while (heap.tidy());
       assertDense(heap, expected);
     }

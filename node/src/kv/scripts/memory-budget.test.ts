@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { footprintBytes } from '../../lua/budget.ts';
+import { THOROUGH_ONLY } from '../../testing/thorough.ts';
 import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { ErrorReply, OK, type Reply } from '../../redis/reply.ts';
@@ -211,7 +212,7 @@ describe('the memory budget of scripts', () => {
   });
 });
 
-describe('the memory that a script holds', () => {
+describe('the memory that a script holds', THOROUGH_ONLY, () => {
   // As in `main.ts`.
   setFlagsFromString('--no-compilation-cache');
   setFlagsFromString('--expose-gc');

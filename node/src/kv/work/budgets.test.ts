@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ErrorReply, OK, type Reply, SetReply } from '../../redis/reply.ts';
+import { THOROUGH_ONLY } from '../../testing/thorough.ts';
 import { PausedRead } from '../execution/paused-command.ts';
 import { Caller } from '../testing/caller.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
@@ -30,7 +31,7 @@ function messageOf(reply: Reply): string {
   return reply.message;
 }
 
-describe('with the default budget of work', () => {
+describe('with the default budget of work', THOROUGH_ONLY, () => {
   it('a transaction has 100,000 commands', () => {
     const caller = withMemory(64);
     const commands = numbers(50_000).flatMap((key) => [

@@ -19,6 +19,7 @@ import { VERSION } from '../../paxos/cluster-version.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 import { restored, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
 import { SEED } from '../../testing/seed.ts';
+import { THOROUGH } from '../../testing/thorough.ts';
 import { COMMAND_TABLE } from './command-table.ts';
 import { encodeReply } from '../wire/encoder.ts';
 import { HostileRequests, USAGES, type Words } from '../testing/hostile-requests.ts';
@@ -27,7 +28,10 @@ import { runServer } from '../testing/running-server.ts';
 import { splitReplies } from '../testing/strict-resp.ts';
 import { COMMANDS } from '../../kv/commands/client-commands.ts';
 
-const SEEDS = Array.from({ length: Number(process.env['PAXOSKV_TEST_RUNS'] ?? 2) }, (_, run) => SEED + run);
+const SEEDS = Array.from(
+  { length: Number(process.env['PAXOSKV_TEST_RUNS'] ?? (THOROUGH ? 2 : 1)) },
+  (_, run) => SEED + run,
+);
 const ROUNDS = 5;
 const SESSION = '0123456789abcdef';
 const CONTAINERS: Readonly<Record<string, Readonly<Record<string, { code: number }>>>> = {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
+import { THOROUGH_ONLY } from '../../../testing/thorough.ts';
 
 test('an idle store returns the memory of deleted keys, although nobody calls the collector', () => {
   // Runs in a separate process, in which V8 does not start garbage collections on a timer.
@@ -56,8 +57,11 @@ for (const [order, valueBytes, list] of [
   ['in their order', 8, 'keys.toSorted()'],
   ['oldest first', 8, 'keys'],
 ] as const) {
-  test(`memory stays within a tenth of the size while keys are deleted ${order}, and when they come again`, () => {
-    assertMemoryFollowsSize(`
+  test(
+    `memory stays within a tenth of the size while keys are deleted ${order}, and when they come again`,
+    THOROUGH_ONLY,
+    () => {
+      assertMemoryFollowsSize(`
       const fill = () => keys.forEach((key) => run('SET', key, 'x'.repeat(${valueBytes})));
       fill();
       for (const [index, key] of ${list}.slice(0, 120_001).entries()) {
@@ -66,7 +70,8 @@ for (const [order, valueBytes, list] of [
       }
       fill();
       note();`);
-  });
+    },
+  );
 }
 
 test('memory stays within a tenth of the size after a large collection is deleted', () => {

@@ -11,6 +11,7 @@ import { contentDigestOf } from '../../../snapshot/format/content-digest.ts';
 import { SnapshotReader, SnapshotWriter } from '../../../snapshot/format/snapshot.ts';
 import { restored, snapshotOf } from '../../../snapshot/format/testing/store-snapshots.ts';
 import { TrialLoad } from '../../../snapshot/trial-load.ts';
+import { THOROUGH_ONLY } from '../../../testing/thorough.ts';
 import { Recorder } from '../../../watch/testing/recorder.ts';
 import { WatchedStore } from '../../../watch/testing/watched-store.ts';
 import { PausedRead } from '../../execution/paused-command.ts';
@@ -122,35 +123,39 @@ test('a short command is refused if its result exceeds the length limit, the mem
   assert.equal(caller.call('STRLEN k'), 10_000_001);
 });
 
-test('a string of 100 MiB passes through a snapshot in small chunks, with the same content digest', () => {
-  const caller = new Caller();
-  const value = Buffer.alloc(100 * MIB, 'seventeen letters').latin1Slice();
-  assert.equal(caller.words('SET', 'archive', value), OK);
-  const view = caller.store.openView();
-  const writer = new SnapshotWriter({ ...HEADER, store: view.header }, view);
-  const copy = new Caller();
-  const reader = new SnapshotReader(copy.store);
-  const trial = new TrialLoad();
-  const digest = contentDigestOf({
-    next() {
-      const chunk = writer.next();
-      if (chunk === undefined) return undefined;
-      assert(chunk.length < 200_000);
-      reader.push(chunk);
-      while (reader.step());
-      trial.add(chunk);
-      return chunk;
-    },
-  });
-  view.close();
-  reader.finish();
-  assert.equal(trial.finish().contentDigest, digest);
-  assert.equal(copy.store.quota.usedBytes, caller.store.quota.usedBytes);
-  assert.match(errorOf(copy, 'GETDEL archive'), /exceeds the memory budget/);
-  setScriptMemory(copy.store.state, 128 * MIB);
-  assert(copy.call('GETEX archive') === value);
-  assert(heapBytes(copy.store) < 105 * MIB);
-});
+test(
+  'a string of 100 MiB passes through a snapshot in small chunks, with the same content digest',
+  THOROUGH_ONLY,
+  () => {
+    const caller = new Caller();
+    const value = Buffer.alloc(100 * MIB, 'seventeen letters').latin1Slice();
+    assert.equal(caller.words('SET', 'archive', value), OK);
+    const view = caller.store.openView();
+    const writer = new SnapshotWriter({ ...HEADER, store: view.header }, view);
+    const copy = new Caller();
+    const reader = new SnapshotReader(copy.store);
+    const trial = new TrialLoad();
+    const digest = contentDigestOf({
+      next() {
+        const chunk = writer.next();
+        if (chunk === undefined) return undefined;
+        assert(chunk.length < 200_000);
+        reader.push(chunk);
+        while (reader.step());
+        trial.add(chunk);
+        return chunk;
+      },
+    });
+    view.close();
+    reader.finish();
+    assert.equal(trial.finish().contentDigest, digest);
+    assert.equal(copy.store.quota.usedBytes, caller.store.quota.usedBytes);
+    assert.match(errorOf(copy, 'GETDEL archive'), /exceeds the memory budget/);
+    setScriptMemory(copy.store.state, 128 * MIB);
+    assert(copy.call('GETEX archive') === value);
+    assert(heapBytes(copy.store) < 105 * MIB);
+  },
+);
 
 test('a long read sees a string as it was at its start, although it is changed and deleted meanwhile', () => {
   const caller = new Caller();
