@@ -1,5 +1,7 @@
 /** Runs one simulation. The seed determines the cluster, the faults and the workload. */
 import { UPLOAD_IDLE_MS_MAX } from '../src/kv/limits.ts';
+import { clearCompiledLibraries } from '../src/kv/scripts/libraries.ts';
+import { clearCompiledScripts } from '../src/kv/scripts/stored-scripts.ts';
 import { Cluster } from './cluster/cluster.ts';
 import type { CopyCounts } from './faults/copied-directories.ts';
 import { endlessKey } from './deadlines.ts';
@@ -120,6 +122,9 @@ function form(cluster: Cluster, time: Time): void {
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runSeed(seed: number, readable?: (line: string) => void): RunResult {
+  // Compiling shortens a replica's turn, so the caches of an earlier run would change the timing of this one.
+  clearCompiledScripts();
+  clearCompiledLibraries();
   const random = new Random(seed);
   const shape = random.fork('shape');
   const time = new Time();

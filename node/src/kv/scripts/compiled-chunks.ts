@@ -49,6 +49,11 @@ export class CompiledChunks {
     return compiled;
   }
 
+  clear(): void {
+    this.#byText.clear();
+    this.#bytes = 0;
+  }
+
   #compile(store: StoreScope, text: string, bytesMax: number): Compiled {
     store.work.chargeLocally(text.length / COMPILED_BYTES);
     let compilingBytes = 0;

@@ -38,6 +38,10 @@ export const NO_ROOM = limitError(
 
 const chunks = new CompiledChunks('@user_function');
 
+export function clearCompiledLibraries(): void {
+  chunks.clear();
+}
+
 export function allLibraries(store: StoreScope): readonly Library[] {
   const libraries = store.state.definitions.derived('library', decodeLibraries);
   store.work.charge(functionCount(libraries));

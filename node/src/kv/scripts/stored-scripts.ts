@@ -30,6 +30,11 @@ const chunks = new CompiledChunks('@user_script');
 /** The script that ran last is likely to run next. */
 let last: { readonly text: string; readonly script: Script; readonly compilingBytes: number } | undefined;
 
+export function clearCompiledScripts(): void {
+  chunks.clear();
+  last = undefined;
+}
+
 /** `sha` must be in lower case. */
 export function scriptText(store: StoreScope, sha: string): string | undefined {
   const { definitions } = store.state;
