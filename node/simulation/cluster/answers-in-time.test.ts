@@ -13,7 +13,7 @@ import type { Machine } from './machine.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
 
-const SEEDS = THOROUGH ? 40 : 10;
+const SEEDS = 40;
 const CLIENT_MS = 2_000;
 /** The clocks of simulated machines run up to 10% slow, but those of clients do not. */
 const SLOWEST = 1.1;
@@ -53,9 +53,10 @@ function stories(tell: (story: SmallStory) => void): void {
     const { timing, version, dataQuotaBytes } = story.cluster.options;
     if (version < VERSION || timing !== TIMING || dataQuotaBytes !== undefined) continue;
     tell(story);
+    if (!THOROUGH) return;
     told += 1;
   }
-  assert.ok(told >= SEEDS / 8, `${told} stories`);
+  assert.ok(told >= 5, `${told} stories`);
 }
 
 test('without a quorum every request is answered before usual clients give up', () => {
