@@ -122,9 +122,7 @@ function form(cluster: Cluster, time: Time): void {
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runSeed(seed: number, readable?: (line: string) => void): RunResult {
-  // Compiling shortens a replica's turn, so the caches of an earlier run would change the timing of this one.
-  clearCompiledScripts();
-  clearCompiledLibraries();
+  clearCaches();
   const random = new Random(seed);
   const shape = random.fork('shape');
   const time = new Time();
@@ -334,4 +332,12 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
 
 function isAlive(cluster: Cluster, process: number): boolean {
   return cluster.machines.some((machine) => machine.isUp && machine.incarnation === process);
+}
+
+/**
+ * Compiling shortens a replica's turn, so the caches of an earlier run would change the timing of this one.
+ */
+function clearCaches(): void {
+  clearCompiledScripts();
+  clearCompiledLibraries();
 }
