@@ -7,9 +7,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import * as fc from 'fast-check';
 import { COMMANDS } from '../../node/src/kv/commands/client-commands.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
+import * as fc from '../../node/src/testing/fast-check.ts';
 import { THOROUGH } from '../../node/src/testing/thorough.ts';
 import { SCRIPTS } from '../redis/lua/scripts.arbitrary.ts';
 import {
