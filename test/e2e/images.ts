@@ -5,9 +5,10 @@ export const NODE_IMAGE = process.env['E2E_NODE_IMAGE'] ?? 'paxoskv/node:e2e';
 /** The target of rolling updates. */
 export const OTHER_NODE_IMAGE = process.env['E2E_OTHER_NODE_IMAGE'] ?? `${NODE_IMAGE}-other`;
 export const OPERATOR_IMAGE = process.env['E2E_OPERATOR_IMAGE'] ?? 'paxoskv/operator:e2e';
-/** The release from which the operator is upgraded, and its images. */
-export const FROM_RELEASE = '0.1.0';
-export const FROM_NODE_IMAGE = process.env['E2E_FROM_NODE_IMAGE'] ?? `${NODE_IMAGE}-from`;
-export const FROM_OPERATOR_IMAGE = process.env['E2E_FROM_OPERATOR_IMAGE'] ?? `${OPERATOR_IMAGE}-from`;
 /** The commands of the README use the defaults of the chart and of the resource. */
 export const RELEASE_IMAGES = [`paxoskv/node:${VERSION}`, `paxoskv/operator:${VERSION}`];
+
+/** Returns the images of an earlier release, such as `0.2.0`, from which an upgrade starts. */
+export function imagesOfRelease(name: string): { readonly node: string; readonly operator: string } {
+  return { node: `${NODE_IMAGE}-from-${name}`, operator: `${OPERATOR_IMAGE}-from-${name}` };
+}

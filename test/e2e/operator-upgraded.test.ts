@@ -1,78 +1,82 @@
-/** Upgrades both charts and both images from the previous release, and rolls the operator back. */
+/** Upgrades both charts and both images from each earlier release, and rolls the operator back. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { writeSources } from '../testing/commit-sources.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
-import { FROM_NODE_IMAGE, FROM_OPERATOR_IMAGE, FROM_RELEASE, NODE_IMAGE, OPERATOR_IMAGE } from './images.ts';
+import { type Release, RELEASES, sourcesMissing } from '../testing/releases.ts';
+import { imagesOfRelease, NODE_IMAGE, OPERATOR_IMAGE } from './images.ts';
 import { Cluster } from './testing/cluster.ts';
 import { installCluster } from './testing/cluster-chart.ts';
 import type { Namespace } from './testing/kube.ts';
-import { PRESENT, type Release } from './testing/operator.ts';
-import { CREATION_TIMEOUT_MS, SMALL_SPEC, story } from './testing/story.ts';
+import { PRESENT } from './testing/operator.ts';
+import { CREATION_TIMEOUT_MS, SMALL_SPEC, story, type World } from './testing/story.ts';
 
 const OBSERVED_MS = 60_000;
 const ROLLED_MS = 300_000;
 /** The release brings its own definition of the resource. */
 const WITH_DEFINITION = { crds: { create: true } };
 
-story(
-  'the operator is upgraded, rolled back and upgraded again, and no pod of a cluster restarts',
-  async (world) => {
-    const { operator } = world;
-    const release = releaseNamed(FROM_RELEASE);
-    const missing = sourcesMissing(release);
-    assert.ok(missing === false, String(missing));
-    const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-upgrade-'));
-    world.context.after(() => rmSync(directory, { recursive: true, force: true }));
-    writeSources(release.commit, directory, ['charts']);
-    const earlier: Release = {
-      chart: path.join(directory, 'charts', 'paxoskv-operator'),
-      image: FROM_OPERATOR_IMAGE,
-    };
-    await operator.install(earlier, WITH_DEFINITION);
-    await operator.leads(FROM_OPERATOR_IMAGE);
-    const cluster = new Cluster(world.namespace, 'demo');
-    installCluster(
-      cluster,
-      { ...SMALL_SPEC, image: FROM_NODE_IMAGE },
-      path.join(directory, 'charts', 'paxoskv-cluster'),
-    );
-    await cluster.healthy(CREATION_TIMEOUT_MS);
-    const load = await world.load(cluster);
-    const lives = await livesOf(cluster);
-    const { clusterId } = (await cluster.read()).status ?? {};
+for (const release of RELEASES) {
+  story(
+    `the operator is upgraded from ${release.name}, rolled back and upgraded again, and no pod of a cluster restarts`,
+    (world) => upgradeFrom(world, release),
+    { installed: false },
+  );
+}
 
-    const steps = [
-      ['upgraded', OPERATOR_IMAGE, () => operator.install(PRESENT, WITH_DEFINITION)],
-      ['rolled back', FROM_OPERATOR_IMAGE, () => operator.rollBack()],
-      ['upgraded again', OPERATOR_IMAGE, () => operator.install(PRESENT, WITH_DEFINITION)],
-    ] as const;
-    for (const [what, image, take] of steps) {
-      await take();
-      const leader = await operator.leads(image);
-      // This changes a Service but no pod, and proves that the active operator reconciles.
-      await cluster.patch({ service: { annotations: { 'example.com/seen-by': leader } } });
-      const { status } = await cluster.healthy(OBSERVED_MS);
-      assert.equal(status?.clusterId, clusterId);
-      await load.progress(300);
-      assert.deepEqual(await livesOf(cluster), lives, 'no pod was replaced or restarted');
-      if (image === OPERATOR_IMAGE) await assertUntracked(world.namespace);
-      world.log(`the operator is ${what}: ${leader} is active, and no pod has restarted`);
-    }
+async function upgradeFrom(world: World, release: Release): Promise<void> {
+  const { operator } = world;
+  const images = imagesOfRelease(release.name);
+  const missing = sourcesMissing(release);
+  assert.ok(missing === false, String(missing));
+  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-upgrade-'));
+  world.context.after(() => rmSync(directory, { recursive: true, force: true }));
+  writeSources(release.commit, directory, ['charts']);
+  const earlier = {
+    chart: path.join(directory, 'charts', 'paxoskv-operator'),
+    image: images.operator,
+  };
+  await operator.install(earlier, WITH_DEFINITION);
+  await operator.leads(images.operator);
+  const cluster = new Cluster(world.namespace, 'demo');
+  installCluster(
+    cluster,
+    { ...SMALL_SPEC, image: images.node },
+    path.join(directory, 'charts', 'paxoskv-cluster'),
+  );
+  await cluster.healthy(CREATION_TIMEOUT_MS);
+  const load = await world.load(cluster);
+  const lives = await livesOf(cluster);
+  const { clusterId } = (await cluster.read()).status ?? {};
 
-    installCluster(cluster, {});
-    await cluster.healthy(OBSERVED_MS);
-    assert.deepEqual(await livesOf(cluster), lives, 'the new chart of the cluster restarts no pod');
-    installCluster(cluster, { image: NODE_IMAGE });
-    await cluster.healthy(ROLLED_MS);
-    for (const { spec } of await cluster.pods()) assert.equal(spec.containers[0]?.image, NODE_IMAGE);
-    world.log('the replicas run the current release, too');
-    world.log(await load.assertNothingLost());
-  },
-  { installed: false },
-);
+  const steps = [
+    ['upgraded', OPERATOR_IMAGE, () => operator.install(PRESENT, WITH_DEFINITION)],
+    ['rolled back', images.operator, () => operator.rollBack()],
+    ['upgraded again', OPERATOR_IMAGE, () => operator.install(PRESENT, WITH_DEFINITION)],
+  ] as const;
+  for (const [what, image, take] of steps) {
+    await take();
+    const leader = await operator.leads(image);
+    // This changes a Service but no pod, and proves that the active operator reconciles.
+    await cluster.patch({ service: { annotations: { 'example.com/seen-by': leader } } });
+    const { status } = await cluster.healthy(OBSERVED_MS);
+    assert.equal(status?.clusterId, clusterId);
+    await load.progress(300);
+    assert.deepEqual(await livesOf(cluster), lives, 'no pod was replaced or restarted');
+    if (image === OPERATOR_IMAGE) await assertUntracked(world.namespace);
+    world.log(`the operator is ${what}: ${leader} is active, and no pod has restarted`);
+  }
+
+  installCluster(cluster, {});
+  await cluster.healthy(OBSERVED_MS);
+  assert.deepEqual(await livesOf(cluster), lives, 'the new chart of the cluster restarts no pod');
+  installCluster(cluster, { image: NODE_IMAGE });
+  await cluster.healthy(ROLLED_MS);
+  for (const { spec } of await cluster.pods()) assert.equal(spec.containers[0]?.image, NODE_IMAGE);
+  world.log('the replicas run the current release, too');
+  world.log(await load.assertNothingLost());
+}
 
 /** No object that outlives the PaxosCluster has the tracking label of Argo CD. */
 async function assertUntracked(namespace: Namespace): Promise<void> {

@@ -3,14 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import {
-  FROM_NODE_IMAGE,
-  FROM_OPERATOR_IMAGE,
-  NODE_IMAGE,
-  OPERATOR_IMAGE,
-  OTHER_NODE_IMAGE,
-  RELEASE_IMAGES,
-} from './images.ts';
+import { RELEASES } from '../testing/releases.ts';
+import { imagesOfRelease, NODE_IMAGE, OPERATOR_IMAGE, OTHER_NODE_IMAGE, RELEASE_IMAGES } from './images.ts';
 
 const KIND_CLUSTER = 'paxoskv-e2e';
 
@@ -49,8 +43,9 @@ function kindCluster(): Target | { readonly missing: string } {
   if (unbuilt.length > 0) {
     return { missing: `Docker has no ${unbuilt.join(', ')}: build them as the README of test/e2e says.` };
   }
-  // Only one story needs the images of the previous release.
-  const images = [...needed, ...[FROM_NODE_IMAGE, FROM_OPERATOR_IMAGE].filter(isBuilt)];
+  // Only one story needs the images of earlier releases.
+  const earlier = RELEASES.flatMap(({ name }) => Object.values(imagesOfRelease(name)));
+  const images = [...needed, ...earlier.filter(isBuilt)];
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-e2e-'));
   const kubeconfig = path.join(directory, 'kubeconfig');
   const remove = (): void => {
