@@ -33,6 +33,13 @@ export function releasesSupporting(version: number): Release[] {
   return RELEASES.filter((release) => release.version >= version);
 }
 
+/**
+ * Returns the releases that hold a cluster at this version, because it is the newest one that they support.
+ */
+export function releasesAt(version: number): Release[] {
+  return RELEASES.filter((release) => release.version === version);
+}
+
 export function releaseNamed(name: string): Release {
   const release = RELEASES.find((each) => each.name === name);
   assert.ok(release !== undefined, `docs/operate/upgrades.md lists no commit for the release "${name}"`);

@@ -1,5 +1,5 @@
 /**
- * Today's `paxosctl import` with a replica of release 0.2.0, which cuts a transaction at its work limit
+ * Today's `paxosctl import` with replicas of the releases. Version 3 cuts a transaction at its work limit
  * instead of rolling it back.
  */
 import assert from 'node:assert/strict';
@@ -10,10 +10,9 @@ import { eventually } from '../../node/src/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { releasesAt, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
 import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
 
-const release = releaseNamed('0.2.0');
 const COSTLY = Array.from({ length: 120 }, () => ['COPY long twin REPLACE', 'INCR copies']).flat();
 const CUT = /warning: a transaction was applied in several parts/;
 
@@ -44,58 +43,79 @@ async function hasOnlyDatabase0({ cluster }: MixedCluster): Promise<void> {
   }
 }
 
-test('import completes what release 0.2.0 cuts off', { skip: sourcesMissing(release) }, async (t) => {
-  const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica);
-  await mixed.agreesOn(release.version);
-  const { cluster } = mixed;
-  const ours = await connectTo(t, cluster.address(0).redisPort);
+for (const release of releasesAt(3)) {
+  test(
+    `import completes what release ${release.name} cuts off`,
+    { skip: sourcesMissing(release) },
+    async (t) => {
+      const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica);
+      await mixed.agreesOn(release.version);
+      const { cluster } = mixed;
+      const ours = await connectTo(t, cluster.address(0).redisPort);
 
-  const run = async (...lines: string[]): Promise<string> =>
-    succeeded(await paxosctlAt(cluster, [0], ['import'], { input: lines.join('\n') })).error;
+      const run = async (...lines: string[]): Promise<string> =>
+        succeeded(await paxosctlAt(cluster, [0], ['import'], { input: lines.join('\n') })).error;
 
-  await t.test('in a file, with a warning only if it was a MULTI', async () => {
-    assert.equal(await run('SETRANGE long 2000000 x', ...COSTLY), '');
-    assert.match(await run('MULTI', ...COSTLY, 'EXEC'), CUT);
-    assert.equal(await call(ours, 'GET', 'copies'), '240');
-  });
+      await t.test('in a file, with a warning only if it was a MULTI', async () => {
+        assert.equal(await run('SETRANGE long 2000000 x', ...COSTLY), '');
+        assert.match(await run('MULTI', ...COSTLY, 'EXEC'), CUT);
+        assert.equal(await call(ours, 'GET', 'copies'), '240');
+      });
 
-  await t.test('from a running Redis', { skip: !existsSync(REDIS) }, async (context) => {
-    await ours.ask('FLUSHALL');
-    const port = await startRedis(context, '--repl-diskless-sync-delay', '0');
-    const redis = await connectTo(context, port);
-    await redis.ask('SETRANGE', 'long', '8000000', 'x');
-    const from = ['import', '--from', `redis://127.0.0.1:${port}`];
-    const following = paxosctlAt(cluster, [0], from, {
-      onStart: (child) => context.after(() => void child.kill()),
-    });
-    await eventually('the snapshot is copied', async () => (await call(ours, 'EXISTS', 'long')) === 1);
-    await redis.pipeline([['MULTI'], ...COSTLY.map((line) => line.split(' ')), ['EXEC']]);
-    assert.equal(await Promise.race([call(redis, 'WAIT', '1', '0'), following]), 1);
-    succeeded(await paxosctlAt(cluster, [0], [...from, '--switch']));
-    await redis.ask('PUBLISH', 'channel', 'wakes the first paxosctl');
-    assert.match((await following).error, CUT);
-    assert.equal(await call(ours, 'GET', 'copies'), '120');
-  });
+      await t.test('from a running Redis', { skip: !existsSync(REDIS) }, async (context) => {
+        await ours.ask('FLUSHALL');
+        const port = await startRedis(context, '--repl-diskless-sync-delay', '0');
+        const redis = await connectTo(context, port);
+        await redis.ask('SETRANGE', 'long', '8000000', 'x');
+        const from = ['import', '--from', `redis://127.0.0.1:${port}`];
+        const following = paxosctlAt(cluster, [0], from, {
+          onStart: (child) => context.after(() => void child.kill()),
+        });
+        await eventually('the snapshot is copied', async () => (await call(ours, 'EXISTS', 'long')) === 1);
+        await redis.pipeline([['MULTI'], ...COSTLY.map((line) => line.split(' ')), ['EXEC']]);
+        assert.equal(await Promise.race([call(redis, 'WAIT', '1', '0'), following]), 1);
+        succeeded(await paxosctlAt(cluster, [0], [...from, '--switch']));
+        await redis.ask('PUBLISH', 'channel', 'wakes the first paxosctl');
+        assert.match((await following).error, CUT);
+        assert.equal(await call(ours, 'GET', 'copies'), '120');
+      });
 
-  await t.test(
-    'a write that fails cannot be rolled back, and leaves no position',
-    { skip: !existsSync(REDIS) },
-    async (context) => {
-      await failsInPart(context, mixed);
+      await t.test(
+        'a write that fails cannot be rolled back, and leaves no position',
+        { skip: !existsSync(REDIS) },
+        async (context) => {
+          await failsInPart(context, mixed);
+          await hasOnlyDatabase0(mixed);
+        },
+      );
+    },
+  );
+
+  test(
+    `import follows a Redis through an upgraded leader while a member runs ${release.name}`,
+    { skip: sourcesMissing(release) || !existsSync(REDIS) },
+    async (t) => {
+      const mixed = await MixedCluster.start(t, 2, programsOf(t, release).replica);
+      await mixed.agreesOn(release.version);
+      await mixed.restart(0, REPLICA_PROGRAM);
+      await mixed.makeLeader(0);
+      await failsInPart(t, mixed);
       await hasOnlyDatabase0(mixed);
     },
   );
-});
+}
 
-test(
-  'import follows a Redis through an upgraded leader while the cluster is at version 3',
-  { skip: sourcesMissing(release) || !existsSync(REDIS) },
-  async (t) => {
-    const mixed = await MixedCluster.start(t, 2, programsOf(t, release).replica);
-    await mixed.agreesOn(release.version);
-    await mixed.restart(0, REPLICA_PROGRAM);
-    await mixed.makeLeader(0);
-    await failsInPart(t, mixed);
-    await hasOnlyDatabase0(mixed);
-  },
-);
+for (const release of releasesSupporting(4)) {
+  test(
+    `import and export cover the databases of ${release.name}, and no transaction is cut`,
+    { skip: sourcesMissing(release) },
+    async (t) => {
+      const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica);
+      await mixed.agreesOn(release.version);
+      const input = ['SELECT 1', 'SETRANGE long 2000000 x', 'MULTI', ...COSTLY, 'EXEC'].join('\n');
+      assert.equal(succeeded(await paxosctlAt(mixed.cluster, [0], ['import'], { input })).error, '');
+      const { out } = succeeded(await paxosctlAt(mixed.cluster, [0], ['export', '--prefix', 'copies']));
+      assert.deepEqual(JSON.parse(out), { db: 1, key: 'copies', value: '120' });
+    },
+  );
+}

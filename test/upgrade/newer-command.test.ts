@@ -1,21 +1,20 @@
 /**
- * A command of version 4 in a cluster that still has replicas of release 0.2.0, with real processes of both.
+ * A command of version 4 in a cluster that still has replicas of version 3, with real processes of both.
+ * Earlier versions have no scripts or users to send it through.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
-import { paxosctlAt } from '../testing/paxosctl.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { releasesAt, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-import { execute } from '../testing/keys-of-all-types.ts';
 import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
 
 type Words = readonly string[];
 
-const release = releaseNamed('0.2.0');
+const OLDER_VERSION = 3;
 const DELIFEQ = ['DELIFEQ', 'lock', 'me'];
 const LIBRARY = `#!lua name=locks
 redis.register_function('call', function(keys, args) return redis.call('DELIFEQ', keys[1], args[1]) end)
@@ -110,7 +109,7 @@ async function assertUnharmed(cluster: RealCluster): Promise<void> {
   for (const index of cluster.indexes) {
     assert.equal(await send(cluster, index, [['GET', 'lock']]), '$2\r\nme\r\n');
     assert.doesNotMatch(await send(cluster, index, [['ACL', 'USERS']]), /other/);
-    assert.equal((await cluster.status(index))?.version, release.version);
+    assert.equal((await cluster.status(index))?.version, OLDER_VERSION);
   }
   await cluster.assertSameState();
   assert.doesNotMatch(cluster.story(), /died: exit code [1-9]|unknown command|invalid frame/);
@@ -135,83 +134,63 @@ async function assertWorksAt(cluster: RealCluster, index: number): Promise<void>
   assert.equal(await send(cluster, index, granted), ':1\r\n');
 }
 
-test(
-  'DELIFEQ harms no replica of 0.2.0, and works after the last upgrade',
-  { skip: sourcesMissing(release) },
-  async (t) => {
-    const older = programsOf(t, release).replica;
-    const mixed = await MixedCluster.start(t, 3, older);
-    const { cluster } = mixed;
-    const [upgraded, oldLeader, oldFollower] = [0, 1, 2];
-    assert.equal(await send(cluster, oldLeader, [['SET', 'lock', 'me']]), '+OK\r\n');
-    assert.match(await send(cluster, oldLeader, [['FUNCTION', 'LOAD', 'REPLACE', LIBRARY]]), /locks/);
-    assert.equal(
-      await send(cluster, oldLeader, [['ACL', 'SETUSER', 'restricted', 'on', '>secret', '~l*', '+@all']]),
-      '+OK\r\n',
-    );
-    await mixed.restart(upgraded, REPLICA_PROGRAM);
-
-    await t.test('while 0.2.0 leads', async () => {
-      await mixed.makeLeader(oldLeader);
-      await assertRefusedAt(cluster, upgraded);
-    });
-
-    await t.test('while 0.2.0 follows', async () => {
-      await mixed.makeLeader(upgraded);
-      await assertRefusedAt(cluster, upgraded);
-    });
-
-    await t.test('and CLIENT LIST sends it no query', async () => {
-      assert.match(await send(cluster, upgraded, [['CLIENT', 'LIST']]), /cmd=client\|list/);
-      assert.equal(await send(cluster, upgraded, [['CLIENT', 'KILL', 'ID', '1']]), ':0\r\n');
-      assert.doesNotMatch(cluster.story(), /unknown message kind/);
-    });
-
-    await t.test('when both releases replay the log', async () => {
-      await mixed.restart(oldFollower, older);
-      await mixed.restart(upgraded, REPLICA_PROGRAM);
-      await assertUnharmed(cluster);
-    });
-
-    await t.test('when the upgraded replica has taken a snapshot and is rolled back', async () => {
-      const { adminPort } = cluster.address(upgraded);
+for (const release of releasesAt(OLDER_VERSION)) {
+  test(
+    `DELIFEQ harms no replica of ${release.name}, and works after the last upgrade`,
+    { skip: sourcesMissing(release) },
+    async (t) => {
+      const older = programsOf(t, release).replica;
+      const mixed = await MixedCluster.start(t, 3, older);
+      const { cluster } = mixed;
+      const [upgraded, oldLeader, oldFollower] = [0, 1, 2];
+      assert.equal(await send(cluster, oldLeader, [['SET', 'lock', 'me']]), '+OK\r\n');
+      assert.match(await send(cluster, oldLeader, [['FUNCTION', 'LOAD', 'REPLACE', LIBRARY]]), /locks/);
       assert.equal(
-        (await fetch(`http://127.0.0.1:${adminPort}/v1/snapshot`, { method: 'POST' })).status,
-        200,
+        await send(cluster, oldLeader, [['ACL', 'SETUSER', 'restricted', 'on', '>secret', '~l*', '+@all']]),
+        '+OK\r\n',
       );
-      await mixed.restart(upgraded, older);
-      await assertUnharmed(cluster);
-    });
+      await mixed.restart(upgraded, REPLICA_PROGRAM);
 
-    await t.test('after the last upgrade', async () => {
-      for (const index of cluster.indexes) await mixed.restart(index, REPLICA_PROGRAM);
-      await mixed.agreesOn(VERSION);
-      await assertWorksAt(cluster, upgraded);
-      // This replica replays the scripts of both versions: refused before the upgrade, executed after it.
-      await mixed.restart(oldFollower, REPLICA_PROGRAM);
-      await cluster.assertSameState();
-    });
-  },
-);
+      await t.test('while the release leads', async () => {
+        await mixed.makeLeader(oldLeader);
+        await assertRefusedAt(cluster, upgraded);
+      });
 
-test(
-  '0.2.0 exits with 6 on a log of version 4 in which no client used a new command',
-  { skip: sourcesMissing(release) },
-  async (t) => {
-    const older = programsOf(t, release).replica;
-    const mixed = await MixedCluster.start(t, 1, older);
-    const { cluster } = mixed;
-    await mixed.restart(0, REPLICA_PROGRAM);
-    await mixed.agreesOn(VERSION);
-    await execute(cluster, ['SET a 1', 'EVAL return(1) 0']);
-    // Adds a content check to what the leader logs by itself.
-    await paxosctlAt(cluster, [0], ['verify']);
-    await mixed.stop(0);
-    mixed.launch(0, older);
-    assert.equal(await cluster.ended(0), 'exit code 6');
-    assert.match(cluster.story(), /the cluster uses version 4, but this program supports versions up to 3/);
-    mixed.launch(0, REPLICA_PROGRAM);
-    await cluster.ready(0);
-    assert.deepEqual(await execute(cluster, ['GET a']), ['1']);
-  },
-);
+      await t.test('while the release follows', async () => {
+        await mixed.makeLeader(upgraded);
+        await assertRefusedAt(cluster, upgraded);
+      });
+
+      await t.test('and CLIENT LIST sends it no query', async () => {
+        assert.match(await send(cluster, upgraded, [['CLIENT', 'LIST']]), /cmd=client\|list/);
+        assert.equal(await send(cluster, upgraded, [['CLIENT', 'KILL', 'ID', '1']]), ':0\r\n');
+        assert.doesNotMatch(cluster.story(), /unknown message kind/);
+      });
+
+      await t.test('when both releases replay the log', async () => {
+        await mixed.restart(oldFollower, older);
+        await mixed.restart(upgraded, REPLICA_PROGRAM);
+        await assertUnharmed(cluster);
+      });
+
+      await t.test('when the upgraded replica has taken a snapshot and is rolled back', async () => {
+        const { adminPort } = cluster.address(upgraded);
+        assert.equal(
+          (await fetch(`http://127.0.0.1:${adminPort}/v1/snapshot`, { method: 'POST' })).status,
+          200,
+        );
+        await mixed.restart(upgraded, older);
+        await assertUnharmed(cluster);
+      });
+
+      await t.test('after the last upgrade', async () => {
+        for (const index of cluster.indexes) await mixed.restart(index, REPLICA_PROGRAM);
+        await mixed.agreesOn(VERSION);
+        await assertWorksAt(cluster, upgraded);
+        // This replica replays the scripts of both versions: refused before the upgrade, executed after it.
+        await mixed.restart(oldFollower, REPLICA_PROGRAM);
+        await cluster.assertSameState();
+      });
+    },
+  );
+}

@@ -3,14 +3,15 @@
  * sources, one after the other, the leader last. No acknowledged write may be lost, and no read may be stale.
  */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { OLDER_COMMAND_KEYS_MAX } from '../../node/src/kv/limits.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
+import { THOROUGH } from '../../node/src/testing/thorough.ts';
 import { endTogether } from '../released/testing/stored-data.ts';
 import { Load } from '../testing/load.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { type Release, RELEASES, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
 
@@ -23,7 +24,7 @@ async function writeKeys(connection: RespConnection, count: number): Promise<str
 }
 
 /**
- * Sends writes that the two releases apply differently when run alone. A mixed cluster must reach one state.
+ * Sends writes that versions 2 and 3 apply differently. A mixed cluster must reach one state.
  */
 async function writeWhatDiffers(cluster: RealCluster, older: number, upgraded: number): Promise<void> {
   const atOlder = await RespConnection.open(cluster.address(older).redisPort);
@@ -38,12 +39,15 @@ async function writeWhatDiffers(cluster: RealCluster, older: number, upgraded: n
   atUpgraded.close();
 }
 
-const [first, second] = [releaseNamed('0.1.0'), releaseNamed('0.2.0')];
-const skip = sourcesMissing(first) || sourcesMissing(second);
-
-test('a cluster is upgraded replica by replica under load and loses nothing', { skip }, async (t) => {
-  const [oldest, older] = [programsOf(t, first).replica, programsOf(t, second).replica];
+/**
+ * One replica is upgraded from the first release directly. The others pass through all `releases`, so that up
+ * to three releases run side by side.
+ */
+async function upgradeThrough(t: TestContext, releases: readonly Release[]): Promise<void> {
+  const [first = assert.fail('there is no release to start from'), ...later] = releases;
+  const oldest = programsOf(t, first).replica;
   const mixed = await MixedCluster.start(t, 3, oldest);
+  await mixed.agreesOn(first.version);
   const { cluster } = mixed;
   const load = new Load(t, cluster, 8);
   await load.progress(300);
@@ -56,14 +60,16 @@ test('a cluster is upgraded replica by replica under load and loses nothing', { 
   await restart(one, REPLICA_PROGRAM);
   // Until all replicas are upgraded, a rollback is possible, and commands that differ between the releases
   // have the same outcome on every replica.
-  await writeWhatDiffers(cluster, leader, one);
+  if (first.version < 3) await writeWhatDiffers(cluster, leader, one);
   await restart(one, oldest);
 
-  // One replica skips 0.2.0, so that three releases run side by side.
   await restart(one, REPLICA_PROGRAM);
-  for (const index of [other, leader]) await restart(index, older);
-  await mixed.agreesOn(second.version);
-  await load.progress(200);
+  for (const release of later) {
+    const { replica } = programsOf(t, release);
+    for (const index of [other, leader]) await restart(index, replica);
+    await mixed.agreesOn(release.version);
+    await load.progress(200);
+  }
 
   for (const index of [other, leader]) await restart(index, REPLICA_PROGRAM);
   await mixed.agreesOn(VERSION);
@@ -74,4 +80,15 @@ test('a cluster is upgraded replica by replica under load and loses nothing', { 
   await load.stop();
   await load.assertNothingLost();
   await cluster.assertSameState();
-});
+}
+
+const upgrades = [RELEASES, ...(THOROUGH ? RELEASES : RELEASES.slice(-1)).map((release) => [release])];
+
+for (const releases of upgrades) {
+  const names = releases.map(({ name }) => name).join(' via ');
+  test(
+    `a cluster is upgraded from ${names} under load and loses nothing`,
+    { skip: sourcesMissing(...releases) },
+    (t) => upgradeThrough(t, releases),
+  );
+}

@@ -6,13 +6,12 @@ import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { CLUSTER_ID, RealOperator } from '../testing/operator.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { RELEASES, releasesSupporting, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
 
 const MIB = 2 ** 20;
 const OUT_OF_MEMORY = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
-const release = releaseNamed('0.2.0');
 
 function containerOf(mebibytes: number): string {
   return `--import=data:text/javascript,process.constrainedMemory=()=>${mebibytes * MIB}`;
@@ -90,35 +89,54 @@ test('a new cluster that got writes before it reached its version has the safe q
   await infoShows(cluster, 'script_memory_budget', 32);
 });
 
-test(
-  'an upgraded cluster accepts what it accepted before, until the memory budget is enforced',
-  { skip: sourcesMissing(release) },
-  async (t) => {
-    const environment = { NODE_OPTIONS: containerOf(256) };
-    const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica, { environment });
-    const { cluster } = mixed;
-    const script = "return #string.rep('x', 5e7)";
-    const runScript = async (): Promise<string[]> => [
-      await ask(cluster, 0, 'EVAL', script, '0'),
-      await ask(cluster, 0, 'EVALSHA_RO', hash('sha1', script), '0'),
-    ];
-    const results = [':50000000\r\n', ':50000000\r\n'];
-    assert.match(await addKey(cluster, 0, 0), /^:/);
-    assert.deepEqual(await runScript(), results);
+for (const release of RELEASES.filter(({ version }) => version < 4)) {
+  test(
+    `a cluster upgraded from ${release.name} accepts what it accepted before, until the memory budget is enforced`,
+    { skip: sourcesMissing(release) },
+    async (t) => {
+      const environment = { NODE_OPTIONS: containerOf(256) };
+      const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica, { environment });
+      const { cluster } = mixed;
+      const script = "return #string.rep('x', 5e7)";
+      const runScript = async (): Promise<string[]> => [
+        await ask(cluster, 0, 'EVAL', script, '0'),
+        await ask(cluster, 0, 'EVALSHA_RO', hash('sha1', script), '0'),
+      ];
+      const results = [':50000000\r\n', ':50000000\r\n'];
+      assert.match(await addKey(cluster, 0, 0), /^:/);
+      if (release.version >= 3) assert.deepEqual(await runScript(), results);
 
-    await mixed.restart(0, REPLICA_PROGRAM);
-    await infoShows(cluster, 'data_quota_safe', 36);
-    for (let key = 1; key < 80; key += 1) assert.match(await addKey(cluster, 0, key), /^:/);
-    assert.deepEqual(await runScript(), results);
-    await eventually('it warns', () => cluster.lines(0).some((line) => line.includes('is not enforced')));
+      await mixed.restart(0, REPLICA_PROGRAM);
+      await infoShows(cluster, 'data_quota_safe', 36);
+      for (let key = 1; key < 80; key += 1) assert.match(await addKey(cluster, 0, key), /^:/);
+      assert.deepEqual(await runScript(), results);
+      await eventually('it warns', () => cluster.lines(0).some((line) => line.includes('is not enforced')));
 
-    assert.equal(await ask(cluster, 0, 'CONFIG', 'SET', 'enforce-memory-budget', 'yes'), '+OK\r\n');
-    await infoShows(cluster, 'maxmemory', 36);
-    assert.equal(await addKey(cluster, 0, 80), OUT_OF_MEMORY);
-    for (const reply of await runScript()) assert.match(reply, /budget of 33554432 bytes/);
+      assert.equal(await ask(cluster, 0, 'CONFIG', 'SET', 'enforce-memory-budget', 'yes'), '+OK\r\n');
+      await infoShows(cluster, 'maxmemory', 36);
+      assert.equal(await addKey(cluster, 0, 80), OUT_OF_MEMORY);
+      for (const reply of await runScript()) assert.match(reply, /budget of 33554432 bytes/);
 
-    assert.equal(await ask(cluster, 0, 'CONFIG', 'SET', 'enforce-memory-budget', 'no'), '+OK\r\n');
-    await infoShows(cluster, 'maxmemory', 0);
-    assert.deepEqual(await runScript(), results);
-  },
-);
+      assert.equal(await ask(cluster, 0, 'CONFIG', 'SET', 'enforce-memory-budget', 'no'), '+OK\r\n');
+      await infoShows(cluster, 'maxmemory', 0);
+      assert.deepEqual(await runScript(), results);
+    },
+  );
+}
+
+for (const release of releasesSupporting(4)) {
+  test(
+    `a cluster that ${release.name} created keeps its safe quota after an upgrade`,
+    { skip: sourcesMissing(release) },
+    async (t) => {
+      const environment = { NODE_OPTIONS: containerOf(256) };
+      const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica, { environment });
+      await infoShows(mixed.cluster, 'maxmemory', 36);
+      assert.match(await addKey(mixed.cluster, 0, 0), /^:/);
+      // With more memory, the upgraded replica must propose a quota of its own.
+      environment.NODE_OPTIONS = containerOf(512);
+      await mixed.restart(0, REPLICA_PROGRAM);
+      await infoShows(mixed.cluster, 'maxmemory', 229);
+    },
+  );
+}

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { ValueType } from '../../../node/src/kv/heap/value-type.ts';
 import type { Addresses } from '../../../node/src/paxos/configuration.ts';
 import type { RealCluster, Status } from '../../testing/real-cluster.ts';
-import { type RawReply, RespConnection } from '../../testing/resp-connection.ts';
+import { type RawReply, RespConnection, valueOf } from '../../testing/resp-connection.ts';
 import { LAST_SEQUENCE } from './stored-data.ts';
 import { DEFINITION_READS } from './stored-types.ts';
 
@@ -16,19 +16,38 @@ export interface Content {
   readonly digest: Status['digest'];
   /** The reply to a retry of the session's last request. */
   readonly sentAgain: string;
-  /** The revisions, the expiry time and a hash of the value of each key. Keys outside of database 0 have a prefix such as `db1/`. */
+  /**
+   * The revisions, the expiry time and a hash of the value of each key. Keys outside of database 0 have a
+   * prefix such as `db1/`.
+   */
   readonly keys: Readonly<Record<string, string>>;
 }
 
 /** By type: the requests that read a whole value, without the key. */
-const READS: Readonly<Record<ValueType, readonly (readonly string[])[]>> = {
-  string: [['GET']],
+const READS: Readonly<Record<Exclude<ValueType, 'string'>, readonly (readonly string[])[]>> = {
   list: [['LRANGE', '0', '-1']],
   set: [['SMEMBERS']],
   zset: [['ZRANGE', '0', '-1', 'WITHSCORES']],
   hash: [['HGETALL']],
   stream: [['XRANGE', '-', '+'], ['XLEN']],
 };
+
+/** `RespConnection` takes quadratic time for a long reply, so strings are read in ranges of this size. */
+const RANGE_BYTES = 256 * 1024;
+
+/** Returns the raw replies to `READS`, or the equivalent of the reply to `GET`. */
+async function readValue(connection: RespConnection, key: string, type: ValueType): Promise<string> {
+  if (type !== 'string')
+    return (await connection.pipeline(READS[type].map(([name = '', ...args]) => [name, key, ...args]))).join(
+      '',
+    );
+  let text = '';
+  for (let start = 0; start === text.length; start += RANGE_BYTES)
+    text += valueOf(
+      (await connection.ask('GETRANGE', key, String(start), String(start + RANGE_BYTES - 1))) ?? '',
+    ) as string;
+  return `$${text.length}\r\n${text}\r\n`;
+}
 
 /** The replies to `DEFINITION_READS`. */
 export async function definitionsOf(cluster: RealCluster, index: number): Promise<RawReply[]> {
@@ -54,9 +73,10 @@ async function keysOf({ host, httpPort, redisPort }: Addresses, database: string
     const page = (await response.json()) as { readonly items: readonly Item[]; readonly next?: string };
     for (const { key, keyEncoding, revision, type = 'string' } of page.items) {
       const bytes = Buffer.from(key, keyEncoding === 'base64' ? 'base64' : 'utf8').toString('latin1');
-      const reads = READS[type].map(([name = '', ...args]) => [name, bytes, ...args]);
-      const [deadline = '', ...parts] = await connection.pipeline([['PEXPIRETIME', bytes], ...reads]);
-      const value = parts.join('');
+      const [deadline = '', value] = await Promise.all([
+        connection.ask('PEXPIRETIME', bytes),
+        readValue(connection, bytes, type),
+      ]);
       const hash = createHash('sha256').update(value, 'latin1').digest('hex').slice(0, 16);
       keys[prefix + key] = `revision ${revision}, deadline ${deadline.slice(1).trim()}, value ${hash}`;
     }

@@ -92,7 +92,9 @@ function rareCommands(machines: StateMachines): void {
   machines.apply(['kv.list', '', '', '10', 'records'], ['PFSELFTEST'], ['kv.user.manage', 'narrow', '']);
 }
 
-/** Payloads of RDB version 10: the string "bar", and an empty list of libraries. Each ends with its CRC-64. */
+/**
+ * Payloads of RDB version 10: the string "bar", and an empty list of libraries. Each ends with its CRC-64.
+ */
 const REDIS_STRING = Buffer.from('00036261720a00e6be4960ee66fd17', 'hex').toString('latin1');
 const REDIS_LIBRARIES = Buffer.from('0a005d9b5c400f7fa2da', 'hex').toString('latin1');
 

@@ -40,7 +40,10 @@ export function assertSome(replies: readonly string[], pattern: RegExp): void {
   );
 }
 
-/** Applies the commands, and checks that a reply matches `before` below version `since`, and `after` from then on. */
+/**
+ * Applies the commands, and checks that a reply matches `before` below version `since`, and `after` from then
+ * on.
+ */
 export function assertChange(
   machines: StateMachines,
   commands: readonly Words[],
