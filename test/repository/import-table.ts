@@ -260,7 +260,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/lib/memory': [],
 
   // The thread that reports a busy replica as alive, to peers and probes.
-  'node/src/liveness': ['type node/src/paxos/ballot.ts', 'node:'],
+  'node/src/liveness': ['node/src/net/socket-handles.ts', 'type node/src/paxos/ballot.ts', 'node:'],
 
   // Wait helpers for the tests of any folder.
   'node/src/testing': ['node:'],
@@ -292,6 +292,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/memory/',
     'type node/lib/memory/',
     'node/src/net/send-queues.ts',
+    'node/src/net/socket-handles.ts',
     'type node/src/paxos/ballot.ts',
     'node:',
   ],
@@ -380,6 +381,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/release.ts',
     'node/src/net/connection-limits.ts',
     'node/src/net/patient-timer.ts',
+    'node/src/net/socket-handles.ts',
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
     'node/src/redis/',

@@ -1,6 +1,7 @@
 /** Distinguishes clients that have stopped reading their replies from clients that read slowly. */
 import type { Socket } from 'node:net';
 import { sendQueueBytes } from '../net/send-queues.ts';
+import { writeQueueBytes } from '../net/socket-handles.ts';
 import {
   BUFFERING_SAMPLES_MAX,
   PAUSED_READER_MS,
@@ -52,7 +53,6 @@ export class StoppedReaders<Client extends Reader> {
 
 /** A client that is still sending a long pipeline counts as active, because it reads only afterwards. */
 function positionOf(socket: Socket): string {
-  const { _handle: handle } = socket as { _handle?: { writeQueueSize?: number } | null };
   const completedBytes = socket.bytesWritten - socket.writableLength;
-  return `${completedBytes} ${handle?.writeQueueSize} ${Math.floor(socket.bytesRead / SENDING_BYTES_MIN)}`;
+  return `${completedBytes} ${writeQueueBytes(socket)} ${Math.floor(socket.bytesRead / SENDING_BYTES_MIN)}`;
 }

@@ -6,6 +6,7 @@
 import { createServer, type Socket } from 'node:net';
 import type { SecureContext, SecureContextOptions } from 'node:tls';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { type AcceptControl, acceptControlOf } from '../net/socket-handles.ts';
 import { PortStream } from './port-stream.ts';
 import type { ProbeAnswers, RelayedClient } from './thread-protocol.ts';
 
@@ -20,20 +21,11 @@ const TLS_HANDSHAKE = 22;
 /** A client that tries TLS first must learn that the port has none without waiting for the main thread. */
 const NO_TLS = 'HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n';
 
-/**
- * Node.js has no public way to stop accepting without closing the descriptor, which the main thread still
- * uses. These two methods of the server's handle start and stop the polling of the descriptor.
- */
-interface ListeningHandle {
-  readStart(): number;
-  readStop(): number;
-}
-
 type Relay = (port: MessagePort, client: RelayedClient) => void;
 
 export class ProbeResponder {
   readonly #relay: Relay;
-  #handle: ListeningHandle | undefined;
+  #handle: AcceptControl | undefined;
   #answers: ProbeAnswers | undefined;
   #secureContext: SecureContext | undefined;
   #isActive = false;
@@ -53,7 +45,7 @@ export class ProbeResponder {
     // A connection could not be accepted. The main thread reports the cause when it gets the same error.
     server.on('error', () => this.setActive(false));
     server.listen({ fd: descriptor });
-    this.#handle = (server as { _handle?: ListeningHandle | null })._handle ?? undefined;
+    this.#handle = acceptControlOf(server);
     // Stopping has an effect only after a start.
     this.#handle?.readStart();
     this.#handle?.readStop();

@@ -5,6 +5,7 @@
  */
 import { writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { descriptorOf } from './socket-handles.ts';
 
 /**
  * Strings are encoded here, which saves Node.js an allocation. Longer strings are rare and use the stream.
@@ -21,8 +22,7 @@ export class DirectWriter {
 
   constructor(socket: Socket) {
     this.#socket = socket;
-    const { _handle: handle } = socket as { _handle?: { fd?: number } | null };
-    this.#descriptor = 'encrypted' in socket ? -1 : (handle?.fd ?? -1);
+    this.#descriptor = 'encrypted' in socket ? -1 : (descriptorOf(socket) ?? -1);
   }
 
   /** `text` has one character per byte. */

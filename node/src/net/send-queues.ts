@@ -5,6 +5,7 @@
  */
 import { readFileSync, readlinkSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { descriptorOf } from './socket-handles.ts';
 
 const TABLES = ['/proc/self/net/tcp', '/proc/self/net/tcp6'];
 /** A row has the queue lengths in its fifth column, and the inode of the socket in its tenth. */
@@ -18,10 +19,9 @@ export function sendQueueBytes(sockets: readonly Socket[]): (number | undefined)
     for (const [, bytes = '', inode] of textIfReadable(() => readFileSync(table, 'latin1')).matchAll(ROW))
       byInode.set(`socket:[${inode}]`, Number.parseInt(bytes, 16));
   }
-  return sockets.map((socket) => {
-    const { _handle: handle } = socket as { _handle?: { fd?: number } | null };
-    return byInode.get(textIfReadable(() => readlinkSync(`/proc/self/fd/${handle?.fd}`)));
-  });
+  return sockets.map((socket) =>
+    byInode.get(textIfReadable(() => readlinkSync(`/proc/self/fd/${descriptorOf(socket)}`))),
+  );
 }
 
 /** The files are missing on other systems, without IPv6, and for a socket that has just been closed. */

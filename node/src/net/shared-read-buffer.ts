@@ -7,6 +7,7 @@
  * a version of Node.js lacks these fields, sockets are read in the default way.
  */
 import { Socket } from 'node:net';
+import { readBufferControlOf } from './socket-handles.ts';
 
 /** The default read size of Node.js. */
 const BUFFER_BYTES = 64 * 1024;
@@ -17,10 +18,7 @@ const BUFFER_FIELD = FIELDS.find(({ description }) => description === 'kBuffer')
 const CALLBACK_FIELD = FIELDS.find(({ description }) => description === 'kBufferCb');
 const NEXT_BUFFER_FIELD = FIELDS.find(({ description }) => description === 'kBufferGen');
 
-interface SocketInternals {
-  readonly _handle?: { useUserBuffer?(buffer: Buffer): void } | null;
-  [field: symbol]: unknown;
-}
+type SocketInternals = Record<symbol, unknown>;
 
 /**
  * Passes everything that the socket reads to `receive`. The memory of a chunk is reused after `receive`
@@ -31,8 +29,8 @@ export function readWithSharedBuffer(socket: Socket, receive: (chunk: Buffer) =>
   // A TLS socket may have read something together with the end of its handshake.
   socket.on('data', receive);
   const internals = socket as unknown as SocketInternals;
-  const handle = internals._handle;
-  if (BUFFER_FIELD === undefined || CALLBACK_FIELD === undefined || handle?.useUserBuffer === undefined) {
+  const handle = readBufferControlOf(socket);
+  if (BUFFER_FIELD === undefined || CALLBACK_FIELD === undefined || handle === undefined) {
     return false;
   }
   internals[BUFFER_FIELD] = BUFFER;
@@ -57,10 +55,10 @@ export interface SocketReader {
  */
 export function readIntoBuffers(socket: Socket, reader: SocketReader): boolean {
   const internals = socket as unknown as SocketInternals;
-  const handle = internals._handle;
+  const handle = readBufferControlOf(socket);
   if (BUFFER_FIELD === undefined || CALLBACK_FIELD === undefined || NEXT_BUFFER_FIELD === undefined)
     return false;
-  if (handle?.useUserBuffer === undefined) return false;
+  if (handle === undefined) return false;
   const first = reader.nextBuffer();
   internals[BUFFER_FIELD] = first;
   internals[NEXT_BUFFER_FIELD] = () => reader.nextBuffer();

@@ -9,6 +9,7 @@ import type { Duplex } from 'node:stream';
 import { ConnectionLimiter } from '../../net/connection-limits.ts';
 import { startRealTimer } from '../../net/patient-timer.ts';
 import type { Observer } from '../../events/replica-events.ts';
+import { descriptorOf } from '../../net/socket-handles.ts';
 import type { Tls } from '../../tls/tls.ts';
 import { BodyDeadlines } from './body-deadlines.ts';
 import { problemBody } from './problem.ts';
@@ -175,8 +176,7 @@ export class HttpListener {
 
   /** The descriptor of the listening socket. Undefined before `listen` has completed, and on Windows. */
   get descriptor(): number | undefined {
-    const descriptor = (this.#server as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;
-    return descriptor < 0 ? undefined : descriptor;
+    return descriptorOf(this.#server);
   }
 
   /** Serves a connection that another thread has accepted. If `encrypted` is set, that thread decrypts it. */
