@@ -2,8 +2,7 @@
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { emptyKubeConfig, type KubeConfig } from '../src/kube/client-library.ts';
-import { apiServerOf, type ApiServerAccess } from '../src/kube/kubeconfig.ts';
+import type { ApiServerAccess } from '../src/kube/kubeconfig.ts';
 import type { FakeApiServer } from './fake-api-server.ts';
 import type { Outcome } from './request-handler.ts';
 import { Refused } from './refused.ts';
@@ -44,14 +43,33 @@ export class FakeListener {
     return `http://127.0.0.1:${(this.#http.address() as AddressInfo).port}`;
   }
 
-  /** Authenticates with a token in the configuration, or with a token file. */
-  access(tokenFile?: string): ApiServerAccess {
-    return apiServerOf(this.#config(tokenFile));
+  /** Does not use the Kubernetes library, which is slow to load. */
+  access(): ApiServerAccess {
+    const options = { headers: { Authorization: `Bearer ${TOKEN}` } };
+    return {
+      server: new URL(this.url),
+      proxy: undefined,
+      namespace: 'test',
+      credentials: () => Promise.resolve({ options, proxyAgent: undefined }),
+    };
   }
 
-  /** The content of a kubeconfig file for other processes. */
+  /** The content of a kubeconfig file that contains the token. */
   get kubeconfig(): string {
-    return this.#config().exportConfig();
+    return this.kubeconfigFor({ token: TOKEN });
+  }
+
+  /** The content of a kubeconfig file with these credentials. */
+  kubeconfigFor(user: object): string {
+    return JSON.stringify({
+      apiVersion: 'v1',
+      kind: 'Config',
+      // The Kubernetes library accepts a URL without TLS only if verification is disabled.
+      clusters: [{ name: 'fake', cluster: { server: this.url, 'insecure-skip-tls-verify': true } }],
+      users: [{ name: 'fake', user }],
+      contexts: [{ name: 'fake', context: { cluster: 'fake', user: 'fake', namespace: 'test' } }],
+      'current-context': 'fake',
+    });
   }
 
   /** Closes the connections on which nothing is in flight, as a server does with idle ones. */
@@ -68,22 +86,6 @@ export class FakeListener {
     this.#server.close();
     this.cutAll();
     await new Promise<void>((resolve) => this.#http.close(() => resolve()));
-  }
-
-  #config(tokenFile?: string): KubeConfig {
-    const config = emptyKubeConfig();
-    config.loadFromOptions({
-      // The client library accepts a URL without TLS only if skipTLSVerify is set.
-      clusters: [{ name: 'fake', server: this.url, skipTLSVerify: true }],
-      users: [
-        tokenFile === undefined
-          ? { name: 'fake', token: TOKEN }
-          : { name: 'fake', authProvider: { name: 'tokenFile', config: { tokenFile } } },
-      ],
-      contexts: [{ name: 'fake', cluster: 'fake', user: 'fake', namespace: 'test' }],
-      currentContext: 'fake',
-    });
-    return config;
   }
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -61,11 +61,8 @@ describe(
       });
 
       it(`takes a pod of a spec with ${what}, restricted as the namespace demands`, async () => {
-        const { metadata, spec: pod } = podTemplate(wantedHere('tried', spec)) as {
-          metadata: object;
-          spec: { volumes: object[]; priorityClassName?: string };
-        };
-        const volumes = [...pod.volumes, { name: 'data', emptyDir: {} }];
+        const { metadata, spec: pod } = podTemplate(wantedHere('tried', spec));
+        const volumes = [...(pod.volumes ?? []), { name: 'data', emptyDir: {} }];
         // The API server looks up the service account and the priority class, but no other references.
         const plain = { ...pod, volumes, serviceAccountName: 'default', priorityClassName: undefined };
         const { accepted, stderr } = await tryToCreate({

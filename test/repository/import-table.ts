@@ -453,7 +453,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The operator. The resource and the objects that it requires, as pure functions.
   'operator/src/resource': ['node/lib/schedule/'],
-  'operator/src/desired': ['operator/src/resource/'],
+  'operator/src/desired': ['operator/src/resource/', 'type @kubernetes/client-node'],
   // What to do next.
   'operator/src/plan': [
     'type node/lib/admin-api/archive-status.ts',
@@ -488,12 +488,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   // The operator's Kubernetes runtime, which works with any API server and any kind of object.
-  'operator/src/kube': [
-    'node/lib/retry/',
-    '@kubernetes/client-node',
-    '@kubernetes/client-node/dist/config.js',
-    'node:',
-  ],
+  'operator/src/kube': ['node/lib/retry/', '@kubernetes/client-node', 'node:'],
   'operator/src': [
     'operator/src/',
     'node/lib/cli/',

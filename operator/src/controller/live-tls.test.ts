@@ -49,7 +49,7 @@ function clusterOf({ wanted, release = '0.3.0', status, annotations }: Situation
 }
 
 const days = (time = ''): number => Math.round((Date.parse(time) - Date.now()) / 86_400_000);
-const podOf = (tls: Tls): LooseObject => podTemplate(inputExample({ tls })) as LooseObject;
+const podOf = (tls: Tls): LooseObject => podTemplate(inputExample({ tls })) as object as LooseObject;
 
 class Operator {
   readonly server: FakeApiServer;

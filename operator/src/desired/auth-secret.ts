@@ -2,10 +2,11 @@
  * The Secret with the clients' password and connection details, as the service binding specification defines
  * them. The operator creates it unless the spec names another Secret or turns passwords off.
  */
+import type { V1Secret } from '@kubernetes/client-node';
 import { base64, secretsIn } from './cluster-secret.ts';
 import { hostAndPort } from './external-addresses.ts';
 import { ownAuthSecretName, serviceHost } from './names.ts';
-import { retainedMetadata, type OwnedMetadata, type OwnedObject } from './owned-object.ts';
+import { retainedMetadata, type OwnedMetadata, type Owned } from './owned-object.ts';
 import { PORTS } from './ports.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
@@ -20,7 +21,7 @@ export function authSecretName({
   return spec.auth.enabled ? (spec.auth.secretName ?? ownAuthSecretName(metadata.name)) : undefined;
 }
 
-export function authSecret(input: DesiredStateInput): OwnedObject | undefined {
+export function authSecret(input: DesiredStateInput): Owned<V1Secret> | undefined {
   const { metadata, spec, password } = input;
   if (!spec.auth.enabled || spec.auth.secretName !== undefined || password === undefined) return undefined;
   return bindingSecret(input, ownAuthSecretName(metadata.name), 'default', password);
@@ -31,7 +32,7 @@ export function bindingSecret(
   name: string,
   username: string,
   password: string,
-): OwnedObject {
+): Owned<V1Secret> {
   return secretOf(retainedMetadata(input, name), connectionEntries(input, { username, password }));
 }
 
@@ -67,7 +68,7 @@ export function redisUri(usesTls: boolean, login: Login | undefined, host: strin
   return `${usesTls ? 'rediss' : 'redis'}://${user}${hostAndPort(host, port)}`;
 }
 
-export function secretOf(metadata: OwnedMetadata, entries: Entries): OwnedObject {
+export function secretOf(metadata: OwnedMetadata, entries: Entries): Owned<V1Secret> {
   const data = Object.entries(entries).flatMap(([key, value]) =>
     value === undefined ? [] : [[key, base64(value)] as const],
   );

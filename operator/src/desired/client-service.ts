@@ -1,7 +1,8 @@
 /** The Service for clients: all ready pods. */
+import type { V1Service } from '@kubernetes/client-node';
 import type { ServiceSettings } from '../resource/spec/service.ts';
 import { podSelector, ROLE_LABEL } from './labels.ts';
-import { ownedMetadata, type OwnedObject } from './owned-object.ts';
+import { ownedMetadata, type Owned } from './owned-object.ts';
 import { CLIENT_PORTS, type ServicePort, servicePorts } from './ports.ts';
 import { secondSentinelPorts, sentinelPorts } from './sentinel.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
@@ -15,7 +16,7 @@ interface ServiceTarget {
   readonly ports?: readonly ServicePort[];
 }
 
-export function clientService(input: DesiredStateInput): OwnedObject {
+export function clientService(input: DesiredStateInput): Owned<V1Service> {
   const ports = [
     ...servicePorts([...CLIENT_PORTS, ...sentinelPorts(input.spec)]),
     ...secondSentinelPorts(input.spec),
@@ -27,7 +28,7 @@ export function serviceFor(
   input: DesiredStateInput,
   { name, purpose, role, ports = servicePorts(CLIENT_PORTS) }: ServiceTarget,
   settings: ServiceSettings,
-): OwnedObject {
+): Owned<V1Service> {
   const { labels, annotations, nodePorts = {}, external: _, ...asInKubernetes } = settings;
   const fixed: Partial<Record<string, number>> = nodePorts;
   return {

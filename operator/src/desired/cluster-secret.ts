@@ -1,6 +1,7 @@
 /** The secret that the replicas share. The operator sends it to their admin ports. */
+import type { V1Secret } from '@kubernetes/client-node';
 import { clusterSecretName } from './names.ts';
-import { retainedMetadata, type OwnedObject } from './owned-object.ts';
+import { retainedMetadata, type Owned } from './owned-object.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
 /** The replicas read this key as a file with one secret per line. */
@@ -9,7 +10,7 @@ export const CLUSTER_SECRET_KEY = 'secret';
 export function clusterSecret(
   input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
   value: string,
-): OwnedObject {
+): Owned<V1Secret> {
   return {
     apiVersion: 'v1',
     kind: 'Secret',

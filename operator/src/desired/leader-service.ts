@@ -2,13 +2,14 @@
  * The Service of the leader, for clients that want to avoid the hop from a follower. While no leader is
  * known, it selects all ready pods.
  */
+import type { V1Service } from '@kubernetes/client-node';
 import { serviceFor } from './client-service.ts';
 import { LEADER_ROLE } from './labels.ts';
 import { leaderServiceName } from './names.ts';
-import type { OwnedObject } from './owned-object.ts';
+import type { Owned } from './owned-object.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
-export function leaderService(input: DesiredStateInput): OwnedObject {
+export function leaderService(input: DesiredStateInput): Owned<V1Service> {
   const name = leaderServiceName(input.metadata.name);
   const role = input.leaderKnown ? LEADER_ROLE : undefined;
   return serviceFor(

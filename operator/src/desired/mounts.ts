@@ -2,8 +2,10 @@
  * Files of a replica from Secrets and ConfigMaps, and the options that name them. Replicas reload changed
  * files without a restart.
  */
+import type { V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import { authSecretName, PASSWORD_KEY } from './auth-secret.ts';
 import { CLUSTER_SECRET_KEY } from './cluster-secret.ts';
+import type { Manifest } from './manifest.ts';
 import { clusterSecretName, ordersName } from './names.ts';
 import { ORDERS_KEY } from './orders.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
@@ -22,8 +24,8 @@ export const ALLOW_PLAINTEXT_OPTION = '--tls-allow-plaintext';
 export const ORDERS_FILE = `${directoryOf('orders')}/${ORDERS_KEY}`;
 
 export interface Mount {
-  readonly volume: object;
-  readonly volumeMount: object;
+  readonly volume: Manifest<V1Volume>;
+  readonly volumeMount: Manifest<V1VolumeMount>;
   readonly options: readonly string[];
 }
 

@@ -2,8 +2,14 @@
  * Limits connections to the pods: from each other, from clients, and to the admin port from the operator and
  * monitors. Kubelets always have access.
  */
+import type {
+  V1NetworkPolicy,
+  V1NetworkPolicyIngressRule,
+  V1NetworkPolicyPeer,
+} from '@kubernetes/client-node';
 import { archivePodSelector, podSelector } from './labels.ts';
-import { ownedMetadata, type OwnedObject } from './owned-object.ts';
+import type { Manifest } from './manifest.ts';
+import { ownedMetadata, type Owned } from './owned-object.ts';
 import { CLIENT_PORTS, PEER_PORTS, policyPorts, type PortName } from './ports.ts';
 import { sentinelPorts } from './sentinel.ts';
 import type { OperatorPods, DesiredStateInput } from './desired-state-input.ts';
@@ -24,7 +30,7 @@ const SCRAPERS = {
   },
 };
 
-export function networkPolicy(input: DesiredStateInput): OwnedObject | undefined {
+export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> | undefined {
   const { metadata, spec } = input;
   const { enabled, clients } = spec.networkPolicy;
   if (!enabled) return undefined;
@@ -51,12 +57,15 @@ export function networkPolicy(input: DesiredStateInput): OwnedObject | undefined
  * Returns the operator and the monitors. If the operator runs outside Kubernetes, a policy cannot select it,
  * so the result is undefined, which allows all peers. Requests that change anything still require a secret.
  */
-export function adminPeers({ spec, operator }: DesiredStateInput): object[] | undefined {
+export function adminPeers({
+  spec,
+  operator,
+}: DesiredStateInput): Manifest<V1NetworkPolicyPeer>[] | undefined {
   const { monitors = [SCRAPERS] } = spec.networkPolicy;
   return operator === undefined ? undefined : [operatorPeer(operator), ...monitors];
 }
 
-function operatorPeer({ namespace, labels }: OperatorPods): object {
+function operatorPeer({ namespace, labels }: OperatorPods): Manifest<V1NetworkPolicyPeer> {
   return {
     namespaceSelector: { matchLabels: { [NAMESPACE_NAME_LABEL]: namespace } },
     podSelector: { matchLabels: labels },
@@ -67,7 +76,10 @@ function operatorPeer({ namespace, labels }: OperatorPods): object {
  * If `from` is undefined, all peers are allowed. An empty list produces no rule, because a rule with an empty
  * list would allow all connections.
  */
-function allow(from: readonly object[] | undefined, ports: readonly PortName[]): object[] {
+function allow(
+  from: readonly Manifest<V1NetworkPolicyPeer>[] | undefined,
+  ports: readonly PortName[],
+): Manifest<V1NetworkPolicyIngressRule>[] {
   if (from === undefined) return [{ ports: policyPorts(ports) }];
   return from.length === 0 ? [] : [{ from, ports: policyPorts(ports) }];
 }

@@ -5,13 +5,21 @@
 import { API_VERSION, KIND } from '../resource/release.ts';
 import { retainedLabels, objectLabels } from './labels.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
+import type { Manifest } from './manifest.ts';
 
-export interface OwnedObject {
+export interface ObjectHeader {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: OwnedMetadata;
+}
+
+/** An object of any kind, including custom resources, for which the Kubernetes library has no types. */
+export interface OwnedObject extends ObjectHeader {
   readonly [field: string]: unknown;
 }
+
+/** An object of a built-in kind, such as `Owned<V1Service>`. */
+export type Owned<T> = Readonly<ObjectHeader> & Manifest<Omit<T, keyof ObjectHeader | 'status'>>;
 
 export interface OwnedMetadata {
   readonly name: string;

@@ -2,13 +2,14 @@
  * The headless Service, which gives each pod a DNS name, ready or not: replicas must find each other before
  * they are ready.
  */
+import type { V1Service } from '@kubernetes/client-node';
 import { podSelector } from './labels.ts';
 import { peerServiceName } from './names.ts';
-import { ownedMetadata, type OwnedObject } from './owned-object.ts';
+import { ownedMetadata, type Owned } from './owned-object.ts';
 import { ALL_PORTS, servicePorts } from './ports.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
-export function peerService(input: DesiredStateInput): OwnedObject {
+export function peerService(input: DesiredStateInput): Owned<V1Service> {
   const { name } = input.metadata;
   return {
     apiVersion: 'v1',

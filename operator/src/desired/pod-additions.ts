@@ -1,25 +1,20 @@
 /** Merges `spec.podTemplate.spec` into the operator's pod. */
+import type { V1Container, V1PodSpec, V1Volume } from '@kubernetes/client-node';
 import type { PodAdditions } from '../resource/spec/pod-template.ts';
+import type { Manifest } from './manifest.ts';
 
 /** The minimum that the restricted Pod Security Standard requires of a container. */
 export const UNPRIVILEGED = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
 
-export interface ReplicaContainer {
-  readonly name: string;
-  readonly env: readonly { readonly name: string }[];
-  readonly volumeMounts: readonly object[];
-  readonly [field: string]: unknown;
-}
+export type ReplicaContainer = Manifest<V1Container & Required<Pick<V1Container, 'env' | 'volumeMounts'>>>;
 
-interface ReplicaPod {
-  readonly securityContext: object;
-  readonly initContainers: readonly object[];
+interface ReplicaPod extends Manifest<V1PodSpec> {
+  readonly initContainers: readonly Manifest<V1Container>[];
   readonly containers: readonly [ReplicaContainer];
-  readonly volumes: readonly object[];
-  readonly [field: string]: unknown;
+  readonly volumes: readonly Manifest<V1Volume>[];
 }
 
-export function withAdditions(additions: PodAdditions, own: ReplicaPod): object {
+export function withAdditions(additions: PodAdditions, own: ReplicaPod): Manifest<V1PodSpec> {
   const { containers = [], initContainers = [], volumes = [], securityContext } = additions;
   const [replica] = own.containers;
   const added = containers.find(({ name }) => name === replica.name);
@@ -45,6 +40,6 @@ export function withAdditions(additions: PodAdditions, own: ReplicaPod): object 
 }
 
 /** Makes a container unprivileged, unless it has its own security context. */
-function unprivileged(container: object): object {
+function unprivileged(container: Manifest<V1Container>): Manifest<V1Container> {
   return { securityContext: UNPRIVILEGED, ...container };
 }

@@ -1,9 +1,10 @@
 /** Limits how many pods may be evicted at once, for example by `kubectl drain`. */
+import type { V1PodDisruptionBudget } from '@kubernetes/client-node';
 import { podSelector } from './labels.ts';
-import { ownedMetadata, type OwnedObject } from './owned-object.ts';
+import { ownedMetadata, type Owned } from './owned-object.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
-export function podDisruptionBudget(input: DesiredStateInput): OwnedObject | undefined {
+export function podDisruptionBudget(input: DesiredStateInput): Owned<V1PodDisruptionBudget> | undefined {
   const { metadata, spec } = input;
   if (!spec.podDisruptionBudget.enabled) return undefined;
   return {

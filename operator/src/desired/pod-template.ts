@@ -1,7 +1,9 @@
 /** The pods' template. Any change restarts all pods, so it depends only on the spec and the phase of TLS. */
+import type { V1Container, V1PodSpec, V1PodTemplateSpec, V1VolumeMount } from '@kubernetes/client-node';
 import { wholeUnits } from '../resource/quantity.ts';
 import { externalAddresses, hostAndPort } from './external-addresses.ts';
 import { objectLabels, podSelector } from './labels.ts';
+import type { Manifest } from './manifest.ts';
 import { mounts, ORDERS_FILE } from './mounts.ts';
 import { DATA_VOLUME, podHost } from './names.ts';
 import { inheritedMetadata } from './owned-object.ts';
@@ -28,7 +30,7 @@ const DRAIN_SECONDS = 5;
  */
 const TERMINATION_GRACE_SECONDS = 30;
 
-export function podTemplate(input: DesiredStateInput): object {
+export function podTemplate(input: DesiredStateInput): Manifest<Required<V1PodTemplateSpec>> {
   const { metadata, spec } = input;
   const { labels, annotations } = spec.pod;
   const added = spec.podTemplate?.metadata;
@@ -49,10 +51,7 @@ export function podTemplate(input: DesiredStateInput): object {
 }
 
 /** For all pods of a cluster. */
-export function podBasics(input: DesiredStateInput): {
-  readonly securityContext: object;
-  readonly [field: string]: unknown;
-} {
+export function podBasics(input: DesiredStateInput): Manifest<Partial<V1PodSpec>> {
   const { metadata, spec } = input;
   return {
     serviceAccountName: metadata.name,
@@ -107,7 +106,7 @@ function paxosctlVariables(input: DesiredStateInput): { name: string; value: str
 }
 
 /** Executes the operator's orders before the replica starts: see `docs/internals/decisions/0031`. */
-function initContainer(input: DesiredStateInput): object {
+function initContainer(input: DesiredStateInput): Manifest<V1Container> {
   const { metadata, spec } = input;
   const known = mounts(input).flatMap((mount) => mount.options);
   return {
@@ -131,7 +130,7 @@ function initContainer(input: DesiredStateInput): object {
   };
 }
 
-function volumeMounts(input: DesiredStateInput): object[] {
+function volumeMounts(input: DesiredStateInput): Manifest<V1VolumeMount>[] {
   return [
     { name: DATA_VOLUME, mountPath: DATA_DIRECTORY },
     ...mounts(input).map(({ volumeMount }) => volumeMount),
@@ -164,7 +163,7 @@ function options(input: DesiredStateInput): string[] {
   ];
 }
 
-function scheduling({ metadata, spec }: DesiredStateInput): object {
+function scheduling({ metadata, spec }: DesiredStateInput): Manifest<Partial<V1PodSpec>> {
   const { nodeSelector, affinity, tolerations, priorityClassName } = spec.scheduling;
   const own = { matchLabels: podSelector(metadata.name) };
   // Spreads the pods over zones and nodes where possible.
@@ -181,6 +180,9 @@ function scheduling({ metadata, spec }: DesiredStateInput): object {
   };
 }
 
-export function ifGiven(name: string, value: unknown): object {
-  return value === undefined ? {} : { [name]: value };
+export function ifGiven<Name extends string, Value>(
+  name: Name,
+  value: Value | undefined,
+): Partial<Record<Name, Value>> {
+  return value === undefined ? {} : ({ [name]: value } as Record<Name, Value>);
 }

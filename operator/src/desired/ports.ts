@@ -1,4 +1,5 @@
 /** The ports of a pod, grouped by purpose. */
+import type { V1NetworkPolicyPort } from '@kubernetes/client-node';
 import { PORTS as DEFAULT_PORTS, SENTINEL_PORT } from '../resource/ports.ts';
 
 export const PORTS = { ...DEFAULT_PORTS, sentinel: SENTINEL_PORT } as const;
@@ -24,6 +25,6 @@ export function servicePorts(names: readonly PortName[]): ServicePort[] {
 }
 
 /** For a NetworkPolicy: by number, since some networks do not support names. */
-export function policyPorts(names: readonly PortName[]) {
+export function policyPorts(names: readonly PortName[]): V1NetworkPolicyPort[] {
   return names.map((name) => ({ port: PORTS[name], protocol: 'TCP' }));
 }

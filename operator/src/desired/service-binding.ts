@@ -2,19 +2,20 @@
  * The Secret that `status.binding` names (servicebinding.io). It is derived from the Secret that the replicas
  * read, which can belong to the user, and holds two passwords during a change.
  */
+import type { V1Secret } from '@kubernetes/client-node';
 import { connectionEntries, redisUri, secretOf } from './auth-secret.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { externalAddress } from './external-addresses.ts';
 import { TRACKING_LABEL } from './labels.ts';
 import { leaderServiceName, readServiceName, serviceBindingName, serviceHost } from './names.ts';
-import { ownedMetadata, type OwnedObject } from './owned-object.ts';
+import { ownedMetadata, type Owned } from './owned-object.ts';
 import { PORTS } from './ports.ts';
 
 export const CHANGES_AT = 'paxoskv.dev/password-changes-at';
 /** An annotation with `auth.secretName`. It is absent if the operator has generated the password. */
 export const PASSWORD_SOURCE = 'paxoskv.dev/password-source';
 
-export function serviceBinding(input: DesiredStateInput): OwnedObject | undefined {
+export function serviceBinding(input: DesiredStateInput): Owned<V1Secret> | undefined {
   const { metadata, spec, binding, tls } = input;
   if (binding === undefined) return undefined;
   const { name, namespace } = metadata;

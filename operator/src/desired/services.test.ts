@@ -42,8 +42,8 @@ test('leaderService() selects the leader, or all pods while no leader is known',
 
 test('the target ports of Services exist in the pods', () => {
   const input = inputExample();
-  const { spec } = podTemplate(input) as { spec: { containers: { ports: { name: string }[] }[] } };
-  const names = spec.containers[0]?.ports.map(({ name }) => name) ?? [];
+  const { spec } = podTemplate(input);
+  const names = spec.containers[0]?.ports?.map(({ name }) => name) ?? [];
   for (const service of [peerService(input), clientService(input), leaderService(input)]) {
     for (const { targetPort } of specOf(service).ports) assert.ok(names.includes(targetPort), targetPort);
   }

@@ -2,9 +2,15 @@
  * The pods and their volumes. All pods start at once, since none is ready without a quorum. The operator
  * restarts them (`OnDelete`), since the StatefulSet controller does not respect quorums.
  */
+import type {
+  V1PersistentVolumeClaim,
+  V1PersistentVolumeClaimSpec,
+  V1StatefulSet,
+} from '@kubernetes/client-node';
 import { objectLabels, podSelector } from './labels.ts';
+import type { Manifest } from './manifest.ts';
 import { DATA_VOLUME, peerServiceName } from './names.ts';
-import { ownedMetadata, type OwnedObject } from './owned-object.ts';
+import { ownedMetadata, type Owned } from './owned-object.ts';
 import { podTemplate } from './pod-template.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
@@ -16,7 +22,7 @@ const REVISIONS_KEPT = 5;
  */
 export const STORAGE_CLASS_ANNOTATION = 'paxoskv.dev/storage-class';
 
-export function statefulSet(input: DesiredStateInput): OwnedObject {
+export function statefulSet(input: DesiredStateInput): Owned<V1StatefulSet> {
   const { metadata, spec } = input;
   return {
     apiVersion: 'apps/v1',
@@ -52,7 +58,11 @@ function askedClass({ spec, templateStorage }: DesiredStateInput): Record<string
  * in every release, or the StatefulSet could not be updated after a rollback of the operator. That is why
  * `retained-objects.ts` removes a label from the claims instead of the template.
  */
-function claimTemplate({ metadata, spec, templateStorage }: DesiredStateInput): object {
+function claimTemplate({
+  metadata,
+  spec,
+  templateStorage,
+}: DesiredStateInput): Manifest<V1PersistentVolumeClaim> {
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
@@ -64,7 +74,7 @@ function claimTemplate({ metadata, spec, templateStorage }: DesiredStateInput): 
 export function claimSpec({
   size,
   storageClassName,
-}: NonNullable<DesiredStateInput['templateStorage']>): object {
+}: NonNullable<DesiredStateInput['templateStorage']>): Manifest<V1PersistentVolumeClaimSpec> {
   return {
     accessModes: ['ReadWriteOnce'],
     volumeMode: 'Filesystem',

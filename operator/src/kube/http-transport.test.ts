@@ -5,11 +5,11 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { suite, test, type TestContext } from 'node:test';
+import { KubeConfig } from '@kubernetes/client-node';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { FakeListener } from '../../testing/fake-listener.ts';
 import { Refused } from '../../testing/refused.ts';
 import { CONFIG_MAP } from './builtin-kinds.ts';
-import { emptyKubeConfig } from './client-library.ts';
 import { apiServerOf } from './kubeconfig.ts';
 import {
   ApiError,
@@ -38,8 +38,14 @@ async function tools(t: TestContext, tokenFile?: string): Promise<Tools> {
   const server = new FakeApiServer();
   const listener = await FakeListener.start(server);
   const events: RuntimeEvent[] = [];
+  const config = new KubeConfig();
+  config.loadFromString(
+    tokenFile === undefined
+      ? listener.kubeconfig
+      : listener.kubeconfigFor({ 'auth-provider': { name: 'tokenFile', config: { tokenFile } } }),
+  );
   const transport = new HttpTransport({
-    access: listener.access(tokenFile),
+    access: apiServerOf(config),
     userAgent: 'test',
     observer: (event) => events.push(event),
   });
@@ -85,7 +91,7 @@ suite('HttpTransport', () => {
   test('applies its timeout to the whole answer', async (t) => {
     const half = http.createServer((_request, response) => void response.write('{"half":'));
     await new Promise<void>((resolve) => half.listen(0, '127.0.0.1', resolve));
-    const config = emptyKubeConfig();
+    const config = new KubeConfig();
     const server = `http://127.0.0.1:${(half.address() as AddressInfo).port}`;
     config.loadFromClusterAndUser({ name: 'c', server, skipTLSVerify: true }, { name: 'u' });
     const transport = new HttpTransport({
@@ -166,7 +172,7 @@ suite('HttpTransport', () => {
 
   test('runs a credential plugin', async (t) => {
     const { listener, events } = await tools(t);
-    const config = emptyKubeConfig();
+    const config = new KubeConfig();
     const credential = {
       apiVersion: 'client.authentication.k8s.io/v1',
       kind: 'ExecCredential',
@@ -200,7 +206,7 @@ suite('HttpTransport', () => {
   });
 
   test('a kubeconfig without a cluster or with an invalid URL is refused', () => {
-    const config = emptyKubeConfig();
+    const config = new KubeConfig();
     config.loadFromOptions({ clusters: [], users: [], contexts: [], currentContext: 'nowhere' });
     assert.throws(
       () => apiServerOf(config),

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import type { Agent, RequestOptions } from 'node:https';
-import { emptyKubeConfig, type KubeConfig } from './client-library.ts';
+import { KubeConfig } from '@kubernetes/client-node';
 import { type Environment, environmentProxy } from './environment-proxy.ts';
 import { InvalidAccess } from './errors.ts';
 
@@ -33,7 +33,7 @@ export interface ApiServerAccess {
  * @throws {InvalidAccess}
  */
 export function apiServerFromEnvironment(): ApiServerAccess {
-  const config = emptyKubeConfig();
+  const config = new KubeConfig();
   config.loadFromDefault();
   return apiServerOf(config, process.env);
 }

@@ -7,8 +7,8 @@ import { type AddressInfo, connect, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { KubeConfig } from '@kubernetes/client-node';
 import { eventually } from '../../../node/src/testing/eventually.ts';
-import { emptyKubeConfig } from './client-library.ts';
 import { apiServerOf } from './kubeconfig.ts';
 import { RequestTimedOut } from './errors.ts';
 import { HttpTransport } from './http-transport.ts';
@@ -70,7 +70,7 @@ function transportOf(
   authority: string | undefined,
   environment: Record<string, string>,
 ): HttpTransport {
-  const config = emptyKubeConfig();
+  const config = new KubeConfig();
   const trust = authority === undefined ? {} : { caData: Buffer.from(authority).toString('base64') };
   const cluster = { name: 'c', server: `https://${HOST}`, ...trust, skipTLSVerify: false };
   config.loadFromClusterAndUser(cluster, { name: 'u', token: 'secret' });

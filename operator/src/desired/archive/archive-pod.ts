@@ -1,6 +1,8 @@
 /** The parts that the archiver pod and the restore pod have in common. */
+import type { V1Affinity, V1Container, V1EnvVar, V1PodSpec } from '@kubernetes/client-node';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { type ArchiveComponent, archivePodSelector } from '../labels.ts';
+import type { Manifest } from '../manifest.ts';
 import type { Mount } from '../mounts.ts';
 import { type InheritedMetadata, inheritedMetadata } from '../owned-object.ts';
 import { ifGiven, podBasics, podTemplate, RESTRICTED } from '../pod-template.ts';
@@ -42,20 +44,22 @@ const SHARED_FIELDS = new Set([
   'hostAliases',
 ]);
 
+export type ArchiveContainer = Manifest<V1Container & { args: string[] }>;
+
 interface ArchivePod {
-  readonly container: { readonly args: readonly string[] };
+  readonly container: ArchiveContainer;
   readonly access: ArchiveAccess;
   readonly mounts: readonly Mount[];
-  readonly affinity?: object;
+  readonly affinity?: Manifest<V1Affinity>;
 }
 
 /** One container with the image and the user of the replicas, on the nodes that they may use. */
 export function archivePodSpec(
   input: DesiredStateInput,
   { container, access, mounts: own, affinity }: ArchivePod,
-): object {
+): Manifest<V1PodSpec> {
   const { image, imagePullPolicy, pod } = input.spec;
-  const { spec: ofReplicas } = podTemplate(input) as { spec: { affinity?: { nodeAffinity?: object } } };
+  const { spec: ofReplicas } = podTemplate(input);
   const mounts = [...own, ...access.mounts];
   return {
     ...podBasics(input),
@@ -86,7 +90,7 @@ export function archivePodSpec(
 function variablesOf(
   ofReplicas: DesiredStateInput['spec']['pod']['env'],
   { variables }: ArchiveAccess,
-): readonly object[] | undefined {
+): readonly Manifest<V1EnvVar>[] | undefined {
   if (variables.length === 0) return ofReplicas;
   const names = new Set(variables.map(({ name }) => name));
   return [...(ofReplicas ?? []).filter(({ name }) => !names.has(name.toUpperCase())), ...variables];
@@ -104,7 +108,7 @@ export function claimLabel(claimName: string): Readonly<Record<string, string>> 
  * An affinity for the archiver's node, because only one node can mount a ReadWriteOnce volume. It is only a
  * preference, since the archiver may have been deleted with its cluster, or its node may have failed.
  */
-export function besideArchiver(claim: string): object {
+export function besideArchiver(claim: string): Manifest<V1Affinity> {
   const podAffinityTerm = {
     topologyKey: 'kubernetes.io/hostname',
     labelSelector: { matchLabels: claimLabel(claim) },

@@ -2,16 +2,29 @@
  * The archiver of a cluster with `spec.backup`: one pod that runs `paxosctl archive`, and the objects around
  * it.
  */
+import type { V1Deployment, V1NetworkPolicy, V1Secret, V1Service } from '@kubernetes/client-node';
 import type { BackupSpec } from '../../resource/spec/backup.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { archivePodSelector } from '../labels.ts';
 import { adminClientMounts, secretMount } from '../mounts.ts';
 import { archiverName, podHost, podName } from '../names.ts';
 import { adminPeers } from '../network-policy.ts';
-import { type OwnedMetadata, ownedMetadata, type OwnedObject } from '../owned-object.ts';
+import {
+  type ObjectHeader,
+  type Owned,
+  type OwnedMetadata,
+  ownedMetadata,
+  type OwnedObject,
+} from '../owned-object.ts';
 import { ifGiven } from '../pod-template.ts';
 import { PORTS } from '../ports.ts';
-import { archivePodMetadata, archivePodSpec, besideArchiver, claimLabel } from './archive-pod.ts';
+import {
+  type ArchiveContainer,
+  archivePodMetadata,
+  archivePodSpec,
+  besideArchiver,
+  claimLabel,
+} from './archive-pod.ts';
 import { archiveAccess, givenOptions } from './location.ts';
 
 export const ARCHIVER_PORT = 9479;
@@ -75,7 +88,7 @@ const API_VERSIONS = {
 export function tokenSecret(
   input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
   token?: string,
-): OwnedObject {
+): Owned<V1Secret> {
   return {
     ...objectOf(input, 'Secret'),
     ...(token === undefined ? {} : { data: { [TOKEN_KEY]: btoa(token) } }),
@@ -86,14 +99,14 @@ export function archiverDeployment(
   input: DesiredStateInput,
   backup: BackupSpec,
   { overlaps, provesItself }: Succession,
-): OwnedObject {
+): Owned<V1Deployment> {
   const { name, namespace } = input.metadata;
   const { volume } = backup.destination;
   const endpoints = Array.from(
     { length: input.spec.replicas },
     (_, ordinal) => `${podHost(podName(name, ordinal), name, namespace)}:${PORTS.admin}`,
   );
-  const container = {
+  const container: ArchiveContainer = {
     name: 'archiver',
     command: ['paxosctl', 'archive'],
     args: givenOptions({
@@ -135,7 +148,7 @@ export function archiverDeployment(
   };
 }
 
-function policy(input: DesiredStateInput): OwnedObject {
+function policy(input: DesiredStateInput): Owned<V1NetworkPolicy> {
   const rule = { ...ifGiven('from', adminPeers(input)), ports: [{ port: ARCHIVER_PORT, protocol: 'TCP' }] };
   return {
     ...objectOf(input, 'NetworkPolicy'),
@@ -156,7 +169,10 @@ function monitoring(input: DesiredStateInput): OwnedObject[] {
   if (monitor !== 'ServiceMonitor' || !input.served.serviceMonitor) return [];
   const ports = [{ name: PORT_NAME, port: ARCHIVER_PORT, targetPort: PORT_NAME, protocol: 'TCP' }];
   return [
-    { ...objectOf(input, 'Service'), spec: { clusterIP: 'None', selector: selector.matchLabels, ports } },
+    {
+      ...objectOf(input, 'Service'),
+      spec: { clusterIP: 'None', selector: selector.matchLabels, ports },
+    } satisfies Owned<V1Service>,
     { ...objectOf(input, monitor, labels), spec: { selector, endpoints } },
   ];
 }
@@ -171,7 +187,7 @@ function objectOf(
   input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
   kind: keyof typeof API_VERSIONS,
   labels: OwnedMetadata['labels'] = {},
-): OwnedObject {
+): ObjectHeader {
   const metadata = ownedMetadata(input, archiverName(input.metadata.name), { labels });
   return {
     apiVersion: API_VERSIONS[kind],

@@ -1,5 +1,7 @@
 /** What a pod needs to reach an archive. */
+import type { V1EnvVar } from '@kubernetes/client-node';
 import type { ArchiveLocation } from '../../resource/spec/archive-location.ts';
+import type { Manifest } from '../manifest.ts';
 import { type Mount, secretDirectoryMount, secretMount } from '../mounts.ts';
 
 const VOLUME = 'archive';
@@ -7,18 +9,12 @@ const PROXY_KEY = 'url';
 
 type S3Location = NonNullable<ArchiveLocation['s3']>;
 
-interface Variable {
-  readonly name: string;
-  readonly value?: string;
-  readonly valueFrom?: object;
-}
-
 export interface ArchiveAccess {
   /** Options for `paxosctl`. */
   readonly options: readonly string[];
   readonly mounts: readonly Mount[];
   readonly serviceAccountName: string | undefined;
-  readonly variables: readonly Variable[];
+  readonly variables: readonly Manifest<V1EnvVar>[];
 }
 
 export function archiveAccess({ s3, volume }: ArchiveLocation, direction: 'from' | 'to'): ArchiveAccess {
@@ -51,7 +47,7 @@ function encryptionOptions(encryption: S3Location['encryption']): string[] {
   ];
 }
 
-function proxyVariables(proxy: S3Location['proxy']): Variable[] {
+function proxyVariables(proxy: S3Location['proxy']): Manifest<V1EnvVar>[] {
   if (proxy === undefined) return [];
   const { url = '', secretName: name, noProxy } = proxy;
   const source =

@@ -2,12 +2,13 @@
  * The pod that restores an archive onto the volume of the first replica, and that volume: see
  * `docs/internals/decisions/0044`.
  */
+import type { V1PersistentVolumeClaim, V1Pod } from '@kubernetes/client-node';
 import type { PaxosClusterSpec } from '../../resource/spec/spec.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { claimName, DATA_VOLUME, podHost, podName, restorePodName } from '../names.ts';
-import { ownedMetadata, type OwnedObject, retainedMetadata } from '../owned-object.ts';
+import { ownedMetadata, type Owned, retainedMetadata } from '../owned-object.ts';
 import { claimSpec } from '../stateful-set.ts';
-import { archivePodMetadata, archivePodSpec, besideArchiver } from './archive-pod.ts';
+import { type ArchiveContainer, archivePodMetadata, archivePodSpec, besideArchiver } from './archive-pod.ts';
 import { archiveAccess, claimMount, givenOptions } from './location.ts';
 
 /**
@@ -38,10 +39,10 @@ export function restorePod(
   input: DesiredStateInput,
   { source, time, backup, clusterId }: NonNullable<PaxosClusterSpec['bootstrap']>['recovery'],
   generation: number,
-): OwnedObject {
+): Owned<V1Pod> {
   const { name, namespace } = input.metadata;
   const access = archiveAccess(source, 'from');
-  const container = {
+  const container: ArchiveContainer = {
     name: 'restore',
     workingDir: `/${DATA_VOLUME}`,
     command: ['sh', '-c', SCRIPT, 'restore'],
@@ -72,7 +73,7 @@ export function restorePod(
 }
 
 /** The StatefulSet adopts this claim, and sets its owner according to the retention policy. */
-export function firstClaim(input: DesiredStateInput): OwnedObject {
+export function firstClaim(input: DesiredStateInput): Owned<V1PersistentVolumeClaim> {
   const { ownerReferences: _, ...metadata } = retainedMetadata(input, claimName(input.metadata.name, 0));
   return { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec: claimSpec(input.spec.storage) };
 }
