@@ -2,26 +2,20 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CommandLine } from '../../lib/cli/command-line.ts';
 import { bucketAddress, destinationOf, S3_OPTIONS } from './destination-options.ts';
-import { objectUrl } from './s3/bucket.ts';
+import { bucketUrl } from './s3/bucket.ts';
 
 const lineOf = (argv: readonly string[]): CommandLine =>
   new CommandLine([{ name: 'to', value: 'URL', help: '' }, ...S3_OPTIONS], argv);
 const urlOf = (bucket: string, ...argv: readonly string[]): string =>
-  objectUrl(bucketAddress(bucket, lineOf(argv), { AWS_REGION: 'eu-west-1' }), 'a/b c', {}).href;
+  bucketUrl(bucketAddress(bucket, lineOf(argv), { AWS_REGION: 'eu-west-1' })).href;
 
 test('a bucket is part of the host at AWS, and of the path elsewhere', () => {
-  assert.equal(urlOf('shop'), 'https://shop.s3.eu-west-1.amazonaws.com/a/b%20c');
-  assert.equal(
-    urlOf('my.shop', '--s3-region=us-east-2'),
-    'https://s3.us-east-2.amazonaws.com/my.shop/a/b%20c',
-  );
-  assert.equal(
-    urlOf('shop', '--s3-endpoint=http://s3.test:9000/api/'),
-    'http://s3.test:9000/api/shop/a/b%20c',
-  );
+  assert.equal(urlOf('shop'), 'https://shop.s3.eu-west-1.amazonaws.com/');
+  assert.equal(urlOf('my.shop', '--s3-region=us-east-2'), 'https://s3.us-east-2.amazonaws.com/my.shop');
+  assert.equal(urlOf('shop', '--s3-endpoint=http://s3.test:9000/api/'), 'http://s3.test:9000/api/shop');
   assert.equal(
     urlOf('shop', '--s3-endpoint=https://s3.test', '--s3-addressing=virtual'),
-    'https://shop.s3.test/a/b%20c',
+    'https://shop.s3.test/',
   );
   assert.throws(() => urlOf('shop', '--s3-endpoint=s3.test:9000'), /--s3-endpoint must be a URL/);
 });

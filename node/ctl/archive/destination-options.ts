@@ -9,7 +9,7 @@ import type { Destination } from './destination.ts';
 import { DirectoryDestination } from './directory-destination.ts';
 import { Bucket, type BucketAddress } from './s3/bucket.ts';
 import { CredentialSource } from './s3/credentials.ts';
-import { ENCRYPTION_OPTIONS, encryptionHeaders } from './s3/encryption.ts';
+import { ENCRYPTION_OPTIONS, encryptionOf } from './s3/encryption.ts';
 import { type Environment, variable, withoutKeys } from './s3/environment.ts';
 import { Proxies } from './s3/proxies.ts';
 import { S3Destination } from './s3/s3-destination.ts';
@@ -64,7 +64,7 @@ export function destinationOf(
   return new S3Destination(
     new Bucket(address, credentials, transport),
     folders.map((folder) => `${folder}/`).join(''),
-    encryptionHeaders(line),
+    encryptionOf(line),
   );
 }
 

@@ -51,6 +51,8 @@ async function proxy(
   };
 }
 
+const pathOf = (target: string): string => target.replace(/\?.*/, '');
+
 function* breakingOff(): Iterable<Buffer> {
   yield LARGE;
   throw new Error('broke off');
@@ -91,7 +93,7 @@ test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async
         if (method === 'POST') return response.end('<Error><Code>InternalError</Code></Error>');
         return count % 2 === 0 ? response.destroy() : response.writeHead(503).end();
       });
-      await keepsFilesWhole(destinationAt(`${root}/ü &+(x)'/=%41`, { ...keys, ...flaky }));
+      await keepsFilesWhole(destinationAt(`${root}/ ü &+(x)'/=%41`, { ...keys, ...flaky }));
     },
   );
 
@@ -119,12 +121,13 @@ test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async
     );
     const aborted: unknown[] = [];
     const standIn = await proxy(t, endpoint, ({ method, url }, response) => {
-      if (method === 'GET') return response.end(uploads.join(''));
+      if (method === 'GET')
+        return response.end(`<ListMultipartUploadsResult>${uploads.join('')}</ListMultipartUploadsResult>`);
       aborted.push(url);
       return false;
     });
     await destinationAt(root, { ...keys, ...standIn }).removeUnfinished('a/');
-    assert.deepEqual(aborted, [`/${bucket}/a/old?uploadId=7`]);
+    assert.deepEqual(aborted, [`/${bucket}/a/old?x-id=AbortMultipartUpload&uploadId=7`]);
   });
 
   await t.test('names a wrong key, bucket or certificate', async () => {
@@ -164,7 +167,8 @@ test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async
     await (await RunningArchiver.start(own, cluster, ['--to', url], direct)).caughtUp();
     const unreadable = new Set<string>();
     let mayDecrypt = false;
-    const newKey = await proxy(t, endpoint, ({ method, url: file = '' }, response) => {
+    const newKey = await proxy(t, endpoint, ({ method, url: target = '' }, response) => {
+      const file = pathOf(target);
       if (method === 'PUT') unreadable.add(file);
       return !mayDecrypt && method === 'GET' && unreadable.has(file) && response.writeHead(403).end();
     });
@@ -183,7 +187,10 @@ test('an S3 server as destination', { skip: withoutS3 || withoutOpenssl }, async
     const faulty = await proxy(t, endpoint, ({ method, url = '' }, response) => {
       if (state === 'down') return response.writeHead(403).end();
       return (
-        state === 'garbling' && method === 'GET' && url.endsWith('.backup') && response.end('other bytes')
+        state === 'garbling' &&
+        method === 'GET' &&
+        pathOf(url).endsWith('.backup') &&
+        response.end('other bytes')
       );
     });
     const [cluster, url] = [await RealCluster.start(own, 1), `${root}/shop`];

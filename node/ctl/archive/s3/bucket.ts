@@ -1,8 +1,9 @@
-/** Signed requests to one bucket. */
-import { hash } from 'node:crypto';
-import aws4 from 'aws4';
-import type { HttpResponse } from '../../../lib/admin-api/http-client.ts';
+/** Calls the S3 client of the AWS SDK for one bucket. */
+import type { S3, S3ClientConfig } from '@aws-sdk/client-s3';
+import { CommandFailure } from '../../../lib/cli/failure.ts';
 import type { CredentialSource } from './credentials.ts';
+import { requestHandler } from './request-handler.ts';
+import { type Exchange, s3Failure } from './s3-failure.ts';
 import type { Transport } from './transport.ts';
 
 export interface BucketAddress {
@@ -13,11 +14,25 @@ export interface BucketAddress {
   readonly isPathStyle: boolean;
 }
 
-export interface BucketRequest {
-  readonly query?: Readonly<Record<string, string>>;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: Uint8Array;
-}
+/** These settings also override the SDK's environment variables and the profile. */
+const CLIENT_SETTINGS: S3ClientConfig = {
+  // `Transport` retries requests.
+  maxAttempts: 1,
+  retryMode: 'standard',
+  // Many S3-compatible servers reject the SDK's default checksums.
+  requestChecksumCalculation: 'WHEN_REQUIRED',
+  responseChecksumValidation: 'WHEN_REQUIRED',
+  expectContinueHeader: false,
+  // Only `BucketAddress` determines the endpoint.
+  ignoreConfiguredEndpointUrls: true,
+  useFipsEndpoint: false,
+  useDualstackEndpoint: false,
+  // The endpoint overrides this region. The SDK would reject regions of other servers here, such as `rack_1`.
+  region: 'us-east-1',
+  // The mode `auto` would contact the instance metadata service.
+  defaultsMode: 'standard',
+  authSchemePreference: ['sigv4'],
+};
 
 export class Bucket {
   readonly address: BucketAddress;
@@ -30,46 +45,54 @@ export class Bucket {
     this.#transport = transport;
   }
 
-  /** `key` is empty for the bucket itself. Throws `CommandFailure`. */
-  async send(
-    method: string,
-    key: string,
-    { query = {}, headers, body = new Uint8Array() }: BucketRequest = {},
-  ): Promise<HttpResponse> {
-    const url = objectUrl(this.address, key, query);
-    const content = {
-      'X-Amz-Content-Sha256': hash('sha256', body),
-      // Buckets with Object Lock require this header.
-      ...(method === 'PUT' ? { 'Content-MD5': hash('md5', body, 'base64') } : {}),
+  /**
+   * Runs one operation, and repeats it after transient failures. Throws `CommandFailure`, whose `problem` is
+   * the server's error code.
+   */
+  async call<T>(operation: (s3: S3) => Promise<T>): Promise<T> {
+    return await this.#transport.retry(() => this.#attempt(operation));
+  }
+
+  async #attempt<T>(operation: (s3: S3) => Promise<T>): Promise<T | CommandFailure> {
+    const credentials = await this.#credentials.current();
+    // A static import would slow down the start of every command.
+    const sdk = await import('@aws-sdk/client-s3');
+    const signature = {
+      name: 'sigv4',
+      signingName: 's3',
+      signingRegion: this.address.region,
+      properties: {},
     };
-    return await this.#transport.send(async () => {
-      const signed = aws4.sign(
-        {
-          service: 's3',
-          region: this.address.region,
-          method,
-          host: url.host,
-          path: url.pathname + url.search,
-          headers: { ...content, ...headers },
-        },
-        await this.#credentials.current(),
-      );
-      return { method, url, headers: { ...signed.headers }, body };
+    let exchange: Exchange | undefined;
+    // A client caches its keys, so each attempt has its own. Connections are still reused.
+    const client = new sdk.S3({
+      ...CLIENT_SETTINGS,
+      credentials,
+      endpointProvider: () => ({ url: bucketUrl(this.address), properties: { authSchemes: [signature] } }),
+      requestHandler: requestHandler(async (request) => {
+        const response = await this.#transport.attempt(request, '--s3-endpoint');
+        if (response instanceof CommandFailure) throw response;
+        exchange = { request, status: response.status };
+        // The request that completes an upload can fail after its status 200 was sent. The SDK takes such a
+        // response for a success if anything follows the error, even a line break.
+        const hasFailed = request.method === 'POST' && response.body.includes('<Error>');
+        return hasFailed ? { ...response, status: 500 } : response;
+      }),
     });
+    try {
+      return await operation(client);
+    } catch (error) {
+      if (error instanceof CommandFailure) return error;
+      if (exchange === undefined) throw error;
+      return s3Failure(error as Error, exchange);
+    }
   }
 }
 
-export function objectUrl(
-  { name, endpoint, isPathStyle }: BucketAddress,
-  key: string,
-  query: Readonly<Record<string, string>>,
-): URL {
-  const url = new URL(endpoint);
+export function bucketUrl({ name, endpoint, isPathStyle }: BucketAddress): URL {
+  const url = new URL(
+    endpoint.origin + endpoint.pathname.replace(/\/$/, '') + (isPathStyle ? `/${name}` : ''),
+  );
   if (!isPathStyle) url.hostname = `${name}.${url.hostname}`;
-  const parts = [...(isPathStyle ? [name] : []), ...(key === '' ? [] : key.split('/'))];
-  url.pathname = `${url.pathname.replace(/\/$/, '')}/${parts.map(encodeURIComponent).join('/')}`;
-  url.search = Object.entries(query)
-    .map(([field, value]) => `${field}=${encodeURIComponent(value)}`)
-    .join('&');
   return url;
 }

@@ -16,7 +16,8 @@ const inMinutes = (minutes: number): string => new Date(Date.now() + minutes * 6
 function sourceWith(t: TestContext, variables: Record<string, string>, ca?: Buffer): CredentialSource {
   const before = process.env;
   const home = temporaryDirectory(t, 'home');
-  const environment = { HOME: home, ...variables, AWS_EC2_METADATA_DISABLED: 'true' };
+  const hasStandIn = 'AWS_EC2_METADATA_SERVICE_ENDPOINT' in variables;
+  const environment = { HOME: home, AWS_EC2_METADATA_DISABLED: String(!hasStandIn), ...variables };
   process.env = environment;
   t.after(() => (process.env = before));
   const transport = new Transport(ca ? { ca } : {}, new Proxies(environment), new AbortController().signal);
@@ -85,6 +86,33 @@ test('keys come from the environment, a web identity, a profile and a container,
   assert.deepEqual(found, ['of-environment', 'of-sts', 'of-profile', 'of-container']);
 });
 
+test('AWS_DEFAULT_PROFILE selects the profile unless AWS_PROFILE is set', async (t) => {
+  const HOME = homeWith(t, {
+    credentials: profile('default', 'of-default') + profile('a', 'of-a'),
+    config: profile('profile b', 'of-b'),
+  });
+  const keyWith = async (variables: Record<string, string>): Promise<string> =>
+    (await sourceWith(t, { HOME, ...variables }).current()).accessKeyId;
+  assert.equal(await keyWith({ AWS_DEFAULT_PROFILE: 'a' }), 'of-a');
+  assert.equal(await keyWith({ AWS_DEFAULT_PROFILE: 'b' }), 'of-b');
+  assert.equal(await keyWith({ AWS_DEFAULT_PROFILE: 'b', AWS_PROFILE: 'a' }), 'of-a');
+});
+
+test('the instance profile is requested only if it is enabled and no other source is configured', async (t) => {
+  const { url, received } = await startServer(t, (request) => {
+    if (request.url.endsWith('/backups')) return ofContainer(request).replace('of-container', 'of-instance');
+    return request.method === 'PUT' ? 'token' : 'backups';
+  });
+  const standIn = { AWS_EC2_METADATA_SERVICE_ENDPOINT: url };
+  await assert.rejects(sourceWith(t, { ...standIn, AWS_EC2_METADATA_DISABLED: 'true' }).current(), {
+    exitCode: 2,
+    message: /no keys for S3: .*disabled/,
+  });
+  await assert.rejects(sourceWith(t, { ...standIn, AWS_PROFILE: 'misspelt' }).current(), /profile misspelt/);
+  assert.equal(received.length, 0);
+  assert.equal((await sourceWith(t, standIn).current()).accessKeyId, 'of-instance');
+});
+
 test('a profile is read at each request, and quotes around a key are named without showing it', async (t) => {
   const file = fileWith(t, '');
   const source = sourceWith(t, { AWS_SHARED_CREDENTIALS_FILE: file });
@@ -92,7 +120,7 @@ test('a profile is read at each request, and quotes around a key are named witho
     writeFileSync(file, profile('default', 'id', secret));
     return (await source.current()).secretAccessKey;
   };
-  await assert.rejects(source.current(), { exitCode: 2, message: /no keys for S3: .*\[default\].*disabled/ });
+  await assert.rejects(source.current(), { exitCode: 2, message: /no keys for S3: .*\[default\]/ });
   assert.equal(await secretOf('h"u#s;h'), 'h"u#s;h');
   assert.equal(await secretOf('hush # for backups'), 'hush');
   for (const secret of ['"hush"', "'hush'", '“hush”'])
@@ -111,6 +139,7 @@ test('incomplete settings are refused, and do not lead to another identity', asy
   await refuses({ AWS_WEB_IDENTITY_TOKEN_FILE: fileWith(t, 'token') }, /without AWS_ROLE_ARN/);
   await refuses(webIdentity(`${fileWith(t, '')}-absent`, agent.url), /file-absent/);
   await refuses({ AWS_PROFILE: 'misspelt' }, /profile misspelt/);
+  await refuses({ AWS_DEFAULT_PROFILE: 'misspelt' }, /profile misspelt .* AWS_DEFAULT_PROFILE is set/);
   await refuses({ AWS_ROLE_ARN: ROLE }, /AWS_ROLE_ARN is set without AWS_WEB_IDENTITY_TOKEN_FILE/);
   for (const name of ['AWS_SHARED_CREDENTIALS_FILE', 'AWS_CONFIG_FILE'])
     await refuses({ [name]: `${fileWith(t, '')}-absent` }, /file-absent does not exist/);

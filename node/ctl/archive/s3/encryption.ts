@@ -1,8 +1,9 @@
-/** Server-side encryption: from the options of the archiver to the headers that ask S3 for it. */
+/** Server-side encryption: from the options of the archiver to the parameters that ask S3 for it. */
+import type { PutObjectRequest } from '@aws-sdk/client-s3';
 import type { CommandLine, OptionSpec } from '../../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../../lib/errors.ts';
 
-export const ENCRYPTION_HEADER = 'x-amz-server-side-encryption';
+export type Encryption = Pick<PutObjectRequest, 'ServerSideEncryption' | 'SSEKMSKeyId' | 'BucketKeyEnabled'>;
 
 export const ENCRYPTION_OPTIONS: readonly OptionSpec[] = [
   { name: 's3-sse', value: 'TYPE', help: 'encryption type: AES256 or aws:kms (default: the bucket setting)' },
@@ -10,11 +11,8 @@ export const ENCRYPTION_OPTIONS: readonly OptionSpec[] = [
   { name: 's3-sse-bucket-key', help: 'use an S3 Bucket Key, which avoids most requests to KMS' },
 ];
 
-/**
- * Returns the encryption headers for requests that create an object. S3 rejects these headers in all other
- * requests. Throws `InvalidInput`.
- */
-export function encryptionHeaders(line: CommandLine): Readonly<Record<string, string>> {
+/** Returns the parameters for requests that create an object. Throws `InvalidInput`. */
+export function encryptionOf(line: CommandLine): Encryption {
   const [type, keyId] = [line.text('s3-sse'), line.text('s3-sse-kms-key-id')];
   const hasBucketKey = line.has('s3-sse-bucket-key');
   if (type !== undefined && type !== 'AES256' && type !== 'aws:kms')
@@ -25,9 +23,5 @@ export function encryptionHeaders(line: CommandLine): Readonly<Record<string, st
   }
   if (keyId !== undefined && !/^[!-~]+$/.test(keyId))
     throw new InvalidInput('--s3-sse-kms-key-id', keyId, 'must be the ID, the ARN or the alias of a key');
-  return {
-    ...(type === undefined ? {} : { [ENCRYPTION_HEADER]: type }),
-    ...(keyId === undefined ? {} : { [`${ENCRYPTION_HEADER}-aws-kms-key-id`]: keyId }),
-    ...(hasBucketKey ? { [`${ENCRYPTION_HEADER}-bucket-key-enabled`]: 'true' } : {}),
-  };
+  return { ServerSideEncryption: type, SSEKMSKeyId: keyId, BucketKeyEnabled: hasBucketKey || undefined };
 }

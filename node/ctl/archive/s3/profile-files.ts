@@ -5,14 +5,15 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import type { Environment } from './environment.ts';
+import { type Environment, variable } from './environment.ts';
 
 const FILES = { AWS_SHARED_CREDENTIALS_FILE: '.aws/credentials', AWS_CONFIG_FILE: '.aws/config' } as const;
+const PROFILE_VARIABLES = ['AWS_PROFILE', 'AWS_DEFAULT_PROFILE'];
 /** Unlike `region` and `output`, these settings of a profile choose an identity. */
 const IDENTITY_SETTING = /^\s*(?:aws_|role_|source_profile|credential_|web_identity_|sso_|login_)/im;
 
 export function profileName(environment: Environment): string {
-  return environment['AWS_PROFILE'] ?? 'default';
+  return variable(environment, ...PROFILE_VARIABLES)?.value ?? 'default';
 }
 
 /**
@@ -35,7 +36,7 @@ export function signOfProfile(environment: Environment): string | undefined {
     const file = fileOf(environment, name);
     if (environment[name] !== undefined && !existsSync(file)) return `${file} does not exist`;
   }
-  for (const name of ['AWS_PROFILE', 'AWS_SHARED_CREDENTIALS_FILE'])
+  for (const name of [...PROFILE_VARIABLES, 'AWS_SHARED_CREDENTIALS_FILE'])
     if (environment[name] !== undefined) return `${name} is set`;
   const credentials = fileOf(environment, 'AWS_SHARED_CREDENTIALS_FILE');
   const text = textIn(credentials);

@@ -12,6 +12,9 @@ const [SMALL, LARGE] = [Buffer.from('small'), Buffer.alloc(9 * 1024 * 1024)];
 const KEY = 'arn:aws:kms:eu-west-1:123456789012:key/1234';
 const SSE = 'x-amz-server-side-encryption';
 
+// The AWS SDK must never contact the metadata service of this machine.
+process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
+
 function destinationAt(
   endpoint: string,
   options: string[] = [],
@@ -27,7 +30,7 @@ function destinationAt(
 function encrypting({ headers }: Received, count: number): Answer {
   return {
     headers: { etag: `"opaque-${count}"`, ...(SSE in headers && { [SSE]: String(headers[SSE]) }) },
-    body: '<UploadId>7</UploadId>',
+    body: '<Result><UploadId>7</UploadId></Result>',
   };
 }
 
@@ -50,14 +53,14 @@ test('only the requests that create an object ask for encryption, and their sign
     );
     assert.deepEqual(asked, [wanted, wanted, {}, {}, {}, {}]);
     assert.ok(received[0]?.headers.authorization?.includes(Object.keys(wanted).join(';')));
-    assert.match(received[4]?.body.toString() ?? '', /"opaque-3".*"opaque-4"/);
+    assert.match(received[4]?.body.toString() ?? '', /&quot;opaque-3&quot;.*&quot;opaque-4&quot;/);
   }
 });
 
 test('a file does not stay at a server that ignores the request for encryption', async (t) => {
   const { url, received } = await startServer(t, () => '');
   await assert.rejects(destinationAt(url, ['--s3-sse=AES256']).write('a', [SMALL]), /did not confirm/);
-  assert.partialDeepStrictEqual(received.at(-1), { method: 'DELETE', url: '/shop/a' });
+  assert.partialDeepStrictEqual(received.at(-1), { method: 'DELETE', url: '/shop/a?x-id=DeleteObject' });
 });
 
 test('options of encryption that do not fit are refused', () => {
@@ -75,10 +78,105 @@ test('an error with status 200 is retried if it may pass', async (t) => {
   const codes = ['ServiceUnavailable', 'SlowDown', '', 'InvalidPart'];
   const { url } = await startServer(t, (request, count) => {
     const code = request.method === 'POST' && request.url.includes('uploadId') ? codes.shift() : '';
-    return code ? `  <Error><Code>${code}</Code></Error>` : encrypting(request, count);
+    return code ? `  <Error><Code>${code}</Code></Error>\n` : encrypting(request, count);
   });
   await destinationAt(url).write('a', [LARGE]);
   await assert.rejects(destinationAt(url).write('a', [LARGE]), { exitCode: 4, message: /InvalidPart/ });
+});
+
+test('an upload is not complete until the server confirms it', async (t) => {
+  const bodies = [
+    '',
+    '  ',
+    '<?xml version="1.0"?>\n  ',
+    '<?xml version="1.0"?>\n  <Result><ETag>e</ETag></Result>',
+  ];
+  const { url } = await startServer(t, (request, count) =>
+    request.method === 'POST' && request.url.includes('uploadId')
+      ? (bodies.shift() ?? '')
+      : encrypting(request, count),
+  );
+  await destinationAt(url).write('a', [LARGE]);
+  assert.deepEqual(bodies, []);
+});
+
+test('uploads have an MD5 checksum, and no headers that S3-compatible servers may reject', async (t) => {
+  const { url, received } = await startServer(t, encrypting);
+  const destination = destinationAt(url);
+  await destination.write('small', [Buffer.from('abc')]);
+  await destination.write('large', [LARGE]);
+  await buffer(destination.read('small'));
+  assert.equal(received[0]?.headers['content-md5'], 'kAFQmDzST7DWlj99KOF/cg==');
+  for (const { method, headers } of received) {
+    assert.equal('content-md5' in headers, method === 'PUT');
+    assert.doesNotMatch(Object.keys(headers).join(), /checksum|trailer|expect|encoding/);
+  }
+});
+
+test('only the options determine the URL and the region of a request', async (t) => {
+  const { url, received } = await startServer(t, () => '');
+  const before = process.env;
+  t.after(() => (process.env = before));
+  process.env = {
+    ...before,
+    AWS_USE_FIPS_ENDPOINT: 'true',
+    AWS_USE_DUALSTACK_ENDPOINT: 'true',
+    AWS_ENDPOINT_URL: 'invalid',
+  };
+  await destinationAt(`${url}/api/`, ['--s3-region=rack_1']).remove('a/b c');
+  // The server acts as the proxy, so the host name is never resolved.
+  await destinationAt('http://s3.test', ['--s3-addressing=virtual'], { HTTP_PROXY: url }).remove('a/b c');
+  assert.deepEqual(
+    received.map((request) => request.url.split('?')[0]),
+    ['/api/shop/a/b%20c', 'http://shop.s3.test/a/b%20c'],
+  );
+  assert.match(received[0]?.headers.authorization ?? '', /Credential=id\/\d+\/rack_1\/s3\//);
+});
+
+test('an incomplete listing or another document is not taken for an empty folder', async (t) => {
+  const start = '<ListBucketResult><Name>shop</Name><IsTruncated>false</IsTruncated>';
+  for (const body of [
+    '',
+    'OK',
+    '{}',
+    '<html><body>Welcome</body></html>',
+    start,
+    `${start}<Contents><Key>a`,
+  ]) {
+    const { url } = await startServer(t, () => body);
+    await assert.rejects(
+      destinationAt(url).list(''),
+      { exitCode: 4, message: `${url} does not respond like an S3 API` },
+      body,
+    );
+  }
+});
+
+test('a failure names the request, and the S3 error or else the HTTP status', async (t) => {
+  const cases = [
+    [
+      301,
+      '<Error><Code>PermanentRedirect</Code><Message>A &amp; B</Message></Error>',
+      'PermanentRedirect (A & B)',
+    ],
+    [404, '<Error><Code>NoSuchBucket</Code><Message>Gone</Message></Error>', 'NoSuchBucket (Gone)'],
+    [
+      400,
+      '<Error><Code>KMS.DisabledException</Code><Message>Off</Message></Error>',
+      'KMS.DisabledException (Off)',
+    ],
+    [404, '', 'status 404'],
+    [403, '<html><hr>Forbidden</html>', 'status 403'],
+    [501, 'not implemented', 'status 501'],
+  ] as const;
+  for (const [status, body, reason] of cases) {
+    const { url, received } = await startServer(t, () => ({ status, body }));
+    await assert.rejects(buffer(destinationAt(url).read('a')), {
+      exitCode: 4,
+      message: `GET ${url}/shop/a failed: ${reason}`,
+    });
+    assert.equal(received.length, 1);
+  }
 });
 
 test('requests go through the proxy, whose password no error shows', { skip: withoutOpenssl }, async (t) => {
@@ -98,5 +196,5 @@ test('requests go through the proxy, whose password no error shows', { skip: wit
   });
   await assert.rejects(write('me:hu%40sh', { AWS_CA_BUNDLE: '' }), /is not trusted/);
   await assert.rejects(destinationAt(plain.url, [], { HTTP_PROXY: url }).remove('a'), /status 403/);
-  assert.equal(requests.at(-1), `DELETE ${plain.url}/shop/a`);
+  assert.equal(requests.at(-1), `DELETE ${plain.url}/shop/a?x-id=DeleteObject`);
 });

@@ -2,11 +2,13 @@
  * An archive in a bucket. Large files are transferred in parts, so memory use is bounded and only one part is
  * retried after a failure.
  */
+import { hash } from 'node:crypto';
+import type { CompletedPart } from '@aws-sdk/client-s3';
 import { CommandFailure, refused } from '../../../lib/cli/failure.ts';
 import { type Chunks, type Destination, MissingFile } from '../destination.ts';
 import type { Bucket } from './bucket.ts';
-import { ENCRYPTION_HEADER } from './encryption.ts';
-import { elements, textOf } from './xml.ts';
+import type { Encryption } from './encryption.ts';
+import { notAnS3Api } from './s3-failure.ts';
 
 /** S3 requires at least 5 MiB. */
 const PART_BYTES = 8 * 1024 * 1024;
@@ -20,14 +22,19 @@ const PARTS_PLANNED = 4_000;
  */
 const ABANDONED_MS = 24 * 3_600_000;
 
+interface ObjectName {
+  readonly Bucket: string;
+  readonly Key: string;
+}
+
 export class S3Destination implements Destination {
   readonly url: string;
   readonly #bucket: Bucket;
   readonly #prefix: string;
-  readonly #encryption: Readonly<Record<string, string>>;
+  readonly #encryption: Encryption;
 
-  /** `prefix` is empty or ends with a slash. `encryption` holds the headers for server-side encryption. */
-  constructor(bucket: Bucket, prefix: string, encryption: Readonly<Record<string, string>>) {
+  /** `prefix` is empty or ends with a slash. */
+  constructor(bucket: Bucket, prefix: string, encryption: Encryption) {
     this.url = `s3://${bucket.address.name}/${prefix}`.slice(0, -1);
     this.#bucket = bucket;
     this.#prefix = prefix;
@@ -35,47 +42,41 @@ export class S3Destination implements Destination {
   }
 
   async list(folder: string): Promise<string[]> {
+    const { name, endpoint } = this.#bucket.address;
     const prefix = this.#prefix + folder;
     const keys: string[] = [];
-    let token = '';
+    let token: string | undefined;
     do {
-      const query = {
-        'list-type': '2',
-        delimiter: '/',
-        prefix,
-        ...(token === '' ? {} : { 'continuation-token': token }),
-      };
-      const xml = (await this.#bucket.send('GET', '', { query })).body.toString();
-      if (!xml.includes('</ListBucketResult>')) {
-        throw refused(
-          `${this.#bucket.address.endpoint.origin} does not respond like an S3 API`,
-          'check --s3-endpoint and --s3-addressing',
-        );
-      }
-      for (const file of elements(xml, 'Contents')) keys.push(textOf(file, 'Key'));
-      for (const inner of elements(xml, 'CommonPrefixes')) keys.push(textOf(inner, 'Prefix').slice(0, -1));
-      token = textOf(xml, 'NextContinuationToken');
+      const request = { Bucket: name, Prefix: prefix, Delimiter: '/', ContinuationToken: token };
+      const page = await this.#bucket.call((s3) => s3.listObjectsV2(request));
+      // The SDK takes any XML document, and an empty response, for an empty listing.
+      if (page.Name === undefined && page.IsTruncated === undefined) throw notAnS3Api(endpoint);
+      for (const { Key = '' } of page.Contents ?? []) keys.push(Key);
+      for (const { Prefix = '' } of page.CommonPrefixes ?? []) keys.push(Prefix.slice(0, -1));
+      token = page.NextContinuationToken;
       // An incomplete listing would be mistaken for the whole log.
-      if (token === '' && textOf(xml, 'IsTruncated') === 'true') {
+      if (!token && page.IsTruncated === true) {
         throw refused(
-          `${this.#bucket.address.endpoint.origin} lists only the first ${keys.length} files of ${this.url}/${folder}`,
+          `${endpoint.origin} lists only the first ${keys.length} files of ${this.url}/${folder}`,
           'use a server that supports ListObjectsV2, or copy the archive to a directory',
         );
       }
-    } while (token !== '');
+    } while (token);
     return keys.map((key) => key.slice(prefix.length));
   }
 
   async *read(name: string): AsyncIterable<Buffer> {
     try {
       for (let offset = 0, size = 1; offset < size;) {
-        const { headers, body } = await this.#bucket.send('GET', this.#prefix + name, {
-          headers: { Range: `bytes=${offset}-${offset + PART_BYTES - 1}` },
-        });
-        if (body.length === 0) return;
-        size = Number(headers['content-range']?.split('/')[1] ?? body.length);
-        offset += body.length;
-        yield body;
+        const request = { ...this.#object(name), Range: `bytes=${offset}-${offset + PART_BYTES - 1}` };
+        const { Body, ContentRange } = await this.#bucket.call((s3) => s3.getObject(request));
+        const start = offset;
+        for await (const chunk of Body as AsyncIterable<Buffer>) {
+          offset += chunk.length;
+          if (chunk.length > 0) yield chunk;
+        }
+        if (offset === start) return;
+        size = Number(ContentRange?.split('/')[1] ?? offset);
       }
     } catch (error) {
       // An empty file has no range.
@@ -85,73 +86,86 @@ export class S3Destination implements Destination {
   }
 
   async write(name: string, chunks: Chunks, estimatedBytes = 0): Promise<void> {
-    const key = this.#prefix + name;
+    const object = this.#object(name);
     const partBytes = Math.max(PART_BYTES, Math.ceil(estimatedBytes / PARTS_PLANNED));
-    const parts: string[] = [];
-    let uploadId = '';
+    const parts: CompletedPart[] = [];
+    let uploadId: string | undefined;
     try {
       for await (const body of inParts(chunks, partBytes)) {
-        if (parts.length === 0 && body.length < partBytes) return await this.#put(key, body);
+        if (parts.length === 0 && body.length < partBytes) return await this.#put(name, body);
         if (body.length === 0) break;
-        uploadId ||= await this.#beginUpload(key);
-        const partNumber = String(parts.length + 1);
-        const { headers } = await this.#bucket.send('PUT', key, { query: { partNumber, uploadId }, body });
-        parts.push(`<Part><PartNumber>${partNumber}</PartNumber><ETag>${headers.etag}</ETag></Part>`);
+        uploadId ??= await this.#beginUpload(object);
+        const part = { ...object, ...contentOf(body), UploadId: uploadId, PartNumber: parts.length + 1 };
+        const { ETag } = await this.#bucket.call((s3) => s3.uploadPart(part));
+        parts.push({ PartNumber: part.PartNumber, ETag });
       }
-      const body = Buffer.from(`<CompleteMultipartUpload>${parts.join('')}</CompleteMultipartUpload>`);
-      await this.#bucket.send('POST', key, {
-        query: { uploadId },
-        headers: { 'Content-Type': 'application/xml' },
-        body,
-      });
+      const request = { ...object, UploadId: uploadId, MultipartUpload: { Parts: parts } };
+      await this.#bucket.call((s3) => s3.completeMultipartUpload(request));
     } catch (error) {
       // If this fails too, `removeUnfinished` does it later.
-      if (uploadId !== '') await Promise.allSettled([this.#delete(key, { uploadId })]);
+      if (uploadId !== undefined) await Promise.allSettled([this.#abortUpload(object, uploadId)]);
       throw error;
     }
   }
 
   async remove(name: string): Promise<void> {
-    await this.#delete(this.#prefix + name, {});
+    await ignoreMissing(this.#bucket.call((s3) => s3.deleteObject(this.#object(name))));
   }
 
   async removeUnfinished(folder: string): Promise<void> {
-    const prefix = this.#prefix + folder;
-    const { body } = await this.#bucket.send('GET', '', { query: { uploads: '', prefix } });
-    for (const upload of elements(body.toString(), 'Upload')) {
-      const key = textOf(upload, 'Key');
-      const isAbandoned = Date.now() - Date.parse(textOf(upload, 'Initiated')) > ABANDONED_MS;
-      if (isAbandoned && key.startsWith(prefix))
-        await this.#delete(key, { uploadId: textOf(upload, 'UploadId') });
+    const request = { Bucket: this.#bucket.address.name, Prefix: this.#prefix + folder };
+    const { Uploads = [] } = await this.#bucket.call((s3) => s3.listMultipartUploads(request));
+    for (const { Key, UploadId, Initiated } of Uploads) {
+      const isAbandoned = Initiated !== undefined && Date.now() - Initiated.getTime() > ABANDONED_MS;
+      if (isAbandoned && UploadId && Key?.startsWith(request.Prefix))
+        await this.#abortUpload({ Bucket: request.Bucket, Key }, UploadId);
     }
+  }
+
+  #object(name: string): ObjectName {
+    return { Bucket: this.#bucket.address.name, Key: this.#prefix + name };
   }
 
   /**
    * Stores an object and checks that the server confirms the requested encryption. The archiver writes a
    * small log file first, so this check also protects multipart uploads.
    */
-  async #put(key: string, body: Buffer): Promise<void> {
-    const { headers } = await this.#bucket.send('PUT', key, { headers: this.#encryption, body });
-    const wanted = this.#encryption[ENCRYPTION_HEADER];
-    if (wanted === undefined || headers[ENCRYPTION_HEADER] === wanted) return;
-    await this.#delete(key, {});
+  async #put(name: string, body: Buffer): Promise<void> {
+    const request = { ...this.#object(name), ...this.#encryption, ...contentOf(body) };
+    const stored = await this.#bucket.call((s3) => s3.putObject(request));
+    const wanted = this.#encryption.ServerSideEncryption;
+    if (wanted === undefined || stored.ServerSideEncryption === wanted) return;
+    await this.remove(name);
     throw refused(
       `${this.#bucket.address.endpoint.origin} did not confirm encryption with ${wanted}, so the file was deleted`,
       'turn on encryption at the server, or omit --s3-sse',
     );
   }
 
-  async #beginUpload(key: string): Promise<string> {
-    const request = { query: { uploads: '' }, headers: this.#encryption };
-    return textOf((await this.#bucket.send('POST', key, request)).body.toString(), 'UploadId');
+  async #beginUpload(object: ObjectName): Promise<string> {
+    const request = { ...object, ...this.#encryption };
+    const { UploadId } = await this.#bucket.call((s3) => s3.createMultipartUpload(request));
+    if (!UploadId) throw notAnS3Api(this.#bucket.address.endpoint);
+    return UploadId;
   }
 
-  async #delete(key: string, query: Readonly<Record<string, string>>): Promise<void> {
-    try {
-      await this.#bucket.send('DELETE', key, { query });
-    } catch (error) {
-      if (!hasCode(error, 'NoSuchKey') && !hasCode(error, 'NoSuchUpload')) throw error;
-    }
+  async #abortUpload(object: ObjectName, uploadId: string): Promise<void> {
+    await ignoreMissing(
+      this.#bucket.call((s3) => s3.abortMultipartUpload({ ...object, UploadId: uploadId })),
+    );
+  }
+}
+
+/** Buckets with Object Lock require a checksum, and MD5 is the most widely supported one. */
+function contentOf(body: Buffer): { readonly Body: Buffer; readonly ContentMD5: string } {
+  return { Body: body, ContentMD5: hash('md5', body, 'base64') };
+}
+
+async function ignoreMissing(deletion: Promise<unknown>): Promise<void> {
+  try {
+    await deletion;
+  } catch (error) {
+    if (!hasCode(error, 'NoSuchKey') && !hasCode(error, 'NoSuchUpload')) throw error;
   }
 }
 

@@ -1,0 +1,36 @@
+/** Lets the clients of the AWS SDK send their requests through `Transport`. */
+import { Readable } from 'node:stream';
+import type { HttpResponse } from '../../../lib/admin-api/http-client.ts';
+import type { HttpRequest } from './transport.ts';
+
+interface SdkRequest {
+  readonly method: string;
+  readonly protocol: string;
+  readonly hostname: string;
+  readonly port?: number;
+  readonly path: string;
+  readonly query?: Record<string, string>;
+  readonly headers: Record<string, string>;
+  readonly body?: string | Uint8Array;
+}
+
+/** Returns a value for the `requestHandler` option of a client. */
+export function requestHandler(send: (request: HttpRequest) => Promise<HttpResponse>): {
+  handle(request: SdkRequest): Promise<{ response: object }>;
+} {
+  return {
+    async handle({ method, protocol, hostname, port, path, query, headers, body = '' }) {
+      const url = new URL(`${protocol}//${hostname}${port === undefined ? '' : `:${port}`}${path}`);
+      // Not all servers decode a plus sign as a space.
+      url.search = new URLSearchParams(query).toString().replaceAll('+', '%20');
+      const received = await send({ method, url, headers, body });
+      return {
+        response: {
+          statusCode: received.status,
+          headers: received.headers,
+          body: Readable.from(received.body),
+        },
+      };
+    },
+  };
+}
