@@ -1,0 +1,29 @@
+/** Large libraries are loaded only by the programs that use them. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import path from 'node:path';
+import { test } from 'node:test';
+
+const LIST_MODULES = `
+  import { registerHooks } from 'node:module';
+  registerHooks({ load: (url, context, next) => (console.log(url), next(url, context)) });
+`;
+
+/** Returns the output of the program and the URL of each module that it loads. */
+function loadedBy(...command: readonly string[]): string {
+  const preload = `--import=data:text/javascript,${encodeURIComponent(LIST_MODULES)}`;
+  const cwd = path.join(import.meta.dirname, '../..');
+  return execFileSync(process.execPath, [preload, ...command], { cwd, encoding: 'utf8' });
+}
+
+test('paxosctl starts without loading the AWS SDK', () => {
+  const loaded = loadedBy('node/ctl/main.ts', 'archive', '--help');
+  assert.match(loaded, /archive\/s3\/bucket\.ts/);
+  assert.doesNotMatch(loaded, /@aws-sdk/);
+});
+
+test('the kubectl plugin starts without loading any package', () => {
+  const loaded = loadedBy('operator/plugin/main.ts', '--help');
+  assert.match(loaded, /operator\/src\/desired\//);
+  assert.doesNotMatch(loaded, /node_modules/);
+});
