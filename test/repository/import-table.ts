@@ -567,7 +567,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Validates the operator's objects against a real API server, through kubectl.
   'test/crd': ['operator/src/resource/', 'operator/src/desired/', 'node:'],
   test: [
-    // The end-to-end runner loads the images of every release.
+    // The end-to-end runner builds and loads the images of every release.
+    'test/testing/commit-sources.ts',
     'test/testing/releases.ts',
     'node/src/',
     'node/lib/',
