@@ -1,11 +1,11 @@
 /** Runs one unit of Redis's suite against one server, and reads what it prints. */
 import { spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
+import { freePort } from '../../node/src/net/free-port.ts';
 import { DENIED_TAGS, ISOLATED_UNITS } from './units.ts';
 
 export interface UnitRun {
@@ -27,9 +27,10 @@ export interface UnitResult {
 }
 
 /**
- * The suite searches for a free port near these, below the ports of test clusters and the ephemeral range.
+ * The suite listens this far below its `--baseport`. That port must be reserved, because the suite's own
+ * search can choose a port that is in use.
  */
-const BASE_PORTS = [11_000, 16_000] as const;
+const BASE_PORT_OFFSET = 32;
 /** Cuts off the Tcl stack trace that follows the name of a test and its error. */
 const FAILURE_LINES_MAX = 5;
 const FAILURE_CHARACTERS_MAX = 700;
@@ -47,7 +48,7 @@ export async function runUnit(run: UnitRun): Promise<UnitResult> {
         'latin1',
       );
     }
-    const suite = spawn('tclsh', argumentsOf(run, randomInt(...BASE_PORTS)), {
+    const suite = spawn('tclsh', argumentsOf(run, (await freePort()) + BASE_PORT_OFFSET), {
       cwd,
       env: { ...process.env, TERM: 'dumb' },
       stdio: ['ignore', 'pipe', 'inherit'],
