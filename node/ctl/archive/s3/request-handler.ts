@@ -24,10 +24,12 @@ export function requestHandler(send: (request: HttpRequest) => Promise<HttpRespo
       // Not all servers decode a plus sign as a space.
       url.search = new URLSearchParams(query).toString().replaceAll('+', '%20');
       const received = await send({ method, url, headers, body });
+      // We never use this date, and the SDK rejects the whole response if its format is unusual.
+      const { 'last-modified': _unused, ...receivedHeaders } = received.headers;
       return {
         response: {
           statusCode: received.status,
-          headers: received.headers,
+          headers: receivedHeaders,
           body: Readable.from(received.body),
         },
       };

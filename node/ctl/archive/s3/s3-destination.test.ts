@@ -152,6 +152,18 @@ test('an incomplete listing or another document is not taken for an empty folder
   }
 });
 
+test('an unusual Last-Modified header does not fail a read', async (t) => {
+  const headers = { 'last-modified': 'Mon, 01 Jan 2024 00:00:00 UTC' };
+  const { url } = await startServer(t, () => ({ headers, body: 'small' }));
+  assert.deepEqual(await buffer(destinationAt(url).read('a')), SMALL);
+});
+
+test('the hint says why a listing could not be parsed', async (t) => {
+  const contents = '<Contents><Key>a</Key><LastModified>yesterday</LastModified></Contents>';
+  const { url } = await startServer(t, () => `<ListBucketResult>${contents}</ListBucketResult>`);
+  await assert.rejects(destinationAt(url).list(''), { hint: /could not be parsed: .*RFC-?3339/ });
+});
+
 test('a failure names the request, and the S3 error or else the HTTP status', async (t) => {
   const cases = [
     [

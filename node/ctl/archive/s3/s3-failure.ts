@@ -50,7 +50,7 @@ export function s3Failure(
     // A server may give up while it assembles the parts of an upload, after it has sent status 200.
     return method === 'POST'
       ? new CommandFailure(EXIT.unreachable, `${failed}: the response is incomplete`)
-      : notAnS3Api(url);
+      : notAnS3Api(url, error);
   }
   const isTransient =
     (status >= 500 && status !== 501) || status === 408 || status === 429 || TRANSIENT_CODES.has(problem);
@@ -63,6 +63,13 @@ export function s3Failure(
   );
 }
 
-export function notAnS3Api({ origin }: URL): CommandFailure {
-  return refused(`${origin} does not respond like an S3 API`, 'check --s3-endpoint and --s3-addressing');
+export function notAnS3Api({ origin }: URL, parseError?: Error): CommandFailure {
+  const detail =
+    parseError === undefined
+      ? ''
+      : ` (the response could not be parsed: ${parseError.message.split('\n')[0]})`;
+  return refused(
+    `${origin} does not respond like an S3 API`,
+    `check --s3-endpoint and --s3-addressing${detail}`,
+  );
 }
