@@ -13,6 +13,7 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { run } from 'node:test';
 import { dot, junit, spec, tap } from 'node:test/reporters';
+import { shareCompileCache } from './compile-cache.ts';
 import { hasOwnScript, startsClusters, testFiles } from './test-files.ts';
 import { slowestFirst } from './test-order.ts';
 import summaryReporter from './test-reporter.ts';
@@ -31,11 +32,6 @@ const REPORTERS = { summary: summaryReporter, spec: new spec(), tap, dot, junit 
 const RUNNER_OPTION = /^--(?:test-reporter|test-concurrency)=|^--fail-on-skip$/;
 
 const root = path.join(import.meta.dirname, '..');
-/**
- * Each test file runs in its own process and loads mostly the same sources. The cache saves half a second per
- * file.
- */
-const COMPILE_CACHE = path.join(root, 'node_modules/.cache/compiled');
 const wantsClusters = process.argv[2] === '--clusters';
 const given = process.argv.slice(wantsClusters ? 3 : 2);
 const filters = given.filter((argument) => !argument.startsWith('-'));
@@ -74,7 +70,7 @@ if (reporter === undefined) {
 }
 
 process.chdir(root);
-process.env['NODE_COMPILE_CACHE'] ??= COMPILE_CACHE;
+shareCompileCache();
 // `node --test` would sort the files by name.
 const events = run({
   files: slowestFirst(files),

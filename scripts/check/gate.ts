@@ -50,7 +50,7 @@ export const GATE: readonly Stage[] = [
     ],
     needs: ['git history'],
   },
-  { name: 'quick', commands: ['npm test'], needs: ['git history', 'openssl', 'redis'] },
+  { name: 'quick', commands: ['npm test'], needs: ['git history', 'openssl', 'redis', 'zsh'] },
   {
     name: 'kubernetes',
     commands: [

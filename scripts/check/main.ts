@@ -11,6 +11,7 @@ import {
 import { refuseOptionsOfNpm } from '../../node/lib/cli/npm-options.ts';
 import { InvalidInput } from '../../node/lib/errors.ts';
 import { suggestion } from '../../node/lib/logging/suggestion.ts';
+import { shareCompileCache } from '../compile-cache.ts';
 import { GATE } from './gate.ts';
 import { hasPassed, loadProgress, type Progress, summaryOf } from './progress.ts';
 import { RELEASE_CHECK } from './release-check.ts';
@@ -29,10 +30,14 @@ const root = path.join(import.meta.dirname, '../..');
 // This is outside of `node_modules`, which a change of the dependencies would delete.
 const progressFile = path.join(root, `.check/${script}.json`);
 
+/** The gate has neither option, because it must judge one state of the code with fixed seeds. */
+const RELEASE_CHECK_SPECS: readonly OptionSpec[] = [
+  { name: 'continue', help: 'run the stages of the last run that have not passed, with the same seed' },
+  { name: 'seed', value: 'N', help: 'the seed of random tests (default: a new one)' },
+];
 const SPECS: readonly OptionSpec[] = [
   { name: 'without', value: 'STAGE', help: 'leave out this stage; can be repeated', repeatable: true },
-  { name: 'continue', help: 'run the stages of the last run that have not passed, with the same seed' },
-  ...(isGate ? [] : [{ name: 'seed', value: 'N', help: 'the seed of random tests (default: a new one)' }]),
+  ...(isGate ? [] : RELEASE_CHECK_SPECS),
   { name: 'list', help: 'list the stages with their commands and requirements' },
   ...HELP_OPTIONS,
 ];
@@ -82,6 +87,7 @@ function stageList(): string {
 
 const start = optionsOrExit(parse);
 process.chdir(root);
+shareCompileCache();
 const interruption = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interruption.abort());
 const described = spawnSync('git', ['describe', '--always', '--dirty'], { encoding: 'utf8' });
@@ -107,9 +113,10 @@ const end = await runStages(
 console.log(`\n${summaryOf(end, revision)}\n`);
 const omitted = names.filter((name) => !end.stages.includes(name));
 if (!end.stages.every((name) => hasPassed(end, name))) {
-  console.log(
-    `The ${title} failed with ${settingsText}. To continue it, run "npm run ${script} -- --continue".`,
-  );
+  const next = isGate
+    ? 'repeat one stage, run "npm run gate -- STAGE"'
+    : 'continue it, run "npm run check -- --continue"';
+  console.log(`The ${title} failed with ${settingsText}. To ${next}.`);
   process.exitCode = 1;
 } else if (omitted.length > 0)
   console.log(`The selected stages passed. These were left out: ${omitted.join(', ')}.`);

@@ -83,7 +83,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
   {
     name: 'kubernetes',
     commands: [`${TEST} test/kubernetes/`, 'npm run test:crd'],
-    needs: KUBERNETES,
+    needs: [...KUBERNETES, 'kubectl 1.35'],
     images: 'none',
   },
   {

@@ -15,6 +15,10 @@ const REQUIREMENTS = {
   helm: ['helm version', 'install Helm'],
   java: ['javac --release 17 --version && mvn --version', 'install Maven and JDK 17 or newer'],
   kubectl: ['kubectl version --client', 'install kubectl'],
+  'kubectl 1.35': [
+    'test "$(kubectl version --client | head -n 1 | cut -d . -f 2)" -ge 35',
+    'install kubectl 1.35 or newer',
+  ],
   kubernetes: [
     'test -n "$PAXOSKV_TEST_KUBERNETES" || { test -n "$KUBECONFIG" && kubectl version --request-timeout=10s; }',
     'set KUBECONFIG to a running test cluster, or set PAXOSKV_TEST_KUBERNETES (see CONTRIBUTING.md)',
@@ -38,7 +42,10 @@ const REQUIREMENTS = {
     'command -v "${PAXOSKV_TEST_REDIS_EXPORTER:-prometheus-redis-exporter}"',
     'install prometheus-redis-exporter',
   ],
-  root: ['test "$(id -u)" = 0', 'run as root, because the tests mount small file systems'],
+  root: [
+    'test "$(id -u)" = 0 && unshare --mount true',
+    'run as root with the privilege to mount, because the tests use small file systems',
+  ],
   seaweedfs: ['weed version', 'install SeaweedFS'],
   sidekiq: ['sidekiq --version', 'install ruby-sidekiq'],
   tcl: ['command -v tclsh', 'install tcl'],

@@ -20,6 +20,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { eventually } from '../../node/src/testing/eventually.ts';
+import { THOROUGH_ONLY } from '../../node/src/testing/thorough.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { allAccept, allRefuse } from '../testing/refused-writes.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
@@ -40,8 +41,6 @@ const OTHER = 'other';
 const TIGHT_KEYS = 90;
 const TIGHT_DISK_MIB = 330;
 const TIGHT_WRITES = 400;
-
-const isRoot = process.getuid?.() === 0;
 
 /** Mounts a separate file system. Returns undefined if mounting is not permitted. */
 function smallDisk(t: TestContext, mebibytes: number): string | undefined {
@@ -107,7 +106,7 @@ async function fill(connection: RespConnection): Promise<number> {
 
 test(
   'with all disks full reads and deletes go on, writes get a clear error, and resume when there is room',
-  { skip: !isRoot && 'only root may mount a file system' },
+  THOROUGH_ONLY,
   async (t) => {
     const disk = smallDisk(t, DISK_MIB);
     if (disk === undefined) return t.skip('a file system can not be mounted here');
@@ -153,7 +152,7 @@ test(
 
 test(
   'a log that fills the disk before a snapshot is due frees space, since one snapshot always fits',
-  { skip: !isRoot && 'only root may mount a file system' },
+  THOROUGH_ONLY,
   async (t) => {
     const disk = smallDisk(t, TIGHT_DISK_MIB);
     if (disk === undefined) return t.skip('a file system can not be mounted here');
@@ -178,7 +177,7 @@ test(
 
 test(
   'on btrfs a disk that another program fills ends no replica and loses nothing, and writing resumes',
-  { skip: !isRoot && 'only root may mount a file system' },
+  THOROUGH_ONLY,
   async (t) => {
     const disk = copyingDisk(t, DISK_MIB);
     if (disk === undefined) return t.skip('btrfs can not be made or mounted here');

@@ -1,7 +1,7 @@
 /** All stories in the order in which they run. Each has a test file of this name. */
 export interface Story {
   readonly name: string;
-  /** `smoke`: quick, for every change. `measure`: long, and runs only on request. */
+  /** `smoke` marks the quick stories. `measure` marks the long ones, which run only on request. */
   readonly labels: readonly ('smoke' | 'measure')[];
 }
 

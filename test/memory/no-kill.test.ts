@@ -7,6 +7,7 @@
 import { rmSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { parseArgs } from 'node:util';
+import { THOROUGH } from '../../node/src/testing/thorough.ts';
 import { CgroupUnavailable, MemoryCgroup } from './testing/cgroup.ts';
 import { buildProgram, LimitedCluster } from './testing/limited-cluster.ts';
 import { Trial } from './testing/trial.ts';
@@ -28,7 +29,7 @@ function reasonToSkip(): string | false {
     new MemoryCgroup(`paxoskv-${process.pid}`, 256 * MIB).remove();
     return false;
   } catch (error) {
-    if (!(error instanceof CgroupUnavailable)) throw error;
+    if (THOROUGH || !(error instanceof CgroupUnavailable)) throw error;
     return `SKIPPED, nothing was tested: ${error.message}`;
   }
 }

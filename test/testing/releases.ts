@@ -60,9 +60,9 @@ export interface ReleasePrograms {
 }
 
 /**
- * Writes the `node` folder of a release below `directory`. It runs with today's packages, so those that only
- * releases need must remain as development dependencies: sorted-btree for 0.1.0, and aws4 for the paxosctl of
- * 0.2.0 and 0.3.0.
+ * Writes the `node` folder of a release below `directory`. It runs with the current packages, so those that
+ * only releases need must remain as development dependencies: sorted-btree for 0.1.0, and aws4 for the
+ * paxosctl of 0.2.0 and 0.3.0.
  */
 export function writePrograms(release: Release, directory: string): ReleasePrograms {
   writeSources(release.commit, directory, ['package.json', 'node']);

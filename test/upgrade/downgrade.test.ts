@@ -1,4 +1,4 @@
-/** A release starts on a directory that today's replica has used, after an upgrade was completed. */
+/** A release starts on a directory that the current replica has used, after an upgrade was completed. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';

@@ -1,5 +1,5 @@
 /**
- * Today's `paxosctl import` with replicas of the releases. Version 3 cuts a transaction at its work limit
+ * The current `paxosctl import` with replicas of the releases. Version 3 cuts a transaction at its work limit
  * instead of rolling it back.
  */
 import assert from 'node:assert/strict';

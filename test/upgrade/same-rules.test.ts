@@ -1,6 +1,6 @@
 /**
- * A cluster version is closed once it is released: today's state machine must apply its log exactly as the
- * releases do, or a mixed cluster diverges and a replay changes the data. If this test fails, make the
+ * A cluster version is closed once it is released: the current state machine must apply its log exactly as
+ * the releases do, or a mixed cluster diverges and a replay changes the data. If this test fails, make the
  * change depend on a version that is not released yet.
  */
 import { mkdtempSync, rmSync } from 'node:fs';

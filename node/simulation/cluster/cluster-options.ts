@@ -12,7 +12,10 @@ import type { Random } from '../random.ts';
 /**
  * A cluster may start at any earlier version, and is upgraded when its last replica runs the current release.
  */
-const VERSION_CHOICES = [VERSION_OLDEST, 2, 3, VERSION, VERSION, VERSION, VERSION, VERSION];
+const VERSION_CHOICES = [
+  ...Array.from({ length: VERSION - VERSION_OLDEST }, (_, index) => VERSION_OLDEST + index),
+  ...Array.from({ length: 5 }, () => VERSION),
+];
 /** Small, so that a run occasionally reaches the end of the window. */
 const ALPHA_CHOICES = [2, 4, 16, 256];
 /**

@@ -8,7 +8,7 @@
  * work count that is produced while applying an entry needs the next version and a rule in `kv/rules`.
  */
 
-/** The newest version that this program supports. New clusters start with it. */
+/** The newest version that this program supports. A cluster moves to it once all members support it. */
 export const VERSION = 4;
 /** The oldest version whose clusters this program can join and upgrade. */
 export const VERSION_OLDEST = 1;

@@ -32,7 +32,7 @@ import { snapshotDuringUpload, storeVersion4 } from './stored-version-4.ts';
 const { name: releaseName, commit } = releaseNamed(process.argv[2] ?? '');
 const target = path.join(import.meta.dirname, '..', releaseName);
 
-/** The release as it was, with today's packages. */
+/** The release as it was, with the current packages. */
 function checkout(t: TestContext): string {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-release-'));
   t.after(() => rmSync(directory, { recursive: true, force: true }));

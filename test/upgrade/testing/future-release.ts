@@ -1,4 +1,4 @@
-/** Stand-ins for releases that do not exist yet: today's sources with a few edits. */
+/** Stand-ins for releases that do not exist yet: the current sources with a few edits. */
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ const ROOT = path.join(import.meta.dirname, '../../..');
 /** A file below `node/src`, and what is replaced in it. */
 export type Edit = readonly [file: string, pattern: RegExp, replacement: string];
 
-/** The next cluster version, in which `GETDEL` has a code that today's release does not know. */
+/** The next cluster version, in which `GETDEL` has a code that the current release does not know. */
 export const NEXT_VERSION: readonly Edit[] = [
   ['paxos/cluster-version.ts', /(?<=const VERSION = )\d+/, String(VERSION + 1)],
   ['kv/rules/selection.ts', /(?<=const DIFFERENCES = \[)/, '{}, '],

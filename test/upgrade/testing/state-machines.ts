@@ -1,4 +1,7 @@
-/** Applies one log with the sources of the releases and with today's, and fails at the first difference. */
+/**
+ * Applies one log with the sources of the releases and with the current ones, and fails at the first
+ * difference.
+ */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import type * as Batches from '../../../node/src/codec/command-batch.ts';
@@ -144,7 +147,7 @@ function configurationAt(version: number): Configuration {
   return { version, alpha: 8, members: [{ id: 1, voter: true, addresses: ADDRESSES }], removed: [] };
 }
 
-/** Today's state machine, and that of each release that supports the cluster version. */
+/** The current state machine, and that of each release that supports the cluster version. */
 export class StateMachines {
   readonly #encoder: Sources;
   readonly #present: StateMachine;

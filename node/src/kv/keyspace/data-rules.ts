@@ -1,6 +1,6 @@
 /**
  * The behavior of data commands and databases that differs between cluster versions. `rules/current.ts` has
- * today's rules, and `scope/execution-rules.ts` declares those that need more than a keyspace.
+ * the current rules, and `scope/execution-rules.ts` declares those that need more than a keyspace.
  */
 import type { Integer } from '../../redis/integer.ts';
 import type { ErrorReply, Reply } from '../../redis/reply.ts';

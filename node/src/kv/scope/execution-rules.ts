@@ -1,6 +1,6 @@
 /**
  * The behavior of requests, transactions, sessions and scripts that differs between cluster versions.
- * `rules/current.ts` has today's rules.
+ * `rules/current.ts` has the current rules.
  */
 import type { BudgetExceeded } from '../../lua/budget.ts';
 import type { LuaTable } from '../../lua/values.ts';
