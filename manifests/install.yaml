@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 79a3f7709d8249b1501e96f84dc6e3d13c2b31812733649887e0a26d1ac880af
+# sha256 of the chart's files: 5a3560ddd5dca5b195d1aa796dac27d620eabf4fad4c09de590addb92e2c2400
 ---
 apiVersion: v1
 kind: Namespace
@@ -3019,6 +3019,12 @@ spec:
                       description: Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.
                       type: boolean
                       default: false
+                    quorumLossTimeoutSeconds:
+                      description: The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected. Requires release 0.4.0 or later.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 86400
                   default:
                     leaseReads: false
                 databases:

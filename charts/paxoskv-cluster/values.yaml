@@ -124,6 +124,8 @@ engine:
   dataQuota: null
   # -- Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.
   leaseReads: false
+  # -- The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected. Requires release 0.4.0 or later.
+  quorumLossTimeoutSeconds: null
 # -- The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings. Requires release 0.3.0 or later. Fields: count, evictionPolicy, evictionSamples, overrides.
 databases: null
 # -- Scheduled backups and a log archive, for point-in-time recovery to any time since the oldest backup. A change does not restart the replicas. The files are kept if you remove this field or delete the cluster. Fields: destination, schedule, keep, keepDays, resources.

@@ -363,6 +363,7 @@ function start(): void {
       readFailed: (command, details) => observe(readFailedEvent(command, details)),
       traceHook: tracing?.traceHook,
       lease: options.lease,
+      quorumLossTimeoutMs: options.quorumLossTimeoutMs,
       verifyIntervalMs: options.verifyIntervalMs,
       dataQuotaBytes: options.dataQuotaBytes,
       memory,
@@ -517,7 +518,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   const shutdown = new Shutdown({
     drainMs: options.drainMs,
     leave: (done) => running.drain.begin(done),
-    refuseRequests: () => running.drain.refuseRequests(),
+    isCancellingWaits: () => running.clients.isCancellingWaits,
     startTimer,
     closeServers: (done) => closeAll(clientServers.splice(0), done, startTimer),
     stop,
@@ -548,7 +549,8 @@ function makeClientServers(
 ): (RespServer | HttpApiServer | SentinelServer)[] {
   const { listenHost, listenPorts, sentinel } = options;
   const limiter = limiterFor(descriptors.clients);
-  const shared = { replica: served, listenHost, observer: observe, tls: access.tls, limiter };
+  const { availability } = started.replica.clients;
+  const shared = { replica: served, availability, listenHost, observer: observe, tls: access.tls, limiter };
   diagnostics = new Diagnostics(served, Date.now);
   const redis = {
     ...shared,

@@ -31,6 +31,8 @@ test('leadership transfers under load leave no write with an unknown outcome', a
 test('a rolling restart of all replicas under load leaves no write with an unknown outcome', async (t) => {
   const cluster = await RealCluster.start(t);
   const load = new Load(t, cluster, CLIENTS);
+  // A replica that shuts down answers every request that it has executed.
+  load.unanswered = 'notDone';
   for (const role of ['leader', 'follower', 'leader'] as const) {
     await load.progress(SOME_REQUESTS);
     const leader = await cluster.leader();

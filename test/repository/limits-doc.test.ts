@@ -17,7 +17,11 @@ import { UNREAD_MS_MAX } from '../../node/src/http/transport/response-memory.ts'
 import * as data from '../../node/src/kv/limits.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../node/src/pubsub/limits.ts';
 import { STALL_MS_MAX } from '../../node/src/flow/limits.ts';
-import { LEADERLESS_GRACE_MS } from '../../node/src/replica/limits.ts';
+import {
+  LEADERLESS_GRACE_MS,
+  QUORUM_LOSS_TIMEOUT_MS,
+  START_GRACE_MS,
+} from '../../node/src/replica/limits.ts';
 import { BULK_BYTES_MAX, REQUEST_BYTES_MAX } from '../../node/src/replica/request-limits.ts';
 import * as redis from '../../node/src/resp/limits.ts';
 import { IN_FLIGHT_MS_MAX } from '../../node/src/process/shutdown.ts';
@@ -63,7 +67,13 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     count(UNANSWERED_MAX),
     count(WAITING_MAX),
   ],
-  'All clients': [time(LEADERLESS_GRACE_MS), time(STALL_MS_MAX), time(IN_FLIGHT_MS_MAX)],
+  'All clients': [
+    time(LEADERLESS_GRACE_MS),
+    time(STALL_MS_MAX),
+    time(IN_FLIGHT_MS_MAX),
+    time(QUORUM_LOSS_TIMEOUT_MS),
+    time(START_GRACE_MS),
+  ],
 };
 
 function count(value: number): string {

@@ -1,7 +1,7 @@
 /**
  * Clients that read and write at a moderate rate, and record each request with its timing and reply. Each
  * client waits for every reply. If its connection breaks, the request's outcome is unknown, and the client
- * continues at the next replica. It also moves on when its replica reports that it is shutting down.
+ * continues at the next replica.
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
@@ -25,6 +25,8 @@ type Fate = { readonly kind: 'done'; readonly value: ReplyValue } | { readonly k
 export class Load {
   /** Opens the connections. A test that replaces it changes only new ones. */
   open = (port: number): Promise<RespConnection> => RespConnection.open(port);
+  /** What a closed connection means for its unanswered requests. The final check verifies the claim. */
+  unanswered: 'unknown' | 'notDone' = 'unknown';
   readonly #cluster: RealCluster;
   readonly #clients: Promise<void>[];
   /** The calls on registers and counters, by key. */
@@ -40,8 +42,6 @@ export class Load {
   /** The unknown outcomes that may have changed data. A read without a reply is simply sent again. */
   unknownWrites = 0;
   readonly #undocumented: string[] = [];
-  /** Connections to replicas that have reported that they are shutting down. */
-  readonly #farewells = new WeakSet<RespConnection>();
   #stopped = false;
   #done = 0;
 
@@ -162,10 +162,6 @@ export class Load {
       }
       if (other === undefined || other.isClosed) other = await this.#connect(place);
       await this.#act(own, other, client, turn);
-      // The replica closes the connection after its refusal, and that may race with the next request.
-      for (const connection of [own, other]) {
-        if (connection !== undefined && this.#farewells.has(connection)) connection.close();
-      }
       await pause(PACE_MS);
     }
     own?.close();
@@ -217,7 +213,7 @@ export class Load {
   }
 
   async #setUnique(connection: RespConnection, key: string, value: string): Promise<void> {
-    const fate = this.#fateOf(connection, await connection.ask('SET', key, value));
+    const fate = this.#fateOf(await connection.ask('SET', key, value));
     if (fate.kind === 'done') this.#acknowledged.set(key, value);
     if (fate.kind !== 'unknown') return;
     this.unknownWrites += 1;
@@ -226,7 +222,7 @@ export class Load {
 
   async #increment(connection: RespConnection, key: string): Promise<void> {
     const calledAt = performance.now();
-    const fate = this.#fateOf(connection, await connection.ask('INCR', key));
+    const fate = this.#fateOf(await connection.ask('INCR', key));
     this.#recordFate(key, calledAt, fate, (value) => ({ kind: 'increment', seen: value as number }), {
       kind: 'increment',
       seen: undefined,
@@ -235,7 +231,7 @@ export class Load {
 
   async #set(connection: RespConnection, key: string, value: string): Promise<void> {
     const calledAt = performance.now();
-    const fate = this.#fateOf(connection, await connection.ask('SET', key, value));
+    const fate = this.#fateOf(await connection.ask('SET', key, value));
     const operation: Operation = { kind: 'set', value };
     this.#recordFate(key, calledAt, fate, () => operation, operation);
   }
@@ -243,7 +239,7 @@ export class Load {
   /** Returns undefined if no reply arrives. */
   async #get(connection: RespConnection, key: string): Promise<string | null | undefined> {
     const calledAt = performance.now();
-    const fate = this.#fateOf(connection, await connection.ask('GET', key));
+    const fate = this.#fateOf(await connection.ask('GET', key));
     if (fate.kind !== 'done') return undefined;
     const seen = fate.value as string | null;
     this.#record(key, calledAt, { kind: 'get', seen });
@@ -252,7 +248,7 @@ export class Load {
 
   /** Compare and set, as Redis clients do it. */
   async #swap(connection: RespConnection, key: string, to: string): Promise<void> {
-    const watched = this.#fateOf(connection, await connection.ask('WATCH', key));
+    const watched = this.#fateOf(await connection.ask('WATCH', key));
     const from = watched.kind === 'done' ? await this.#get(connection, key) : undefined;
     if (from === undefined) {
       // An unfinished transaction must not affect this client's next request. Keep the connection if
@@ -286,13 +282,12 @@ export class Load {
   async #execute(connection: RespConnection, commands: readonly (readonly string[])[]): Promise<Fate> {
     // Sent as one pipeline, so that the outcome of EXEC is the outcome of all commands.
     const replies = await connection.pipeline([['MULTI'], ...commands, ['EXEC']]);
-    const fates = replies.map((reply) => this.#fateOf(connection, reply));
+    const fates = replies.map((reply) => this.#fateOf(reply));
     return fates.at(-1) as Fate;
   }
 
-  #fateOf(connection: RespConnection, raw: RawReply): Fate {
-    if (raw === undefined) return this.#failed('unknown');
-    if (raw.startsWith('-CLUSTERDOWN this replica is shutting down')) this.#farewells.add(connection);
+  #fateOf(raw: RawReply): Fate {
+    if (raw === undefined) return this.#failed(this.unanswered);
     if (raw.startsWith('-CLUSTERDOWN ')) return this.#failed('notDone');
     if (raw.startsWith('-UNKNOWNOUTCOME ')) return this.#failed('unknown');
     if (raw.startsWith('-')) {

@@ -2952,6 +2952,12 @@ spec:
                       description: Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.
                       type: boolean
                       default: false
+                    quorumLossTimeoutSeconds:
+                      description: The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected. Requires release 0.4.0 or later.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 86400
                   default:
                     leaseReads: false
                 databases:

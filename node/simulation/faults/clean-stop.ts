@@ -29,13 +29,9 @@ export function stopCleanly(
   };
   const finish = (leftMs: number): void => {
     const { writes, reads } = replica.clients.pending;
-    if (leftMs <= 0 || writes + reads === 0) return close();
+    if (leftMs <= 0 || (writes + reads === 0 && !replica.clients.isCancellingWaits)) return close();
     process.after(TICK_MS, () => finish(leftMs - TICK_MS));
   };
-  const refuse = (): void => {
-    replica.drain.refuseRequests();
-    finish(finishMs);
-  };
-  process.run(() => replica.drain.begin(() => process.after(drainMs, refuse)));
+  process.run(() => replica.drain.begin(() => process.after(drainMs, () => finish(finishMs))));
   return true;
 }

@@ -69,8 +69,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'unanswered requests called not done',
     file: REQUESTS,
-    replace: "pending.settleAll(new Failure('unknown', NO_QUORUM));",
-    by: "pending.settleAll(new Failure('notDone', NO_QUORUM));",
+    replace: "pending.timeOut(new Failure('unknown', NO_QUORUM));",
+    by: "pending.timeOut(new Failure('notDone', NO_QUORUM));",
     why: 'a request is reported as not executed, and is then executed',
   },
   {
@@ -91,6 +91,18 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     seenBy: {
       file: 'src/replica/health/drain.test.ts',
       name: 'a leader waits until another one is known to lead',
+    },
+  },
+  {
+    // The random workload has no blocking commands.
+    name: 'blocking pop abandoned when the quorum is lost',
+    file: REQUESTS,
+    replace: 'if (sink === undefined || sink.awaitsOutcome === true) continue;',
+    by: 'if (sink === undefined) continue;',
+    why: 'a worker gets an error, and its job is then popped for nobody',
+    seenBy: {
+      file: 'simulation/cluster/blocked-clients.test.ts',
+      name: 'pops that are in flight when the quorum is lost get their elements when it returns',
     },
   },
   {

@@ -18,6 +18,7 @@ export type CutReason =
   | 'missed-messages'
   | 'unauthenticated'
   | 'idle'
+  | 'no-quorum'
   | 'password-revoked';
 
 /** The limits that cause an HTTP request to be rejected with status 503. */

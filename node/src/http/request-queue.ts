@@ -74,6 +74,7 @@ export class RequestQueue implements ReplySink, InputGate {
   #fullFromMs = 0;
   #fullUntilMs = Number.NEGATIVE_INFINITY;
   #lastToken = 0;
+  #isClosed = false;
   /** The origin of the current request. Undefined when tracing is off. */
   #origin: RequestOrigin | undefined;
 
@@ -88,6 +89,11 @@ export class RequestQueue implements ReplySink, InputGate {
 
   get isOpen(): boolean {
     return this.#waiting < CALLS_WAITING_MAX && this.#waitingBytes < CALLS_WAITING_BYTES_SOFT_MAX;
+  }
+
+  /** Refuses the calls that have not been passed to the replica yet, and all later ones. */
+  close(): void {
+    this.#isClosed = true;
   }
 
   /** Runs `act`, and attributes the calls that it makes to `origin`. */
@@ -214,6 +220,7 @@ export class RequestQueue implements ReplySink, InputGate {
   }
 
   #send(call: Call): void {
+    if (this.#isClosed) return this.#answer(call, new Failure('notDone', 'this replica is shutting down'));
     this.#lastToken += 1;
     this.#inFlight.set(this.#lastToken, call);
     const replica = new ReplicaAsUser(this.#replica, call.login);

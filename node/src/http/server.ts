@@ -4,7 +4,7 @@ import type { SecretFile } from '../auth/secret-file.ts';
 import type { ConnectionLimiter } from '../net/connection-limits.ts';
 import type { StartTimer } from '../net/patient-timer.ts';
 import type { Observer } from '../events/replica-events.ts';
-import type { ReplicaApi } from '../replica/replica-api.ts';
+import type { AvailabilityApi, ReplicaApi } from '../replica/replica-api.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import type { Tls } from '../tls/tls.ts';
 import { clientGuard, refuseRestricted } from './client-guard.ts';
@@ -29,6 +29,8 @@ import { ResponseMemory } from './transport/response-memory.ts';
 
 export interface HttpApiServerOptions {
   readonly replica: ReplicaApi;
+  /** By default the replica is always available. */
+  readonly availability?: AvailabilityApi;
   /** Receives the changes of the replica's store. */
   readonly hub: WatchHub;
   readonly listenHost: string;
@@ -63,12 +65,14 @@ export class HttpApiServer {
   readonly #options: HttpApiServerOptions;
   readonly #listener: HttpListener;
   readonly #watch: WatchRoute;
+  readonly #calls: RequestQueue;
 
   constructor(options: HttpApiServerOptions) {
     this.#options = options;
     const { passwords, tls, observer } = options;
     const responses = new ResponseMemory(observer, options.replyMemory);
     const calls = new RequestQueue(options.replica, observer, responses);
+    this.#calls = calls;
     const origins = options.traced === true ? new TraceContexts(calls) : undefined;
     const bytesMax = (kind: BodyKind): number =>
       requestLimitsOf(options.replica)[kind === 'json' ? 'jsonBytes' : 'argumentBytes'].max;
@@ -79,6 +83,7 @@ export class HttpApiServer {
         : new TracedBodyReader(observer, limits, origins);
     const kv = new KvRoutes(calls, responses, bodies);
     this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords, options.memoryBytes);
+    options.availability?.onCutOff((beforeMs) => this.#watch.closeCutOff(beforeMs));
     this.#listener = new HttpListener(
       application((routes) => {
         // With passwords, cross-site requests fail anyway: a page cannot add the header without a CORS
@@ -116,8 +121,9 @@ export class HttpApiServer {
     this.#listener.listen(this.#options.listenHost, this.#options.listenPort, done);
   }
 
-  /** Stops listening and notifies the watchers. Requests in flight get a few seconds to finish. */
+  /** Refuses new requests and notifies the watchers. Requests in flight get a few seconds to finish. */
   close(done: () => void, startTimer?: StartTimer): void {
+    this.#calls.close();
     this.#watch.close();
     this.#listener.close(done, startTimer);
   }

@@ -15,6 +15,7 @@ const REASONS: readonly CutReason[] = [
   'missed-messages',
   'unauthenticated',
   'idle',
+  'no-quorum',
   'password-revoked',
 ];
 const LIMITS: readonly ServerLimit[] = ['calls', 'bodies', 'unread-answers'];

@@ -12,7 +12,12 @@ interface Running {
   readonly complete: (part: 'leave' | 'closeServers' | 'closeRest') => void;
 }
 
-function run(t: TestContext, drainMs: number, startTimer = startRealTimer): Running {
+function run(
+  t: TestContext,
+  drainMs: number,
+  startTimer = startRealTimer,
+  isCancellingWaits = (): boolean => false,
+): Running {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const events: string[] = [];
   const waiting = new Map<string, () => void>();
@@ -24,7 +29,7 @@ function run(t: TestContext, drainMs: number, startTimer = startRealTimer): Runn
     drainMs,
     startTimer,
     leave: part('leave'),
-    refuseRequests: () => events.push('refuseRequests'),
+    isCancellingWaits,
     closeServers: part('closeServers'),
     stop: () => events.push('stop'),
     closeRest: part('closeRest'),
@@ -39,7 +44,7 @@ function pass(t: TestContext, durationMs: number): void {
   for (let passedMs = 0; passedMs < durationMs; passedMs += 50) t.mock.timers.tick(50);
 }
 
-const CLOSED = ['refuseRequests', 'closeServers', 'stop', 'closeRest', 'exit 0'];
+const CLOSED = ['closeServers', 'stop', 'closeRest', 'exit 0'];
 
 test('leadership first, then the drain time, then the servers, then the replica, then the rest', (t) => {
   const { shutdown, events, complete } = run(t, 5_000);
@@ -49,9 +54,9 @@ test('leadership first, then the drain time, then the servers, then the replica,
   t.mock.timers.tick(4_000);
   assert.deepEqual(events, ['leave']);
   t.mock.timers.tick(1_000);
-  assert.deepEqual(events, ['leave', 'refuseRequests', 'closeServers']);
+  assert.deepEqual(events, ['leave', 'closeServers']);
   complete('closeServers');
-  assert.deepEqual(events, ['leave', ...CLOSED.slice(0, 4)]);
+  assert.deepEqual(events, ['leave', ...CLOSED.slice(0, 3)]);
   complete('closeRest');
   assert.deepEqual(events, ['leave', ...CLOSED]);
   t.mock.timers.tick(IN_FLIGHT_MS_MAX);
@@ -62,7 +67,7 @@ test('without a drain time it closes as soon as leadership is transferred', (t) 
   const { shutdown, events, complete } = run(t, 0);
   shutdown.request();
   complete('leave');
-  assert.deepEqual(events, ['leave', 'refuseRequests', 'closeServers']);
+  assert.deepEqual(events, ['leave', 'closeServers']);
 });
 
 test('what is in flight for too long is answered with what is known', (t) => {
@@ -73,14 +78,25 @@ test('what is in flight for too long is answered with what is known', (t) => {
   assert.equal(events.at(-1), 'stop');
   complete('closeServers');
   complete('closeRest');
-  assert.deepEqual(events, ['leave', ...CLOSED.slice(0, 2), 'stop', 'closeRest', 'exit 0']);
+  assert.deepEqual(events, ['leave', 'closeServers', 'stop', 'closeRest', 'exit 0']);
+});
+
+test('the replica runs until the waits of its clients are cancelled, within the time limit', (t) => {
+  const { shutdown, events, complete } = run(t, 0, startRealTimer, () => true);
+  shutdown.request();
+  complete('leave');
+  complete('closeServers');
+  pass(t, IN_FLIGHT_MS_MAX - 100);
+  assert.deepEqual(events, ['leave', 'closeServers']);
+  pass(t, 200);
+  assert.deepEqual(events, ['leave', 'closeServers', 'stop', 'closeRest']);
 });
 
 test('a second request ends the drain at once, and only once', (t) => {
   const { shutdown, events, complete } = run(t, 5_000);
   shutdown.request();
   shutdown.request();
-  assert.deepEqual(events, ['leave', 'refuseRequests', 'closeServers', 'stop']);
+  assert.deepEqual(events, ['leave', 'closeServers', 'stop']);
   shutdown.request();
   // Late completions change nothing.
   complete('leave');
@@ -95,7 +111,7 @@ test('asked again during the drain time it ends that', (t) => {
   shutdown.request();
   complete('leave');
   shutdown.request();
-  assert.deepEqual(events, ['leave', 'refuseRequests', 'closeServers', 'stop']);
+  assert.deepEqual(events, ['leave', 'closeServers', 'stop']);
 });
 
 test('asked again while requests are in flight it answers them with what is known', (t) => {
@@ -103,7 +119,7 @@ test('asked again while requests are in flight it answers them with what is know
   shutdown.request();
   complete('leave');
   shutdown.request();
-  assert.deepEqual(events, ['leave', 'refuseRequests', 'closeServers', 'stop']);
+  assert.deepEqual(events, ['leave', 'closeServers', 'stop']);
 });
 
 test('a replica that stopped by itself hands nothing over, and ends with its own code', (t) => {
@@ -111,7 +127,7 @@ test('a replica that stopped by itself hands nothing over, and ends with its own
   shutdown.end(4);
   complete('closeServers');
   complete('closeRest');
-  assert.deepEqual(events, [...CLOSED.slice(0, 4), 'exit 4']);
+  assert.deepEqual(events, [...CLOSED.slice(0, 3), 'exit 4']);
 });
 
 test('requests in flight do not time out while a replica is busy, unless this one has halted', (t) => {
@@ -147,7 +163,7 @@ for (const drainMs of [0, 5_000]) {
       // A client does not read its replies, so the server has to cut the connection.
       startTimer(() => running.complete('closeServers'), 5_000);
       pass(t, drainMs + 9_000 - elapsedMs);
-      assert.deepEqual(events, ['leave', ...CLOSED.slice(0, 4)]);
+      assert.deepEqual(events, ['leave', ...CLOSED.slice(0, 3)]);
     });
   }
 }

@@ -3,8 +3,8 @@
  *
  * 1. Become unready and transfer the leadership.
  * 2. Keep serving until the drain time is over.
- * 3. Refuse new requests, end watches, and finish the requests in flight.
- * 4. Close the servers for clients.
+ * 3. Close the servers for clients, which finish the requests in flight and cancel the blocked ones.
+ * 4. Wait until those cancellations are in the log.
  * 5. Stop the replica.
  * 6. Close the admin port, the links and the log.
  *
@@ -12,12 +12,14 @@
  * supervisor can be expected to wait. A second signal skips the waiting.
  */
 import { startRealTimer, type StartTimer } from '../net/patient-timer.ts';
+import { TICK_MS } from '../replica/limits.ts';
+import { CLOSING_SERVICE_MS_MAX } from '../resp/limits.ts';
 
 /**
- * This is longer than an election, so requests that have not finished by then will not finish on this
- * replica. Time in which a replica is busy does not count.
+ * The time for steps 3 and 4. The last request gets longer than an election takes, so if it has not finished
+ * by then, it will not finish on this replica. Time in which a replica is busy does not count.
  */
-export const IN_FLIGHT_MS_MAX = 2_000;
+export const IN_FLIGHT_MS_MAX = CLOSING_SERVICE_MS_MAX + 2_000;
 
 /**
  * Steps 1 and 3 end at the latest this long after the drain time, in real time. Under sustained load some
@@ -32,11 +34,11 @@ export interface ShutdownParts {
   readonly drainMs: number;
   /** Makes the replica unready; completes when the leadership is transferred, or can't be. */
   readonly leave: Close;
-  readonly refuseRequests: () => void;
   /** Times the requests in flight. */
   readonly startTimer: StartTimer;
   /** Completes when all responses are sent. */
   readonly closeServers: Close;
+  readonly isCancellingWaits: () => boolean;
   /** Stops the replica; open requests get an error. */
   readonly stop: () => void;
   readonly closeRest: Close;
@@ -106,13 +108,19 @@ export class Shutdown {
   #close(): void {
     this.#cancelTimer?.();
     this.#stage = 'closing';
-    const { refuseRequests, startTimer, closeServers, closeRest, exit } = this.#parts;
-    refuseRequests();
+    const { startTimer, closeServers } = this.#parts;
     this.#cancelTimer = startTimer(() => this.#stop(), IN_FLIGHT_MS_MAX);
-    closeServers(() => {
-      this.#stop();
-      closeRest(() => exit(this.#code));
-    });
+    closeServers(() => this.#finish());
+  }
+
+  #finish(): void {
+    const { isCancellingWaits, closeRest, exit } = this.#parts;
+    if (this.#stage === 'closing' && !this.#isHalted && isCancellingWaits()) {
+      startRealTimer(() => this.#finish(), TICK_MS);
+      return;
+    }
+    this.#stop();
+    closeRest(() => exit(this.#code));
   }
 
   #stop(): void {

@@ -10,6 +10,7 @@ import { SNAPSHOT_SIZES, SnapshotKeeper } from '../snapshot/keeper.ts';
 import type { Applier } from './apply/applier.ts';
 import { ApplyLoop } from './apply/apply-loop.ts';
 import { ContentChecks } from './apply/content-checks.ts';
+import { Availability } from './availability.ts';
 import { WaitingReads } from './blocking/waiting-reads.ts';
 import { ClientService } from './client-service.ts';
 import { UsageExchange } from './eviction/usage-exchange.ts';
@@ -176,6 +177,7 @@ function buildMembership(
 
 /** The parts that carry writes, reads and pub/sub messages. */
 interface RequestPaths {
+  readonly availability: Availability;
   readonly admission: WriteAdmission;
   readonly memoryAgreement: MemoryAgreement;
   readonly proposer: Proposer;
@@ -188,13 +190,8 @@ interface RequestPaths {
 
 function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base & Membership): RequestPaths {
   const { self, incarnation, clock, observe, random, readFailed, applier, pendingWrites } = options;
-  const { core, outbox, connected, timeKeeper, readiness, lifecycle, versionUpgrade, drain } = parts;
+  const { core, outbox, connected, timeKeeper, readiness, lifecycle, versionUpgrade } = parts;
   const readGuard = new ReadGuard(readFailed);
-  const waitingReads = new WaitingReads(
-    () => applier.store,
-    () => clock.nowMs(),
-    readGuard,
-  );
   const own = { scriptMemory: options.memory.commandBytes, dataMemory: options.memory.dataBytes };
   const memoryAgreement = new MemoryAgreement(core, {
     self,
@@ -207,7 +204,22 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
   const pendingReads = new PendingReads(Math.floor(random() * 2 ** 46), readGuard, pendingWrites.costs);
   const relay = new MessageRelay(core, outbox, { ...options, readiness, connected, wake });
   const flow = buildFlowControl(options, pendingReads, relay);
+  const { quorumLossTimeoutMs } = options;
+  const availability = new Availability({
+    ...parts,
+    stalls: flow.stalls,
+    pendingWrites,
+    quorumLossTimeoutMs,
+  });
+  const waitingReads = new WaitingReads({
+    store: () => applier.store,
+    nowMs: () => clock.nowMs(),
+    guard: readGuard,
+    availability,
+    read: (code, args, sink, token) => pendingReads.add(code, args, sink, token, clock.nowMs()),
+  });
   return {
+    availability,
     admission: new WriteAdmission({
       self,
       incarnation,
@@ -217,7 +229,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
       pendingWrites,
       waitingReads,
       versionUpgrade,
-      drain,
+      availability,
       lifecycle,
       memoryPressure: options.memoryPressure,
       queue: flow.writes,

@@ -10,13 +10,14 @@ import type { ReadReady } from '../paxos/message.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import type { Broker } from '../pubsub/broker.ts';
 import type { Applier } from './apply/applier.ts';
+import type { Availability } from './availability.ts';
 import type { WaitingReads } from './blocking/waiting-reads.ts';
-import type { Drain } from './health/drain.ts';
 import type { ReadonlyLifecycle } from './health/lifecycle.ts';
 import type { StatusReporter } from './health/status.ts';
 import { LEADERLESS_GRACE_MS, READ_WORK_MAX } from './limits.ts';
 import type { FlowControl } from '../flow/flow-control.ts';
 import type { MessageRelay } from './pubsub/message-relay.ts';
+import { NO_LEADER } from './quorum-failures.ts';
 import type { PendingReads } from './reads/pending-reads.ts';
 import type { StaleReads } from './reads/stale-reads.ts';
 import type { Outcome, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
@@ -36,7 +37,7 @@ export interface ClientServiceOptions {
   readonly applier: Pick<Applier, 'store' | 'applied'>;
   readonly timeKeeper: Pick<TimeKeeper, 'nowMs'>;
   readonly lifecycle: ReadonlyLifecycle;
-  readonly drain: Pick<Drain, 'refusesRequests'>;
+  readonly availability: Availability;
   readonly admission: WriteAdmission;
   readonly pendingWrites: PendingWrites;
   readonly pendingReads: PendingReads;
@@ -49,6 +50,7 @@ export interface ClientServiceOptions {
 
 export class ClientService implements ReplicaApi {
   readonly broker: Broker;
+  readonly availability: Availability;
   readonly handovers: ReplicaApi['handovers'];
   readonly admission: ReplicaApi['admission'];
   readonly #options: ClientServiceOptions;
@@ -57,6 +59,7 @@ export class ClientService implements ReplicaApi {
   constructor(options: ClientServiceOptions) {
     this.#options = options;
     this.broker = options.relay.broker;
+    this.availability = options.availability;
     this.admission = options.flow;
     this.handovers = options.admission.waitingClients.handovers;
   }
@@ -71,7 +74,7 @@ export class ClientService implements ReplicaApi {
   }
 
   read(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    if (this.#refusesRequests) return this.#refuse(sink, token);
+    if (this.#options.lifecycle.isClosed) return this.#refuse(sink, token);
     const { clock, flow, pendingReads, waitingReads, turn } = this.#options;
     flow.noteSubmitted(flow.reads, args);
     const sinceMs = waitingSinceMs(sink, token, clock.nowMs());
@@ -84,7 +87,7 @@ export class ClientService implements ReplicaApi {
   }
 
   publish(message: ChannelMessage, sink: ReplySink, token: number): void {
-    if (this.#refusesRequests) return this.#refuse(sink, token);
+    if (this.#options.lifecycle.isClosed) return this.#refuse(sink, token);
     const { flow, relay } = this.#options;
     flow.noteSubmitted(flow.reads, [message.payload]);
     relay.publish(message, sink, token);
@@ -115,8 +118,14 @@ export class ClientService implements ReplicaApi {
     return requests > 0 || staleReads.isInUse || relay.awaitsChanges;
   }
 
-  get #refusesRequests(): boolean {
-    return this.#options.lifecycle.isClosed || this.#options.drain.refusesRequests;
+  /**
+   * True while the cancellation of a blocked client is on its way through the log. If the replica stopped
+   * now, elements would be offered to that client, and other clients would get them only after
+   * `OFFER_MS_MAX`.
+   */
+  get isCancellingWaits(): boolean {
+    const { admission, core } = this.#options;
+    return core.leader !== undefined && admission.waitingClients.isEndingWaits;
   }
 
   #refuse(sink: ReplySink, token: number): void {
@@ -138,8 +147,7 @@ export class ClientService implements ReplicaApi {
 
   /** Wakes or times out the clients that are blocked in commands such as `BLPOP`, and continues uploads. */
   serveBlockedClients(): void {
-    const { drain, waitingReads, admission, timeKeeper, clock, core, turn } = this.#options;
-    if (drain.refusesRequests) this.refuseBlockedClients();
+    const { waitingReads, admission, timeKeeper, clock, core, turn } = this.#options;
     if (waitingReads.work({ nowMs: timeKeeper.nowMs, random: 0 })) turn.wake();
     admission.waitingClients.work(clock.nowMs(), core.role === 'leader', core.patientMs);
     admission.uploader.work(clock.nowMs());
@@ -163,8 +171,8 @@ export class ClientService implements ReplicaApi {
     }
     this.#leaderlessSinceMs ??= nowMs;
     if (nowMs - this.#leaderlessSinceMs < LEADERLESS_GRACE_MS) return;
-    pendingWrites.refuseUnsubmitted('no leader is known');
-    pendingReads.refuseQueued(nowMs, 'no leader is known');
+    pendingWrites.refuseUnsubmitted(NO_LEADER);
+    pendingReads.refuseQueued(nowMs, NO_LEADER);
   }
 
   /** Asks the core for one read index that covers all queued reads. */
@@ -198,18 +206,18 @@ export class ClientService implements ReplicaApi {
     this.broker.attach(store);
   }
 
-  /** Fails the requests that are blocked or held by the version gate, because the replica is stopping. */
+  /** Fails the writes that are blocked or held by the version gate, because the replica is stopping. */
   refuseBlockedClients(): void {
-    const { admission, waitingReads, lifecycle } = this.#options;
+    const { admission, lifecycle } = this.#options;
     admission.versionGate.refuseAll(lifecycle.refusalReason);
     admission.waitingClients.refuseAll(lifecycle.refusalReason);
     admission.uploader.refuseAll(lifecycle.refusalReason);
-    waitingReads.refuseAll(lifecycle.refusalReason);
   }
 
   /** Fails all pending reads. Waiting clients resume, so that their requests are refused too. */
   close(): void {
     this.#options.pendingReads.close(this.#options.lifecycle.refusalReason);
+    this.#options.waitingReads.refuseAll(this.#options.lifecycle.refusalReason);
     this.#options.flow.review();
   }
 }

@@ -73,6 +73,17 @@ export const WAIT_RETRY_MS = 100;
  */
 export const LEADERLESS_GRACE_MS = 1_000;
 
+/** After its start, a replica has this long to connect to its peers before it fails any request. */
+export const START_GRACE_MS = 3_000;
+
+/**
+ * By default, clients are disconnected after this time without a quorum. Elections and most restarts are over
+ * sooner, so the replica is probably cut off from a cluster that still works.
+ */
+export const QUORUM_LOSS_TIMEOUT_MS = 30_000;
+/** How often a replica that is cut off looks for further connections that have reached that timeout. */
+export const CUT_OFF_REPEAT_MS = 1_000;
+
 /**
  * The limit on writes that a replica has forwarded but not yet applied. It bounds the writes whose outcome is
  * undecided when the leader fails.

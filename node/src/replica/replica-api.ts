@@ -113,6 +113,19 @@ export interface ReplicaApi {
   status(): ReplicaStatus;
 }
 
+/** Tells a server when the replica cannot serve its clients. */
+export interface AvailabilityApi {
+  /** True while the replica catches up after its start. Requests should wait, because they could fail. */
+  readonly isStarting: boolean;
+  /** Calls `listener` when `isStarting` becomes false, which it then remains. */
+  onStarted(listener: () => void): void;
+  /**
+   * Calls `listener` repeatedly while the replica has had no quorum for too long. The clients that connected
+   * by `beforeMs`, on the `performance.now()` clock, should be disconnected so that they try another replica.
+   */
+  onCutOff(listener: (beforeMs: number) => void): void;
+}
+
 /** Queries between the servers of different replicas. They need neither a leader nor a quorum. */
 export interface PeerQueryApi {
   /** The peers that are connected. Empty while a member runs a release that does not know queries. */

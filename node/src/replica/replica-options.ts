@@ -75,6 +75,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly applyWorkMax?: number;
   /** Overrides the limit that the memory budget gives. The simulator lowers it to match its small load. */
   readonly unwrittenBytesMax?: number;
+  /** Defaults to `QUORUM_LOSS_TIMEOUT_MS`. With 0, clients are never disconnected. */
+  readonly quorumLossTimeoutMs?: number;
   /** See `ContentCheckOptions`. */
   readonly verifyIntervalMs?: number;
   /** Defaults to `SNAPSHOT_SIZES`. */

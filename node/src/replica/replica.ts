@@ -77,6 +77,7 @@ export class Replica implements Turn {
     this.#needsFullTurn = true;
     this.#turn();
     parts.clients.updateStaleness();
+    parts.clients.availability.review(clock.nowMs());
     parts.peerQueries.tick();
   }
 

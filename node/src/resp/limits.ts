@@ -140,21 +140,20 @@ export const UNAUTHENTICATED_MAX = 2_048;
 /** The name of a client or of its library: enough to recognise it in a list. */
 export const CLIENT_NAME_BYTES_MAX = 256;
 
-/**
- * How long an idle connection stays open when the replica shuts down, so that a request in flight can arrive.
- */
-export const LINGER_MS = 100;
+/** How often a server that is closing reviews its connections. */
+export const CLOSE_SWEEP_MS = 25;
 
-/**
- * The linger time of a connection that had a request within this time. Its client will probably send another.
- */
-export const ACTIVE_LINGER_MS = 1_000;
+/** At a shutdown, a client that has been idle for this long is probably not in a series of requests. */
+export const QUIET_MS = 100;
 
-/**
- * How long the last replies wait for requests that were pipelined with the first refused one. A busy machine
- * delivers such requests separately.
- */
-export const LAST_REPLIES_DELAY_MS = 20;
+/** At a shutdown, a client that has not been idle within this time is not expected to become idle. */
+export const AWAIT_QUIET_MS = 500;
+
+/** At a shutdown, this is the time that a client has to complete a pipeline or a transaction. */
+export const CLOSING_SERVICE_MS_MAX = 1_000;
+
+/** How long a silent client has to close its side after the last reply. A proxy forwards it meanwhile. */
+export const HALF_CLOSED_MS = 500;
 
 /**
  * How long a client may keep sending after a protocol error. It reads the error only when it has finished.

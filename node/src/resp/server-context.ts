@@ -31,6 +31,8 @@ export interface Statistics {
 
 export interface ServerContext {
   readonly replica: ReplicaApi;
+  /** See `AvailabilityApi`. */
+  readonly isStarting: boolean;
   readonly mode: Mode;
   /** Wall clock in milliseconds. */
   readonly clock: () => number;

@@ -4,8 +4,9 @@ import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import { ConnectionLimiter } from '../net/connection-limits.ts';
 import { startRealTimer } from '../net/patient-timer.ts';
+import { sendQueueBytes } from '../net/send-queues.ts';
 import type { Observer } from '../events/replica-events.ts';
-import type { ReplicaApi } from '../replica/replica-api.ts';
+import type { AvailabilityApi, ReplicaApi } from '../replica/replica-api.ts';
 import type { Tls } from '../tls/tls.ts';
 import { Client } from './client/client.ts';
 import { ClientIds } from './client/client-ids.ts';
@@ -16,7 +17,7 @@ import { ClientMemory } from './connection/client-memory.ts';
 import { Connection } from './connection/connection.ts';
 import { closeIdleClients } from './connection/idle-timeout.ts';
 import { Diagnostics } from './diagnostics/diagnostics.ts';
-import { CLIENTS_MAX, CLOSE_TIMEOUT_MS, LINGER_MS, UNSENT_BYTES_MIN } from './limits.ts';
+import { CLIENTS_MAX, CLOSE_SWEEP_MS, CLOSE_TIMEOUT_MS, UNSENT_BYTES_MIN } from './limits.ts';
 import { SERVER_SLICE_MS_MIN } from '../flow/limits.ts';
 import { sliceEndMs } from '../flow/time-slice.ts';
 import type { Saves } from './saves.ts';
@@ -42,6 +43,8 @@ const CLIENT_IDS = new ClientIds();
 
 export interface RespServerOptions {
   readonly replica: ReplicaApi;
+  /** By default the replica is always available. */
+  readonly availability?: AvailabilityApi;
   readonly mode: Mode;
   /** Wall clock in milliseconds. */
   readonly clock: () => number;
@@ -94,6 +97,7 @@ export class RespServer implements ServerContext {
   readonly usesTls: boolean;
   /** The bound port; 0 before `listen`. */
   port = 0;
+  isStarting: boolean;
   readonly #options: RespServerOptions;
   readonly #server: Server;
   /** Connections with work to do at the end of this turn. */
@@ -114,6 +118,12 @@ export class RespServer implements ServerContext {
     this.passwords = options.passwords;
     this.passwords?.onChange((current) => this.#closeRevokedClients(current));
     this.replica.definitions.onChange('user', () => this.#reviewAccess());
+    this.isStarting = options.availability?.isStarting ?? false;
+    options.availability?.onStarted(() => {
+      this.isStarting = false;
+      for (const connection of this.clients.values()) connection.workLater();
+    });
+    options.availability?.onCutOff((beforeMs) => this.#closeCutOffClients(beforeMs));
     const { limiter = new ConnectionLimiter(), tls } = options;
     this.usesTls = tls !== undefined;
     this.clientsMax = Math.min(CLIENTS_MAX, limiter.max);
@@ -155,15 +165,12 @@ export class RespServer implements ServerContext {
   }
 
   /**
-   * Stops accepting connections and closes the open ones once their replies are sent (see `Linger`), or after
-   * `CLOSE_TIMEOUT_MS` at the latest. Then calls `done`. The replica must already be refusing new requests.
+   * Stops accepting connections and closes the open ones (see `GracefulClose`), after `CLOSE_TIMEOUT_MS` at
+   * the latest. Then calls `done`.
    */
   close(done: () => void, startTimer = startRealTimer): void {
-    // Paused clients get the replica's refusal, and so know that their requests were not executed.
-    this.pause.end();
-    const sweep = setInterval(() => {
-      for (const connection of this.clients.values()) connection.endIfIdle();
-    }, LINGER_MS);
+    const sinceMs = performance.now();
+    const sweep = setInterval(() => this.#sweepClosing(performance.now() - sinceMs), CLOSE_SWEEP_MS);
     const cancelTimer = startTimer(() => {
       for (const connection of this.clients.values()) connection.kill();
     }, CLOSE_TIMEOUT_MS);
@@ -172,7 +179,29 @@ export class RespServer implements ServerContext {
       cancelTimer();
       done();
     });
-    for (const connection of this.clients.values()) connection.beginLinger();
+    this.#sweepClosing(0);
+  }
+
+  #sweepClosing(elapsedMs: number): void {
+    const connections = [...this.clients.values()];
+    for (const connection of connections) connection.closeGracefully(elapsedMs);
+    // Input for a closed socket resets the connection, and the kernel then discards what it has not
+    // delivered.
+    const sockets = connections.flatMap((connection) => connection.abandonedSocket ?? []);
+    for (const [index, bytes = 0] of sendQueueBytes(sockets).entries()) {
+      if (bytes === 0) sockets[index]?.destroy();
+    }
+  }
+
+  /** Clients that have asked for stale reads can still be served. */
+  #closeCutOffClients(beforeMs: number): void {
+    const connections = [...this.clients.values()].filter(
+      ({ openedMs, client }) => openedMs <= beforeMs && !client.readOnly,
+    );
+    if (connections.length === 0) return;
+    for (const connection of connections) connection.cut('no-quorum');
+    const text = `closed connections of Redis clients, because this replica has no quorum: ${connections.length}`;
+    this.observer?.({ kind: 'notice', name: 'clients-closed', text });
   }
 
   /**

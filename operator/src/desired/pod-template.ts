@@ -143,7 +143,7 @@ function volumeMounts(input: DesiredStateInput): Manifest<V1VolumeMount>[] {
  */
 function options(input: DesiredStateInput): string[] {
   const { metadata, spec } = input;
-  const { dataQuota, leaseReads } = spec.engine;
+  const { dataQuota, leaseReads, quorumLossTimeoutSeconds } = spec.engine;
   const [external] = externalAddresses(spec);
   return [
     `--dir=${REPLICA_DIRECTORY}`,
@@ -155,6 +155,7 @@ function options(input: DesiredStateInput): string[] {
     // Without this option, replicas would keep an earlier quota.
     `--data-quota=${dataQuota === undefined ? 0 : wholeUnits(dataQuota)}`,
     ...(leaseReads ? ['--lease'] : []),
+    ...(quorumLossTimeoutSeconds === undefined ? [] : [`--quorum-loss-timeout=${quorumLossTimeoutSeconds}s`]),
     ...(external === undefined
       ? []
       : [`--load-balancer=${hostAndPort(external.host, external.clusterPort)}`]),

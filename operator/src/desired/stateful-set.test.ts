@@ -77,4 +77,8 @@ test('statefulSet() keeps its template if only other objects change', () => {
   assert.deepEqual(setOf(beside, later).template, before);
   assert.notDeepEqual(setOf({ image: 'paxoskv/node:0.2.0' }).template, before);
   assert.notDeepEqual(setOf({ engine: { leaseReads: true } }).template, before);
+  assert.match(
+    JSON.stringify(setOf({ engine: { quorumLossTimeoutSeconds: 0 } }).template),
+    /"--quorum-loss-timeout=0s"/,
+  );
 });

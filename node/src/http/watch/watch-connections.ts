@@ -10,7 +10,7 @@ export interface WatchConnection {
   /** Called when there is room again, so that the connection can take more changes. */
   wake(): void;
   /** Closes the connection soon, whether or not its client cooperates. */
-  close(): void;
+  close(reason: string): void;
   /** Closes the connection because its client may no longer watch. It receives no further changes. */
   revoke(): void;
 }
@@ -18,6 +18,7 @@ export interface WatchConnection {
 export class WatchConnections {
   /** The unsent bytes of each connection. They count only while its socket reports backpressure. */
   readonly #unsent = new Map<WatchConnection, number>();
+  readonly #openedMs = new WeakMap<WatchConnection, number>();
   readonly #unsentBytesMax: number;
   #unsentBytes = 0;
 
@@ -37,6 +38,7 @@ export class WatchConnections {
 
   add(connection: WatchConnection): void {
     this.#unsent.set(connection, 0);
+    this.#openedMs.set(connection, performance.now());
   }
 
   note(connection: WatchConnection, unsentBytes: number): void {
@@ -52,8 +54,11 @@ export class WatchConnections {
     this.#change(-before);
   }
 
-  closeAll(): void {
-    for (const connection of this.#unsent.keys()) connection.close();
+  /** Closes the connections that were opened by `beforeMs`, on the monotonic clock. */
+  closeAll(reason: string, beforeMs = Infinity): void {
+    for (const connection of this.#unsent.keys()) {
+      if ((this.#openedMs.get(connection) as number) <= beforeMs) connection.close(reason);
+    }
   }
 
   revokeWhere(isRevoked: (connection: WatchConnection) => boolean): void {

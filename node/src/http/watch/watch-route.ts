@@ -104,7 +104,12 @@ export class WatchRoute {
   /** Notifies every watcher that this replica is shutting down, and closes their connections. */
   close(): void {
     this.#hub.close();
-    this.#context.connections.closeAll();
+    this.#context.connections.closeAll('this replica is shutting down');
+  }
+
+  /** See `AvailabilityApi.onCutOff`. The watchers resume on another replica. */
+  closeCutOff(beforeMs: number): void {
+    this.#context.connections.closeAll('this replica has no quorum', beforeMs);
   }
 
   #refusalOf(

@@ -127,8 +127,8 @@ export class WatchSocket implements Subscriber, WatchConnection, BatchedWriter {
     for (const watch of this.#watches.values()) if (watch !== 'beginning') this.#options.hub.wake(watch);
   }
 
-  close(): void {
-    this.#close(CLOSE_GOING_AWAY, 'this replica is shutting down');
+  close(reason: string): void {
+    this.#close(CLOSE_GOING_AWAY, reason);
   }
 
   get watches(): Watch[] {

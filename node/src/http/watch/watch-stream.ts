@@ -155,6 +155,7 @@ export class WatchStream implements Subscriber, WatchConnection, BatchedWriter {
 
   close(): void {
     if (this.#response.writableEnded) return;
+    this.#cancel();
     this.#response.end();
     const cut = setTimeout(() => this.#response.destroy(), CLOSE_TIMEOUT_MS);
     this.#response.once('close', () => clearTimeout(cut));
@@ -206,6 +207,10 @@ export class WatchStream implements Subscriber, WatchConnection, BatchedWriter {
   #onClosed(): void {
     clearInterval(this.#heartbeat);
     this.#connections.remove(this);
+    this.#cancel();
+  }
+
+  #cancel(): void {
     if (this.#watch !== undefined) this.#hub.cancel(this.#watch);
     this.#watch = undefined;
     this.#text = '';

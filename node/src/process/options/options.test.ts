@@ -53,6 +53,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     lease: false,
     checksMarks: true,
     crashRoute: false,
+    quorumLossTimeoutMs: 30_000,
     verifyIntervalMs: 3_600_000,
     falsifiesDigests: false,
     consoleWrites: false,
@@ -160,6 +161,8 @@ test('parseOptions() refuses a bad value by the name of its option, its rule and
 });
 
 test('parseOptions() takes a drain time from nothing to ten minutes', () => {
+  assert.equal(parse('--dir', 'd', '--quorum-loss-timeout', '0s').quorumLossTimeoutMs, 0);
+  refuses(['--dir', 'd', '--quorum-loss-timeout=soon'], /^--quorum-loss-timeout must be a time/);
   assert.equal(parse('--dir', 'd', '--drain-time', '5s').drainMs, 5_000);
   assert.equal(parse('--dir', 'd', '--drain-time', '10m').drainMs, 600_000);
   for (const text of ['601s', '5', '-1s']) {

@@ -15,6 +15,7 @@ import { LINE_END, readTextFile } from '../../config-files/small-files.ts';
 import type { Endpoint } from '../../sentinel/named-master.ts';
 import { parseSentinelChoice, SENTINEL_SPECS, type SentinelChoice } from './sentinel-options.ts';
 import { parseTraces, TRACES_SPECS, type TracesSettings } from './traces-options.ts';
+import { QUORUM_LOSS_TIMEOUT_MS } from '../../replica/limits.ts';
 
 type Ports = Omit<Addresses, 'host'>;
 
@@ -50,6 +51,8 @@ export interface Options extends TracesSettings {
   readonly join: boolean;
   /** How long the replica keeps serving clients after SIGTERM. */
   readonly drainMs: number;
+  /** How long clients stay connected while the replica has no quorum, or 0 for no limit. */
+  readonly quorumLossTimeoutMs: number;
   /** Whether the leader answers reads under a lease. */
   readonly lease: boolean;
   /** The quota applies while this replica leads. 0 removes the quota, and undefined leaves it unchanged. */
@@ -163,6 +166,12 @@ const SPECS: readonly OptionSpec[] = [
     fallback: '0s',
   },
   {
+    name: 'quorum-loss-timeout',
+    value: 'TIME',
+    help: 'disconnect clients after this time without a quorum; 0s: never',
+    fallback: `${QUORUM_LOSS_TIMEOUT_MS / 1_000}s`,
+  },
+  {
     name: 'lease',
     help: "serve reads without a quorum round; they can be stale if a clock's rate is off by 20%",
   },
@@ -221,6 +230,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     join,
 
     drainMs: line.durationMs('drain-time', 0, DRAIN_MS_MAX) ?? 0,
+    quorumLossTimeoutMs: line.durationMs('quorum-loss-timeout', 0) ?? 0,
     lease: line.has('lease'),
     dataQuotaBytes: line.bytes('data-quota', DATA_QUOTA_BYTES_MAX),
     memoryLimitBytes: parseMemoryLimit(line),

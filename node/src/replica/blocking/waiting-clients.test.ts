@@ -23,6 +23,7 @@ class Waiting extends Caller {
   readonly clients = new WaitingClients({
     self: 1,
     incarnation: 2,
+    availability: { isCutOff: false },
     applier: { store: this.store },
     write: (code, args, sink) => this.log.push({ code, args, sink }),
   });

@@ -8,7 +8,8 @@
  *                                └──► gone, or its time is over: end
  *
  * A client that times out is answered immediately, because only this process takes elements for it. Every
- * other step is a command in the log, which is retried until it succeeds.
+ * other step is a command in the log, which is retried until it succeeds. While such a command may take an
+ * element, the client waits for its outcome, even beyond its timeout and through a loss of the quorum.
  */
 import type { Applier } from '../apply/applier.ts';
 import { knownCommand } from '../../kv/execution/registry.ts';
@@ -23,14 +24,17 @@ import { Handovers } from './handovers.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
 import { Failure, type Outcome, type ReplySink } from '../replica-api.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
+import { isQuorumFailure } from '../quorum-failures.ts';
+import type { WriteSink } from '../writes/pending-writes.ts';
 
-type WriteToLog = (code: number, args: readonly string[], sink: ReplySink, token: number) => void;
+type WriteToLog = (code: number, args: readonly string[], sink: WriteSink, token: number) => void;
 
 export interface WaitingClientsOptions {
   readonly self: number;
   readonly incarnation: number;
   readonly applier: Pick<Applier, 'store'>;
   readonly write: WriteToLog;
+  readonly availability: { readonly isCutOff: boolean };
 }
 
 interface WaitingClient {
@@ -42,6 +46,14 @@ interface WaitingClient {
   readonly deadlineMs: number;
   /** Its position among all blocked clients, or 0 until the log has assigned one. */
   ticket: number;
+  /** False if the replica was already cut off when the request arrived. It then fails like other requests. */
+  readonly awaitsQuorum: boolean;
+  /** True once its server has been told that it is blocked. */
+  isAnnounced: boolean;
+  /** True while the replicated state has its wait. */
+  isRegistered: boolean;
+  /** True while the command that registers it is in flight. That command takes an element if it finds one. */
+  isBeginning: boolean;
   /** How many commands were sent to take an element for it, and how many of them have a known outcome. */
   takesSent: number;
   takesKnown: number;
@@ -63,6 +75,7 @@ export class WaitingClients implements WaitListener {
   /** Deferred work: retries, and writes that the listener must not issue while a command is being applied. */
   #tasks: Task[] = [];
   readonly #endingProcesses = new Set<string>();
+  #endingWaits = 0;
   #lastNumber = 0;
   #firstDeadlineMs = Number.POSITIVE_INFINITY;
   #nowMs = 0;
@@ -78,6 +91,11 @@ export class WaitingClients implements WaitListener {
   /** The number of waiting clients that have a timeout. */
   get countWithTimeout(): number {
     return [...this.#clients.values()].filter(({ deadlineMs }) => Number.isFinite(deadlineMs)).length;
+  }
+
+  /** True while the wait of a client that has left is still to be removed from the replicated state. */
+  get isEndingWaits(): boolean {
+    return this.#endingWaits > 0;
   }
 
   get count(): number {
@@ -96,10 +114,12 @@ export class WaitingClients implements WaitListener {
     }
     for (const client of this.#clients.values()) {
       if (client.ticket === 0 || store.state.waits.get(this.#process, client.number) !== undefined) continue;
-      this.#answer(
-        client,
-        new Failure('unknown', 'this replica fell behind and loaded a snapshot from a peer'),
-      );
+      if (isTaking(client))
+        this.#answer(
+          client,
+          new Failure('unknown', 'this replica fell behind and loaded a snapshot from a peer'),
+        );
+      else this.#beginAgain(client);
     }
   }
 
@@ -116,7 +136,21 @@ export class WaitingClients implements WaitListener {
     this.#lastNumber += 1;
     const number = String(this.#lastNumber);
     const deadlineMs = planned.timeoutMs === 0 ? Number.POSITIVE_INFINITY : nowMs + planned.timeoutMs;
-    const client = { number, code, args, sink, token, deadlineMs, ticket: 0, takesSent: 0, takesKnown: 0 };
+    const client: WaitingClient = {
+      number,
+      code,
+      args,
+      sink,
+      token,
+      deadlineMs,
+      ticket: 0,
+      awaitsQuorum: !this.#options.availability.isCutOff,
+      isAnnounced: false,
+      isRegistered: false,
+      isBeginning: false,
+      takesSent: 0,
+      takesKnown: 0,
+    };
     this.#clients.set(number, client);
     this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, deadlineMs);
     this.#begin(client);
@@ -139,15 +173,11 @@ export class WaitingClients implements WaitListener {
     }
   }
 
-  /** Fails all blocked clients, because the replica is shutting down. */
+  /** Fails all blocked clients, because the replica has stopped. */
   refuseAll(reason: string): void {
     this.handovers.endAll();
-    for (const client of this.#clients.values()) {
-      // Without a ticket, the client's first attempt is still in flight.
-      const mayBeDone = client.ticket === 0 || isTaking(client);
-      this.#answer(client, new Failure(mayBeDone ? 'unknown' : 'notDone', reason));
-      this.#end(client.number);
-    }
+    for (const client of this.#clients.values())
+      this.#answer(client, new Failure(isTaking(client) ? 'unknown' : 'notDone', reason));
   }
 
   // --- Called by the store while commands are applied ---------------------------------------------
@@ -155,14 +185,9 @@ export class WaitingClients implements WaitListener {
   began(wait: Wait): void {
     const client = this.#clientOf(wait);
     if (client !== undefined) {
-      const isNew = client.ticket === 0;
       client.ticket = wait.ticket;
-      if (isNew)
-        client.sink.beginWait?.(
-          client.token,
-          () => this.#leave(client),
-          () => isTaking(client),
-        );
+      client.isRegistered = true;
+      this.#announce(client);
     } else if (wait.process === this.#process) this.#end(wait.number);
     else if (wait.process.startsWith(`${this.#options.self}-`)) this.#endAllOf(wait.process);
   }
@@ -184,22 +209,37 @@ export class WaitingClients implements WaitListener {
     if (client === undefined) return;
     if (reply !== undefined) this.#answer(client, reply);
     // The leader considered this process dead and ended its waits. Its clients return to their old positions.
-    else this.#schedule(0, () => this.#begin(client));
+    else this.#beginAgain(client);
   }
 
   // --- Commands of the log ------------------------------------------------------------------------
 
   #begin(client: WaitingClient): void {
-    if (!this.#isBlocked(client)) return;
+    if (!this.#isBlocked(client) || client.isRegistered || client.isBeginning) return;
     const { number, ticket, code, args } = client;
     const all = [this.#process, number, String(ticket), String(code), ...args];
-    this.#writeFor(client, INTERNAL.beginWait, all, (outcome) => {
-      if (outcome === WAITING) return;
-      if (!(outcome instanceof Failure)) return this.#answer(client, outcome);
-      if (ticket > 0) return this.#schedule(WAIT_RETRY_MS, () => this.#begin(client));
-      this.#answer(client, outcome);
-      if (outcome.kind === 'unknown') this.#end(number);
-    });
+    client.isBeginning = true;
+    const sink = this.#sinkFor(
+      client,
+      (outcome) => {
+        client.isBeginning = false;
+        if (outcome === WAITING || !this.#isBlocked(client)) return;
+        if (!(outcome instanceof Failure)) return this.#answer(client, outcome);
+        if (outcome.kind === 'notDone' && (ticket > 0 || (client.awaitsQuorum && isQuorumFailure(outcome)))) {
+          this.#announce(client);
+          return this.#schedule(WAIT_RETRY_MS, () => this.#begin(client));
+        }
+        this.#answer(client, outcome);
+        if (outcome.kind === 'unknown') this.#end(number);
+      },
+      client.awaitsQuorum || ticket > 0,
+    );
+    this.#options.write(INTERNAL.beginWait, all, sink, 0);
+  }
+
+  #beginAgain(client: WaitingClient): void {
+    client.isRegistered = false;
+    this.#schedule(0, () => this.#begin(client));
   }
 
   /** The reply arrives through `ended`, however long it takes to apply the command. */
@@ -207,21 +247,21 @@ export class WaitingClients implements WaitListener {
     if (!this.#isBlocked(client)) return endHandover?.();
     client.takesSent += 1;
     const take = client.takesSent;
-    this.#writeFor(client, INTERNAL.takeForWait, [this.#process, client.number], (outcome) => {
+    const sink = this.#sinkFor(client, (outcome) => {
       endHandover?.();
       // The commands of one process are applied in order, so this outcome settles all earlier ones too.
       const isKnown = !(outcome instanceof Failure);
       if (isKnown || (outcome.kind === 'notDone' && client.takesKnown === take - 1)) client.takesKnown = take;
-      if (isKnown) return;
-      if (this.#nowMs < client.deadlineMs) return this.#schedule(WAIT_RETRY_MS, () => this.#take(client));
-      if (!isTaking(client)) return;
-      this.#answer(client, new Failure('unknown', outcome.reason));
-      this.#end(client.number);
+      if (!isKnown) this.#schedule(WAIT_RETRY_MS, () => this.#take(client));
     });
+    this.#options.write(INTERNAL.takeForWait, [this.#process, client.number], sink, 0);
   }
 
   #end(number: string): void {
-    this.#writeUntilDone(INTERNAL.endWait, [this.#process, number]);
+    this.#endingWaits += 1;
+    this.#writeUntilDone(INTERNAL.endWait, [this.#process, number], () => {
+      this.#endingWaits -= 1;
+    });
   }
 
   /** The command ends all waits that began before it, so one in flight is enough. */
@@ -231,25 +271,20 @@ export class WaitingClients implements WaitListener {
     this.#writeUntilDone(INTERNAL.endWaitsOf, [process], () => this.#endingProcesses.delete(process));
   }
 
-  #writeUntilDone(code: number, args: readonly string[], done?: () => void, delayMs = 0): void {
+  #writeUntilDone(code: number, args: readonly string[], done: () => void, delayMs = 0): void {
     this.#schedule(delayMs, () =>
       this.#write(code, args, (outcome) => {
         if (outcome instanceof Failure) this.#writeUntilDone(code, args, done, WAIT_RETRY_MS);
-        else done?.();
+        else done();
       }),
     );
   }
 
   /** The command may produce the client's reply, so it waits until there is memory for that. */
-  #writeFor(
-    client: WaitingClient,
-    code: number,
-    args: readonly string[],
-    done: (outcome: Outcome) => void,
-  ): void {
+  #sinkFor(client: WaitingClient, done: (outcome: Outcome) => void, awaitsOutcome = false): WriteSink {
     const lacksRoom = (): boolean =>
       this.#isBlocked(client) && client.sink.lacksRoom?.(client.token) === true;
-    this.#options.write(code, args, { settle: (_token, outcome) => done(outcome), lacksRoom }, 0);
+    return { settle: (_token, outcome) => done(outcome), lacksRoom, awaitsOutcome };
   }
 
   #write(code: number, args: readonly string[], done: (outcome: Outcome) => void): void {
@@ -274,11 +309,22 @@ export class WaitingClients implements WaitListener {
     if (this.#clients.delete(client.number)) client.sink.settle(client.token, outcome);
   }
 
-  /** Called when the client has disconnected. */
-  #leave(client: WaitingClient): void {
-    if (this.#clients.delete(client.number)) this.#end(client.number);
+  #announce(client: WaitingClient): void {
+    if (client.isAnnounced) return;
+    client.isAnnounced = true;
+    client.sink.beginWait?.(
+      client.token,
+      () => this.#leave(client),
+      () => isTaking(client),
+    );
   }
 
+  /** Called when the client has disconnected. If its wait is registered later, `began` ends it. */
+  #leave(client: WaitingClient): void {
+    if (this.#clients.delete(client.number) && client.isRegistered) this.#end(client.number);
+  }
+
+  /** A client without a ticket does not time out, because its keys are not known to have been empty. */
   #expire(): void {
     this.#firstDeadlineMs = Number.POSITIVE_INFINITY;
     for (const client of this.#clients.values()) {
@@ -304,6 +350,6 @@ export class WaitingClients implements WaitListener {
 }
 
 /** True if an element may be on its way to the client. */
-function isTaking({ takesSent, takesKnown }: WaitingClient): boolean {
-  return takesKnown < takesSent;
+function isTaking({ isBeginning, takesSent, takesKnown }: WaitingClient): boolean {
+  return isBeginning || takesKnown < takesSent;
 }

@@ -3,16 +3,20 @@ import { describe, it } from 'node:test';
 import { commandByName } from '../../kv/execution/registry.ts';
 import { KeyedReply, NULL_ARRAY } from '../../redis/reply.ts';
 import { Caller } from '../../kv/testing/caller.ts';
+import { ReadGuard } from '../reads/read-guard.ts';
 import type { Outcome } from '../replica-api.ts';
 import { WaitingReads } from './waiting-reads.ts';
 
 /** A store with one reading client, and the replies that the client has received. */
 class Reader extends Caller {
   clockMs = 0;
-  readonly reads = new WaitingReads(
-    () => this.store,
-    () => this.clockMs,
-  );
+  readonly reads = new WaitingReads({
+    store: () => this.store,
+    nowMs: () => this.clockMs,
+    guard: new ReadGuard(),
+    availability: { isCutOff: false },
+    read: () => assert.fail('no read fails here, so none is repeated'),
+  });
   outcomes: Outcome[] = [];
   leave: (() => void) | undefined;
 

@@ -8,9 +8,10 @@ import { WRONG_TYPE } from '../../kv/error-replies.ts';
 import { qualifiedKey } from '../../kv/keyspace/qualified-key.ts';
 import { NULL_ARRAY } from '../../redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
-import { WAITING_READS_PER_TURN } from '../limits.ts';
-import { ReadGuard } from '../reads/read-guard.ts';
-import { Failure, handOver, type Outcome, type ReplySink } from '../replica-api.ts';
+import { WAIT_RETRY_MS, WAITING_READS_PER_TURN } from '../limits.ts';
+import { isQuorumFailure } from '../quorum-failures.ts';
+import type { ReadGuard } from '../reads/read-guard.ts';
+import { Failure, handOver, type Outcome, type ReplicaApi, type ReplySink } from '../replica-api.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
 
 interface WaitingRead {
@@ -23,7 +24,27 @@ interface WaitingRead {
   readonly deadlineMs: number;
 }
 
+/** A request whose first, linearizable read has failed for lack of a quorum. */
+interface Retry {
+  readonly code: number;
+  readonly args: readonly string[];
+  readonly sink: ReplySink;
+  readonly token: number;
+}
+
+export interface WaitingReadsOptions {
+  readonly store: () => Store;
+  readonly nowMs: () => number;
+  readonly guard: ReadGuard;
+  readonly availability: { readonly isCutOff: boolean };
+  /** Queues a linearizable read. */
+  readonly read: ReplicaApi['read'];
+}
+
 export class WaitingReads {
+  readonly #options: WaitingReadsOptions;
+  readonly #retries: Retry[] = [];
+  #retryAtMs = 0;
   readonly #store: () => Store;
   readonly #nowMs: () => number;
   readonly #guard: ReadGuard;
@@ -33,10 +54,11 @@ export class WaitingReads {
   readonly #changed = new Set<WaitingRead>();
   #firstDeadlineMs = Number.POSITIVE_INFINITY;
 
-  constructor(store: () => Store, nowMs: () => number, guard = new ReadGuard()) {
-    this.#guard = guard;
-    this.#store = store;
-    this.#nowMs = nowMs;
+  constructor(options: WaitingReadsOptions) {
+    this.#options = options;
+    this.#guard = options.guard;
+    this.#store = options.store;
+    this.#nowMs = options.nowMs;
     this.attach();
   }
 
@@ -51,26 +73,45 @@ export class WaitingReads {
   }
 
   /**
-   * For a blocking read, returns a sink that blocks the client if the read finds nothing. For any other
-   * command, returns `sink`.
+   * For a blocking read, returns a sink that blocks the client if the read finds nothing or no quorum. For
+   * any other command, returns `sink`.
    */
   wrapSink(code: number, args: readonly string[], sink: ReplySink): ReplySink {
     const plan = commandByCode(code)?.watching?.(args);
     if (plan === undefined) return sink;
-    return {
+    const awaitsQuorum = !this.#options.availability.isCutOff;
+    let state: 'new' | 'blocked' | 'gone' = 'new';
+    let waiting: WaitingRead | undefined;
+    const leave = (): void => {
+      state = 'gone';
+      if (waiting !== undefined) this.#forget(waiting);
+    };
+    const wrapped: ReplySink = {
       settle: (token, outcome) => {
-        if (outcome === NULL_ARRAY) this.#begin(code, plan, sink, token);
-        else sink.settle(token, outcome);
+        if (state === 'gone') return;
+        if (outcome === NULL_ARRAY) waiting = this.#begin(code, plan, sink, token);
+        else if (awaitsQuorum && isQuorumFailure(outcome))
+          this.#retries.push({ code, args, sink: wrapped, token });
+        else return sink.settle(token, outcome);
+        if (state === 'blocked') return;
+        state = 'blocked';
+        sink.beginWait?.(token, leave);
       },
-      takeSteps: (token, read) => sink.takeSteps?.(token, read) === true,
-      lacksRoom: (token) => sink.lacksRoom?.(token) === true,
+      takeSteps: (token, read) => state !== 'gone' && sink.takeSteps?.(token, read) === true,
+      lacksRoom: (token) => state !== 'gone' && sink.lacksRoom?.(token) === true,
       sinceMs: (token) => sink.sinceMs?.(token) ?? Number.POSITIVE_INFINITY,
     };
+    return wrapped;
   }
 
   /** Retries and times out reads. Called in every turn, after applying. Returns true if work remains. */
   work(context: Context): boolean {
     if (this.#nowMs() >= this.#firstDeadlineMs) this.#expire();
+    if (this.#retries.length > 0 && this.#nowMs() >= this.#retryAtMs) {
+      this.#retryAtMs = this.#nowMs() + WAIT_RETRY_MS;
+      for (const { code, args, sink, token } of this.#retries.splice(0))
+        this.#options.read(code, args, sink, token);
+    }
     let left = WAITING_READS_PER_TURN;
     for (const read of this.#changed) {
       if (left === 0) return true;
@@ -86,11 +127,12 @@ export class WaitingReads {
   }
 
   refuseAll(reason: string): void {
+    for (const { sink, token } of this.#retries.splice(0)) sink.settle(token, new Failure('notDone', reason));
     for (const read of this.#reads) this.#answer(read, new Failure('notDone', reason));
   }
 
   /** Blocks a read that found nothing. The store has not changed since that read ran. */
-  #begin(code: number, plan: WatchPlan, sink: ReplySink, token: number): void {
+  #begin(code: number, plan: WatchPlan, sink: ReplySink, token: number): WaitingRead {
     const deadlineMs = plan.timeoutMs === 0 ? Number.POSITIVE_INFINITY : this.#nowMs() + plan.timeoutMs;
     const { database = 0 } = plan;
     const read = {
@@ -107,7 +149,7 @@ export class WaitingReads {
       const reads = this.#byKey.get(key) ?? new Set();
       this.#byKey.set(key, reads.add(read));
     }
-    sink.beginWait?.(token, () => this.#forget(read));
+    return read;
   }
 
   #answer(read: WaitingRead, outcome: Outcome): void {

@@ -55,15 +55,12 @@ function refused(code: 'not-done' | 'not-caught-up' | 'older-release'): AdminAns
   return { kind: 'refused', code, reason: `it is ${code}` };
 }
 
-test('a replica is ready until it begins to drain, and accepts requests until it has to refuse them', () => {
+test('a replica is ready until it begins to drain', () => {
   const { drain } = new Scene(OTHER);
   drain.review();
   assert.deepEqual(drain.reasons, []);
   drain.begin(() => undefined);
   assert.deepEqual(drain.reasons, [SHUTTING_DOWN]);
-  assert.equal(drain.refusesRequests, false);
-  drain.refuseRequests();
-  assert.equal(drain.refusesRequests, true);
 });
 
 test('a follower has no leadership to transfer', () => {

@@ -1,7 +1,7 @@
 /**
  * Shuts a replica down without errors for clients. It reports that it is not ready, so that clients go
- * elsewhere. It transfers leadership, so that the cluster needs no election. It still serves requests for a
- * while, then refuses new ones and finishes the rest. The caller decides when each step begins.
+ * elsewhere. It transfers leadership, so that the cluster needs no election. It serves requests until
+ * the servers have closed their connections.
  */
 import type { Observer } from '../../events/replica-events.ts';
 import { replicaText } from '../../paxos/ballot.ts';
@@ -33,7 +33,6 @@ export class Drain {
   #isTransferInFlight = false;
   #transfers = 0;
   #lastRefusal = 'no voter was asked';
-  #refusesRequests = false;
 
   constructor(core: Core, admin: Admin, options: DrainOptions) {
     this.#core = core;
@@ -46,11 +45,6 @@ export class Drain {
     return this.#done === undefined ? [] : [SHUTTING_DOWN];
   }
 
-  /** True once new requests are refused. Earlier ones are still completed. */
-  get refusesRequests(): boolean {
-    return this.#refusesRequests;
-  }
-
   /**
    * Starts the drain, and must be called only once. It calls `done` within about `DRAIN_TRANSFER_MS_MAX`, or
    * immediately if another replica is already the leader. Time in which a replica is busy does not count.
@@ -59,10 +53,6 @@ export class Drain {
     this.#done = done;
     this.#deadlineMs = this.#core.patientMs + DRAIN_TRANSFER_MS_MAX;
     this.review();
-  }
-
-  refuseRequests(): void {
-    this.#refusesRequests = true;
   }
 
   /**

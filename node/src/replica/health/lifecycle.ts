@@ -17,7 +17,7 @@ export class Lifecycle {
     this.#applier = applier;
   }
 
-  /** The reason given to a client whose request is refused because the replica is draining or closed. */
+  /** The reason given to a client whose request is refused because the replica is closed. */
   get refusalReason(): string {
     const { failure } = this.#applier;
     if (failure !== undefined) return `this replica has halted: ${haltText(failure.halt)}`;

@@ -8,6 +8,7 @@ import type { Slot } from '../../paxos/ballot.ts';
 import type { ReadReady } from '../../paxos/message.ts';
 import { CostModel, type WorkListener } from '../../flow/cost-model.ts';
 import { READ_WORK_MAX } from '../limits.ts';
+import { NO_QUORUM } from '../quorum-failures.ts';
 import { ReadGuard } from './read-guard.ts';
 import { Failure, handOver, type Outcome, type ReplySink } from '../replica-api.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
@@ -30,8 +31,6 @@ interface ReadRound {
   /** The read index: the reads may run once this slot is applied. */
   index: Slot;
 }
-
-const NO_QUORUM = 'timed out waiting for a quorum';
 
 export class PendingReads {
   /** Receives the work done by each read, just before its reply is delivered. */

@@ -15,9 +15,14 @@ import { BATCH_BYTES_MAX, BATCH_WORK_MAX } from '../limits.ts';
 import { CostModel } from '../../flow/cost-model.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
+import { NO_QUORUM, NOT_ACCEPTED } from '../quorum-failures.ts';
 
-const NOT_ACCEPTED = 'timed out waiting for a leader';
-const NO_QUORUM = 'timed out waiting for a quorum';
+export interface WriteSink extends ReplySink {
+  /**
+   * If true, a request that a leader may have does not time out. It is answered when its outcome is known.
+   */
+  readonly awaitsOutcome?: boolean;
+}
 
 /** A bundle of local writes that has not been applied yet. */
 export class PendingBundle {
@@ -33,8 +38,10 @@ export class PendingBundle {
   /** The ballot of the leadership to which it was last submitted. */
   sentIn: Ballot | undefined;
   sentAtMs = 0;
+  /** False once the bundle has timed out. Its real outcome may still be unknown. */
+  isAwaited = true;
   /** An element is undefined once its request has been answered. */
-  #sinks: (ReplySink | undefined)[];
+  #sinks: (WriteSink | undefined)[];
   #tokens: readonly number[];
   /** The time at which the client of each request began to wait. */
   #sinceMs: readonly number[];
@@ -57,11 +64,6 @@ export class PendingBundle {
     this.#sinks = sinks;
     this.#tokens = tokens;
     this.#sinceMs = sinceMs;
-  }
-
-  /** False once all requests have been failed together. Their real outcome may still be unknown. */
-  get isAwaited(): boolean {
-    return this.#sinks.length > 0;
   }
 
   get count(): number {
@@ -95,6 +97,11 @@ export class PendingBundle {
     for (const [index, sink] of sinks.entries()) sink?.settle(this.#tokens[index] ?? 0, failure);
   }
 
+  timeOut(failure: Failure): void {
+    this.isAwaited = false;
+    this.settleLate(Number.POSITIVE_INFINITY, failure);
+  }
+
   isLate(beforeMs: number): boolean {
     return this.#sinceMs.every((sinceMs) => sinceMs <= beforeMs);
   }
@@ -107,7 +114,7 @@ export class PendingBundle {
     let oldestMs = Number.POSITIVE_INFINITY;
     for (const [index, sink] of this.#sinks.entries()) {
       const sinceMs = this.#sinceMs[index] as number;
-      if (sink === undefined) continue;
+      if (sink === undefined || sink.awaitsOutcome === true) continue;
       if (sinceMs > beforeMs) {
         oldestMs = Math.min(oldestMs, sinceMs);
         continue;
@@ -170,6 +177,11 @@ export class PendingWrites {
     return this.#shrinking > 0;
   }
 
+  /** True if a submitted write has timed out, and its outcome is still unknown. */
+  get hasExpired(): boolean {
+    return this.#expired > 0;
+  }
+
   get hasUnsubmitted(): boolean {
     return this.#submitted < this.#queue.length || this.#writer.count > 0;
   }
@@ -182,7 +194,7 @@ export class PendingWrites {
     return bytes;
   }
 
-  add(code: number, args: readonly string[], sink: ReplySink, token: number, nowMs: number): void {
+  add(code: number, args: readonly string[], sink: WriteSink, token: number, nowMs: number): void {
     const sinceMs = waitingSinceMs(sink, token, nowMs);
     if (sinceMs <= this.#lateBeforeMs) return sink.settle(token, new Failure('notDone', NOT_ACCEPTED));
     if (this.#writer.count === 0) this.#arrivedAtMs = nowMs;
@@ -275,6 +287,7 @@ export class PendingWrites {
    * are still queued will never be applied, so they may be submitted again in their original order.
    */
   resubmit(): void {
+    const expired = this.#queue.slice(0, this.#expired);
     const kept: PendingBundle[] = [];
     for (const pending of this.#queue) {
       if (!pending.isAwaited) continue;
@@ -284,6 +297,7 @@ export class PendingWrites {
     this.#queue = kept;
     this.#submitted = 0;
     this.#expired = 0;
+    for (const pending of expired) pending.settleAll(new Failure('notDone', NO_QUORUM));
   }
 
   /**
@@ -315,7 +329,7 @@ export class PendingWrites {
       // counts toward backpressure, because the proposer already limits how much is submitted.
       this.#expired += 1;
       this.#uncount(pending);
-      pending.settleAll(new Failure('unknown', NO_QUORUM));
+      pending.timeOut(new Failure('unknown', NO_QUORUM));
     }
     const first = this.#queue[this.#submitted];
     const oldestMs = first?.arrivedAtMs ?? (this.#writer.count > 0 ? this.#arrivedAtMs : undefined);
@@ -351,6 +365,7 @@ export class PendingWrites {
   close(): void {
     this.refuseUnsubmitted('this replica is shutting down');
     this.expire(Number.POSITIVE_INFINITY);
+    for (const pending of this.#queue) pending.settleAll(new Failure('unknown', NO_QUORUM));
   }
 
   #seal(): void {

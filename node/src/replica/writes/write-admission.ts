@@ -16,9 +16,9 @@ import type { ErrorReply } from '../../redis/reply.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Applier } from '../apply/applier.ts';
+import type { Availability } from '../availability.ts';
 import { WaitingClients } from '../blocking/waiting-clients.ts';
 import type { WaitingReads } from '../blocking/waiting-reads.ts';
-import type { Drain } from '../health/drain.ts';
 import type { ReadonlyLifecycle } from '../health/lifecycle.ts';
 import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
 import { Failure, type ReplySink } from '../replica-api.ts';
@@ -39,7 +39,7 @@ export interface WriteAdmissionOptions {
   readonly pendingWrites: PendingWrites;
   readonly waitingReads: WaitingReads;
   readonly versionUpgrade: Pick<ClusterVersionUpgrade, 'hasMemberBelow'>;
-  readonly drain: Pick<Drain, 'refusesRequests'>;
+  readonly availability: Pick<Availability, 'isCutOff'>;
   readonly lifecycle: ReadonlyLifecycle;
   readonly memoryPressure: MemoryPressure;
   readonly queue: FairQueue;
@@ -53,7 +53,7 @@ export class WriteAdmission {
   readonly #options: WriteAdmissionOptions;
 
   constructor(options: WriteAdmissionOptions) {
-    const { self, incarnation, clock, core, applier, versionUpgrade, queue } = options;
+    const { self, incarnation, clock, core, applier, versionUpgrade, queue, availability } = options;
     this.#options = options;
     this.versionGate = new VersionGate({
       version: () => core.configurations.version,
@@ -61,7 +61,13 @@ export class WriteAdmission {
       nowMs: () => clock.nowMs(),
       write: this.#route,
     });
-    this.waitingClients = new WaitingClients({ self, incarnation, applier, write: this.#enqueue });
+    this.waitingClients = new WaitingClients({
+      self,
+      incarnation,
+      applier,
+      availability,
+      write: this.#enqueue,
+    });
     // All uploads together get the share of one client.
     const share = queue.open(() => this.uploader.work(clock.nowMs()));
     const admitsPiece = (bytes: number): boolean => {
@@ -75,9 +81,8 @@ export class WriteAdmission {
 
   /** See `ReplicaApi.write`. */
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    const { lifecycle, drain } = this.#options;
-    if (lifecycle.isClosed || drain.refusesRequests)
-      return sink.settle(token, new Failure('notDone', lifecycle.refusalReason));
+    const { lifecycle } = this.#options;
+    if (lifecycle.isClosed) return sink.settle(token, new Failure('notDone', lifecycle.refusalReason));
     this.versionGate.write(code, args, sink, token);
   }
 

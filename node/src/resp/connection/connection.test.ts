@@ -194,7 +194,7 @@ test('QUIT gets a reply and closes the connection, and later requests are not ex
   assert.equal(replica.writes, 0);
 });
 
-test('when the replica shuts down, a connection gets the reply to one more request, and closes', async (context) => {
+test('when the replica shuts down, a connection gets its replies, and closes instead of getting a refusal', async (context) => {
   const replica = new ScriptedReplica();
   const server = await runServer(context, replica);
   const client = await RawClient.open(server.port);
@@ -209,8 +209,8 @@ test('when the replica shuts down, a connection gets the reply to one more reque
   await replica.called(2);
   replica.settle(0, 'A');
   replica.settle(1, new Failure('notDone', 'this replica is shutting down'));
-  await client.expectMatch(/^\$1\r\nA\r\n-CLUSTERDOWN .*shutting down.*\r\n$/);
   await client.expectClosed();
+  assert.equal(client.received, '$1\r\nA\r\n');
   await closed;
 });
 

@@ -16,7 +16,8 @@ import { Backpressure } from './backpressure.ts';
 import type { Client, ConnectionUsage, DispatcherOwner } from '../client/client.ts';
 import { Dispatcher } from '../dispatch/dispatcher.ts';
 import { READING_PAUSE_MS } from '../limits.ts';
-import { endSocket, Linger } from './linger.ts';
+import { endSocket } from './end-socket.ts';
+import { GracefulClose } from './graceful-close.ts';
 import { ByteQueue } from '../wire/byte-queue.ts';
 import { OutputBuffer } from '../wire/output-buffer.ts';
 import { RequestParser } from '../wire/parser.ts';
@@ -29,6 +30,8 @@ const WAITING_INPUT_BYTES_MAX = 64 * 1024;
 
 export class Connection implements DispatcherOwner {
   readonly client: Client;
+  /** The monotonic time at which the client connected. */
+  readonly openedMs = performance.now();
   readonly #socket: Socket;
   readonly #server: ServerContext;
   /** Calls `work()` once at the end of the turn. */
@@ -42,7 +45,8 @@ export class Connection implements DispatcherOwner {
   readonly #output: OutputBuffer;
   readonly #backpressure: Backpressure;
   readonly #dispatcher: Dispatcher;
-  readonly #linger = new Linger(() => this.work());
+  /** Set once the replica is shutting down. */
+  #closing: GracefulClose | undefined;
   /** The parser holds a request that must wait for earlier ones. */
   #hasWaitingRequest = false;
   /** True while requests are pending that cannot be taken yet. The socket is not read in the meantime. */
@@ -158,15 +162,27 @@ export class Connection implements DispatcherOwner {
     this.work();
   }
 
-  /** Called when the replica shuts down. See `Linger`. */
-  beginLinger(): void {
-    this.#linger.begin(this.#server.clock() - this.client.lastRequestAtMs);
-    this.endIfIdle();
+  /** Called every `CLOSE_SWEEP_MS` while the server closes. See `GracefulClose`. */
+  closeGracefully(elapsedMs: number): void {
+    if (this.#closed) return;
+    const closing = (this.#closing ??= new GracefulClose());
+    const isIdle = this.#ending
+      ? this.#socket.writableFinished
+      : this.#output.isEmpty && this.#isBetweenRequests;
+    closing.sweep(elapsedMs, isIdle);
+    if (this.#socket.writableEnded) return;
+    if (this.#dispatcher.cancelWait() || closing.endsNow) this.drain();
   }
 
-  /** To be called every `LINGER_MS` after `beginLinger`. */
-  endIfIdle(): void {
-    if (this.#linger.isOver(this.#output.isEmpty)) this.drain();
+  /** The socket, if it is half-closed and its client has been silent since. */
+  get abandonedSocket(): Socket | undefined {
+    return !this.#closed && this.#closing?.isAbandoned === true ? this.#socket : undefined;
+  }
+
+  /** True unless the client is in the middle of a request, a pipeline or a transaction. */
+  get #isBetweenRequests(): boolean {
+    const { queuedCommands, watchedKeys } = this.client.transaction;
+    return !this.#stalled && this.#inputBytes === 0 && queuedCommands < 0 && watchedKeys === 0;
   }
 
   replied(): void {
@@ -212,6 +228,7 @@ export class Connection implements DispatcherOwner {
   }
 
   #receive(chunk: Buffer): void {
+    this.#closing?.noteInput();
     // Input after QUIT or a protocol error is read and discarded, so that the client's EOF can arrive.
     if (this.#ending) return;
     this.#dispatcher.arrivedMs = performance.now();
@@ -241,9 +258,9 @@ export class Connection implements DispatcherOwner {
         const parsed = this.#parser.next();
         if (parsed === 'more') {
           if (this.#fetchInput()) continue;
+          if (this.#closing?.endsAfterPipeline === true && this.#isBetweenRequests) this.#ending = true;
           return;
         }
-        this.#linger.received();
         if (parsed === 'error') {
           this.#dispatcher.refuseStream();
           this.#ending = true;
@@ -284,11 +301,17 @@ export class Connection implements DispatcherOwner {
   }
 
   #sendReplies(): void {
-    if (this.#closed || this.#linger.holdsBack()) return;
+    if (this.#closed) return;
+    if (this.#closing !== undefined && this.#replies.hasRefusal) {
+      // Programs treat an error as fatal, but send the request elsewhere if the connection closes instead.
+      this.#ending = true;
+      if (this.#replies.unsettled > 0) return;
+      this.#replies.silenceLastRefusals();
+    }
     if (this.#output.send()) return this.workLater();
-    if (!this.#output.isEmpty) return;
-    if (this.#linger.isLast && !this.#stalled && !this.#dispatcher.isInTransaction) this.#ending = true;
-    if (this.#ending) endSocket(this.#socket, this.#parser.error !== '');
+    if (!this.#ending || !this.#output.isEmpty) return;
+    if (this.#closing === undefined) endSocket(this.#socket, this.#parser.error !== '');
+    else if (this.#replies.pushBytes === 0) this.#socket.end();
   }
 
   #accountMemory(): void {

@@ -11,6 +11,7 @@ import type { ReplyStream } from '../wire/reply-stream.ts';
 import type { LongReplies } from '../../flow/long-replies.ts';
 import type { ReplyNeed } from '../../flow/reply-memory.ts';
 import { COMMANDS } from '../../kv/commands/client-commands.ts';
+import { Failure } from '../../replica/replica-api.ts';
 
 const NO_ARGUMENTS: readonly string[] = [];
 const RING_START = 8;
@@ -45,6 +46,10 @@ function returnsValues(name: string, args: readonly string[]): boolean {
 
 function mayBeLong(name: string, args: readonly string[], route: Route): boolean {
   return route === 'read' || route === 'readInLog' || (route === 'write' && returnsValues(name, args));
+}
+
+function isRefusal({ done, value }: PendingReply): boolean {
+  return done && value instanceof Failure && value.kind === 'notDone';
 }
 
 /** Accounts for the memory of a queue. */
@@ -355,6 +360,27 @@ export class ReplyQueue {
     reply.finish = undefined;
     this.#first = (this.#first + 1) & TOKEN_MASK;
     this.#length -= 1;
+  }
+
+  /** Whether an unsent reply says that the replica could not execute its request. */
+  get hasRefusal(): boolean {
+    return this.#ring.some(isRefusal);
+  }
+
+  /**
+   * Suppresses all replies from a refusal on. A refusal is kept if a later request may have had an effect,
+   * because clients match replies to requests by their position. All requests must be settled.
+   */
+  silenceLastRefusals(): void {
+    const unsent = Array.from(
+      { length: this.#length },
+      (_, index) => this.#ring[(this.#first + index) & (this.#ring.length - 1)] as PendingReply,
+    );
+    const lastEffect = unsent.findLastIndex(
+      (reply) => !reply.silent && reply.route !== 'server' && reply.route !== 'read' && !isRefusal(reply),
+    );
+    const first = unsent.findIndex((reply, index) => index > lastEffect && isRefusal(reply));
+    if (first >= 0) for (const reply of unsent.slice(first)) reply.silent = true;
   }
 
   /** Called when the connection closes. Drops its replies, and cancels its reads in steps. */

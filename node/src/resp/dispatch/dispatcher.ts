@@ -12,7 +12,7 @@ import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import { encodedBytes, mayBeUploaded } from '../../kv/wrappers/uploaded-request.ts';
-import { ErrorReply, OK, Status } from '../../redis/reply.ts';
+import { ErrorReply, NULL_ARRAY, OK, Status } from '../../redis/reply.ts';
 import type { Failure, Outcome, ReplySink } from '../../replica/replica-api.ts';
 import type { Backpressure } from '../connection/backpressure.ts';
 import type { Client, ClientHandle, DispatcherOwner } from '../client/client.ts';
@@ -110,10 +110,6 @@ export class Dispatcher implements ReplySink, Caller {
     return this.#transaction.bytes;
   }
 
-  get isInTransaction(): boolean {
-    return this.#transaction.open;
-  }
-
   /** Whether any request may be dispatched now. */
   mayDispatch(): boolean {
     if (!this.#awaitsOutcome) return !this.access.isCatchingUp && this.#leavePause === undefined;
@@ -121,13 +117,18 @@ export class Dispatcher implements ReplySink, Caller {
     return !this.#awaitsOutcome;
   }
 
-  /** Whether the current request must still wait for earlier ones. */
+  /** Whether the current request must still wait, usually for earlier ones. */
   mustWait(): boolean {
     if (this.client.subscriber?.isCatchingUp === true || this.#awaitsSubscription) return true;
     const entry = commandEntry(this.#parser.name);
-    return (
-      entry !== undefined && mustWaitForEarlier(entry, this.#parser.bytes, this.#replies, this.#transaction)
-    );
+    return entry !== undefined && this.#isHeld(entry);
+  }
+
+  /** A replica that is starting answers only the commands that need no data, such as `PING` and `INFO`. */
+  #isHeld(entry: CommandEntry): boolean {
+    if (this.server.isStarting && (entry.run === undefined || entry.delegate !== undefined || entry.isPubSub))
+      return true;
+    return mustWaitForEarlier(entry, this.#parser.bytes, this.#replies, this.#transaction);
   }
 
   /**
@@ -142,7 +143,7 @@ export class Dispatcher implements ReplySink, Caller {
       refuseLargeRequest(entry, args, this.#parser.bytes) ??
       this.client.subscriber?.refusalOf(entry.name);
     if (refusal !== undefined) return this.#refuseCommand(entry, refusal);
-    if (mustWaitForEarlier(entry, this.#parser.bytes, this.#replies, this.#transaction)) return false;
+    if (this.#isHeld(entry)) return false;
     if (this.server.pause.mode !== undefined && this.#waitsForPause(entry, args)) return false;
     if (entry.isPubSub && this.#mustCatchUp(entry)) return false;
     const kind = admissionKind(entry, this.#replies, this.#transaction, this.client.readOnly);
@@ -209,6 +210,9 @@ export class Dispatcher implements ReplySink, Caller {
   /** Stops waiting because the client has closed or half-closed the connection. */
   leave(): void {
     this.#hasLeft = true;
+    // A blocking command that is held until the replica has started must not take an element later.
+    if (this.server.isStarting && commandEntry(this.#parser.name)?.data?.waiting !== undefined)
+      return this.#connection.kill();
     const leave = this.#wait?.leave ?? this.#leavePause;
     if (leave === undefined) return;
     this.#endWait();
@@ -237,6 +241,21 @@ export class Dispatcher implements ReplySink, Caller {
     wait.leave();
     this.settle(wait.token, reply);
     return true;
+  }
+
+  /**
+   * Drops the request of a blocked or paused client without a reply. If it returns true, the caller must end
+   * the connection. It returns false while an element may be on its way to the client.
+   */
+  cancelWait(): boolean {
+    if (this.#leavePause !== undefined) {
+      this.#leavePause();
+      this.#endPause();
+      return true;
+    }
+    if (this.#wait === undefined || this.#wait.isTaking?.() === true) return false;
+    this.#replies.at(this.#wait.token).silent = true;
+    return this.unblock(NULL_ARRAY);
   }
 
   get isWaiting(): boolean {
@@ -273,7 +292,7 @@ export class Dispatcher implements ReplySink, Caller {
 
   /** The replica calls this with the outcome of a request. */
   settle(token: number, outcome: Outcome): void {
-    this.#endWait();
+    if (this.#wait?.token === token) this.#endWait();
     const reply = this.#replies.at(token);
     this.#backpressure.replied();
     this.#backpressure.executed(reply.route);

@@ -12,7 +12,7 @@ export interface Call {
   readonly args: readonly string[];
   settle(outcome: Outcome): void;
   /** Blocks the client, as `BLPOP` does on an empty list. */
-  block(): void;
+  block(isTaking?: () => boolean): void;
 }
 
 export class ScriptedReplica implements ReplicaApi {
@@ -75,7 +75,7 @@ export class ScriptedReplica implements ReplicaApi {
       code,
       args,
       settle: (outcome) => sink.settle(token, outcome),
-      block: () => sink.beginWait?.(token, () => undefined),
+      block: (isTaking) => sink.beginWait?.(token, () => undefined, isTaking),
     });
     this.#changed();
   }

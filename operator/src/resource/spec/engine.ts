@@ -1,7 +1,9 @@
 /** Settings of the replicas that can change while the cluster runs. */
-import { atLeast, boolean, defaulted, optional, quantity, record } from '../schema/description.ts';
+import { atLeast, boolean, defaulted, integer, optional, quantity, record } from '../schema/description.ts';
 
 const QUOTA_MIN = '1Mi';
+/** A longer timeout than a day is no better than none. */
+const QUORUM_LOSS_SECONDS_MAX = 86_400;
 
 export const ENGINE = record("The replicas' settings. A change restarts the pods one at a time.", {
   dataQuota: optional(
@@ -26,5 +28,13 @@ export const ENGINE = record("The replicas' settings. A change restarts the pods
       "Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.",
     ),
     false,
+  ),
+  quorumLossTimeoutSeconds: optional(
+    integer(
+      'The time without a quorum after which a replica disconnects its clients, so that they reconnect to ' +
+        'another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected. Requires ' +
+        'release 0.4.0 or later.',
+      { min: 0, max: QUORUM_LOSS_SECONDS_MAX },
+    ),
   ),
 });

@@ -1,0 +1,12 @@
+/** The reasons for which a request fails while its replica has no quorum. */
+import { Failure, type Outcome } from './replica-api.ts';
+
+export const NO_LEADER = 'no leader is known';
+export const NOT_ACCEPTED = 'timed out waiting for a leader';
+export const NO_QUORUM = 'timed out waiting for a quorum';
+
+const REASONS: ReadonlySet<string> = new Set([NO_LEADER, NOT_ACCEPTED, NO_QUORUM]);
+
+export function isQuorumFailure(outcome: Outcome): outcome is Failure {
+  return outcome instanceof Failure && REASONS.has(outcome.reason);
+}

@@ -1,0 +1,40 @@
+/** A replica that has no quorum for too long closes its connections, so that its clients go elsewhere. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import { test } from 'node:test';
+import { RawClient } from '../../node/src/resp/testing/raw-client.ts';
+import { inTime } from '../../node/src/testing/eventually.ts';
+import { RealCluster } from '../testing/real-cluster.ts';
+
+test('a replica that is cut off keeps only stale readers, and answers new connections with errors', async (t) => {
+  const cluster = await RealCluster.start(t, 3, {
+    program: path.join(import.meta.dirname, '../programs/testing/replica-with-options.ts'),
+    environment: { REPLICA_OPTIONS: '--quorum-loss-timeout=4s' },
+  });
+  const { redisPort, httpPort } = cluster.address(0);
+  const open = async (request: string, reply = ''): Promise<RawClient> => {
+    const client = await RawClient.open(redisPort);
+    t.after(() => client.close());
+    await client.ask(`${request}\n`, reply);
+    return client;
+  };
+  const closing = [
+    await open('SET k v', '+OK\r\n'),
+    await open('BRPOP jobs 0'),
+    await open('SUBSCRIBE c', '*3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n'),
+  ];
+  const stale = await open('READONLY', '+OK\r\n');
+  const watch = await fetch(`http://127.0.0.1:${httpPort}/v1/watch?key=k`);
+  assert.equal(watch.status, 200);
+
+  await cluster.kill(1, 2);
+  closing.push(await open('BRPOP jobs 1'), await open('XREAD BLOCK 1000 STREAMS s $'));
+  for (const client of closing) {
+    await client.expectClosed();
+    assert.equal(client.received, '');
+  }
+  await inTime('the watch ends', watch.text());
+  await stale.ask('GET k\n', '$1\r\nv\r\n');
+  for (const request of ['GET k', 'BRPOP jobs 0'])
+    await (await open(request)).expectMatch(/^-CLUSTERDOWN no leader is known/);
+});
