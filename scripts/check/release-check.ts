@@ -66,6 +66,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
     commands: ['PAXOSKV_TEST_UNBROKEN=1 npm run test:programs', 'npm run test:programs'],
     needs: LANGUAGES,
   },
+  script('restarts', 'python', 'sidekiq', 'valkey'),
   script('sentinel', ...LANGUAGES),
   script('scale', ...LANGUAGES),
   script('superset', 'python'),

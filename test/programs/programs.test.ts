@@ -88,7 +88,9 @@ test('programs for Redis, while the leader is killed', { concurrency: true }, as
         // Pub/sub messages pass through the leader, whichever replica the clients are connected to.
         const faults = SPARED === undefined || guarantee === BROADCAST ? KILLS : 0;
         await run.drain(faults);
-        each.diagnostic(`${run.figures}; ${guarantee.check(run, faults)}`);
+        each.diagnostic(
+          `${run.figures}, worked after ${run.intervalsWorked} kills; ${guarantee.check(run, faults)}`,
+        );
       }),
     ),
   );

@@ -95,7 +95,7 @@ function request(words: readonly string[]): string {
 }
 
 /** Where the reply that begins at `start` ends; undefined while a part of it is missing. */
-function endOfReply(text: string, start: number): number | undefined {
+export function endOfReply(text: string, start: number): number | undefined {
   const lineEnd = text.indexOf('\r\n', start);
   if (lineEnd === -1) return undefined;
   const kind = text[start];

@@ -74,3 +74,29 @@ export const PROGRAMS: readonly Program[] = [
     guarantee: queue({ lostPerKill: 1, repeatedPerKill: 1 }),
   },
 ];
+
+const EVERY_JOB = queue({ lostPerKill: 0, repeatedPerKill: 1 });
+
+/** The job queues that are tested through planned restarts, without any setting but the address. */
+export const DEFAULT_QUEUES: readonly Program[] = [
+  {
+    name: 'Sidekiq',
+    language: 'ruby',
+    client: ['ruby', 'sidekiq_app.rb'],
+    worker: ['sidekiq', '--require', './sidekiq_app.rb'],
+    guarantee: EVERY_JOB,
+  },
+  {
+    name: 'Celery',
+    ...python('celery_defaults'),
+    worker: pythonModule('celery -A celery_defaults_app worker'),
+    guarantee: EVERY_JOB,
+  },
+  {
+    name: 'RQ',
+    ...python('rq'),
+    worker: pythonModule('rq.cli worker --config driver --quiet'),
+    guarantee: EVERY_JOB,
+  },
+  { name: 'BullMQ', ...node('bullmq-defaults'), guarantee: EVERY_JOB },
+];

@@ -24,11 +24,11 @@ export class ProgramRun implements History {
   readonly answers: Answer[] = [];
   readonly done: number[] = [];
   intervalsWorked = 0;
-  readonly #program: Program;
+  readonly program: Program;
   readonly #lines: string[] = [];
   readonly #clients: readonly ApplicationProcess[];
   readonly #workers: readonly ApplicationProcess[];
-  readonly #load: Promise<unknown>;
+  #load: Promise<unknown>;
   #requests = 0;
   #isLoaded = true;
 
@@ -36,7 +36,7 @@ export class ProgramRun implements History {
   constructor(program: Program, port: number, isRush: () => boolean) {
     const start = (line: CommandLine): ApplicationProcess =>
       new ApplicationProcess(line, folderOf(program.language), port, (text) => this.#hear(text));
-    this.#program = program;
+    this.program = program;
     this.#workers = program.worker === undefined ? [] : [start(program.worker)];
     this.#clients = Array.from({ length: program.clients ?? 1 }, () => start(program.client));
     this.#load = Promise.all(this.#clients.map((client) => this.#ask(client, isRush)));
@@ -44,8 +44,12 @@ export class ProgramRun implements History {
 
   get figures(): string {
     const failed = this.answers.filter(({ values }) => values === undefined).length;
-    const restarts = [...this.#clients, ...this.#workers].reduce((sum, { starts }) => sum + starts - 1, 0);
-    return `${this.answers.length} requests, ${failed} failed, ${restarts} restarts, worked after ${this.intervalsWorked} kills`;
+    return `${this.answers.length} requests, ${failed} failed, ${this.exits} exits`;
+  }
+
+  /** How often a process of the program has exited and been restarted. */
+  get exits(): number {
+    return [...this.#clients, ...this.#workers].reduce((sum, { starts }) => sum + starts - 1, 0);
   }
 
   get output(): string {
@@ -54,7 +58,7 @@ export class ProgramRun implements History {
 
   async works(): Promise<void> {
     await eventually(
-      () => `${this.#program.name} works\n${this.output}`,
+      () => `${this.program.name} works\n${this.output}`,
       this.#progressFromNow(),
       PROGRESS_MS_MAX,
     );
@@ -68,15 +72,27 @@ export class ProgramRun implements History {
     if (hasProgressed() || this.done.length > doneBefore + BACKLOG_MAX) this.intervalsWorked += 1;
   }
 
+  endLoad(): void {
+    this.#isLoaded = false;
+  }
+
+  /** Loads a drained program until it has done a new job, and drains it again. */
+  async workOnce(): Promise<void> {
+    this.#isLoaded = true;
+    this.#load = Promise.all(this.#clients.map((client) => this.#ask(client, () => false)));
+    await this.works();
+    await this.drain(0);
+  }
+
   /** Stops the load, and gives the program time to finish the work that it has accepted. */
   async drain(kills: number): Promise<void> {
-    this.#isLoaded = false;
+    this.endLoad();
     await inTime('the last requests are answered', this.#load);
-    const { lostPerKill } = this.#program.guarantee;
+    const { lostPerKill } = this.program.guarantee;
     if (lostPerKill === undefined) return;
     const untilMs = performance.now() + STRAGGLER_MS;
     await eventually('late jobs are done', () => missing(this).length === 0 || performance.now() > untilMs);
-    if (this.#program.recoversByRestart === true) for (const worker of this.#workers) worker.kill();
+    if (this.program.recoversByRestart === true) for (const worker of this.#workers) worker.kill();
     await eventually(
       () => `these jobs are done: ${missing(this).join(' ')}\n${this.output}`,
       () => missing(this).length <= lostPerKill * kills,
@@ -85,14 +101,14 @@ export class ProgramRun implements History {
   }
 
   stop(): void {
-    this.#isLoaded = false;
+    this.endLoad();
     for (const each of [...this.#clients, ...this.#workers]) each.stop();
   }
 
   /** Returns a function that reports whether a request sent from now on has succeeded and its job is done. */
   #progressFromNow(): () => boolean {
     const first = this.#requests;
-    const hasJobs = this.#program.guarantee.lostPerKill !== undefined;
+    const hasJobs = this.program.guarantee.lostPerKill !== undefined;
     const isServed = ({ number, values }: Answer): boolean =>
       number >= first && values !== undefined && (!hasJobs || this.done.includes(number));
     return () => this.answers.some(isServed);

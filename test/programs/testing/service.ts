@@ -3,21 +3,40 @@
  * replica, and closes when that replica dies.
  */
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
-import { pipeline } from 'node:stream';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { TestContext } from 'node:test';
+import { endOfReply } from '../../testing/resp-connection.ts';
 
-/** Returns the port of the service. */
-export async function startService(t: TestContext, readyPorts: () => readonly number[]): Promise<number> {
+/** Returns the port of the service. `onError` gets each error reply that passes through it. */
+export async function startService(
+  t: TestContext,
+  readyPorts: () => readonly number[],
+  onError?: (error: string) => void,
+): Promise<number> {
   let connections = 0;
-  const server = createServer({ noDelay: true }, (client) => {
+  const server = createServer({ noDelay: true, allowHalfOpen: true }, (client) => {
     const ports = readyPorts();
     const port = ports[connections % ports.length] as number;
     connections += 1;
+    const replica = connect({ host: '127.0.0.1', port, noDelay: true, allowHalfOpen: true });
+    client.pipe(replica).pipe(client);
     // The client sees any failure as a closed connection.
-    pipeline(client, connect({ host: '127.0.0.1', port, noDelay: true }), client, () => client.destroy());
+    replica.on('error', () => client.destroy());
+    client.on('error', () => replica.destroy());
+    if (onError !== undefined) watchReplies(replica, onError);
   });
   t.after(() => void server.close());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return (server.address() as AddressInfo).port;
+}
+
+function watchReplies(replica: Socket, onError: (error: string) => void): void {
+  let text = '';
+  replica.on('data', (chunk: Buffer) => {
+    text += chunk.toString('latin1');
+    for (let end = endOfReply(text, 0); end !== undefined; end = endOfReply(text, 0)) {
+      if (text.startsWith('-')) onError(text.slice(1, end).trim());
+      text = text.slice(end);
+    }
+  });
 }

@@ -1,0 +1,149 @@
+/**
+ * Job queues with their default settings work behind a load balancer, while all replicas are restarted in
+ * turn. The same programs on Valkey, which closes their connections, are the control. See README.md.
+ */
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { startRedisProgram } from '../../node/src/resp/testing/redis-server.ts';
+import { RealCluster } from '../testing/real-cluster.ts';
+import { RespConnection } from '../testing/resp-connection.ts';
+import { installAll } from './testing/languages.ts';
+import { DEFAULT_QUEUES } from './testing/program-list.ts';
+import { ProgramRun } from './testing/program-run.ts';
+import { startService } from './testing/service.ts';
+
+/** Each rolling restart stops all three replicas. */
+const ROLLS = Number(process.env['PAXOSKV_TEST_RESTARTS'] ?? 20);
+const VALKEY = process.env['PAXOSKV_TEST_VALKEY'];
+/** The control closes the connections this often, and more often if it has to reproduce an exit. */
+const CONTROL_CLOSES_MIN = 3;
+const CONTROL_CLOSES_MAX = 60;
+/** Only a failing test reaches this timeout. */
+const RESTART_MS_MAX = 180_000;
+/** This is several times the timeout of the `BRPOP` of Celery and Sidekiq, and includes their heartbeats. */
+const OUTAGE_MS = 12_000;
+
+const missing = await installAll(DEFAULT_QUEUES.map(({ language }) => language));
+const skip =
+  [...missing.values()].find((reason) => reason !== undefined) ??
+  (VALKEY === undefined && 'PAXOSKV_TEST_VALKEY does not name a valkey-server');
+
+/** The programs, behind one load balancer that records the error replies. */
+class Queues {
+  readonly runs: ProgramRun[] = [];
+  readonly errors = new Set<string>();
+  isRush = false;
+
+  static async start(t: TestContext, readyPorts: () => readonly number[]): Promise<Queues> {
+    const queues = new Queues();
+    const port = await startService(t, readyPorts, (error) => queues.errors.add(error));
+    t.after(() => queues.stop());
+    queues.runs.push(...DEFAULT_QUEUES.map((program) => new ProgramRun(program, port, () => queues.isRush)));
+    await queues.work();
+    return queues;
+  }
+
+  /** The names of the programs of which a process has exited. */
+  get exited(): Set<string> {
+    return new Set(this.runs.filter(({ exits }) => exits > 0).map(({ program }) => program.name));
+  }
+
+  async work(): Promise<void> {
+    await Promise.all(this.runs.map((run) => run.works()));
+  }
+
+  stop(): void {
+    for (const run of this.runs) run.stop();
+  }
+}
+
+async function runControl(t: TestContext, exited: ReadonlySet<string>): Promise<Queues> {
+  const port = await startRedisProgram(t, VALKEY as string);
+  const control = await Queues.start(t, () => [port]);
+  const admin = await RespConnection.open(port);
+  control.isRush = true;
+  for (let closes = 0; closes < CONTROL_CLOSES_MAX; closes += 1) {
+    if (closes >= CONTROL_CLOSES_MIN && [...exited].every((name) => control.exited.has(name))) break;
+    assert.match((await admin.ask('CLIENT', 'KILL', 'USER', 'default')) ?? '', /^:[1-9]/);
+    await control.work();
+  }
+  admin.close();
+  control.stop();
+  return control;
+}
+
+/** The servers word the same error differently after its first words. */
+function kindOf(error: string): string {
+  return error.split(' ', 3).join(' ');
+}
+
+test(`job queues with default settings, through ${ROLLS} rolling restarts`, { skip }, async (t) => {
+  const cluster = await RealCluster.start(t);
+  let ready = cluster.indexes;
+  const queues = await Queues.start(t, () => ready.map((index) => cluster.address(index).redisPort));
+  for (let roll = 0; roll < ROLLS; roll += 1) {
+    for (const index of cluster.indexes) {
+      queues.isRush = true;
+      ready = cluster.indexes.filter((other) => other !== index);
+      cluster.signal(index, 'SIGTERM');
+      assert.equal(await cluster.ended(index), 'exit code 0');
+      queues.isRush = false;
+      cluster.restart(index);
+      await cluster.allReady(RESTART_MS_MAX);
+      ready = cluster.indexes;
+    }
+    await queues.work();
+  }
+  for (const run of queues.runs) run.endLoad();
+  for (const run of queues.runs) {
+    const { name, guarantee } = run.program;
+    await t.test(`${name} ${guarantee.title}`, async (each) => {
+      await run.drain(0);
+      each.diagnostic(`${run.figures}; ${guarantee.check(run, ROLLS * cluster.indexes.length)}`);
+    });
+  }
+  await cluster.assertSameState();
+  const { exited } = queues;
+  const errors = [...queues.errors];
+
+  await t.test('idle workers survive a short loss of the quorum', async () => {
+    const exits = queues.runs.map((run) => run.exits);
+    // These restarts move all connections to the replica that remains.
+    ready = [0];
+    for (const index of [1, 2]) {
+      cluster.signal(index, 'SIGTERM');
+      await cluster.ended(index);
+      cluster.restart(index);
+      await cluster.allReady(RESTART_MS_MAX);
+    }
+    const workOnce = (): Promise<unknown> => Promise.all(queues.runs.map((run) => run.workOnce()));
+    await workOnce();
+    await cluster.kill(1, 2);
+    await pause(OUTAGE_MS);
+    for (const index of [1, 2]) cluster.restart(index);
+    await cluster.allReady(RESTART_MS_MAX);
+    await workOnce();
+    for (const [index, run] of queues.runs.entries()) assert.equal(run.exits, exits[index], run.output);
+  });
+  queues.stop();
+
+  const control = await runControl(t, exited);
+  await t.test('the only error replies are those that Valkey also sends, such as NOSCRIPT', (each) => {
+    each.diagnostic(`error replies: ${errors.join('; ') || 'none'}`);
+    const usual = new Set(Array.from(control.errors, kindOf));
+    assert.deepEqual(
+      errors.filter((error) => !usual.has(kindOf(error))),
+      [],
+    );
+  });
+  await t.test('a process exits only if it also does when Valkey closes its connections', (each) => {
+    each.diagnostic(
+      `exits: ${[...exited].join() || 'none'}; on Valkey: ${[...control.exited].join() || 'none'}`,
+    );
+    assert.deepEqual(
+      [...exited].filter((name) => !control.exited.has(name)),
+      [],
+    );
+  });
+});
