@@ -220,7 +220,7 @@ export class SnapshotFetcher {
       const target = this.#readBuffer.subarray(0, left);
       part.readInto(restore.bytes, target, (error, bytes) => {
         if (error !== undefined) return this.#failed(transfer, error);
-        this.#restore(transfer, part, target.subarray(0, bytes));
+        this.#rewrite(transfer, part, target.subarray(0, bytes));
       });
       return;
     }
@@ -229,6 +229,19 @@ export class SnapshotFetcher {
     transfer.isRestoring = true;
     piece.isRestored = true;
     this.#restore(transfer, part, piece.bytes);
+  }
+
+  /**
+   * An earlier process may have died right after a failed sync. The kernel then still serves the bytes, but
+   * no sync makes them durable until they are written again.
+   */
+  #rewrite(transfer: Transfer, part: SnapshotPart, bytes: Uint8Array): void {
+    if (this.#transfer !== transfer || transfer.isFinished) return;
+    // The next transfer may reuse the read buffer while this write is in progress.
+    part.write(transfer.restore.bytes, bytes.slice(), (error) => {
+      if (error !== undefined) return this.#failed(transfer, error);
+      this.#restore(transfer, part, bytes);
+    });
   }
 
   #restore(transfer: Transfer, part: SnapshotPart, bytes: Uint8Array): void {
@@ -355,10 +368,7 @@ export class SnapshotFetcher {
     this.#startOverLater(transfer);
   }
 
-  /**
-   * The file is removed, because it must not be resumed: after a failed sync, reads may return data that no
-   * later sync makes durable.
-   */
+  /** The file is removed, which frees its space on a full disk. */
   #startOverLater(transfer: Transfer): void {
     const { clock, failed, snapshots } = this.#parts;
     this.#notBeforeMs = clock.nowMs() + SNAPSHOT_SPACE_RETRY_MS;

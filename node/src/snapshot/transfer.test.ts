@@ -384,6 +384,30 @@ test('a snapshot whose last sync failed is fetched again from its beginning', as
   assert.deepEqual(world.installed, [{ slot: 50, digest: storeAt(50).state.digest.text }]);
 });
 
+test('a snapshot is durable although it was resumed from bytes that a failed sync had dropped', async (t) => {
+  const world = new World();
+  await world.addServer(1, 50);
+  await world.startFetcher();
+  world.servers.get(1)?.offer(LAGGARD, 1);
+  const image = (suffix: string) => world.files.images().get(`snapshot-000000000050${suffix}`) ?? [];
+  for (let round = 0; image('.received').length < 40 * PIECE_BYTES; round += 1) {
+    assert.ok(round < 100, 'nothing comes');
+    for (const frame of world.frames.splice(0)) world.deliver(frame);
+    await settle();
+  }
+  // A sync fails and the process dies. Only what is written from now on reaches the disk.
+  world.frames.splice(0);
+  const file = await toPromise<File>((done) => new MemoryFiles().create('any', done));
+  const writes = t.mock.method(Object.getPrototypeOf(file) as File, 'write');
+  await world.startFetcher();
+  world.servers.get(1)?.offer(LAGGARD, 1);
+  await world.run();
+  assert.equal(world.installed.length, 1);
+  const disk = Buffer.alloc(image('').length);
+  for (const { arguments: given } of writes.mock.calls) disk.set(Buffer.concat(given[1]), given[0]);
+  assert.ok(disk.equals(Uint8Array.from(image(''))), 'the whole snapshot is on the disk');
+});
+
 test('an offer of what is chosen here already is ignored', async () => {
   const world = new World();
   await world.addServer(1, 50);
