@@ -12,7 +12,8 @@ import { statefulSet as desiredStatefulSet } from '../desired/stateful-set.ts';
 import { NO_TLS } from '../desired/tls-settings.ts';
 import type { OperatorPods, ServedKinds, DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
-import { PERSISTENT_VOLUME_CLAIM, POD, STATEFUL_SET } from '../kube/builtin-kinds.ts';
+import { orders as ordersConfigMap } from '../desired/orders.ts';
+import { CONFIG_MAP, PERSISTENT_VOLUME_CLAIM, POD, STATEFUL_SET } from '../kube/builtin-kinds.ts';
 import type { EventRecorder } from '../kube/event-recorder.ts';
 import { AlreadyExists, isRefusal } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
@@ -297,6 +298,18 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       if (isNew)
         this.recordEvent({ type: 'Warning', reason: 'ApplyRefused', message: `${kind} ${name}: ${message}` });
     return refusals.map(({ kind, name, message }) => ({ kind, name, message }));
+  }
+
+  async reportVolumeClaims(orders: Decision['orders']): Promise<void> {
+    const { objects, observed } = await this.#lastObservation();
+    const reported = observed.orders?.volumeClaims;
+    const isOutdated =
+      objects.orders === undefined
+        ? objects.statefulSet !== undefined
+        : reported !== undefined && JSON.stringify(reported) !== JSON.stringify(orders.volumeClaims);
+    if (!isOutdated) return;
+    const desired: KubeObject = ordersConfigMap({ ...this.#clusterOf(objects), orders });
+    await this.#dependencies.applier.apply(CONFIG_MAP, desired, objects.orders);
   }
 
   async applyUsers(status: RecordedStatus): Promise<RecordedStatus> {

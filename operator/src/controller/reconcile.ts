@@ -19,6 +19,11 @@ export interface ClusterReader {
 
 export interface ClusterWriter {
   /**
+   * Keeps the claims in the orders current while no other object is written, as in a paused cluster. With an
+   * outdated UID, a restored volume would skip its quarantine.
+   */
+  reportVolumeClaims?(orders: Decision['orders']): Promise<void>;
+  /**
    * Applies the objects of the cluster that differ from the desired ones. Returns what the API server
    * refuses.
    */
@@ -57,6 +62,8 @@ export async function reconcileCluster(
   const { status, events, actionEvent, requeueAfterMs } = decision;
   const podCount = await safePodCount(decision, observed, reader);
   const refusals = podCount === undefined ? [] : await writer.applyObjects({ ...decision, podCount });
+  if (decision.podCount === undefined && !observed.deleting)
+    await writer.reportVolumeClaims?.(decision.orders);
   const actions = decision.actions.filter((action) => !isHeldBack(action, refusals, observed, status));
   // This comes before the actions, which may restart the leader.
   const withUsers = await writer.applyUsers(status);

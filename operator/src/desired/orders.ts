@@ -6,11 +6,17 @@ import type { DesiredStateInput } from './desired-state-input.ts';
 
 export const ORDERS_KEY = 'orders.json';
 
-export function orders(input: DesiredStateInput): Owned<V1ConfigMap> {
+/**
+ * A restored ConfigMap would list the UIDs of the old volume claims, so a restored volume would not be
+ * recognized as a copy. Without the ConfigMap, restored pods wait until the operator has written a new one.
+ */
+const NOT_BACKED_UP = { 'velero.io/exclude-from-backup': 'true' };
+
+export function orders(input: Pick<DesiredStateInput, 'metadata' | 'spec' | 'orders'>): Owned<V1ConfigMap> {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
-    metadata: ownedMetadata(input, ordersName(input.metadata.name)),
+    metadata: ownedMetadata(input, ordersName(input.metadata.name), { labels: NOT_BACKED_UP }),
     data: { [ORDERS_KEY]: JSON.stringify(input.orders) },
   };
 }

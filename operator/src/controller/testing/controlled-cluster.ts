@@ -17,7 +17,7 @@ const NAME = { namespace, name: 'demo' };
 const IMAGE = 'good:1';
 
 export class ControlledCluster {
-  readonly #server = new FakeApiServer({ kinds: [PAXOS_CLUSTER] });
+  readonly server = new FakeApiServer({ kinds: [PAXOS_CLUSTER] });
   #machine: WorldInApiServer | undefined;
   #controller: PaxosClusterController | undefined;
 
@@ -28,18 +28,18 @@ export class ControlledCluster {
       image: IMAGE,
       retainsWhenScaled: true,
     });
-    this.#machine = new WorldInApiServer(world, this.#server, namespace);
+    this.#machine = new WorldInApiServer(world, this.server, namespace);
     await this.#machine.start();
     const { apiVersion, kind } = PAXOS_CLUSTER;
     const resource = { apiVersion, kind, metadata: NAME, spec: { ...spec, image: IMAGE } };
-    this.#server.create(PAXOS_CLUSTER, resource);
+    this.server.create(PAXOS_CLUSTER, resource);
     await this.#startOperator();
   }
 
   async stop(): Promise<void> {
     await this.#controller?.stop();
     await this.#machine?.stop();
-    this.#server.close();
+    this.server.close();
   }
 
   /** The operator that starts afterwards remembers nothing. */
@@ -50,23 +50,23 @@ export class ControlledCluster {
   }
 
   async patch(spec: object): Promise<void> {
-    const api = new KubeApi({ transport: this.#server.transport(), fieldManager: 'kubectl' });
+    const api = new KubeApi({ transport: this.server.transport(), fieldManager: 'kubectl' });
     await api.patch(PAXOS_CLUSTER, NAME, { spec });
   }
 
   deletePods(): void {
-    for (const { metadata } of this.#server.list(POD, namespace))
-      this.#server.delete(POD, { namespace, name: metadata.name });
+    for (const { metadata } of this.server.list(POD, namespace))
+      this.server.delete(POD, { namespace, name: metadata.name });
   }
 
   /** The volumes stay. */
   async deleteWorkload(): Promise<void> {
-    this.#server.delete(STATEFUL_SET, NAME);
-    await eventually('the pods are gone', () => this.#server.list(POD, namespace).length === 0);
+    this.server.delete(STATEFUL_SET, NAME);
+    await eventually('the pods are gone', () => this.server.list(POD, namespace).length === 0);
   }
 
   condition(type: string): Condition | undefined {
-    const { status } = this.#server.get(PAXOS_CLUSTER, NAME) as { status?: PaxosClusterStatus };
+    const { status } = this.server.get(PAXOS_CLUSTER, NAME) as { status?: PaxosClusterStatus };
     return status?.conditions?.find((each) => each.type === type);
   }
 
@@ -80,36 +80,41 @@ export class ControlledCluster {
 
   async event(reason: string, note: RegExp): Promise<void> {
     await eventually(`an event ${reason} matches ${note}`, () =>
-      (this.#server.list(EVENT, namespace) as LooseObject[]).some(
+      (this.server.list(EVENT, namespace) as LooseObject[]).some(
         (event) => event['reason'] === reason && note.test(String(event['note'])),
       ),
     );
   }
 
   secret(name: string): SecretData | undefined {
-    return dataOf(this.#server.find(SECRET, { namespace, name }));
+    return dataOf(this.server.find(SECRET, { namespace, name }));
   }
 
   createSecret(name: string, values: SecretData): void {
     const data = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, btoa(value)]));
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { namespace, name }, data };
-    this.#server.create(SECRET, secret);
+    this.server.create(SECRET, secret);
   }
 
   deleteSecret(name: string): void {
-    this.#server.delete(SECRET, { namespace, name });
+    this.server.delete(SECRET, { namespace, name });
   }
 
   async #startOperator(): Promise<void> {
-    this.#controller = new PaxosClusterController({
-      api: new KubeApi({ transport: this.#server.transport(), fieldManager: 'paxoskv-operator' }),
-      mayAct: () => true,
-      namespaces: [],
-      operator: undefined,
-      documentation: 'docs',
-      observer: () => {},
-      reporter: 'paxoskv.dev/operator',
-    });
-    await this.#controller.start();
+    this.#controller = await startOperator(this.server);
   }
+}
+
+export async function startOperator(server: FakeApiServer): Promise<PaxosClusterController> {
+  const controller = new PaxosClusterController({
+    api: new KubeApi({ transport: server.transport(), fieldManager: 'paxoskv-operator' }),
+    mayAct: () => true,
+    namespaces: [],
+    operator: undefined,
+    documentation: 'docs',
+    observer: () => {},
+    reporter: 'paxoskv.dev/operator',
+  });
+  await controller.start();
+  return controller;
 }
