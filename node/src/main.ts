@@ -13,6 +13,7 @@ import { optionsOrExit } from '../lib/cli/command-line.ts';
 import { CapacityCheck } from './process/capacity-check.ts';
 import { capacityReport } from './process/capacity-report.ts';
 import { CopyCheck } from './process/copy-check.ts';
+import { IdentityGuard } from './process/identity-guard.ts';
 import { directoryFailure } from './process/directory-failure.ts';
 import { ConnectionLimiter } from './net/connection-limits.ts';
 import { descriptorsMax, shareDescriptors } from './process/descriptors.ts';
@@ -117,6 +118,7 @@ let replica: AssembledReplica | undefined;
 let links: WebSocketLinks | undefined;
 let bootstrap: Bootstrap | undefined;
 let memberAddresses: MemberAddresses | undefined;
+let identityGuard: IdentityGuard | undefined;
 let diagnostics: Diagnostics | undefined;
 let log: WriteAheadLog | undefined;
 const writes = new WriteTimer(() => performance.now());
@@ -252,11 +254,9 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
         memberAddresses?.note(peer, hello);
       },
       probed: (hello) => bootstrap?.onProbed(hello),
-      checkDisk: (peer, diskState) => {
-        const objection = replica?.peerRegistry.judge(peer, diskState);
-        return objection && { reason: objection.reason, ends: objection.kind };
-      },
-      mustStop: (kind, reason) => replica?.loop.retire({ kind, reason }),
+      checkDisk: (peer, hello) => identityGuard?.check(peer, hello),
+      previewDisk: (peer, hello) => identityGuard?.preview(peer, hello),
+      mustStop: (kind, reason) => identityGuard?.onRefused(kind, reason),
       up: (peer) => replica?.router.linkUp(peer),
       down: (peer) => replica?.router.linkDown(peer),
       pulse: (peer, leader) => replica?.router.pulse(peer, leader),
@@ -323,6 +323,8 @@ function start(): void {
   } catch (error) {
     refuseDirectory(error as Error);
   }
+  if (copyCheck.refusal !== undefined)
+    return observe({ kind: 'retired', why: 'superseded', reason: copyCheck.refusal });
   const copying = copyOnWriteFileSystem(options.directory);
   if (copying !== undefined) notice('no-space', copyOnWriteWarning(options.directory, copying));
   const applyTrail = openTrail();
@@ -436,7 +438,7 @@ function watchCapacity({ clients }: AssembledReplica): void {
 
 function makeAdminServer(started: Started): AdminServer {
   return new AdminServer({
-    replica: started.replica.clients,
+    replica: { status: () => (identityGuard ?? started.replica.clients).status() },
     admin: started.replica.admin,
     host: options.addresses.host,
     listenHost: options.listenHost,
@@ -497,13 +499,13 @@ function run(started: Started, copyCheck: CopyCheck): void {
   const heart = startTicks(running);
   bootstrap = makeBootstrap(started);
   memberAddresses = links && makeMemberAddresses(started, links);
+  identityGuard =
+    links && new IdentityGuard({ replica: running, links, copyCheck, peers: options.peers, notice });
   const addressReview = setInterval(() => memberAddresses?.review(), REVIEW_INTERVAL_MS);
   running.peerRegistry.waitsFor = () => bootstrap?.waitsFor;
   peerLinks[0]?.listen((error) => {
     listening(error);
-    running.peerRegistry.onNeighbours(({ members }) => {
-      links?.setPeers(members.map(({ id, addresses: { host, peerPort } }) => ({ id, host, peerPort })));
-    });
+    identityGuard?.begin();
     bootstrap?.begin();
   });
 

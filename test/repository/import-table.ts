@@ -299,6 +299,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The driver: the only loop.
   'node/src/replica': [
+    'node/src/net/peer-address.ts',
     'node/src/flow/',
     'type node/lib/admin-api/content-checks.ts',
     'node/lib/admin-api/halt.ts',

@@ -108,7 +108,8 @@ export function consequencesOf(
   if (hasQuorum && omissions.length > 0) return [...texts, ...omissions, NEW_CLUSTER];
   if (hasQuorum) {
     texts.push(
-      'These directories are a quorum: no acknowledged write is lost, and no recovery is needed. Start these replicas instead.',
+      'These directories are a quorum: no acknowledged write is lost, and no recovery is needed. Start these replicas instead, ' +
+        'unless they are copies from which you want to make an independent cluster.',
     );
     return texts;
   }

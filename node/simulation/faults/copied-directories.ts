@@ -22,6 +22,7 @@ import type { Directory } from '../disk/directory.ts';
 import type { History } from '../checkers/history.ts';
 import type { Machine } from '../cluster/machine.ts';
 import type { Placement } from '../cluster/placement.ts';
+import { RestoreDrills } from './restore-drills.ts';
 import type { Random } from '../random.ts';
 import type { Time } from '../cluster/time.ts';
 import type { Trace } from '../trace.ts';
@@ -35,6 +36,7 @@ export interface CopyCounts {
   'directory moved': number;
   'old copy started': number;
   'quarantine ended': number;
+  'copy beside its original stopped': number;
 }
 
 export interface CopiedDirectoriesWorld {
@@ -62,10 +64,17 @@ interface Forgotten {
 }
 
 export class CopiedDirectories {
-  readonly counts: CopyCounts = { 'directory moved': 0, 'old copy started': 0, 'quarantine ended': 0 };
+  readonly counts: CopyCounts = {
+    'directory moved': 0,
+    'old copy started': 0,
+    'quarantine ended': 0,
+    'copy beside its original stopped': 0,
+  };
   readonly #world: CopiedDirectoriesWorld;
   #faults: CopyFaults | undefined;
   #share = 0;
+  /** Every machine that has started. */
+  readonly #machines = new Set<Machine>();
   readonly #quarantined = new Set<ReplicaId>();
   readonly #forgotten = new Map<ReplicaId, Forgotten>();
   readonly #everOld = new Set<ReplicaId>();
@@ -77,6 +86,13 @@ export class CopiedDirectories {
   begin(faults: CopyFaults): void {
     this.#faults = faults;
     this.#share = faults.random.pick([0, 0, 0.2, 0.6]);
+    new RestoreDrills({
+      machines: this.#machines,
+      time: this.#world.time,
+      random: faults.random.fork('drills'),
+      untilMs: faults.untilMs,
+      stopped: () => (this.counts['copy beside its original stopped'] += 1),
+    }).begin();
   }
 
   /** While this is true no disk may be lost, because a quarantined replica waits for every voter. */
@@ -120,6 +136,7 @@ export class CopiedDirectories {
    * quarantined.
    */
   find(machine: Machine): CopiedDirectory | undefined {
+    this.#machines.add(machine);
     const id = this.#world.placement.idAt(machine.place);
     if (id === undefined || !this.#quarantined.has(id)) return undefined;
     return {

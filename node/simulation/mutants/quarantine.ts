@@ -7,6 +7,27 @@ const TESTS = 'src/paxos/quarantine.test.ts';
 
 export const QUARANTINE_MUTANTS: readonly Mutant[] = [
   {
+    name: 'rival displaces a linked process',
+    file: 'src/replica/peers/incumbents.ts',
+    replace: "? 'superseded' : 'contested'",
+    by: "? 'superseded' : undefined",
+    why: 'a copy with a higher start number takes the place of a member that is running',
+  },
+  {
+    name: 'rival overlooks its running original',
+    file: 'src/process/original-search.ts',
+    replace: 'process !== this.#options.process',
+    by: 'false',
+    why: 'a copy dials peers of an earlier release, which then stop its original',
+  },
+  {
+    name: 'rival is recorded when it probes',
+    file: 'src/replica/peers/peer-registry.ts',
+    replace: '.objectionTo(peer, diskState)',
+    by: '.checkHello(peer, diskState)',
+    why: 'an original that restarts during a restore drill is refused as superseded',
+  },
+  {
     name: 'copy is not quarantined',
     file: 'src/replica/assemble.ts',
     replace: 'isCopy = options.copied !== undefined',

@@ -54,6 +54,7 @@ export type NoticeName =
   | 'peer-reached'
   | 'peer-unreachable'
   | 'plaintext-allowed'
+  | 'possible-copy'
   | 'quarantine-ended'
   | 'quarantined'
   | 'read-failed'

@@ -43,7 +43,7 @@ const CLOSE_UNSUPPORTED = 1003;
 export interface ConnectionOwner {
   /** The callee takes ownership of the bytes. */
   frame(connection: Connection, bytes: Uint8Array): void;
-  roundTrip(connection: Connection, durationMs: number): void;
+  roundTrip(connection: Connection, durationMs: number, sentAtMs: number): void;
   ticketReceived(connection: Connection, ticket: Buffer): void;
   /** Called when the peer has refused this replica after the handshake. `ended` follows. */
   refused(connection: Connection, refusal: Refusal): void;
@@ -208,9 +208,11 @@ export class Connection {
     if (this.#ended) return;
     if (data.length === TICKET_BYTES) return this.#owner.ticketReceived(this, data);
     if (data.length !== PING_BYTES) return;
-    const durationMs = performance.now() - data.readDoubleLE(0);
+    const sentAtMs = data.readDoubleLE(0);
+    const durationMs = performance.now() - sentAtMs;
     // The payload comes from the network, so an implausible value is ignored.
-    if (durationMs >= 0 && durationMs < Number.MAX_SAFE_INTEGER) this.#owner.roundTrip(this, durationMs);
+    if (durationMs >= 0 && durationMs < Number.MAX_SAFE_INTEGER)
+      this.#owner.roundTrip(this, durationMs, sentAtMs);
   }
 }
 

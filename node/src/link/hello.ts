@@ -76,6 +76,8 @@ export interface Hello {
   readonly scriptMemory?: number | undefined;
   /** The largest data size that the sender can hold, in bytes. */
   readonly dataMemory?: number | undefined;
+  /** Only in the reply to a probe: why the sender would refuse a link to the probing process. */
+  readonly objection?: ObjectionKind | undefined;
   /** 64 random hexadecimal digits, new for each hello. Undefined if the sender has no cluster secret. */
   readonly nonce: string | undefined;
 }
@@ -102,6 +104,7 @@ export function encodeHello(hello: Hello): string {
     dataMemory: hello.dataMemory,
     addresses: hello.addresses,
     announces: hello.announces === true,
+    objection: hello.objection,
   });
 }
 
@@ -138,8 +141,16 @@ export function parseHello(value: unknown): Hello {
     ...(fields['dataMemory'] === undefined ? {} : { dataMemory: count(fields['dataMemory'], 'dataMemory') }),
     addresses: decodeAddresses(fields['addresses']),
     ...(fields['announces'] === true ? { announces: true } : {}),
+    ...parseObjection(fields['objection']),
     nonce,
   };
+}
+
+/** A later release may know more objections. They make the probing process wait. */
+function parseObjection(value: unknown): Pick<Hello, 'objection'> {
+  if (value === undefined) return {};
+  if (typeof value !== 'string') throw new InvalidInput('hello.objection', value, 'must be a string');
+  return { objection: isEnds(value) ? value : 'contested' };
 }
 
 function parseIntent({ initialMembers: members, joins }: Record<string, unknown>): Intent | undefined {
@@ -201,6 +212,13 @@ export interface Refusal {
 
 export type Ends = 'removed' | 'forgot' | 'superseded';
 
+/** `contested` is temporary: another process with the same id has a link, but may have died. */
+export type ObjectionKind = Ends | 'contested';
+
+function isEnds(value: unknown): value is Ends {
+  return value === 'removed' || value === 'forgot' || value === 'superseded';
+}
+
 /** The frame that a side sends before it closes a connection that it does not accept. */
 export function encodeRefusal({ reason, ends }: Refusal): string {
   return JSON.stringify({ refused: reason.slice(0, REASON_CHARACTERS_MAX), ends });
@@ -233,7 +251,7 @@ export function refusalIn(value: unknown): Refusal | undefined {
   const { refused, ends } = value as Record<string, unknown>;
   if (typeof refused !== 'string') return undefined;
   const reason = refused.slice(0, REASON_CHARACTERS_MAX);
-  return ends === 'removed' || ends === 'forgot' || ends === 'superseded' ? { reason, ends } : { reason };
+  return isEnds(ends) ? { reason, ends } : { reason };
 }
 
 function only(fields: Record<string, unknown>, name: string, expected: string | number): void {

@@ -15,7 +15,6 @@ import type { WebSocket } from 'ws';
 import type { Secret } from '../auth/secret.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
-import type { DiskState } from '../paxos/rollback-detector.ts';
 import { replicaText } from '../paxos/ballot.ts';
 import type { Tls } from '../tls/tls.ts';
 import { Connection } from './connection.ts';
@@ -23,7 +22,7 @@ import type { ConnectionOwner } from './connection.ts';
 import { dial } from './dial.ts';
 import { wrongReplica } from './hello.ts';
 import type { Dialled } from './dial.ts';
-import type { Ends, Hello, Purpose, Refusal } from './hello.ts';
+import type { Ends, Hello, ObjectionKind, Purpose, Refusal } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
 import type { LinkListener } from './links.ts';
 import { type PulseDialler, PulseLink } from './pulse-link.ts';
@@ -36,9 +35,17 @@ export interface PeerListener extends LinkListener {
   /** Called when a replica has probed this one, and has proven the cluster secret if there is one. */
   probed?(hello: Hello): void;
   /** Returns the reason why a peer with this disk must not be linked, and whether it must stop. */
-  checkDisk?(peer: ReplicaId, diskState: DiskState): Refusal | undefined;
+  checkDisk?(peer: ReplicaId, hello: Hello): Refusal | undefined;
+  /** Returns what `checkDisk` would object to, without accepting the sender of this probe as the peer. */
+  previewDisk?(peer: ReplicaId, hello: Hello): ObjectionKind | undefined;
   /** Called when a peer requires this replica to stop permanently. */
   mustStop?(ends: Ends, reason: string): void;
+}
+
+/** The process at the other end of a consensus connection. */
+export interface LinkedProcess extends Pick<Hello, 'process' | 'addresses'> {
+  /** When the last ping that the process has answered was sent, on the clock of `performance.now`. */
+  aliveAtMs: number;
 }
 
 export interface PeerTarget {
@@ -81,6 +88,7 @@ export class PeerLink implements ConnectionOwner {
   #bulk: Connection | undefined;
   #pulses: PulseLink | undefined;
   #roundTripMs: number | undefined;
+  #linked: LinkedProcess | undefined;
 
   constructor(id: ReplicaId, self: ReplicaId, owner: PeerLinkOwner) {
     this.id = id;
@@ -97,6 +105,11 @@ export class PeerLink implements ConnectionOwner {
 
   get isUp(): boolean {
     return this.#consensus !== undefined;
+  }
+
+  /** Undefined while there is no link. */
+  get linked(): Readonly<LinkedProcess> | undefined {
+    return this.#linked;
   }
 
   /** The last measured round-trip time. Undefined while there is no link. */
@@ -184,9 +197,10 @@ export class PeerLink implements ConnectionOwner {
     this.#owner.listener.frame(this.id, bytes);
   }
 
-  roundTrip(connection: Connection, durationMs: number): void {
+  roundTrip(connection: Connection, durationMs: number, sentAtMs: number): void {
     if (connection !== this.#consensus) return;
     this.#roundTripMs = durationMs;
+    if (this.#linked !== undefined) this.#linked.aliveAtMs = sentAtMs;
     this.#owner.observer({ kind: 'peerRoundTrip', peer: this.id, durationMs });
   }
 
@@ -207,6 +221,7 @@ export class PeerLink implements ConnectionOwner {
     }
     if (connection !== this.#consensus) return;
     this.#consensus = undefined;
+    this.#linked = undefined;
     this.#roundTripMs = undefined;
     this.#pulses?.close();
     this.#pulses = undefined;
@@ -309,7 +324,7 @@ export class PeerLink implements ConnectionOwner {
       present?.open === true &&
       present.facts.dialledByLower &&
       !this.#byLower(dialledHere) &&
-      // A different process id means that the peer has restarted, so the current connection is dead.
+      // Whether a different process may replace the current one is up to `PeerListener.checkDisk`.
       present.facts.process === hello.process
     );
   }
@@ -347,6 +362,7 @@ export class PeerLink implements ConnectionOwner {
     }
     this.#redial.postpone();
     this.#consensus = connection;
+    this.#linked = { process: hello.process, addresses: hello.addresses, aliveAtMs: -Infinity };
     this.#openPulses(connection, isEncrypted ? this.#owner.tls : undefined);
     this.#owner.observer({ kind: 'linkUp', peer: this.id });
     this.#owner.listener.hello?.(this.id, hello);

@@ -190,6 +190,11 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     return this.#links.get(peer)?.isUp === true;
   }
 
+  /** Returns the process that has the link of this peer, or undefined while there is no link. */
+  linkedProcess(peer: ReplicaId): PeerLink['linked'] {
+    return this.#links.get(peer)?.linked;
+  }
+
   get queuedBytes(): number {
     let bytes = 0;
     for (const link of this.#links.values()) bytes += link.queuedBytes;
@@ -268,7 +273,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     if (refusal !== undefined) return this.#refuse(hello, refusal, webSocket);
     // Check this before answering, because a link that ends at once looks like a failure to the peer.
     if (hello.purpose !== 'probe' && this.#declines(hello)) return discard(webSocket);
-    const answer = encodeHello(mine);
+    const answer = encodeHello({ ...mine, objection: this.#objectionToProbe(mine, hello) });
     webSocket.send(answer);
     if (mine.nonce !== undefined) this.#prove(received, answer, webSocket, socket, admit);
     else if (hello.purpose === 'probe') this.#probed(hello, webSocket);
@@ -308,6 +313,13 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
       if (refusal !== undefined) return this.#refuse(hello, refusal, webSocket);
       this.#linkTo(hello.sender).accept(hello, webSocket, socket, proven, admit);
     });
+  }
+
+  #objectionToProbe(mine: Hello, theirs: Hello): Hello['objection'] {
+    const isPeer =
+      mine.cluster !== undefined && mine.cluster === theirs.cluster && mine.sender !== theirs.sender;
+    if (theirs.purpose !== 'probe' || !isPeer || theirs.start === 0) return undefined;
+    return this.listener.previewDisk?.(theirs.sender, theirs);
   }
 
   #probed(hello: Hello, webSocket: WebSocket): void {

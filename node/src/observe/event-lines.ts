@@ -41,6 +41,7 @@ export const LINE_LEVELS = {
   'peer-port-failed': 'warn',
   'peer-reached': 'info',
   'peer-unreachable': 'warn',
+  'possible-copy': 'warn',
   'quarantine-ended': 'info',
   quarantined: 'warn',
   'read-failed': 'error',

@@ -39,12 +39,16 @@ export class RollbackDetector {
 
   /** Checks a hello, and records it if it is accepted. */
   checkHello(peer: ReplicaId, diskState: DiskState): Objection | undefined {
-    const known = this.#peers.get(peer);
-    if (known === undefined) {
+    const objection = this.objectionTo(peer, diskState);
+    if (objection === undefined && this.#peers.get(peer)?.process !== diskState.process)
       this.#peers.set(peer, { ...diskState });
-      return undefined;
-    }
-    if (known.process === diskState.process) return undefined;
+    return objection;
+  }
+
+  /** Checks a hello without recording it. */
+  objectionTo(peer: ReplicaId, diskState: DiskState): Objection | undefined {
+    const known = this.#peers.get(peer);
+    if (known === undefined || known.process === diskState.process) return undefined;
     const name = replicaText(peer);
     if (!isNewer(diskState, known)) {
       const reason = `${name} reports start number ${diskState.start}, but start number ${known.start} was already seen: another process uses its id, or its disk is an older copy`;
@@ -54,7 +58,6 @@ export class RollbackDetector {
     if (lost !== undefined) {
       return { kind: 'forgot', reason: `the disk of ${name} is an older copy: ${lost}` };
     }
-    this.#peers.set(peer, { ...diskState });
     return undefined;
   }
 

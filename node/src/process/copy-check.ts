@@ -1,9 +1,18 @@
 /**
  * Checks at startup whether the data directory is a copy, and keeps the marks that detect copies up to date.
  */
+import { join } from 'node:path';
 import type { NoticeName } from '../events/replica-events.ts';
 import type { CopiedDirectory } from '../replica/members/quarantine-monitor.ts';
-import { copyEvidence, markAsCopy, markAsOriginal, renewStamp } from '../storage/files/directory-mark.ts';
+import {
+  copyEvidence,
+  DUPLICATE_NAME,
+  isDuplicate,
+  markAsCopy,
+  markAsDuplicate,
+  markAsOriginal,
+  renewStamp,
+} from '../storage/files/directory-mark.ts';
 
 /**
  * A copy that is younger than this may not be recognized when it is written over a replica that has crashed.
@@ -18,6 +27,8 @@ export interface CopyCheckOptions {
 }
 
 export class CopyCheck {
+  /** The reason why no replica may start in the directory, if there is one. */
+  readonly refusal: string | undefined;
   readonly #options: CopyCheckOptions;
   readonly #evidence: string | undefined;
   /** Set while the directory is known to be the original. */
@@ -30,6 +41,9 @@ export class CopyCheck {
   constructor(options: CopyCheckOptions) {
     this.#options = options;
     this.#evidence = copyEvidence(options.directory, options.checksMarks);
+    this.refusal = isDuplicate(options.directory)
+      ? this.#duplicateText('this was detected at an earlier start')
+      : undefined;
   }
 
   /** Undefined if the directory is the original. */
@@ -47,6 +61,25 @@ export class CopyCheck {
       `the data directory ${directory} is a copy (${this.#evidence}) and may lack acknowledged writes. ` +
         'This replica is quarantined until it has heard from every voter and has caught up. Start all voters; ' +
         'if one is permanently lost, see "paxosctl member trust --help"',
+    );
+  }
+
+  /**
+   * Keeps the replica from starting again, since a later start could coincide with a restart of the original.
+   * Returns the explanation for the user.
+   */
+  recordDuplicate(evidence: string): string {
+    this.#tryTo(markAsDuplicate);
+    return this.#duplicateText(evidence);
+  }
+
+  #duplicateText(evidence: string): string {
+    const { directory } = this.#options;
+    return (
+      `the data directory ${directory} is a copy of a replica that has continued elsewhere (${evidence}). ` +
+      'To make an independent cluster of it, use "paxosctl recover" (docs/operate/restore-drills.md). ' +
+      'To use it in place of the original, stop the original permanently and delete ' +
+      join(directory, DUPLICATE_NAME)
     );
   }
 

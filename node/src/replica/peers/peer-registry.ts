@@ -8,11 +8,12 @@ import type { Message } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { RollbackDetector, type DiskState } from '../../paxos/rollback-detector.ts';
 import type { WriteAheadLog } from '../../storage/write-ahead-log.ts';
+import { type Claim, Incumbents } from './incumbents.ts';
 
 /** The reason why a replica stops permanently. */
 export interface PermanentExit {
   /**
-   * `removed`: it was removed from the cluster. `forgot`: its disk was rolled back. `superseded`: a newer
+   * `removed`: it was removed from the cluster. `forgot`: its disk was rolled back. `superseded`: another
    * process has its id. `outdated`: the cluster has agreed on a version that this program does not support.
    */
   readonly kind: 'removed' | 'forgot' | 'superseded' | 'outdated';
@@ -23,6 +24,12 @@ export interface PermanentExit {
 /** A reason to stop that a peer has detected and reports to the replica. */
 export interface Verdict extends PermanentExit {
   readonly kind: Exclude<PermanentExit['kind'], 'outdated'>;
+}
+
+/** A temporary refusal, while another process with the same id has a link. See `Incumbents`. */
+export interface Contest {
+  readonly kind: 'contested';
+  readonly reason: string;
 }
 
 export interface Neighbours {
@@ -48,6 +55,7 @@ export class PeerRegistry {
   readonly #core: Paxos;
   readonly #identity: ClusterIdentity;
   readonly #rollbackDetector = new RollbackDetector();
+  readonly #incumbents = new Incumbents();
   /** Why an unjoined replica does not bootstrap a cluster. Set by the bootstrap. */
   waitsFor: () => string | undefined = () => undefined;
   #onNeighbours: (neighbours: Neighbours) => void = () => {};
@@ -120,13 +128,29 @@ export class PeerRegistry {
     return { process: incarnationText(incarnation), start, ...this.#core.diskAtStart };
   }
 
+  /** Returns why a process may not replace the one that has the peer's link. Call this before `judge`. */
+  judgeClaim(peer: ReplicaId, claim: Claim): Verdict | Contest | undefined {
+    const home = this.#latest?.members.find(({ id }) => id === peer)?.addresses;
+    const kind = this.#incumbents.judge(peer, claim, home);
+    if (kind === undefined) return undefined;
+    const state = kind === 'contested' ? 'is still connected' : 'is already running';
+    return { kind, reason: `another process with the id ${replicaText(peer)} ${state}` };
+  }
+
   /** Checks a peer's hello. Returns the reason why the peer must stop, if there is one. */
   judge(peer: ReplicaId, diskState: DiskState): Verdict | undefined {
-    if (this.#neighbours.removed.includes(peer)) {
-      const reason = `${replicaText(peer)} was removed from the cluster, and ids are never reused`;
-      return { kind: 'removed', reason };
-    }
-    return this.#rollbackDetector.checkHello(peer, diskState);
+    return this.#removalOf(peer) ?? this.#rollbackDetector.checkHello(peer, diskState);
+  }
+
+  /** Returns what `judge` would, but does not record the process as the peer's current one. */
+  preview(peer: ReplicaId, diskState: DiskState): Verdict | undefined {
+    return this.#removalOf(peer) ?? this.#rollbackDetector.objectionTo(peer, diskState);
+  }
+
+  #removalOf(peer: ReplicaId): Verdict | undefined {
+    if (!this.#neighbours.removed.includes(peer)) return undefined;
+    const reason = `${replicaText(peer)} was removed from the cluster, and ids are never reused`;
+    return { kind: 'removed', reason };
   }
 
   /**

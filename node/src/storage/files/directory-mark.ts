@@ -26,6 +26,8 @@ import { syncDirectory } from '../../../lib/sync-directory.ts';
 
 /** A directory with this file is a copy, whatever its marks say. Operators may create it, too. */
 export const COPIED_NAME = 'copied';
+/** No replica starts in a directory with this file, because its original has been seen running. */
+export const DUPLICATE_NAME = 'duplicate';
 const MARK_NAME = /^mark-(\d+)-(\d+)$/;
 const UNFINISHED_NAME = 'mark.unfinished';
 const STAMP_NAME = 'stamp';
@@ -60,6 +62,17 @@ export function copyEvidence(directory: string, checksMarks: boolean): string | 
 export function markAsCopy(directory: string): void {
   createEmpty(join(directory, COPIED_NAME));
   syncDirectory(directory);
+}
+
+/** The directory also remains a copy, in case an operator removes this mark. */
+export function markAsDuplicate(directory: string): void {
+  markAsCopy(directory);
+  createEmpty(join(directory, DUPLICATE_NAME));
+  syncDirectory(directory);
+}
+
+export function isDuplicate(directory: string): boolean {
+  return readdirSync(directory).includes(DUPLICATE_NAME);
 }
 
 /**
