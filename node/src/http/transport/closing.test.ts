@@ -26,7 +26,7 @@ test('a closing port answers once more on a connection that is in use, and says 
     server.close(resolve);
   });
   const last = await get('/v1/kv/none');
-  assert.deepEqual([last.statusCode, last.headers.connection], [404, 'close']);
+  assert.deepEqual([last.statusCode, last.headers.connection], [503, 'close']);
   await closed;
   await assert.rejects(get('/v1/kv/none'), { code: 'ECONNREFUSED' });
 });
