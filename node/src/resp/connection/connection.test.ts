@@ -195,6 +195,8 @@ test('QUIT gets a reply and closes the connection, and later requests are not ex
 });
 
 test('when the replica shuts down, a connection gets its replies, and closes instead of getting a refusal', async (context) => {
+  // On a busy machine, a sweep could otherwise end the connection before its second request arrives.
+  context.mock.timers.enable({ apis: ['setInterval'] });
   const replica = new ScriptedReplica();
   const server = await runServer(context, replica);
   const client = await RawClient.open(server.port);
