@@ -93,6 +93,27 @@ test('an old copy forms no quorum with a replica that missed a write, and the wr
   assert.equal(await answer(cluster, C, 'GET', 'key'), '$12\r\nacknowledged\r\n');
 });
 
+test('a copy that is restored twice is quarantined twice, and the write in between survives', async (t) => {
+  const cluster = await RealCluster.start(t);
+  const idOfA = await idOf(cluster, A);
+  await cluster.kill(A, B, C);
+  const restore = copyOf(t, cluster, B);
+  restore();
+  for (const index of cluster.indexes) cluster.restart(index);
+  await untilTrusted(cluster, B);
+  await cluster.kill(C);
+  await answer(cluster, A, 'SET', 'key', 'acknowledged');
+  await cluster.kill(A, B);
+
+  restore();
+  for (const index of [B, C]) cluster.restart(index);
+  await assertWaitsFor(cluster, B, idOfA);
+  cluster.restart(A);
+  await untilTrusted(cluster, B);
+  await cluster.kill(A);
+  assert.equal(await answer(cluster, C, 'GET', 'key'), '$12\r\nacknowledged\r\n');
+});
+
 test('a cluster whose directories were all restored starts, and an operator can trust a copy', async (t) => {
   const cluster = await RealCluster.start(t);
   const [idOfA, idOfB] = [await idOf(cluster, A), await idOf(cluster, B)];

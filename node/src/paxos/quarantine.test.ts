@@ -177,6 +177,29 @@ test('a copy that does without the report of a removed voter refuses the ballots
   assert.deepEqual(kindsTo(A, replica.hear(A, heartbeat(1_000, A, 9, 10))), ['refuse']);
 });
 
+/** Restores the copy, and returns the ballot in which it leads after this report. */
+function leadAfter(promisedByC: Ballot): Ballot {
+  const replica = copyDuringRemoval([B, C], 9);
+  replica.tick(500);
+  report(replica, C, promisedByC);
+  replica.tick(5_000);
+  return lead(replica, [C]);
+}
+
+test('a copy that is restored twice does not lead twice in one ballot', () => {
+  const first = leadAfter(FIRST);
+  assert.ok(leadAfter(first).round > first.round, 'CopyIsQuarantined');
+});
+
+test('a copy that has skipped rounds gives a removed voter no promise that a second restore could forget', () => {
+  const replica = copyDuringRemoval([B, C], 9);
+  report(replica, C);
+  replica.tick(5_000);
+  const ballot = { round: replica.core.promised.round + 1, replica: A };
+  const replies = kindsTo(A, replica.hear(A, prepareOf(ballot, ballot)));
+  assert.ok(!replies.includes('promise'), 'RemovedIsNotElected');
+});
+
 test('a copy keeps waiting for a removed voter that still has a vote, and for every remaining voter', () => {
   const [early, alone] = [copyDuringRemoval([B, C], 8), copyDuringRemoval([B, C], 9)];
   report(early, C);
