@@ -271,6 +271,10 @@ export class Connection implements DispatcherOwner {
           continue;
         }
       }
+      if (this.#closing !== undefined && this.#dispatcher.isBlockingPop) {
+        this.#ending = true;
+        return;
+      }
       this.#hasWaitingRequest = !this.#dispatcher.dispatch();
       if (this.#hasWaitingRequest) {
         this.#stalled = true;

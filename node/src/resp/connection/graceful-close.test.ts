@@ -78,6 +78,22 @@ describe('a server that closes', { concurrency: true }, () => {
   });
 });
 
+it('a server that closes lets a busy worker finish its job, and gives it no further one', async (t) => {
+  // Without sweeps, only the pop can end the connection.
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const { replica, client, close } = await start(t, 'BLMOVE l taken LEFT RIGHT 0\n', 1);
+  const closed = close();
+  replica.settle(0, 'x');
+  await client.expect('$1\r\nx\r\n');
+  await client.ask('MULTI\nBLPOP l 0\nDISCARD\n', '+OK\r\n+QUEUED\r\n+OK\r\n');
+  client.send('LREM taken 1 x\nBLMOVE l taken LEFT RIGHT 0\n');
+  await replica.called(2);
+  replica.settle(1, 1);
+  assert.equal(await rest(client), ':1\r\n');
+  assert.equal(replica.calls.length, 2);
+  await closed;
+});
+
 it('a server holds requests for data until its replica has started', async (t) => {
   const replica = new ScriptedReplica();
   const listeners: (() => void)[] = [];

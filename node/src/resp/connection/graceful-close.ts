@@ -4,8 +4,10 @@
  * until one of these moments:
  *
  * 1. The client is blocked, or has been idle for `QUIET_MS`.
- * 2. After `AWAIT_QUIET_MS`, the client has sent a complete pipeline or transaction.
- * 3. `CLOSING_SERVICE_MS_MAX` has passed.
+ * 2. The client sends a blocking pop, which is not executed. A worker holds no job at that moment, whereas RQ
+ *    abandons a job if the connection closes during the requests that follow the pop.
+ * 3. After `AWAIT_QUIET_MS`, the client has sent a complete pipeline or transaction.
+ * 4. `CLOSING_SERVICE_MS_MAX` has passed.
  *
  * The connection then executes no further request, sends the replies to all that it has executed, and is
  * half-closed.

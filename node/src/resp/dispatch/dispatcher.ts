@@ -110,6 +110,11 @@ export class Dispatcher implements ReplySink, Caller {
     return this.#transaction.bytes;
   }
 
+  /** Whether the current request takes an element and may block for it, like `BRPOP`. */
+  get isBlockingPop(): boolean {
+    return !this.#transaction.open && commandEntry(this.#parser.name)?.data?.waiting !== undefined;
+  }
+
   /** Whether any request may be dispatched now. */
   mayDispatch(): boolean {
     if (!this.#awaitsOutcome) return !this.access.isCatchingUp && this.#leavePause === undefined;
@@ -211,8 +216,7 @@ export class Dispatcher implements ReplySink, Caller {
   leave(): void {
     this.#hasLeft = true;
     // A blocking command that is held until the replica has started must not take an element later.
-    if (this.server.isStarting && commandEntry(this.#parser.name)?.data?.waiting !== undefined)
-      return this.#connection.kill();
+    if (this.server.isStarting && this.isBlockingPop) return this.#connection.kill();
     const leave = this.#wait?.leave ?? this.#leavePause;
     if (leave === undefined) return;
     this.#endWait();
