@@ -5,10 +5,11 @@
  *     npm run test:memory -- 256 --seconds=5    at one limit, with shorter phases of load
  */
 import { rmSync } from 'node:fs';
-import { after, test } from 'node:test';
+import { after, test, type TestContext } from 'node:test';
 import { parseArgs } from 'node:util';
 import { THOROUGH } from '../../node/src/testing/thorough.ts';
 import { CgroupUnavailable, MemoryCgroup } from './testing/cgroup.ts';
+import { GROWTH_CASES } from './testing/growth-cases.ts';
 import { buildProgram, LimitedCluster } from './testing/limited-cluster.ts';
 import { Trial } from './testing/trial.ts';
 
@@ -47,13 +48,29 @@ after(cleanUp);
 for (const signal of ['SIGINT', 'SIGTERM'] as const)
   process.on(signal, () => void cleanUp().finally(() => process.exit(1)));
 
+async function startCluster(t: TestContext, limitMib: number): Promise<LimitedCluster> {
+  program ??= buildProgram();
+  const cluster = new LimitedCluster();
+  running = cluster;
+  t.after(() => cluster.end());
+  await cluster.start(program, limitMib * MIB);
+  return cluster;
+}
+
+for (const [name, run] of Object.entries(limits.includes(256) ? GROWTH_CASES : {})) {
+  test(`at 256 MiB, ${name}`, { skip }, async (t) => {
+    const cluster = await startCluster(t, 256);
+    // A kill explains any other failure.
+    await run(cluster).finally(() => cluster.assertAlive());
+    t.diagnostic(
+      `peaks of ${cluster.replicas.map(({ peakBytes }) => Math.round(peakBytes / MIB)).join(', ')} MiB`,
+    );
+  });
+}
+
 for (const limit of limits) {
   test(`no replica is killed under a memory limit of ${limit} MiB`, { skip }, async (t) => {
-    program ??= buildProgram();
-    const cluster = new LimitedCluster();
-    running = cluster;
-    t.after(() => cluster.end());
-    await cluster.start(program, limit * MIB);
+    const cluster = await startCluster(t, limit);
     const startMs = performance.now();
     const report = (text: string): void => {
       const peaks = cluster.replicas.map(({ peakBytes }) => Math.round(peakBytes / MIB)).join(', ');

@@ -22,7 +22,7 @@ import {
   QUORUM_LOSS_TIMEOUT_MS,
   START_GRACE_MS,
 } from '../../node/src/replica/limits.ts';
-import { BULK_BYTES_MAX, REQUEST_BYTES_MAX } from '../../node/src/replica/request-limits.ts';
+import { ARGUMENTS_MAX, BULK_BYTES_MAX, REQUEST_BYTES_MAX } from '../../node/src/replica/request-limits.ts';
 import * as redis from '../../node/src/resp/limits.ts';
 import { IN_FLIGHT_MS_MAX } from '../../node/src/process/shutdown.ts';
 
@@ -36,10 +36,10 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
   ],
   'Redis clients': [
     bytes(BULK_BYTES_MAX),
-    bytes(data.LONG_STRING_BYTES_MAX),
+    bytes(data.EXTENDED_STRING_BYTES_MAX),
     bytes(data.CREATED_KEY_BYTES_MAX),
     bytes(REQUEST_BYTES_MAX),
-    count(redis.ARGUMENTS_MAX),
+    count(ARGUMENTS_MAX),
     count(data.TRANSACTION_COMMANDS_MAX),
     count(data.COMMAND_KEYS_MAX),
     `${count(data.SCAN_KEYS_MAX)} keys, or ${bytes(data.LIST_BYTES_MAX)}`,

@@ -89,7 +89,7 @@ const CODES = {
   get: codeOf('GET'),
   set: codeOf('SET'),
   del: codeOf('DEL'),
-  setbit: codeOf('SETBIT'),
+  bitfield: codeOf('BITFIELD'),
   incrby: codeOf('INCRBY'),
   append: codeOf('APPEND'),
   mget: codeOf('MGET'),
@@ -452,7 +452,7 @@ export class Client implements ReplySink {
             this.#random.chance(0.1) ? { code: CODES.flushall, args: [] } : this.#drawScript(key),
           ]);
     const last = this.#random.chance(0.25)
-      ? { code: CODES.setbit, args: [`b${key}`, String(BITS_MAX), '1'] }
+      ? { code: CODES.bitfield, args: [`b${key}`, 'INCRBY', 'u8', String(BITS_MAX - 1), '1'] }
       : this.#drawScript(key);
     return [change(), change(), last];
   }

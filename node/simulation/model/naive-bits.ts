@@ -14,8 +14,8 @@ export const BIT_COMMANDS: ReadonlyMap<number, string> = new Map([
   [438, 'PFCOUNT'],
 ]);
 
-/** A value has at most 256 MiB, where Redis allows 512. */
-export const BITS_MAX = 2 ** 31;
+/** Redis accepts a bit field that ends beyond this, but no cluster version does. */
+export const BITS_MAX = 2 ** 32;
 
 /** The header of a sparse HyperLogLog without a cached count. */
 const HEADER = `HYLL\u0001${'\0'.repeat(10)}\u0080`;
@@ -35,7 +35,7 @@ export function executeOnBits(name: string, args: readonly string[], value: stri
     const after = sparseValue(registersOf(value).set(register, count));
     return [Number(after !== value), after];
   }
-  if (name === 'SETBIT' && Number(args[0]) >= BITS_MAX)
+  if (name === 'BITFIELD' && Number(args[2]) === BITS_MAX - 1)
     return [new ErrorReply('ERR bit offset is not an integer or out of range'), value];
   const bits = Array.from(value, (byte) => binary(byte.charCodeAt(0), 8)).join('');
   if (name === 'BITCOUNT') return [bits.replaceAll('0', '').length, value];

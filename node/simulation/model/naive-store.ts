@@ -8,7 +8,7 @@
  * is an `ErrorReply` with Redis's text.
  */
 import assert from 'node:assert/strict';
-import { DISK_FULL, OUT_OF_MEMORY } from '../../src/kv/error-replies.ts';
+import { DISK_FULL, OUT_OF_MEMORY, OVER_CEILING } from '../../src/kv/error-replies.ts';
 import { rulesOf } from '../../src/kv/rules/selection.ts';
 import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../../src/kv/state/session-limits.ts';
@@ -154,6 +154,8 @@ const GROWING = new Set(
     ' ',
   ),
 );
+/** A transaction with one of these commands has the ceiling of workers. */
+const TAKING_JOBS = new Set(['LPOP', 'LMOVE', 'ZPOPMIN', 'ZPOPMAX', 'XREADGROUP']);
 /** The overhead of each key in addition to its name and value. */
 const KEY_BYTES = 112;
 /** The same overhead below version 3. */
@@ -264,7 +266,8 @@ export class NaiveStore {
   #refuseGrowth(commands: readonly NaiveCommand[]): Reply | undefined {
     // From version 4 on, `LMOVE` is allowed in a full store so that workers can take jobs from a queue,
     // unless the data size is far above the safe quota.
-    const refusesMoves = this.agreedVersion < 4 || this.bytes > (this.#safeQuotaBytes * 17) / 16;
+    const movesBytesMax = this.#safeQuotaBytes * (this.agreedVersion < 5 ? 17 / 16 : 9 / 8);
+    const refusesMoves = this.agreedVersion < 4 || this.bytes > movesBytesMax;
     const grows = (name: string): boolean => GROWING.has(name) || (name === 'LMOVE' && refusesMoves);
     const refusal = commands.some(({ name }) => grows(name)) ? this.#lackOfSpace() : undefined;
     if (refusal !== undefined) return refusal;
@@ -336,8 +339,11 @@ export class NaiveStore {
 
   /** The data size that is compared with the quota. */
   get bytes(): number {
-    const definitionBytes = this.scripts.bytes + this.eviction.bytes;
-    return this.#databases.reduce((sum, database) => sum + this.#bytesOf(database), definitionBytes);
+    return this.scripts.bytes + this.eviction.bytes + this.#keysBytes();
+  }
+
+  #keysBytes(): number {
+    return this.#databases.reduce((sum, database) => sum + this.#bytesOf(database), 0);
   }
 
   #bytesOf({ entries }: NaiveDatabase): number {
@@ -352,7 +358,27 @@ export class NaiveStore {
    */
   perform(command: NaiveCommand, nowMs: number): Reply {
     this.#changed = false;
-    return this.#execute(command, nowMs);
+    if (!command.name.startsWith('EVAL')) return this.#execute(command, nowMs);
+    const putBack = this.#saveState();
+    const bytesBefore = this.#keysBytes();
+    const reply = this.#execute(command, nowMs);
+    if (!this.#exceedsCeiling(bytesBefore, [])) return reply;
+    putBack();
+    // A script is stored before it runs.
+    this.scripts.isStored = true;
+    return OVER_CEILING;
+  }
+
+  /** GrowthHasCeiling: whether a script or a transaction has added data for which there is no memory. */
+  #exceedsCeiling(keysBytesBefore: number, commands: readonly NaiveCommand[]): boolean {
+    const addedBytes = this.#keysBytes() - keysBytesBefore;
+    const isWorker = commands.some(({ name }) => TAKING_JOBS.has(name));
+    const bytesMax = this.#safeQuotaBytes * (isWorker ? 9 / 8 : 17 / 16);
+    return (
+      this.agreedVersion >= 5 &&
+      addedBytes > 0 &&
+      Math.max(this.bytes - addedBytes, this.#keptBytes()) > bytesMax
+    );
   }
 
   /**
@@ -386,6 +412,7 @@ export class NaiveStore {
 
   #wholeOrNothing(commands: readonly NaiveCommand[], nowMs: number): Reply {
     const putBack = this.#saveState();
+    const bytesBefore = this.#keysBytes();
     this.#mayGrow = this.#lackOfSpace() === undefined;
     this.#fullAtStart = this.#fullDatabases();
     const replies: Reply[] = [];
@@ -398,9 +425,11 @@ export class NaiveStore {
     const refusal = lacksSpace ? (this.#lackOfSpace() ?? OUT_OF_MEMORY) : undefined;
     this.#mayGrow = false;
     this.#fullAtStart = undefined;
-    if (!isCausedByLimit(last)) return replies;
+    if (!isCausedByLimit(last) && !this.#exceedsCeiling(bytesBefore, commands)) return replies;
     putBack();
-    const rule = last.message.includes('bit offset') ? ' (a value has at most 268435456 bytes)' : '';
+    if (!isCausedByLimit(last)) return OVER_CEILING;
+    const valueBytesMax = this.agreedVersion < 5 ? 2 ** 28 : 2 ** 29;
+    const rule = last.message.includes('bit offset') ? ` (a value has at most ${valueBytesMax} bytes)` : '';
     return (
       refusal ??
       new ErrorReply(

@@ -13,6 +13,17 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     why: 'the commands before and after the one that reached a limit take effect without it',
   },
   {
+    name: 'atomic: data has no ceiling',
+    file: 'src/kv/database/quota.ts',
+    replace: 'if (addedBytes <= 0) return false;',
+    by: 'return false;',
+    why: 'GrowthHasCeiling: scripts that delete before they add exhaust the memory',
+    seenBy: {
+      file: 'src/kv/state/data-ceilings.test.ts',
+      name: 'a script that deletes first works over the quota, and stops at its ceiling',
+    },
+  },
+  {
     name: 'atomic: transaction not rolled back',
     file: UNITS,
     replace: 'this.#withJournal(commands, isFailure)',

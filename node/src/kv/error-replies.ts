@@ -16,6 +16,11 @@ export const LONG_STRING_TOO_LONG = limitError(
   'ERR string exceeds maximum allowed size (proto-max-bulk-len)',
   LONG_VALUE_RULE,
 );
+/** Redis refuses such a length too, so unlike `LONG_STRING_TOO_LONG` this is not a limit of PaxosKV. */
+export const LONGER_THAN_IN_REDIS = new ErrorReply(LONG_STRING_TOO_LONG.message);
+export const TOO_LONG_TO_READ_WHOLE = limitError(
+  `ERR the string is too long for this request, which can read at most ${LONG_STRING_BYTES_MAX} bytes: read it in parts with GETRANGE`,
+);
 /** Before version 4, each command after the work limit gets this reply. paxosctl matches on this text. */
 export const TRANSACTION_TOO_LONG = new ErrorReply(
   'ERR the transaction takes too long: this command was not executed',
@@ -32,6 +37,10 @@ export function declareGrowthRefusal(message: string): ErrorReply {
 
 /** Redis's text. The command was not executed. Commands that free memory are still allowed. */
 export const OUT_OF_MEMORY = declareGrowthRefusal("OOM command not allowed when used memory > 'maxmemory'.");
+/** See `state/data-ceilings.ts`. The text begins like that of Redis, because some clients match on it. */
+export const OVER_CEILING = declareGrowthRefusal(
+  `${OUT_OF_MEMORY.message} This request has changed nothing, because the replicas have no memory for the data that it adds: delete data, or give the replicas more memory`,
+);
 /**
  * The leader's disk is full, so commands that grow the data are refused until there is space. The text refers
  * only to the current request, because a client that got no reply may retry automatically, and its first

@@ -6,8 +6,14 @@
  */
 export const STRING_BYTES_MAX = 8 * 1024 * 1024;
 
-/** The maximum length of a string from version 4 on. Twice as much would exceed the longest string of V8. */
+/**
+ * The maximum length of a string that is written or read as a whole, from version 4 on. Twice as much would
+ * exceed the longest string of V8.
+ */
 export const LONG_STRING_BYTES_MAX = 256 * 1024 * 1024;
+
+/** The length to which a string in pieces can be extended, as in Redis. It holds 2^32 bits. */
+export const EXTENDED_STRING_BYTES_MAX = 512 * 1024 * 1024;
 
 /** The maximum size of a stream entry from version 4 on: that of a request. It is read as one string. */
 export const STREAM_ENTRY_BYTES_MAX = 384 * 1024 * 1024;
@@ -88,6 +94,9 @@ export const VERSION_3_COMMAND_KEYS_MAX = 32_768;
 
 /** `COMMAND_KEYS_MAX` until the cluster has agreed on version 3. */
 export const OLDER_COMMAND_KEYS_MAX = 3_000;
+
+/** The arguments that a request may have on every replica, however little memory it has. */
+export const OLDER_ARGUMENTS_MAX = 1_048_576;
 
 /** A larger write passes through the log in pieces. A value of 1 MiB with its key still travels whole. */
 export const WHOLE_REQUEST_BYTES_MAX = 1280 * 1024;

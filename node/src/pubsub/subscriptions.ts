@@ -3,7 +3,8 @@ import type { SubscriptionKind } from '../codec/pubsub-message.ts';
 import { matchesChannel } from '../kv/commands/pubsub/channel-patterns.ts';
 import type { ChannelMessage, TopicKind } from '../kv/keyspace/channel-message.ts';
 import type { SubscriberCounts } from '../kv/state/subscriber-counts.ts';
-import { Glob } from '../redis/glob.ts';
+import { Glob, globBytes } from '../redis/glob.ts';
+import { ENTRY_BYTES } from './limits.ts';
 
 /** These methods are called from within the replica, and must not re-enter it. */
 export interface Subscriber {
@@ -35,6 +36,20 @@ export class Subscriptions implements SubscriberCounts {
     shard: new Map(),
     redirect: new Map(),
   };
+  #bytes = 0;
+
+  /** The approximate memory of the names that have a subscriber anywhere in the cluster. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Returns by how much subscriptions to these names would raise `bytes` at most. */
+  bytesToAdd(kind: SubscriptionKind, names: readonly string[]): number {
+    return names.reduce(
+      (sum, name) => (this.#topics[kind].has(name) ? sum : sum + topicBytes(kind, name)),
+      0,
+    );
+  }
 
   /** The subscriber must not have this subscription yet. */
   add(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
@@ -108,14 +123,21 @@ export class Subscriptions implements SubscriberCounts {
     if (topic === undefined) {
       topic = { local: undefined, remote: 0, glob: kind === 'pattern' ? new Glob(name) : undefined };
       this.#topics[kind].set(name, topic);
+      this.#bytes += topicBytes(kind, name);
     }
     return topic;
   }
 
   #changed(kind: SubscriptionKind, name: string, change: number): void {
-    if (this.count(kind, name) === 0) this.#topics[kind].delete(name);
+    if (this.count(kind, name) === 0 && this.#topics[kind].delete(name))
+      this.#bytes -= topicBytes(kind, name);
     if (kind !== 'redirect') this.onCountChange?.(kind, name, change);
   }
+}
+
+/** The counts that scripts see hold a second copy of the name. */
+function topicBytes(kind: SubscriptionKind, name: string): number {
+  return ENTRY_BYTES + 2 * name.length + (kind === 'pattern' ? globBytes(name) : 0);
 }
 
 function countOf(topic: Topic | undefined): number {

@@ -15,6 +15,15 @@ const CLASS = 258;
 /** A character class is a table with one entry for each byte. */
 const BYTES = 256;
 
+/** The memory of a `Glob` with its empty arrays, and that of each token with its part of the prefix. */
+const GLOB_BYTES = 384;
+const TOKEN_BYTES = 48;
+
+/** Estimates the memory of a compiled pattern. */
+export function globBytes(pattern: string): number {
+  return GLOB_BYTES + TOKEN_BYTES * pattern.length + BYTES * (pattern.split('[').length - 1);
+}
+
 export class Glob {
   /** The prefix that every match begins with. */
   readonly prefix: string;

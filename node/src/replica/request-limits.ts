@@ -7,6 +7,7 @@
 import { type Command, keysNamed } from '../kv/declaration/command.ts';
 import {
   COMMAND_KEYS_MAX,
+  OLDER_ARGUMENTS_MAX,
   OLDER_COMMAND_KEYS_MAX,
   TRANSACTION_COMMANDS_MAX,
   VERSION_3_COMMAND_KEYS_MAX,
@@ -32,6 +33,9 @@ export const REQUEST_BYTES_MAX = 384 * MIB;
 export const OLDER_BULK_BYTES_MAX = 8 * MIB;
 export const OLDER_REQUEST_BYTES_MAX = 16 * MIB;
 
+/** The arguments of one request: half of the entries that a map of V8 can hold. Redis allows 2^31 - 1. */
+export const ARGUMENTS_MAX = 8 * 1024 * 1024;
+
 export interface Limit {
   readonly max: number;
   /** The limit as it appears in an error message, with a hint on how to raise it. */
@@ -41,6 +45,7 @@ export interface Limit {
 export interface RequestLimits {
   readonly rules: StoreRules;
   readonly argumentBytes: Limit;
+  readonly argumentCount: Limit;
   /** The size of a request or a transaction. */
   readonly requestBytes: Limit;
   /** The size of a JSON body in the HTTP API. */
@@ -52,6 +57,8 @@ export interface RequestLimits {
 
 /** The memory that a command may need for each of its keys. */
 const KEY_BYTES = 256;
+/** The memory of a short argument: its string, and its slots in the arrays that pass it on. */
+const ARGUMENT_BYTES = 64;
 
 /**
  * A value needs twice its size in memory at once. JSON needs up to four times as much as a value, because it
@@ -75,6 +82,7 @@ export function requestLimits(version: number, memoryBytes: number): RequestLimi
   return {
     rules,
     argumentBytes: limit(OLDER_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes),
+    argumentCount: limit(OLDER_ARGUMENTS_MAX, ARGUMENTS_MAX, memoryBytes / ARGUMENT_BYTES),
     requestBytes: limit(OLDER_REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, memoryBytes),
     jsonBytes: limit(OLDER_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes / JSON_COST),
     keys: limit(rules.requestKeysMin, COMMAND_KEYS_MAX, memoryBytes / KEY_BYTES),

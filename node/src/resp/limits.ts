@@ -3,9 +3,6 @@
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-/** The maximum number of arguments in one request. Redis 7 allows 2^31 - 1. */
-export const ARGUMENTS_MAX = 1024 * KIB;
-
 /**
  * The sizes that a request may announce. If a request exceeds `RequestLimits` but not these, the parser
  * skips it and the client gets an error that names the limit. Beyond these limits the stream cannot be

@@ -46,7 +46,7 @@ const ERRORS: readonly (readonly [line: string, message: string])[] = [
   ['SETRANGE s 536870912 x', 'ERR string exceeds maximum allowed size (proto-max-bulk-len)'],
   ['SETBIT s x 1', 'ERR bit offset is not an integer or out of range'],
   ['SETBIT s -1 1', 'ERR bit offset is not an integer or out of range'],
-  ['SETBIT s 2147483648 1', 'ERR bit offset is not an integer or out of range'],
+  ['SETBIT s 4294967296 1', 'ERR bit offset is not an integer or out of range'],
   ['SETBIT s 0 2', 'ERR bit is not an integer or out of range'],
   ['GETBIT s x', 'ERR bit offset is not an integer or out of range'],
   ['GETBIT s -1', 'ERR bit offset is not an integer or out of range'],

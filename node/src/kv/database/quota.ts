@@ -1,7 +1,10 @@
 /** Measures the data, and decides whether it may grow under the bounds that the cluster has agreed on. */
 import type { ErrorReply } from '../../redis/reply.ts';
 import { OUT_OF_MEMORY } from '../error-replies.ts';
+import type { Ceiling } from '../keyspace/data-rules.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { ceilingBytes } from '../state/data-ceilings.ts';
+import type { DefinitionKind } from '../state/definitions.ts';
 import { databaseQuotaBytes, evictionSettingsOf } from '../state/eviction-settings.ts';
 import { effectiveQuotaBytes, enforcedSafeBytes } from '../state/safe-quota.ts';
 import { estimateEvictableBytes, evictableKeys, expiringBytes } from './evictable-keys.ts';
@@ -19,8 +22,11 @@ interface QuotaOwner {
 /** The sizes of up to this many keys with an expiry time are read one by one. More are estimated. */
 const MEASURED_KEYS_MAX = 1_024;
 
-/** Moves may take the data above the safe quota by this share of it. */
-export const MOVES_MARGIN_SHARE = 1 / 16;
+/**
+ * The definitions of each kind may take this much even above the ceiling, so that a worker can load its
+ * scripts. It must exceed the size of the longest script.
+ */
+const ASSURED_DEFINITIONS_BYTES = 512 * 1024;
 
 export class Quota {
   readonly #state: ClusterState;
@@ -88,6 +94,31 @@ export class Quota {
         (full ??= new Set()).add(index);
     }
     return full;
+  }
+
+  /** How much the data may grow before it reaches a ceiling. */
+  roomBelow(ceiling: Ceiling): number {
+    return Math.max(0, ceilingBytes(this.#state, ceiling) - this.usedBytes);
+  }
+
+  /**
+   * Whether a write that has just added `addedBytes` must be undone. Data that will be evicted does not
+   * count. Its size is an estimate, which is no longer trusted once eviction has left the data above the
+   * ceiling.
+   */
+  exceedsCeiling(ceiling: Ceiling, addedBytes: number): boolean {
+    if (addedBytes <= 0) return false;
+    const bytesMax = ceilingBytes(this.#state, ceiling);
+    const { usedBytes } = this;
+    return usedBytes > bytesMax && (usedBytes - addedBytes > bytesMax || this.keptBytes > bytesMax);
+  }
+
+  /** Whether scripts or users, which are accepted over the quota, may grow by `addedBytes`. */
+  hasRoomForDefinition(kind: DefinitionKind, addedBytes: number): boolean {
+    return (
+      addedBytes <= this.roomBelow('general') ||
+      this.#state.definitions.bytesOf(kind) + addedBytes <= ASSURED_DEFINITIONS_BYTES
+    );
   }
 
   /** Whether `refusal` also applies to moves. Each adds little, but nothing else bounds their number. */

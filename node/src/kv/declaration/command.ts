@@ -68,6 +68,7 @@ export interface Command extends Subcommand {
   readonly mayReplicate: boolean;
   readonly growsWith: ((args: readonly string[]) => boolean) | undefined;
   readonly onlyMoves: boolean;
+  readonly takesJobs: boolean;
   readonly targetDatabase: ((args: readonly string[]) => number | undefined) | undefined;
   readonly notifications: (
     args: readonly string[],

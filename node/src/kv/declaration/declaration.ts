@@ -100,6 +100,11 @@ export interface Declaration<
    * the quota even if it has `denyoom`. The new key takes room, so `Quota.refusesMoves` sets a bound.
    */
   readonly onlyMoves?: true;
+  /**
+   * Workers take or finish jobs with this command. A transaction or a script that calls it has a higher
+   * ceiling (`state/data-ceilings.ts`). `onlyMoves` and `waiting` imply it.
+   */
+  readonly takesJobs?: true;
   /** The other database into which the command writes, if its arguments name one. */
   readonly targetDatabase?: (args: readonly string[]) => number | undefined;
   /** The work that the leader assumes when it fills a batch. By default it is one unit for each key. */
@@ -179,6 +184,7 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     growsWith: declaration.growsWith,
     targetDatabase: declaration.targetDatabase,
     onlyMoves: declaration.onlyMoves === true,
+    takesJobs: declaration.takesJobs === true || declaration.onlyMoves === true || waiting !== undefined,
     notifications: notificationsOf(name, declaration),
     notifiesWithoutChange: declaration.notifiesWithoutChange === true,
     returnsValues: declaration.returnsValues === true,

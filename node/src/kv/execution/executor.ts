@@ -94,6 +94,7 @@ export class Executor implements NestedExecutor {
     const { rules, work } = this.#store;
     const command = knownCommand(code);
     work.charge(1);
+    if (command.takesJobs) this.#store.units.noteWorker();
     return refuseArguments(command, args, rules) ?? (this.#perform(command, args, context, false) as Reply);
   }
 

@@ -68,9 +68,9 @@ function filled(): Caller {
 
 const OVER_A_LIMIT: readonly (readonly [Words, RegExp])[] = [
   [['SETRANGE', 'long', String(200 * MIB), 'x'], /exceeds the memory budget/],
-  [['SETRANGE', 'other', String(256 * MIB), 'x'], /string exceeds maximum/],
-  [['SETBIT', 'other', String(2 ** 31), '1'], /bit offset.*at most 268435456 bytes/],
-  [['BITFIELD', 'other', 'SET', 'u8', String(2 ** 31), '1'], /bit offset/],
+  [['SETRANGE', 'other', String(256 * MIB), 'x'], /exceeds the memory budget/],
+  [['SETBIT', 'other', String(2 ** 31), '1'], /exceeds the memory budget/],
+  [['BITFIELD', 'other', 'SET', 'u8', String(2 ** 32 - 1), '1'], /bit offset.*at most 536870912 bytes/],
   [['MGET', ...repeated(9, () => 'long')], /reply is too large/],
   [['SCAN', '0', 'MATCH', 'x'.repeat(5_000)], /pattern is longer/],
   [['SORT', 'list'], /memory budget/],

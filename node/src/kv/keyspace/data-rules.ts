@@ -29,6 +29,11 @@ export interface DataRules<Keyspace> {
   readonly isMoveGrowth: (move: { readonly grows: boolean }, refusesMoves: boolean) => boolean;
   /** The share by which the data may exceed the safe quota until `Quota.refusesMoves` holds. */
   readonly movesMarginShare: number;
+  /** See `state/data-ceilings.ts`. */
+  readonly ceilingMargins: Readonly<Record<Ceiling, number>>;
+  /** The shares of the memory budget that all blocked clients, and all sessions, may take. */
+  readonly waitsBudgetShare: number;
+  readonly sessionsBudgetShare: number;
 
   // Work and memory.
 
@@ -71,6 +76,9 @@ export interface DataRules<Keyspace> {
 
   readonly stringBytesMax: number;
   readonly stringTooLong: ErrorReply;
+  /** The length to which commands such as `APPEND` and `SETBIT` may extend a string. */
+  readonly extendedStringBytesMax: number;
+  readonly extendedStringTooLong: ErrorReply;
   readonly bitOffsetTooHigh: ErrorReply;
   /** A longer string is stored in pieces when it is written as a whole. */
   readonly wholeStringBytesMax: number;
@@ -116,6 +124,9 @@ export interface DataRules<Keyspace> {
   /** Whether `RESTORE` reads this as a payload of Redis or Valkey. */
   readonly isRedisPayload: (payload: string) => boolean;
 }
+
+/** The kinds of writes that may exceed the quota, each up to a different data size. */
+export type Ceiling = 'general' | 'pendingEntries' | 'workers';
 
 /** Whether a command, a setting or an ACL rule exists yet. Only the code that looks them up may call it. */
 export type Supports = (declared: { readonly since: number }) => boolean;

@@ -10,7 +10,7 @@ import type { KeyRecord } from '../heap/key-record.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import type { ElementMeter } from '../work/element-meter.ts';
 import type { ChannelMessage } from './channel-message.ts';
-import type { DataRules } from './data-rules.ts';
+import type { Ceiling, DataRules } from './data-rules.ts';
 
 export type Rules = DataRules<Keyspace>;
 
@@ -187,4 +187,9 @@ export interface AtomicUnitLimits {
   readonly heldBytes: number;
   /** What the script has left of the work budget. Outside of a script it is the whole budget. */
   readonly stepsLeft: number;
+  /**
+   * How much a command may add to the data. It is infinite in a transaction or a script, which is checked as
+   * a whole when it ends.
+   */
+  roomBelow(ceiling: Ceiling): number;
 }

@@ -20,7 +20,6 @@ import { isDeletionPolicy } from '../commands/stream/references.ts';
 import { readSetOptions } from '../commands/string/strings.ts';
 import { readChoice } from '../commands/support/random-choice.ts';
 import { readStrings } from '../commands/support/string-replies.ts';
-import { MOVES_MARGIN_SHARE } from '../database/quota.ts';
 import {
   PATCHED_BYTES_MAX,
   RELABELED_BYTES_MAX,
@@ -28,11 +27,12 @@ import {
 } from '../database/strings/stored-strings.ts';
 import { keysCounted } from '../declaration/command.ts';
 import { hasRedisVersion } from '../dump/redis-payload.ts';
-import { DISK_FULL, LONG_STRING_TOO_LONG } from '../error-replies.ts';
+import { DISK_FULL, LONG_STRING_TOO_LONG, LONGER_THAN_IN_REDIS } from '../error-replies.ts';
 import {
   COMMAND_KEYS_MAX,
   DATABASES_MAX,
   EXPIRE_KEYS_MAX,
+  EXTENDED_STRING_BYTES_MAX,
   KEYS_UNSORTED_MAX,
   LONG_STRING_BYTES_MAX,
   RECORD_BYTES,
@@ -44,6 +44,8 @@ import type { StoreRules } from '../scope/store-scope.ts';
 import { endRunaway, scriptBudget } from '../scripts/run-script.ts';
 import { executeInScript, isAllowedWhenFull } from '../scripts/script-client.ts';
 import { createScriptGlobals, serverVariables } from '../scripts/script-globals.ts';
+import { loadedScriptsLimits } from '../scripts/stored-scripts.ts';
+import { CEILING_MARGINS } from '../state/data-ceilings.ts';
 import { agreedScriptMemory } from '../state/script-memory.ts';
 import { freeBytes } from '../work/budgets.ts';
 import { STEPS_PER_COST } from '../work/long-work.ts';
@@ -64,7 +66,10 @@ export const CURRENT_RULES: StoreRules = {
   revisionForWatch: (record) => record.createRevision,
   diskFull: DISK_FULL,
   isMoveGrowth: (_move, refusesMoves) => refusesMoves,
-  movesMarginShare: MOVES_MARGIN_SHARE,
+  movesMarginShare: CEILING_MARGINS.workers,
+  ceilingMargins: CEILING_MARGINS,
+  waitsBudgetShare: 1 / 2,
+  sessionsBudgetShare: 1 / 4,
 
   // Work and memory.
   chargesBytes: true,
@@ -89,6 +94,8 @@ export const CURRENT_RULES: StoreRules = {
   // Strings and bitmaps.
   stringBytesMax: LONG_STRING_BYTES_MAX,
   stringTooLong: LONG_STRING_TOO_LONG,
+  extendedStringBytesMax: EXTENDED_STRING_BYTES_MAX,
+  extendedStringTooLong: LONGER_THAN_IN_REDIS,
   bitOffsetTooHigh: BIT_OFFSET_TOO_HIGH,
   wholeStringBytesMax: WHOLE_BYTES_MAX,
   relabeledStringBytesMax: RELABELED_BYTES_MAX,
@@ -133,6 +140,7 @@ export const CURRENT_RULES: StoreRules = {
 
   // Scripts.
   scriptGlobals: createScriptGlobals(serverVariables),
+  loadedScriptsLimits,
   scriptBudget,
   scriptFootprintBytesMax: agreedScriptMemory,
   endRunaway,

@@ -83,6 +83,10 @@ const SESSION_ERRORS: SessionErrors = {
 };
 
 const VALUE_RULE = `a value has at most ${STRING_BYTES_MAX} bytes`;
+const STRING_TOO_LONG = limitError(
+  'ERR string exceeds maximum allowed size (proto-max-bulk-len)',
+  VALUE_RULE,
+);
 
 /** The elements in a payload of `DUMP`. */
 const DUMP_ROWS_MAX = 120_000;
@@ -120,8 +124,10 @@ export const VERSION_3: Partial<StoreRules> = {
 
   // Strings are shorter, and are never stored in pieces.
   stringBytesMax: STRING_BYTES_MAX,
+  extendedStringBytesMax: STRING_BYTES_MAX,
   streamEntryBytesMax: STRING_BYTES_MAX,
-  stringTooLong: limitError('ERR string exceeds maximum allowed size (proto-max-bulk-len)', VALUE_RULE),
+  stringTooLong: STRING_TOO_LONG,
+  extendedStringTooLong: STRING_TOO_LONG,
   bitOffsetTooHigh: limitError('ERR bit offset is not an integer or out of range', VALUE_RULE),
   wholeStringBytesMax: Infinity,
   relabeledStringBytesMax: Infinity,

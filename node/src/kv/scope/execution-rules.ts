@@ -42,6 +42,8 @@ export interface ExecutionRules<Store> extends KeyCountRules {
   // Scripts.
 
   readonly scriptGlobals: ScriptGlobals;
+  /** Returns the limits of all scripts of `SCRIPT LOAD` together. */
+  readonly loadedScriptsLimits: (memoryBudgetBytes: number) => StoredScriptsLimits;
   readonly scriptBudget: (store: Store, name: string, stepsMax: number, nowMs: number) => ScriptBudget;
   /** The memory of a script, including the overhead of the host. */
   readonly scriptFootprintBytesMax: (state: ClusterState) => number;
@@ -71,6 +73,11 @@ export interface SessionErrors {
   readonly otherRequest: ErrorReply;
   readonly oldSequence: (sequence: number, last: number) => ErrorReply;
   readonly replyNotKept: (bytesMax: number) => ErrorReply;
+}
+
+export interface StoredScriptsLimits {
+  readonly countMax: number;
+  readonly bytesMax: number;
 }
 
 export interface ScriptGlobals {

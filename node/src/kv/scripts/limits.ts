@@ -33,8 +33,8 @@ export const STEPS_PER_MS = 100_000;
 export const COMPILED_BYTES = 2;
 
 /**
- * The number of stored scripts of each kind. Above it, `SCRIPT LOAD` returns `ERR`, and `EVAL` evicts its
- * oldest script. Each snapshot starts by copying the list.
+ * The number of scripts that `EVAL` keeps. Above it, the oldest is evicted. Each snapshot starts by copying
+ * the list. For `SCRIPT LOAD`, see `loadedScriptsLimits`.
  */
 export const STORED_SCRIPTS_MAX = 10_000;
 

@@ -16,7 +16,7 @@ import { numberText } from '../../lua/numbers.ts';
 import { runLua } from '../../lua/run.ts';
 import { firstResult, LuaTable, type Results, typeName } from '../../lua/values.ts';
 import type { Context } from '../declaration/command.ts';
-import { isGrowthRefusal } from '../error-replies.ts';
+import { isGrowthRefusal, OVER_CEILING } from '../error-replies.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
 import type { Runaway, ScriptBudget } from '../scope/execution-rules.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
@@ -47,6 +47,7 @@ export interface Invocation {
 }
 
 const MAY_WRITE = new ErrorReply('ERR Can not execute a script with write flag using *_ro command.');
+const CEILING_REACHED = new LimitReached(OVER_CEILING);
 
 let running: ScriptClient | undefined;
 
@@ -129,7 +130,9 @@ export function withinBudget<Result extends Reply | object>(
       return runLua(settings, () => {
         try {
           spendOverhead(store.units.heldBytes);
-          return body();
+          const result = body();
+          if (!store.units.isInTransaction && store.units.exceedsCeiling) throw CEILING_REACHED;
+          return result;
         } finally {
           usedSteps = steps - Math.max(0, budget.steps);
           usedBytes = footprintBytes();
@@ -146,6 +149,8 @@ export function withinBudget<Result extends Reply | object>(
   store.work.charge(Math.max(0, usedSteps - client.storeSteps) / STEPS_PER_WORK);
   if (!isReading && !store.units.isInTransaction) host.onWork?.(usedSteps / STEPS_PER_WORK);
   if (exceeded === undefined) return outcome as Result;
+  // The script has run to its end, so it is not throttled as a runaway.
+  if (exceeded === CEILING_REACHED) return OVER_CEILING;
   const cause = exceeded instanceof LimitReached ? rolledBack(exceeded.reply) : exceeded;
   return rules.endRunaway(
     store,

@@ -7,7 +7,8 @@ import { LuaError } from '../../lua/call-stack.ts';
 import { call } from '../../lua/calls.ts';
 import { toText } from '../../lua/numbers.ts';
 import { runSettings } from '../../lua/run.ts';
-import type { Definitions } from '../state/definitions.ts';
+import { OVER_CEILING } from '../error-replies.ts';
+import type { StoredScriptsLimits } from '../scope/execution-rules.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, sha1, TooComplex } from './compiled-chunks.ts';
@@ -19,9 +20,11 @@ import { parseScriptFlags, withoutShebang } from './shebang.ts';
 type ScriptKind = 'script' | 'evaluated';
 
 const NO_SCRIPT = new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
-const NO_ROOM = limitError(
-  `ERR too many scripts are loaded: the limit is ${STORED_SCRIPTS_MAX} with ${STORED_SCRIPTS_BYTES_MAX} bytes in all, remove them with SCRIPT FLUSH`,
-);
+
+const EVALUATED_LIMITS: StoredScriptsLimits = {
+  countMax: STORED_SCRIPTS_MAX,
+  bytesMax: STORED_SCRIPTS_BYTES_MAX,
+};
 
 /** The first line is parsed at each call. */
 const SHEBANG_BYTES_PER_WORK = 32;
@@ -56,14 +59,15 @@ export function addScript(store: StoreScope, kind: ScriptKind, text: string): Sc
   const sha = sha1(text);
   const known = definitions.get('script', sha) ?? definitions.get(kind, sha);
   if (known !== undefined) return scriptOf(store, sha, known);
-  if (kind === 'script' && !hasRoom(definitions, kind, text)) return NO_ROOM;
+  const noRoom = kind === 'script' ? refuseScript(store, kind, text) : undefined;
+  if (noRoom !== undefined) return noRoom;
   store.work.charge(text.length / COMPILED_BYTES);
   // Copy the text, because an argument may be a slice that keeps its whole batch in memory.
   const copy = Buffer.from(text, 'latin1').toString('latin1');
   const script = scriptOf(store, sha, copy);
   if (script instanceof ErrorReply) return script;
   for (const oldest of definitions.all(kind).keys()) {
-    if (hasRoom(definitions, kind, text)) break;
+    if (refuseScript(store, kind, text) === undefined) break;
     definitions.delete(kind, oldest);
   }
   definitions.delete('evaluated', sha);
@@ -77,11 +81,27 @@ export function removeScripts(store: StoreScope): void {
   definitions.clear('evaluated');
 }
 
-function hasRoom(definitions: Definitions, kind: ScriptKind, text: string): boolean {
-  return (
-    definitions.all(kind).size < STORED_SCRIPTS_MAX &&
-    definitions.bytesOf(kind) + text.length <= STORED_SCRIPTS_BYTES_MAX
-  );
+/** Loaded scripts may take half of the memory budget, and there may be one for each KiB of that. */
+export function loadedScriptsLimits(memoryBudgetBytes: number): StoredScriptsLimits {
+  const bytesMax = Math.max(STORED_SCRIPTS_BYTES_MAX, Math.floor(memoryBudgetBytes / 2));
+  return { countMax: Math.floor(bytesMax / 1024), bytesMax };
+}
+
+/** Returns an error unless there is room for another script of that kind. */
+function refuseScript(
+  { state, rules, units, quota }: StoreScope,
+  kind: ScriptKind,
+  text: string,
+): ErrorReply | undefined {
+  const { definitions } = state;
+  const { countMax, bytesMax } =
+    kind === 'script' ? rules.loadedScriptsLimits(units.memoryBudgetBytes) : EVALUATED_LIMITS;
+  if (definitions.all(kind).size >= countMax || definitions.bytesOf(kind) + text.length > bytesMax) {
+    return limitError(
+      `ERR too many scripts are loaded: the limit is ${countMax} with ${bytesMax} bytes in all, remove them with SCRIPT FLUSH`,
+    );
+  }
+  return quota.hasRoomForDefinition(kind, text.length) ? undefined : OVER_CEILING;
 }
 
 function scriptOf(store: StoreScope, sha: string, text: string): Script | ErrorReply {

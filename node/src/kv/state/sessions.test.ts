@@ -12,6 +12,8 @@ import { StoreRestorer } from '../store-restorer.ts';
 import { Store } from '../store.ts';
 import { encodeTransaction, type QueuedCommand } from '../wrappers/multi-exec.ts';
 import { encodeTxn } from '../wrappers/conditional-txn.ts';
+import { setScriptMemory } from './script-memory.ts';
+import { Caller } from '../testing/caller.ts';
 
 const CONTEXT = { nowMs: 1_800_000_000_000, random: 0.5 };
 
@@ -212,4 +214,12 @@ test('growsData looks into sessions and into transactions with conditions', () =
   assert.equal(txn(remove, remove), false);
   assert.equal(txn(remove, put), true);
   assert.equal(grows(INTERNAL.openSession, ['s']), false);
+});
+
+test('sessions take at most a quarter of the memory budget', () => {
+  const caller = new Caller();
+  const { state, executor } = caller.store;
+  setScriptMemory(state, 4 * 256 * 10);
+  for (let id = 0; id < 12; id += 1) executor.execute(INTERNAL.openSession, [String(id)], caller);
+  assert.deepEqual([state.sessions.size, state.sessions.peek('1')], [10, undefined]);
 });

@@ -63,11 +63,13 @@ export class Sessions {
     return this.#evicted;
   }
 
-  /** Opens a session. Returns false if the id is already in use. */
-  open(id: string): boolean {
+  /**
+   * Opens a session. Returns false if the id is already in use. `affordableBytes` lowers `limits.bytesMax`.
+   */
+  open(id: string, affordableBytes = Infinity): boolean {
     if (this.#table.has(id)) return false;
     this.#add({ id, sequence: 0, fingerprint: '', reply: undefined });
-    this.#evict();
+    this.#evict(affordableBytes);
     return true;
   }
 
@@ -94,12 +96,12 @@ export class Sessions {
   }
 
   /** Replaces the session with the same id, which must exist. */
-  replace(session: SessionImage): void {
+  replace(session: SessionImage, affordableBytes = Infinity): void {
     const before = this.#table.get(session.id);
     assert(before !== undefined, 'session-is-open: only an open session is replaced');
     this.#remove(before);
     this.#add(session);
-    this.#evict();
+    this.#evict(affordableBytes);
   }
 
   /**
@@ -114,9 +116,10 @@ export class Sessions {
     for (const session of images) this.#add(session);
   }
 
-  #evict(): void {
+  #evict(affordableBytes: number): void {
+    const bytesMax = Math.min(this.#limits.bytesMax, affordableBytes);
     for (const session of this.#table.values()) {
-      if (this.#table.size <= this.#limits.sessionsMax && this.#bytes <= this.#limits.bytesMax) return;
+      if (this.#table.size <= this.#limits.sessionsMax && this.#bytes <= bytesMax) return;
       this.#remove(session);
       this.#evicted += 1;
       this.#onEviction(session.id);

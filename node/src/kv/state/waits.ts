@@ -57,6 +57,11 @@ interface KeyQueue {
   consumers: number;
 }
 
+/** The memory of a wait with its plan, of each argument, and of the queue of a key, without their texts. */
+const WAIT_BYTES = 512;
+const ARGUMENT_BYTES = 80;
+const QUEUE_BYTES = 256;
+
 export class Waits {
   listener: WaitListener | undefined;
   /**
@@ -70,6 +75,19 @@ export class Waits {
   readonly #byKey = new Map<string, KeyQueue>();
   /** The qualified keys that may have more elements than were offered. It is empty between commands. */
   readonly #ready = new Set<string>();
+  #bytes = 0;
+
+  /** The approximate memory of all waits. It is the same on every replica. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Returns by how much `bytes` would grow at most. Clients that wait for the same key share its queue. */
+  bytesToAdd(wait: Pick<Wait, 'args' | 'plan'>): number {
+    let bytes = waitBytes(wait.args);
+    for (const key of wait.plan.keys) if (!this.#byKey.has(nameOf(wait, key))) bytes += queueBytes(key);
+    return bytes;
+  }
 
   get size(): number {
     return this.#byId.size;
@@ -85,11 +103,13 @@ export class Waits {
 
   add(wait: Wait): void {
     this.#byId.set(`${wait.process} ${wait.number}`, wait);
+    this.#bytes += waitBytes(wait.args);
     const { database = 0 } = wait.plan;
     for (const key of new Set(wait.plan.keys)) {
       const name = nameOf(wait, key);
       const queue = this.#byKey.get(name) ?? { database, key, waits: [], offered: 0, consumers: 0 };
       this.#byKey.set(name, queue);
+      if (queue.waits.length === 0) this.#bytes += queueBytes(key);
       // A new client goes to the end, but one that registers again keeps its position.
       let at = queue.waits.length;
       while (at > 0 && (queue.waits[at - 1] as Wait).ticket > wait.ticket) at -= 1;
@@ -103,12 +123,15 @@ export class Waits {
   /** Ends a wait and releases its offer. There is no reply if the client has disconnected. */
   end(wait: Wait, reply?: Reply): void {
     this.withdraw(wait);
+    this.#bytes -= waitBytes(wait.args);
     this.#byId.delete(`${wait.process} ${wait.number}`);
     for (const key of new Set(wait.plan.keys)) {
       const queue = this.#byKey.get(nameOf(wait, key)) as KeyQueue;
       queue.waits.splice(queue.waits.indexOf(wait), 1);
       if (wait.plan.type === 'stream') queue.consumers -= 1;
-      if (queue.waits.length === 0) this.#byKey.delete(nameOf(wait, key));
+      if (queue.waits.length > 0) continue;
+      this.#byKey.delete(nameOf(wait, key));
+      this.#bytes -= queueBytes(key);
     }
     this.listener?.ended(wait, reply);
   }
@@ -217,6 +240,16 @@ export class Waits {
   }
 }
 
-function nameOf({ plan }: Wait, key: string): string {
+/** The replica of the client holds a second copy of the arguments. */
+function waitBytes(args: readonly string[]): number {
+  return args.reduce((sum, { length }) => sum + ARGUMENT_BYTES + 2 * length, WAIT_BYTES);
+}
+
+/** A qualified key takes two bytes for each character. */
+function queueBytes(key: string): number {
+  return QUEUE_BYTES + 2 * key.length;
+}
+
+function nameOf({ plan }: Pick<Wait, 'plan'>, key: string): string {
   return qualifiedKey(plan.database ?? 0, key);
 }

@@ -8,7 +8,9 @@ import {
   type Reply,
   SetReply,
 } from '../../redis/reply.ts';
+import { TOO_LONG_TO_READ_WHOLE } from '../error-replies.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
+import { LONG_STRING_BYTES_MAX } from '../limits.ts';
 import { HEAP_BYTES, refuseMemory } from './budgets.ts';
 import {
   elementsOf,
@@ -42,7 +44,10 @@ class WholeBuilder {
       this.#bytes += textBytes(reply) + (typeof reply === 'object' ? HEAP_BYTES.pair : HEAP_BYTES.text);
       return reply;
     }
-    if (reply instanceof LazyText) this.#bytes += reply.length;
+    if (reply instanceof LazyText) {
+      this.#bytes += reply.length;
+      if (reply.length > LONG_STRING_BYTES_MAX) this.refusal ??= TOO_LONG_TO_READ_WHOLE;
+    }
     if (!this.#fits()) return null;
     if (reply instanceof LazyText) return [...reply.pieces].join('');
     if (reply instanceof LazyList) return this.#buildList(reply);

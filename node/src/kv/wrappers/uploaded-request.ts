@@ -5,7 +5,7 @@
  *     for each argument: length 4 (little-endian) · bytes
  */
 import assert from 'node:assert/strict';
-import { DECODED_ARGUMENT_BYTES, WHOLE_REQUEST_BYTES_MAX } from '../limits.ts';
+import { DECODED_ARGUMENT_BYTES, OLDER_ARGUMENTS_MAX, WHOLE_REQUEST_BYTES_MAX } from '../limits.ts';
 import { INTERNAL } from './internal-codes.ts';
 import { packedArgumentCount } from './multi-exec.ts';
 import { clientCommand } from './wrapped-commands.ts';
@@ -35,14 +35,12 @@ export function mayBeUploaded(bytes: number): boolean {
  */
 export function requestMemoryBytes(code: number, args: readonly string[]): number {
   const bytes = encodedBytes(args);
-  const packed = packedArgumentsIn(code, args);
-  const estimate = bytes + DECODED_ARGUMENT_BYTES * (args.length + packed);
-  return packed === 0 && bytes <= OLDER_REQUEST_BYTES_MAX ? Math.min(estimate, BUDGET_BYTES_MIN) : estimate;
-}
-
-function packedArgumentsIn(code: number, args: readonly string[]): number {
   const sent = clientCommand(code, args);
-  return sent.code === INTERNAL.exec ? packedArgumentCount(sent.args) : 0;
+  const isTransaction = sent.code === INTERNAL.exec;
+  const packed = isTransaction ? packedArgumentCount(sent.args) : 0;
+  const estimate = bytes + DECODED_ARGUMENT_BYTES * (args.length + packed);
+  const hasOlderCount = isTransaction ? packed === 0 : sent.args.length <= OLDER_ARGUMENTS_MAX;
+  return hasOlderCount && bytes <= OLDER_REQUEST_BYTES_MAX ? Math.min(estimate, BUDGET_BYTES_MIN) : estimate;
 }
 
 /** Yields the encoding in pieces of `pieceBytes`. Only the last one may be shorter. */

@@ -132,7 +132,7 @@ test('only an upload that can fit makes room while it arrives', () => {
   assert.ok(pagesAfter(110_000) <= 100);
 });
 
-test('moves stop at a sixteenth above the safe quota, and deletes go on', () => {
+test('moves stop at an eighth above the safe quota, and deletes go on', () => {
   const cache = new Cache();
   cache.write(`RPUSH list ${lines(500, () => 'a').join(' ')}`, 'SADD set a b');
   cache.fill('k', 0, 800);
@@ -140,7 +140,7 @@ test('moves stop at a sixteenth above the safe quota, and deletes go on', () => 
   cache.write(safeQuota(usedBytes - 1));
   const replies = cache.write(...lines(500, (at) => `RPOPLPUSH list to${at}`));
   assert.equal(replies[0], 'a');
-  assert.ok(cache.store.quota.usedBytes <= usedBytes * (17 / 16) + 200);
+  assert.ok(cache.store.quota.usedBytes <= usedBytes * (9 / 8) + 200);
   for (const move of ['LMOVE list new LEFT LEFT', 'SMOVE set new a', 'RENAME k0 new', 'RENAMENX k0 new']) {
     const call = script(`return redis.call('${move.split(' ').join("', '")}')`);
     assert.deepEqual(

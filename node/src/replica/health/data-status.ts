@@ -13,6 +13,11 @@ export function dataStatus({ state, quota }: Store): DataStatus {
   return {
     bytes: quota.usedBytes,
     evictableBytes: quota.evictableBytes,
+    stateBytes: {
+      waits: state.waits.bytes,
+      sessions: state.sessions.bytes,
+      uploads: state.uploads.receivedBytes(),
+    },
     quotaBytes: effectiveQuotaBytes(state),
     configuredQuotaBytes: configuredQuotaBytes(state),
     safeQuotaBytes: loggedSafeQuota(state)?.bytes ?? 0,

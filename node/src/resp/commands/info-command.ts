@@ -137,15 +137,20 @@ function memoryFields(
 ): Fields {
   const { usedBytes: used, peakBytes, residentBytes } = processMemory();
   const { definitions } = server.replica;
+  const peakDataBytes = Math.max(status.data.bytes, details.snapshots.peakDataBytes ?? 0);
   const scriptBytes = definitions.bytesOf('script') + definitions.bytesOf('evaluated');
   const libraryBytes = definitions.bytesOf('library');
   return {
-    used_memory: used,
-    used_memory_human: megabytes(used),
+    // Tools divide this by `maxmemory`, so it is the size that the quota limits.
+    used_memory: status.data.bytes,
+    used_memory_human: megabytes(status.data.bytes),
+    used_memory_process: used,
+    used_memory_process_human: megabytes(used),
+    used_memory_process_peak: peakBytes,
     used_memory_rss: residentBytes,
     used_memory_rss_human: megabytes(residentBytes),
-    used_memory_peak: peakBytes,
-    used_memory_peak_human: megabytes(peakBytes),
+    used_memory_peak: peakDataBytes,
+    used_memory_peak_human: megabytes(peakDataBytes),
     used_memory_dataset: status.data.bytes,
     used_memory_overhead: Math.max(0, used - status.data.bytes),
     used_memory_startup: STARTUP_BYTES,
@@ -157,8 +162,12 @@ function memoryFields(
     data_quota_safe: status.data.safeQuotaBytes,
     mem_fragmentation_ratio: (residentBytes / used).toFixed(2),
     mem_fragmentation_bytes: residentBytes - used,
-    // Only the data counts towards `maxmemory`.
-    mem_not_counted_for_evict: Math.max(0, used - status.data.bytes),
+    // Tools subtract this from `used_memory`, all of which counts towards `maxmemory`.
+    mem_not_counted_for_evict: 0,
+    mem_blocked_clients: status.data.stateBytes.waits,
+    mem_sessions: status.data.stateBytes.sessions,
+    mem_large_requests: status.data.stateBytes.uploads,
+    mem_subscriptions: server.replica.broker.subscriptions.bytes,
     mem_total_replication_buffers: details.peerQueueBytes,
     mem_clients_slaves: details.peerQueueBytes,
     mem_clients_normal: server.memory.bytes,

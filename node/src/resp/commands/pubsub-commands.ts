@@ -5,11 +5,13 @@
 import { PATTERN_TOO_LONG } from '../../kv/commands/support/scan-options.ts';
 import { matchesChannel, tooManyPatterns } from '../../kv/commands/pubsub/channel-patterns.ts';
 import { Glob } from '../../redis/glob.ts';
+import { ErrorReply } from '../../redis/reply.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
 import { Confirmations } from '../wire/client-reply.ts';
 import { subscriberOf } from '../client/client-subscriber.ts';
 import type { ChannelKind } from '../client/push-modes.ts';
 import {
+  type Caller,
   type ConnectionCommand,
   connectionCommand,
   containerCommand,
@@ -19,6 +21,9 @@ import {
 } from './connection-command.ts';
 
 const FLAGS = ['pubsub', 'noscript', 'loading', 'stale'] as const;
+
+/** This much fits every memory budget, so most subscriptions need not read the status of the replica. */
+const UNCHECKED_BYTES_MAX = 16 * 1024 * 1024;
 
 export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
@@ -94,6 +99,8 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
 function subscribe(command: string, kind: ChannelKind): Run {
   return (caller, names) => {
     if (kind === 'pattern' && names.some((name) => name.length > PATTERN_BYTES_MAX)) return PATTERN_TOO_LONG;
+    const refusal = refuseNames(caller, kind, names);
+    if (refusal !== undefined) return refusal;
     const subscriber = subscriberOf(caller);
     return new Confirmations(
       names.map((name) => {
@@ -102,6 +109,22 @@ function subscribe(command: string, kind: ChannelKind): Run {
       }),
     );
   };
+}
+
+/** Every replica holds the names of all subscriptions in the cluster, so they must fit the smallest one. */
+function refuseNames(
+  { server }: Caller,
+  kind: ChannelKind,
+  names: readonly string[],
+): ErrorReply | undefined {
+  const { subscriptions } = server.replica.broker;
+  const addedBytes = subscriptions.bytesToAdd(kind, names);
+  if (addedBytes === 0 || subscriptions.bytes + addedBytes <= UNCHECKED_BYTES_MAX) return undefined;
+  const bytesMax = server.topology.status().scriptMemory.budgetBytes;
+  if (subscriptions.bytes + addedBytes <= bytesMax) return undefined;
+  return new ErrorReply(
+    `OOM the subscriptions of the cluster would use more than ${bytesMax} bytes of memory: subscribe to fewer channels, or give the replicas more memory`,
+  );
 }
 
 function unsubscribe(command: string, kind: ChannelKind): Run {

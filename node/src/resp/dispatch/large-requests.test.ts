@@ -126,3 +126,9 @@ test('a blocked client with a large request frees its memory when it leaves', as
   await other.ask('CLIENT KILL SKIPME yes\r\n', ':1\r\n');
   await eventually('the memory is free', () => server.memory.bytes < MIB / 2);
 });
+
+test('the number of arguments follows the memory', () => {
+  const limits = [32, 128, 1024].map((mebibytes) => requestLimits(5, mebibytes * MIB).argumentCount.max);
+  assert.deepEqual(limits, [1_048_576, 2_097_152, 8_388_608]);
+  assert.equal(requestLimits(3, 1024 * MIB).argumentCount.max, 1_048_576);
+});

@@ -3,18 +3,14 @@ import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import * as fc from '../../testing/fast-check.ts';
-import {
-  ANNOUNCED_ARGUMENTS_MAX,
-  ANNOUNCED_BULK_BYTES_MAX,
-  ARGUMENTS_MAX,
-  LINE_BYTES_MAX,
-} from '../limits.ts';
+import { ANNOUNCED_ARGUMENTS_MAX, ANNOUNCED_BULK_BYTES_MAX, LINE_BYTES_MAX } from '../limits.ts';
 import { eventually } from '../../testing/eventually.ts';
 import { RequestParser } from './parser.ts';
 import { request } from '../testing/raw-client.ts';
 import type { Limit } from '../../replica/request-limits.ts';
 
 const BULK_BYTES_MAX = 9 * 2 ** 20;
+const ARGUMENTS_MAX = 2 ** 20 + 5;
 const REQUEST_BYTES_MAX = 17 * 2 ** 20;
 
 const limit = (max: number): Limit => ({ max, text: String(max) });
@@ -22,6 +18,7 @@ const limit = (max: number): Limit => ({ max, text: String(max) });
 function newParser(): RequestParser {
   return new RequestParser(() => ({
     argumentBytes: limit(BULK_BYTES_MAX),
+    argumentCount: limit(ARGUMENTS_MAX),
     requestBytes: limit(REQUEST_BYTES_MAX),
   }));
 }

@@ -14,7 +14,6 @@ import { splitInlineCommand } from '../../redis/inline-command.ts';
 import {
   ANNOUNCED_ARGUMENTS_MAX,
   ANNOUNCED_BULK_BYTES_MAX,
-  ARGUMENTS_MAX,
   LINE_BYTES_MAX,
   SKIPPED_BYTES_MAX,
   UNAUTHENTICATED_ARGUMENTS_MAX,
@@ -23,8 +22,10 @@ import {
 import {
   OLDER_BULK_BYTES_MAX,
   OLDER_REQUEST_BYTES_MAX,
+  type Limit,
   type RequestLimits,
 } from '../../replica/request-limits.ts';
+import { OLDER_ARGUMENTS_MAX } from '../../kv/limits.ts';
 
 const CR = 13;
 const LF = 10;
@@ -58,7 +59,10 @@ const DIGITS_MAX = 15;
  */
 export type Parsed = 'request' | 'tooLarge' | 'more' | 'error';
 
-type ByteLimits = Pick<RequestLimits, 'argumentBytes' | 'requestBytes'>;
+/** Without `argumentCount`, the limit of older releases applies. */
+type ParserLimits = Pick<RequestLimits, 'argumentBytes' | 'requestBytes'> & {
+  readonly argumentCount?: Limit;
+};
 
 export class RequestParser {
   /** The command's name as it was sent, in any case. */
@@ -99,10 +103,10 @@ export class RequestParser {
   /** The last integer read, or NaN if it was invalid. */
   #integer = 0;
 
-  readonly #limits: () => ByteLimits;
+  readonly #limits: () => ParserLimits;
 
   /** `limits` is called only for a request that exceeds the limits of an older release. */
-  constructor(limits: () => ByteLimits) {
+  constructor(limits: () => ParserLimits) {
     this.#limits = limits;
   }
 
@@ -164,9 +168,16 @@ export class RequestParser {
     this.name = '';
     this.excess = '';
     this.bytes = end - from;
-    const argumentsAllowed = this.unauthenticated ? UNAUTHENTICATED_ARGUMENTS_MAX : ARGUMENTS_MAX;
-    if (count > argumentsAllowed) this.excess = `it has ${count} arguments, the limit is ${argumentsAllowed}`;
+    this.#measureCount(count);
     return 'nothing';
+  }
+
+  #measureCount(count: number): void {
+    const alwaysAllowed = this.unauthenticated ? UNAUTHENTICATED_ARGUMENTS_MAX : OLDER_ARGUMENTS_MAX;
+    if (count <= alwaysAllowed) return;
+    const limit = this.unauthenticated ? undefined : this.#limits().argumentCount;
+    if (limit === undefined || count > limit.max)
+      this.excess = `it has ${count} arguments, the limit is ${limit?.text ?? alwaysAllowed}`;
   }
 
   #readBulks(): Parsed {

@@ -2,12 +2,14 @@
 import assert from 'node:assert/strict';
 import {
   asUser,
+  beginWait,
   commandsIn,
   configure,
   growth,
   multi,
   once,
   script,
+  setUser,
   txn,
   type Words,
 } from '../log-commands.ts';
@@ -206,6 +208,46 @@ function exemptClusters(machines: StateMachines): void {
   }
 }
 
+function ceilings(machines: StateMachines): void {
+  machines.apply(...commandsIn('XGROUP CREATE s g 0 MKSTREAM, XADD s 1 f v, XADD s 2 f v, RPUSH a x y'));
+  machines.apply(['SET', 'filler', 'x'.repeat(1_100_000)], ['kv.safequota', '1000000', '1']);
+  assertChange(machines, [['RPOPLPUSH', 'a', 'b']], 5, /OOM/, /"y"/);
+  machines.apply(['kv.safequota', '1000', '1']);
+  const add = script("redis.call('DEL', 'none') redis.call('APPEND', 'text', 'x') return 'added'");
+  for (const command of [add, multi(add), once(1, add)]) assertChange(machines, [command], 5, /added/, /OOM/);
+  for (const command of commandsIn(
+    'XREADGROUP GROUP g c COUNT 1 STREAMS s >, XCLAIM s g d 0 2 FORCE, XAUTOCLAIM s g e 0 0',
+  ))
+    assertChange(machines, [command], 5, /\d-0/, /OOM/);
+  const rules = range(25)
+    .map((id) => `~${id}`.padEnd(2000, 'x'))
+    .join(' ');
+  for (const id of range(12))
+    machines.apply(
+      ['kv.script.load', 'LOAD', `--${id}${rules}`],
+      script(`-- ${id}${rules}`),
+      setUser(`u${id}`, rules),
+    );
+}
+
+function limitsOfOtherState(machines: StateMachines): void {
+  const loads = range(10_001).map((id) => ['kv.script.load', 'LOAD', `return ${id}`]);
+  machines.apply(...loads.slice(1));
+  assertChange(machines, loads.slice(0, 1), 5, /too many scripts/, /[\da-f]{40}/);
+  machines.apply(['kv.scriptmemory', '10000']);
+  assertChange(machines, [beginWait('1', ['BLPOP', ...range(100), '0'])], 5, /WAITING/, /OOM/);
+  machines.apply(...range(20).map((id) => ['kv.session.open', id.padStart(16, '0')]));
+  assertChange(machines, [once(1, ['SET', 'a', 'x'])], 5, /OK/, /NOSESSION/);
+}
+
+function longestStrings(machines: StateMachines): void {
+  const commands = commandsIn(
+    'SETBIT a 2147483648 1, BITFIELD a SET u8 2147483648 1, SETRANGE a 268435456 x',
+  );
+  for (const command of commands.flatMap((each) => inEachUnit(each)))
+    assertChange(machines, [command], 5, /bit offset|maximum allowed size/, /memory budget/);
+}
+
 export const LIMIT_CASES: readonly RuleCase[] = [
   { name: 'transactions that reach a limit', since: 3, run: transactionsCutShort },
   { name: 'transactions and scripts that meet the quota or a full disk', since: 3, run: quotaAndFullDisk },
@@ -214,4 +256,7 @@ export const LIMIT_CASES: readonly RuleCase[] = [
   { name: 'commands that return many elements', since: 3, run: countLimits },
   { name: 'queues and locks over the quota', since: 3, run: drainingWhenFull },
   { name: 'clusters that are exempt from the memory budget', since: 4, run: exemptClusters },
+  { name: 'writes far above the safe quota', since: 4, run: ceilings },
+  { name: 'many loaded scripts, blocked clients and sessions', since: 4, run: limitsOfOtherState },
+  { name: 'strings that are extended beyond 256 MiB', since: 3, run: longestStrings },
 ];

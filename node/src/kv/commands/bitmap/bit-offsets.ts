@@ -1,15 +1,18 @@
 /** The range of bit offsets. Bit 0 is the most significant bit of the first byte. */
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
 import { integerArgument, refuse } from '../../declaration/argument-reader.ts';
-import { LONG_VALUE_RULE } from '../../error-replies.ts';
+import { EXTENDED_STRING_BYTES_MAX } from '../../limits.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 
-/** The last bit of Redis's longest string. Values here are shorter, and bits beyond them read as 0. */
+/** The last bit of the longest string. */
 const BIT_OFFSET_MAX = 2 ** 32 - 1;
 
 const NOT_A_BIT_OFFSET = new ErrorReply('ERR bit offset is not an integer or out of range');
-/** The error has the same text for an offset that Redis would accept. */
-export const BIT_OFFSET_TOO_HIGH = limitError(NOT_A_BIT_OFFSET.message, LONG_VALUE_RULE);
+/** Redis accepts a bit field that begins within the longest string and ends beyond it. */
+export const BIT_OFFSET_TOO_HIGH = limitError(
+  NOT_A_BIT_OFFSET.message,
+  `a value has at most ${EXTENDED_STRING_BYTES_MAX} bytes`,
+);
 
 /** Parses an offset that is given in units of `unitBits` bits, and returns it in bits. */
 export function bitOffsetArgument(text: string, unitBits = 1): number {
@@ -19,5 +22,5 @@ export function bitOffsetArgument(text: string, unitBits = 1): number {
 
 /** Refuses a write that would make the value longer than the limit. */
 export function requireWritable({ rules }: Keyspace, offset: number, bits: number): void {
-  if (offset + bits > 8 * rules.stringBytesMax) refuse(rules.bitOffsetTooHigh);
+  if (offset + bits > 8 * rules.extendedStringBytesMax) refuse(rules.bitOffsetTooHigh);
 }

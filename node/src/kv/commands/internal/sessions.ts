@@ -1,6 +1,6 @@
 /** The commands that open a session, end it, and execute a command in it exactly once. */
 import type { Command, Context } from '../../declaration/command.ts';
-import { isGrowthRefusal } from '../../error-replies.ts';
+import { isGrowthRefusal, OVER_CEILING } from '../../error-replies.ts';
 import { codeInDatabase } from '../../wrappers/in-database.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { commandOfOnce } from '../../wrappers/session-command.ts';
@@ -45,8 +45,12 @@ export const SESSION_COMMANDS: readonly Command[] = [
 
 const EXISTS = new ErrorReply('ERR there is a session of this id already');
 
+function affordableBytes({ rules, units }: StoreScope): number {
+  return units.memoryBudgetBytes * rules.sessionsBudgetShare;
+}
+
 function open(store: StoreScope, [id]: Arguments<1>): Reply {
-  return store.state.sessions.open(id) ? OK : EXISTS;
+  return store.state.sessions.open(id, affordableBytes(store)) ? OK : EXISTS;
 }
 
 /** Returns 1, or 0 if there is no such session. */
@@ -77,12 +81,13 @@ function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
   const refusal = store.admission.refuseGrowth(inner.code, inner.args);
   if (refusal !== undefined) return refusal;
   const reply = store.executor.executeWithin(inner.code, inner.args, context);
+  if (reply === OVER_CEILING) return reply;
   // A transaction with a script detects a lack of space only while it runs, and is then rolled back.
   if (codeInDatabase(inner.code, inner.args) === INTERNAL.exec && isGrowthRefusal(reply)) return reply;
   // The reply is copied, because the result of a script may be a slice that keeps a far longer string in
   // memory.
   const kept = structuredClone(replyText(reply, sessions.limits.replyBytesMax));
   chargeWrapper(store, (kept?.length ?? 0) / SCANNED_BYTES);
-  sessions.replace({ id, sequence, fingerprint, reply: kept });
+  sessions.replace({ id, sequence, fingerprint, reply: kept }, affordableBytes(store));
   return [0, reply];
 }

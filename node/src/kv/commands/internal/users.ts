@@ -3,6 +3,7 @@ import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
 import { newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../../acl/rules.ts';
 import { DEFAULT_USER, USERS_MAX, usersOf } from '../../acl/users.ts';
 import type { Command } from '../../declaration/command.ts';
+import { OVER_CEILING } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { ErrorReply, limitError, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
@@ -80,6 +81,8 @@ function saveUser(store: StoreScope, name: string, text: string): Reply {
   const { definitions } = store.state;
   const all = definitions.all('user');
   if (all.size >= USERS_MAX && !all.has(name)) return TOO_MANY;
+  const addedBytes = text.length - (all.get(name)?.length ?? 0);
+  if (!store.quota.hasRoomForDefinition('user', addedBytes)) return OVER_CEILING;
   // The store checks no permissions while it has no users. `default` is stored with the first user and never
   // deleted, so that writes are still refused after the last other user has been deleted.
   if (all.size === 0)

@@ -6,6 +6,7 @@ import { popFirstAvailable } from '../support/blocking-pop.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { RefusedCommand } from '../../refused-command.ts';
+import { refuseWait } from '../../state/wait-limits.ts';
 import { type Wait, WAITING } from '../../state/waits.ts';
 import type { WaitPlan } from '../../keyspace/wait-plan.ts';
 import { commandOfWait } from '../../wrappers/wrapped-commands.ts';
@@ -88,8 +89,11 @@ function begin(store: StoreScope, waitArgs: Arguments<4>, context: Context): Rep
     store.executor.noteServed(code, args, reply);
     return reply;
   }
+  const { waits } = store.state;
+  const refusal = refuseWait(store.state, waits.bytes, waits.bytesToAdd({ args, plan }));
+  if (refusal !== undefined) return refusal;
   const ticket = isNew ? store.state.nextCreateSequence() : Number(previousTicket);
-  store.state.waits.add({ process, number, ticket, code, args, plan, offeredAt: undefined });
+  waits.add({ process, number, ticket, code, args, plan, offeredAt: undefined });
   return WAITING;
 }
 

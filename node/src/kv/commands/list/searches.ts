@@ -59,6 +59,7 @@ export const LIST_SEARCH_COMMANDS: readonly Command[] = [
     code: 299,
     since: 3,
     flags: ['write'],
+    takesJobs: true,
     keys: [keyAt(1, 'RW delete')],
     run(keyspace, [key, countText, element]) {
       const count = Number(integerArgument(countText));

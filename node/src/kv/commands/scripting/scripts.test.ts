@@ -12,6 +12,7 @@ import { FUNCTIONS_MAX, SCRIPT_BYTES_MAX, STORED_SCRIPTS_MAX } from '../../scrip
 import { Caller } from '../../testing/caller.ts';
 import { FUNCTION_SUBCOMMANDS } from './functions.ts';
 import { SCRIPT_SUBCOMMANDS } from './scripts.ts';
+import { setScriptMemory } from '../../state/script-memory.ts';
 
 const OUT_OF_MEMORY = "string.rep('x', 2 ^ 29)";
 
@@ -203,14 +204,17 @@ describe('stored scripts', () => {
 
   it('of EVAL make room for newer ones, and loaded ones never do', () => {
     const caller = new ScriptCaller();
-    for (let index = 0; index < STORED_SCRIPTS_MAX; index += 1) {
+    for (let index = 0; index < 16_384; index += 1)
       caller.store.state.definitions.set('script', `s${index}`, 'return 1');
+    for (let index = 0; index < STORED_SCRIPTS_MAX; index += 1) {
       caller.store.state.definitions.set('evaluated', `e${index}`, 'return 2');
     }
     assertError(caller.load('return 3'), /too many scripts/);
     assert.equal(caller.run('return 3'), 3);
     assertError(caller.call('EVALSHA e0 0'), /^NOSCRIPT/);
     assert.deepEqual([caller.call('EVALSHA s0 0'), caller.call('EVALSHA e1 0')], [1, 2]);
+    setScriptMemory(caller.store.state, 34 * 2 ** 20);
+    assert.equal(typeof caller.load('return 3'), 'string', 'the limit follows the memory budget');
   });
 });
 

@@ -12,7 +12,7 @@ import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { quotable } from '../../error-replies.ts';
+import { OVER_CEILING, quotable } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import {
@@ -24,6 +24,7 @@ import {
   openGroup,
 } from './delivery.ts';
 import { entryReply } from './entry-replies.ts';
+import { pendingEntriesLeft, requireRoomForConsumer } from './group-room.ts';
 import { idArgument, startArgument } from './id-arguments.ts';
 
 export const CLAIM_COMMANDS: readonly Command[] = [
@@ -35,6 +36,7 @@ export const CLAIM_COMMANDS: readonly Command[] = [
     code: 548,
     since: 3,
     flags: ['write', 'fast'],
+    takesJobs: true,
     keys: [keyAt(1, 'RW update')],
     notifications: noNotifications,
     returnsValues: true,
@@ -47,6 +49,7 @@ export const CLAIM_COMMANDS: readonly Command[] = [
     code: 549,
     since: 3,
     flags: ['write', 'fast'],
+    takesJobs: true,
     keys: [keyAt(1, 'RW delete')],
     notifications: noNotifications,
     returnsValues: true,
@@ -95,6 +98,10 @@ function claim(keyspace: Keyspace, args: Arguments<5>, { nowMs }: Context): Repl
   const ids = readIds(reader);
   const options = readClaimOptions(reader, nowMs);
   const { isForced, isIdOnly, deliveredMs, lastId } = options;
+  requireRoomForConsumer(keyspace, [open], consumerName);
+  const forcedMax = isForced ? pendingEntriesLeft(keyspace) : Infinity;
+  if (ids.length > forcedMax && ids.filter((id) => group.pending(id) === undefined).length > forcedMax)
+    return OVER_CEILING;
   if (lastId > group.position.lastId) group.moveTo({ ...group.position, lastId });
   const consumer = consumerNamed(open, consumerName, nowMs);
   const budget = new DeliveryBudget(keyspace);
@@ -128,6 +135,7 @@ function autoClaim(keyspace: Keyspace, args: Arguments<5>, { nowMs }: Context): 
   );
   const open = openGroup(keyspace, key, groupName);
   const { stream, group } = open;
+  requireRoomForConsumer(keyspace, [open], consumerName);
   const consumer = consumerNamed(open, consumerName, nowMs);
   const visitedMax = Math.min(count * VISITS_PER_ENTRY, keyspace.rules.deliveredEntriesMax(keyspace));
   // The additional entry is the cursor for the next call.

@@ -8,6 +8,7 @@ import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { streamKeys } from '../../declaration/key-specs.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
+import { OVER_CEILING } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { GroupWaitPlan } from '../../keyspace/wait-plan.ts';
 import { COPIED_BYTES, GROUP_READ_STREAMS_MAX, STRING_BYTES_MAX } from '../../limits.ts';
@@ -20,6 +21,7 @@ import {
   openGroup,
 } from './delivery.ts';
 import { entryReply } from './entry-replies.ts';
+import { pendingEntriesLeft, requireRoomForConsumer } from './group-room.ts';
 import { idArgument } from './id-arguments.ts';
 import { positionAt } from './lag.ts';
 import { parseReadRequest, type ReadRequest } from './read-request.ts';
@@ -90,10 +92,14 @@ function planWait(args: readonly string[]): GroupWaitPlan | undefined {
       const stream = keyspace.find(key)?.type === 'stream' ? new Stream(keyspace, key) : undefined;
       const group = stream?.group(groupName);
       if (stream === undefined || group === undefined) return Number.POSITIVE_INFINITY;
-      return stream.length - stream.countThrough(group.position.lastId);
+      return undeliveredCount({ stream, group });
     },
     read: (keyspace, nowMs, offered) => deliver(keyspace, request, nowMs, offered),
   };
+}
+
+function undeliveredCount({ stream, group }: OpenGroup): number {
+  return stream.length - stream.countThrough(group.position.lastId);
 }
 
 /**
@@ -106,12 +112,16 @@ function deliver(
   nowMs: number,
   offered: (key: string) => number,
 ): Reply | undefined {
-  const { streams, groupName, consumerName, count, needsAcknowledgment } = request;
+  const { streams, groupName, consumerName, needsAcknowledgment } = request;
   // Everything that can refuse the command comes before the first change.
   const starts = streams.map(({ key, after }) => {
-    openGroup(keyspace, key, groupName, ' in XREADGROUP with GROUP option');
-    return { key, start: parseStart(after) };
+    const { stream, group } = openGroup(keyspace, key, groupName, ' in XREADGROUP with GROUP option');
+    return { key, stream, group, start: parseStart(after) };
   });
+  requireRoomForConsumer(keyspace, starts, consumerName);
+  const lacksRoom = needsAcknowledgment && pendingEntriesLeft(keyspace) === 0;
+  if (lacksRoom && starts.some((each) => each.start === undefined && undeliveredCount(each) > 0))
+    refuse(OVER_CEILING);
   keyspace.chargeWork(streams.length * (4 + (groupName.length + consumerName.length) / COPIED_BYTES));
   const budget = new DeliveryBudget(keyspace);
   const found: [string, Reply][] = [];
@@ -119,6 +129,8 @@ function deliver(
     // The group is opened again, because a key may be named twice.
     const open = openGroup(keyspace, key, groupName);
     const consumer = consumerNamed(open, consumerName, nowMs);
+    const addsPending = needsAcknowledgment && start === undefined;
+    const count = addsPending ? Math.min(request.count, pendingEntriesLeft(keyspace)) : request.count;
     const delivery = { stream: open.stream, group: open.group, consumer, count, budget, nowMs };
     const fresh = start === undefined ? deliverNew(delivery, offered(key), needsAcknowledgment) : [];
     if (start !== undefined) found.push([key, deliverAgain(delivery, start)]);
@@ -142,7 +154,7 @@ function deliverNew(delivery: Delivery, offered: number, needsAcknowledgment: bo
   const { stream, group, consumer, count, budget, nowMs } = delivery;
   let { position } = group;
   const first = stream.countThrough(position.lastId);
-  if (stream.length - first <= offered || budget.entriesLeft === 0) return [];
+  if (stream.length - first <= offered || count === 0 || budget.entriesLeft === 0) return [];
   const entries: StreamEntry[] = [];
   for (const entry of stream.from(first, 1)) {
     entries.push(entry);

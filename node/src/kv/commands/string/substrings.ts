@@ -1,15 +1,16 @@
 /** Commands that read and write parts of strings. */
 import { ErrorReply, type Reply } from '../../../redis/reply.ts';
-import { integerArgument } from '../../declaration/argument-reader.ts';
+import { integerArgument, refuse } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { LONG_STRING_TOO_LONG } from '../../error-replies.ts';
+import { LONGER_THAN_IN_REDIS } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { EXTENDED_STRING_BYTES_MAX } from '../../limits.ts';
 import type { LongWork } from '../../work/long-work.ts';
 import { answerString } from '../support/string-replies.ts';
-import { offsetFromStart, requireLength } from '../support/string-values.ts';
+import { offsetFromStart } from '../support/string-values.ts';
 
 export const SUBSTRING_COMMANDS: readonly Command[] = [
   command({
@@ -24,7 +25,7 @@ export const SUBSTRING_COMMANDS: readonly Command[] = [
       const record = keyspace.findOf('string', key);
       const previousLength = record?.valueBytes ?? 0;
       const length = previousLength + tail.length;
-      requireLength(keyspace, length);
+      requireExtensible(keyspace, length);
       if (record === undefined) keyspace.put(key, tail, 0);
       else {
         keyspace.chargeWork(keyspace.rules.extraAppendWork(previousLength, length));
@@ -76,9 +77,10 @@ export const SUBSTRING_COMMANDS: readonly Command[] = [
 ];
 
 const OFFSET_OUT_OF_RANGE = new ErrorReply('ERR offset is out of range');
-/** Redis refuses such a length too, so unlike `LONG_STRING_TOO_LONG` this is not a limit of PaxosKV. */
-const LONGER_THAN_IN_REDIS = new ErrorReply(LONG_STRING_TOO_LONG.message);
-const REDIS_STRING_BYTES_MAX = 512 * 1024 * 1024;
+
+function requireExtensible({ rules }: Keyspace, length: number): void {
+  if (length > rules.extendedStringBytesMax) refuse(rules.extendedStringTooLong);
+}
 
 function getRange(keyspace: Keyspace, [key, startText, endText]: Arguments<3>): Reply | LongWork {
   const start = integerArgument(startText);
@@ -98,8 +100,8 @@ function setRange(keyspace: Keyspace, [key, offsetText, part]: Arguments<3>): Re
   const previousLength = record?.valueBytes ?? 0;
   if (part.length === 0) return previousLength;
   const end = offset + part.length;
-  if (end > REDIS_STRING_BYTES_MAX) return LONGER_THAN_IN_REDIS;
-  requireLength(keyspace, end);
+  if (end > EXTENDED_STRING_BYTES_MAX) return LONGER_THAN_IN_REDIS;
+  requireExtensible(keyspace, end);
   const length = Math.max(previousLength, end);
   keyspace.chargeWork(keyspace.rules.extraStringWork(length));
   keyspace.strings.patch(key, record, [{ offset, text: part }], length);

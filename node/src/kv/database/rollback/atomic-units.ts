@@ -1,7 +1,8 @@
 /** Runs transactions and scripts so that they take effect either completely or not at all. */
 import assert from 'node:assert/strict';
 import { ErrorReply, type Reply } from '../../../redis/reply.ts';
-import { OUT_OF_MEMORY } from '../../error-replies.ts';
+import { OUT_OF_MEMORY, OVER_CEILING } from '../../error-replies.ts';
+import type { Ceiling } from '../../keyspace/data-rules.ts';
 import type { AtomicUnitLimits } from '../../keyspace/keyspace.ts';
 import { agreedScriptMemory } from '../../state/script-memory.ts';
 import type { Quota } from '../quota.ts';
@@ -24,6 +25,7 @@ interface UnitOwner extends SharedParts {
   /** See `Databases`. */
   readonly databases: {
     readonly journal: UndoJournal | undefined;
+    readonly usedBytes: number;
     readonly selected: { readonly storage: { readonly index: number } };
     within<Result>(index: number, work: () => Result): Result;
     beginJournal(journal: UndoJournal): void;
@@ -38,6 +40,9 @@ export class AtomicUnits implements AtomicUnitLimits {
   #isInScript = false;
   /** The size of the data when the journal was opened, and the room that it had then (`Quota.roomBytes`). */
   #freeDataBytes = 0;
+  /** The size of all databases when the journal was opened. Definitions check the ceiling themselves. */
+  #startBytes = 0;
+  #ceiling: Ceiling = 'general';
   /** Set by a script before each of its commands. */
   #scriptHeldBytes: number | undefined;
   #scriptStepsLeft: number | undefined;
@@ -108,6 +113,23 @@ export class AtomicUnits implements AtomicUnitLimits {
     return this.#quota.refusesMoves;
   }
 
+  roomBelow(ceiling: Ceiling): number {
+    return this.#shared.databases.journal === undefined ? this.#quota.roomBelow(ceiling) : Infinity;
+  }
+
+  /** Raises the ceiling of the current transaction or script, because it takes jobs from a queue. */
+  noteWorker(): void {
+    this.#ceiling = 'workers';
+  }
+
+  /**
+   * Whether the transaction or script that is about to end must be rolled back. Only its net effect counts,
+   * so that it can free space however large the data is. The memory budget bounds it while it runs.
+   */
+  get exceedsCeiling(): boolean {
+    return this.#quota.exceedsCeiling(this.#ceiling, this.#shared.databases.usedBytes - this.#startBytes);
+  }
+
   /** Like `Quota.fullDatabases`, but within a transaction as of its start. */
   get fullDatabases(): ReadonlySet<number> | undefined {
     return (this.#transaction ?? this.#quota).fullDatabases;
@@ -123,8 +145,14 @@ export class AtomicUnits implements AtomicUnitLimits {
     return fullDatabases && ((database) => (fullDatabases.has(database) ? OUT_OF_MEMORY : undefined));
   }
 
-  /** Runs the commands of a transaction, and rolls all their changes back if they return an error. */
-  runTransaction(commands: () => Reply[] | ErrorReply): Reply[] | ErrorReply {
+  /**
+   * Runs the commands of a transaction, and rolls them back if they return an error or exceed the ceiling.
+   */
+  runTransaction(execute: () => Reply[] | ErrorReply): Reply[] | ErrorReply {
+    const commands = (): Reply[] | ErrorReply => {
+      const replies = execute();
+      return !isFailure(replies) && this.exceedsCeiling ? OVER_CEILING : replies;
+    };
     const { definitions } = this.#shared.state;
     const mayGrow = this.growthRefusal === undefined;
     const transaction = {
@@ -179,6 +207,8 @@ export class AtomicUnits implements AtomicUnitLimits {
     const journal = new UndoJournal(revision);
     databases.beginJournal(journal);
     this.#freeDataBytes = this.#quota.usedBytes + (this.#quota.roomBytes ?? 0);
+    this.#startBytes = databases.usedBytes;
+    this.#ceiling = 'general';
     const deferred = changes.defer();
     let result: Result;
     try {

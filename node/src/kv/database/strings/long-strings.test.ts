@@ -11,7 +11,7 @@ import { contentDigestOf } from '../../../snapshot/format/content-digest.ts';
 import { SnapshotReader, SnapshotWriter } from '../../../snapshot/format/snapshot.ts';
 import { restored, snapshotOf } from '../../../snapshot/format/testing/store-snapshots.ts';
 import { TrialLoad } from '../../../snapshot/trial-load.ts';
-import { THOROUGH_ONLY } from '../../../testing/thorough.ts';
+import { THOROUGH_ONLY, THOROUGH } from '../../../testing/thorough.ts';
 import { Recorder } from '../../../watch/testing/recorder.ts';
 import { WatchedStore } from '../../../watch/testing/watched-store.ts';
 import { PausedRead } from '../../execution/paused-command.ts';
@@ -110,8 +110,8 @@ test('a short command is refused if its result exceeds the length limit, the mem
   const caller = new Caller();
   const { state } = caller.store;
   setScriptMemory(state, 32 * MIB);
-  assert.match(errorOf(caller, 'SETBIT k 2147483648 1'), /bit offset is not an integer or out of range/);
-  assert.match(errorOf(caller, 'SETRANGE k 268435456 x'), /exceeds maximum allowed size/);
+  assert.match(errorOf(caller, 'SETBIT k 4294967296 1'), /bit offset is not an integer or out of range/);
+  assert.match(errorOf(caller, 'SETRANGE k 536870912 x'), /exceeds maximum allowed size/);
   for (const line of ['SETBIT k 2000000000 1', 'SETRANGE k 250000000 x', 'BITFIELD k SET u8 2000000000 1'])
     assert.match(errorOf(caller, line), /a string of 250000001 bytes exceeds the memory budget of 33554432/);
   state.growth = { quotaBytes: 16 * MIB, diskFull: false };
@@ -283,4 +283,30 @@ test('a string that is written whole can be read, changed and saved, however its
     const copy = restored(snapshotOf(caller.store));
     assert.ok(copy.words('GET', 'k') === expected, `${length} bytes in a snapshot`);
   }
+});
+
+test('a bitmap holds 2^32 bits, and is read only in parts', { skip: !THOROUGH }, () => {
+  const caller = new Caller();
+  setScriptMemory(caller.store.state, 1024 * MIB);
+  assert.equal(caller.call('SETBIT k 4294967295 1'), 0);
+  assert.deepEqual(caller.call('BITFIELD k SET u8 2147483656 255'), [0]);
+  const reads = [
+    'STRLEN k',
+    'GETBIT k 4294967295',
+    'BITCOUNT k',
+    'BITPOS k 1',
+    'BITPOS k 1 -1',
+    'GETRANGE k -1 -1',
+  ];
+  assert.deepEqual(
+    reads.map((line) => caller.call(line)),
+    [512 * MIB, 1, 9, 2 ** 31 + 8, 2 ** 32 - 1, '\u0001'],
+  );
+  assert.match(errorOf(caller, 'APPEND k x'), /exceeds maximum allowed size/);
+  caller.call('RPUSH list k');
+  const wholeReads = `GET k, MGET k, GETDEL k, GETEX k, GETSET k v, SET k v GET, INCRBYFLOAT k 1, LCS k k, DUMP k,
+    PFCOUNT k, PFADD k a, SORT list BY nosort GET *`;
+  for (const line of wholeReads.split(/,\s+/))
+    assert.match(errorOf(caller, line), /^(?:ERR|WRONGTYPE) /, line);
+  assert.equal(caller.call('STRLEN k'), 512 * MIB);
 });

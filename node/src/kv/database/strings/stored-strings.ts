@@ -4,10 +4,10 @@
  * and work counts show it.
  */
 import { limitError } from '../../../redis/reply.ts';
-import { OUT_OF_MEMORY } from '../../error-replies.ts';
+import { OUT_OF_MEMORY, TOO_LONG_TO_READ_WHOLE } from '../../error-replies.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { AtomicUnitLimits, StringPatch, StringStorage } from '../../keyspace/keyspace.ts';
-import { COPIED_BYTES } from '../../limits.ts';
+import { COPIED_BYTES, LONG_STRING_BYTES_MAX } from '../../limits.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import type { WorkMeter } from '../../work/work-meter.ts';
@@ -71,6 +71,7 @@ export class StoredStrings implements StringStorage {
 
   read(record: KeyRecord, start = 0, end = record.valueBytes): string {
     const bytes = end - start;
+    if (bytes > LONG_STRING_BYTES_MAX) throw new RefusedCommand(TOO_LONG_TO_READ_WHOLE);
     this.#requireAffordable(bytes);
     this.chargeRead(record instanceof LongStringRecord ? Math.max(bytes, PIECE_BYTES) : bytes);
     return record.part(start, end);
