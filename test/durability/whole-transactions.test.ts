@@ -6,7 +6,7 @@ import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';
 
 const ABORTED = /^-EXECABORT .*rolled back and has changed nothing/;
-const OVER_A_LIMIT = ['SETBIT', 'bits', String(2 ** 31), '1'];
+const OVER_A_LIMIT = ['BITFIELD', 'bits', 'SET', 'u8', String(2 ** 32 - 1), '1'];
 const RUNAWAY = ['EVAL', "redis.call('SET', 'scripted', 1) string.rep('x', 2 ^ 29)", '0'];
 
 test('a transaction that reaches a limit leaves no trace at any replica, also after a restart', async (t) => {

@@ -514,10 +514,10 @@ const STORIES: Readonly<Record<string, Story>> = {
     assert.deepEqual(await call(ours, 'MGET', 'zero', 'flushed', 'moved', 'two'), [null, null, null, '2']);
     await redis.pipeline([
       ['SELECT', '2'],
-      ['SETRANGE', 'huge', '270000000', 'x'],
+      ['BITFIELD', 'huge', 'SET', 'u8', '4294967295', '1'],
     ]);
-    assert.match((await following.ended).error, /SETRANGE "huge" cannot be copied: ERR string exceeds/);
-    assert.match((await migration.begin('--database', '2', '--switch').ended).error, /SETRANGE "huge"/);
+    assert.match((await following.ended).error, /BITFIELD "huge" cannot be copied: ERR bit offset/);
+    assert.match((await migration.begin('--database', '2', '--switch').ended).error, /BITFIELD "huge"/);
   },
 
   async 'a transaction in which a write fails is rolled back, and the copy can continue before it'(

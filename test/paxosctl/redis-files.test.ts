@@ -91,10 +91,10 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   await t.test(
     'a command over a limit fails like any other: the batch is completed, and the exit code is 1',
     async () => {
-      const first = await run(['import'], 'SETRANGE h 270000000 x\nSET b 1\n');
+      const first = await run(['import'], 'BITFIELD h SET u8 4294967295 1\nSET b 1\n');
       assert.equal(first.code, 1);
-      assert.match(first.error, /line 1 failed: ERR string exceeds.*1 commands executed, up to line 2/);
-      const mixed = await run(['import'], 'LPUSH b x\nSET c 1\nSETRANGE h 270000000 x\nSET d 1\n');
+      assert.match(first.error, /line 1 failed: ERR bit offset.*1 commands executed, up to line 2/);
+      const mixed = await run(['import'], 'LPUSH b x\nSET c 1\nBITFIELD h SET u8 4294967295 1\nSET d 1\n');
       assert.equal(mixed.code, 1);
       assert.match(
         mixed.error,
@@ -107,7 +107,7 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   await t.test(
     'a MULTI is rolled back for a limit but not for WRONGTYPE, and the exit code is 1',
     async () => {
-      const multi = 'MULTI\nSET a 1\nSETRANGE h 270000000 x\nEXEC\n';
+      const multi = 'MULTI\nSET a 1\nBITFIELD h SET u8 4294967295 1\nEXEC\n';
       assert.equal((await run(['import'], multi)).code, 1);
       const { code, error } = await run(['import'], `MULTI\nSET b 1\nLPUSH b x\nSET c 1\nEXEC\n${multi}`);
       assert.equal(code, 1);

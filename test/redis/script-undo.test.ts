@@ -158,7 +158,14 @@ for (const [title, family] of Object.entries(FAMILIES)) {
   });
 
   test(`a transaction that reaches a limit leaves ${title}, their listeners and an open snapshot untouched`, () => {
-    const endings = fc.constantFrom(script([], 'runs away'), ['SETBIT', 'bits', String(2 ** 31), '1']);
+    const endings = fc.constantFrom(script([], 'runs away'), [
+      'BITFIELD',
+      'bits',
+      'SET',
+      'u8',
+      String(2 ** 32 - 1),
+      '1',
+    ]);
     const property = fc.property(
       commands,
       commands,

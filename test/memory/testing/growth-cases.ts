@@ -133,5 +133,10 @@ export const GROWTH_CASES: Readonly<Record<string, (cluster: LimitedCluster) => 
     blockedClients(cluster, (client) => ['BLPOP', ...names(`list:${client}`, 1_000), '0']),
   '1,000 clients cannot exhaust the memory by blocking on the same 1,000 lists': (cluster) =>
     blockedClients(cluster, () => ['BLPOP', ...names('list', 1_000), '0']),
+  '1,000 clients cannot exhaust the memory by blocking on 1,000 streams each': (cluster) =>
+    blockedClients(cluster, (client) => {
+      const streams = names(`stream:${client}`, 1_000);
+      return ['XREAD', 'BLOCK', '0', 'STREAMS', ...streams, ...streams.map(() => '$')];
+    }),
   'the subscriptions of all replicas together fit each of them': subscriptions,
 };

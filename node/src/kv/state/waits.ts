@@ -240,6 +240,11 @@ export class Waits {
   }
 }
 
+/** The memory of a blocked client that shares none of its keys with another. */
+export function unsharedWaitBytes(args: readonly string[], keys: readonly string[]): number {
+  return keys.reduce((sum, key) => sum + queueBytes(key), waitBytes(args));
+}
+
 /** The replica of the client holds a second copy of the arguments. */
 function waitBytes(args: readonly string[]): number {
   return args.reduce((sum, { length }) => sum + ARGUMENT_BYTES + 2 * length, WAIT_BYTES);

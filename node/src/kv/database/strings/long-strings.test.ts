@@ -11,7 +11,7 @@ import { contentDigestOf } from '../../../snapshot/format/content-digest.ts';
 import { SnapshotReader, SnapshotWriter } from '../../../snapshot/format/snapshot.ts';
 import { restored, snapshotOf } from '../../../snapshot/format/testing/store-snapshots.ts';
 import { TrialLoad } from '../../../snapshot/trial-load.ts';
-import { THOROUGH_ONLY, THOROUGH } from '../../../testing/thorough.ts';
+import { THOROUGH_ONLY } from '../../../testing/thorough.ts';
 import { Recorder } from '../../../watch/testing/recorder.ts';
 import { WatchedStore } from '../../../watch/testing/watched-store.ts';
 import { PausedRead } from '../../execution/paused-command.ts';
@@ -285,7 +285,7 @@ test('a string that is written whole can be read, changed and saved, however its
   }
 });
 
-test('a bitmap holds 2^32 bits, and is read only in parts', { skip: !THOROUGH }, () => {
+test('a bitmap holds 2^32 bits, and is read only in parts', THOROUGH_ONLY, () => {
   const caller = new Caller();
   setScriptMemory(caller.store.state, 1024 * MIB);
   assert.equal(caller.call('SETBIT k 4294967295 1'), 0);

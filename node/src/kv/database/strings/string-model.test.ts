@@ -17,7 +17,7 @@ const HEADER = {
   applier: { applied: 5, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: 1 },
   configurations: [],
 };
-/** It exceeds the length limit, which rolls its transaction back. */
+/** It exceeds the memory budget, which rolls its transaction back. */
 const TOO_LONG = ['SETRANGE', 'a', '300000000', 'x'];
 
 /** The strings, and the events that a watcher must get for their changes. */
