@@ -9,6 +9,7 @@ import { drawDiskOptions } from './disk/disk.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
 import { drawFaultOptions, type FaultCounts } from './faults/fault-options.ts';
 import { Nemesis } from './faults/nemesis.ts';
+import { checkSickDisks } from './faults/sick-disks.ts';
 import { History } from './checkers/history.ts';
 import { hasEvictionSettings } from './clients/eviction-calls.ts';
 import { ChangingSubscribers } from './clients/changing-subscribers.ts';
@@ -155,11 +156,9 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
   within(time, DEADLINES_MS_MAX, 50, () => endlessKey(cluster.members));
   const servedLogs = new CatchUpChecker(cluster.members, cluster.chosen);
   within(time, LAST_WRITES_MS_MAX, 50, () => servedLogs.fault);
-  watchers.calmDown();
-  listeners.publishLast();
-  within(time, LEVEL_MS_MAX, 50, () => watchers.fault ?? listeners.fault);
-  listeners.check();
+  awaitDeliveries(time, watchers, listeners);
   const checker = checkOutcome(cluster, history, watchers);
+  checkSickDisks({ cluster, network, time }, random.fork('sick disks'));
   return {
     seed,
     hash: trace.hash,
@@ -190,6 +189,13 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
     slots: cluster.chosen.last,
     virtualMs: time.now - startMs,
   };
+}
+
+function awaitDeliveries(time: Time, watchers: Watchers, listeners: Listeners): void {
+  watchers.calmDown();
+  listeners.publishLast();
+  within(time, LEVEL_MS_MAX, 50, () => watchers.fault ?? listeners.fault);
+  listeners.check();
 }
 
 function awaitRecovery(cluster: Cluster, time: Time, history: History): void {

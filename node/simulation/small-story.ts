@@ -6,6 +6,7 @@ import { commandByName } from '../src/kv/execution/registry.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
 import { WALL_EPOCH_MS } from './cluster/clock.ts';
 import { Cluster } from './cluster/cluster.ts';
+import type { ClusterOptions } from './cluster/cluster-options.ts';
 import { drawDiskOptions } from './disk/disk.ts';
 import type { Machine } from './cluster/machine.ts';
 import { Network } from './network/network.ts';
@@ -22,13 +23,15 @@ export class SmallStory {
   readonly network: Network;
   readonly cluster: Cluster;
 
-  constructor(random: Random) {
+  /** `chosen` replaces the options that would be drawn at random. */
+  constructor(random: Random, chosen: Partial<ClusterOptions> = {}) {
     const trace = new Trace(this.time);
     const network = new Network(this.time, random.fork('network'), 3, drawNetworkOptions(random), trace);
     network.calm();
     this.network = network;
     const own = random.fork('cluster');
     this.cluster = new Cluster(3, 3, this.time, own, network, drawDiskOptions(random), trace);
+    Object.assign(this.cluster.options, chosen);
     // All wall clocks agree at the start.
     for (const { clock } of this.cluster.machines) clock.jump(WALL_EPOCH_MS - clock.wallMs());
     this.cluster.begin();

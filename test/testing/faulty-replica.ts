@@ -19,10 +19,14 @@ export interface Faults {
   readonly memoryLimitMiB?: number;
   /** New connections to these ports fail, and existing ones are reset. */
   readonly unreachablePorts?: readonly number[];
+  /** No new segment of the log fits onto the disk. */
+  readonly noRoomForSegments?: boolean;
   /** No snapshot fits onto the disk. */
   readonly noRoomForSnapshots?: boolean;
   /** Options that replace those of the same name, or are added. Read only at startup. */
   readonly options?: readonly string[];
+  /** The entry file of another release, which runs instead of the current one. Read only at startup. */
+  readonly program?: string;
   /** The release that the replica claims to be. Read only at startup. */
   readonly release?: string;
 }
@@ -92,11 +96,15 @@ function connectOrNot(this: Socket, ...args: unknown[]): Socket {
 }
 Reflect.set(Socket.prototype, 'connect', connectOrNot);
 
+function hasRoomFor(name: string): boolean {
+  if (/log-\d+\.new$/.test(name)) return faults.noRoomForSegments !== true;
+  return faults.noRoomForSnapshots !== true || !/snapshot-\d+\.part$/.test(name);
+}
+
 const rename = fs.rename.bind(fs);
 (fs as unknown as Record<string, typeof fs.rename>)['rename'] = Object.assign(
   ((from, to, done) => {
-    if (faults.noRoomForSnapshots !== true || !/snapshot-\d+\.part$/.test(String(from)))
-      rename(from, to, done);
+    if (hasRoomFor(String(from))) rename(from, to, done);
     else setImmediate(done, Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' }));
   }) as typeof fs.rename,
   fs.rename,
@@ -125,4 +133,4 @@ for (const option of faults.options ?? []) {
   process.argv = process.argv.filter((argument) => argument.split('=')[0] !== name);
   process.argv.push(option);
 }
-await import('../../node/src/main.ts');
+await import(faults.program ?? '../../node/src/main.ts');

@@ -28,6 +28,8 @@ export interface MemberStatus {
   readonly connected: boolean;
   /** How many slots the member is behind the leader. Only the leader reports this. */
   readonly lagSlots: number | undefined;
+  /** Whether the member responds and its disk keeps up. Only a leader after release 0.3.0 reports this. */
+  readonly caughtUp?: boolean;
   readonly roundTripMs: number | undefined;
 }
 
@@ -163,6 +165,7 @@ function parseMember(fields: ResponseFields): MemberStatus {
     },
     connected: fields.boolean('connected'),
     lagSlots: fields.numberOrNull('lagSlots'),
+    ...(fields.has('caughtUp') ? { caughtUp: fields.boolean('caughtUp') } : {}),
     roundTripMs: fields.numberOrNull('roundTripMs'),
   };
 }

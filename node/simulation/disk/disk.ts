@@ -61,6 +61,10 @@ export class Disk {
   #mount: Mount | undefined;
   /** Multiplies every latency, to imitate a noisy neighbour or a volume that is being rebuilt. */
   slowness = 1;
+  /** Is added to the duration of every sync. */
+  syncDelayMs = 0;
+  /** The operations that wait for a hung disk. Undefined unless the disk hangs. */
+  #held: (() => void)[] | undefined;
   /** Writes that would grow the files beyond it fail with ENOSPC. */
   capacityBytes: number;
   /**
@@ -121,6 +125,11 @@ export class Disk {
     this.#directory = copy.durableCopy();
   }
 
+  /** No operation that begins from now on completes before `calm`. */
+  hang(): void {
+    this.#held ??= [];
+  }
+
   /** Stops all faults. Only the base latency remains. */
   calm(): void {
     this.slowness = 1;
@@ -128,6 +137,10 @@ export class Disk {
     this.overwritesTakeSpace = undefined;
     this.failNext = undefined;
     this.#stalls = false;
+    this.syncDelayMs = 0;
+    const held = this.#held ?? [];
+    this.#held = undefined;
+    for (const resume of held) resume();
   }
 
   /**
@@ -176,6 +189,7 @@ export class Disk {
   }
 
   schedule(delayMs: number, run: () => void): void {
+    if (this.#held !== undefined) return void this.#held.push(() => this.schedule(delayMs, run));
     this.#busyUntilMs = Math.max(this.#busyUntilMs, this.#time.now + delayMs);
     this.#time.schedule(delayMs, run);
   }
@@ -306,7 +320,8 @@ class Mount implements Files {
   /** Runs `effect` after the latency of its kind, unless the process is gone by then. */
   perform(kind: 'access' | 'sync', bytes: number, effect: () => void, factor = 1): void {
     if (this.ended) return;
-    this.#disk.schedule(factor * this.#disk.latencyMs(kind, bytes), () => {
+    const delayMs = kind === 'sync' ? this.#disk.syncDelayMs : 0;
+    this.#disk.schedule(delayMs + factor * this.#disk.latencyMs(kind, bytes), () => {
       if (!this.ended) effect();
     });
   }

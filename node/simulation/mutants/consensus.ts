@@ -34,7 +34,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'heartbeat reply tells an unsynced mark',
     file: PAXOS,
-    replace: 'mark: this.#acceptor.durableThrough,',
+    replace: 'mark: this.#acceptor.votedThrough,',
     by: 'mark: this.#acceptor.acceptedThrough,',
     why: 'the mark in a heartbeat response is a vote, so it must be durable first',
   },
@@ -87,7 +87,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     name: 'mark carried across ballots',
     file: ACCEPTOR,
     replace:
-      'this.#acceptedThrough = this.#chosen;\n    this.#durableThrough = this.#chosen;\n    out.writes',
+      'this.#acceptedThrough = this.#chosen;\n    this.#durableThrough = Math.min(this.#durableThrough, this.#chosen);\n    out.writes',
     by: 'out.writes',
     why: 'a value accepted in an older ballot, which may have lost, counts as a vote in the new one',
   },

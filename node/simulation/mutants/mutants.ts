@@ -1,6 +1,7 @@
 /** All known-bad changes. A bug that the simulator missed is added here before it is fixed. */
 import { CONSENSUS_MUTANTS } from './consensus.ts';
 import { DATABASE_MUTANTS } from './databases.ts';
+import { DISK_MUTANTS } from './disks.ts';
 import { DRIVER_MUTANTS } from './driver.ts';
 import { EVICTION_MUTANTS } from './eviction.ts';
 import { LIVENESS_MUTANTS } from './liveness.ts';
@@ -21,6 +22,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...MEMBERSHIP_MUTANTS,
   ...QUARANTINE_MUTANTS,
   ...LIVENESS_MUTANTS,
+  ...DISK_MUTANTS,
   ...DRIVER_MUTANTS,
   ...WATCH_MUTANTS,
   ...MESSAGE_MUTANTS,

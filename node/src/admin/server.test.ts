@@ -192,7 +192,15 @@ test('the status has ids as twelve digits, ballots as text and null for what doe
   assert.equal(status['ballot'], `7.${SELF.toString(16)}`);
   assert.equal(status['promised'], '0.000000000000');
   assert.deepEqual(status['members'], [
-    { id: '000000000001', voter: true, addresses, connected: false, lagSlots: null, roundTripMs: null },
+    {
+      id: '000000000001',
+      voter: true,
+      addresses,
+      connected: false,
+      lagSlots: null,
+      caughtUp: null,
+      roundTripMs: null,
+    },
   ]);
 });
 

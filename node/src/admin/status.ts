@@ -73,6 +73,7 @@ function memberRecord(member: PeerStatus): Record<string, unknown> {
     addresses: member.addresses,
     connected: member.connected,
     lagSlots: member.lagSlots ?? null,
+    caughtUp: member.caughtUp ?? null,
     roundTripMs: member.roundTripMs ?? null,
   };
 }

@@ -45,7 +45,7 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ['paxoskv_applied_slot', 'Highest slot applied to the store', (status) => status.applied],
   [
     'paxoskv_durable_slot',
-    'Highest slot up to which every slot is either chosen or synced to disk in the current ballot',
+    'Highest slot up to which every slot is synced to the disk of this replica',
     (status) => status.durable,
   ],
   ['paxoskv_revision', 'Revision of the store', (status) => status.revision],
@@ -99,6 +99,7 @@ export class StatusGauges {
   readonly #memberInfo: Gauge;
   readonly #connected: Gauge;
   readonly #lag: Gauge;
+  readonly #caughtUp: Gauge;
 
   constructor(registry: Registry) {
     const registers = [registry];
@@ -149,9 +150,15 @@ export class StatusGauges {
       labelNames: ['peer'],
       registers,
     });
+    this.#caughtUp = new Gauge({
+      name: 'paxoskv_peer_caught_up',
+      help: '1 when this peer responds and its disk keeps up with the log; leader only',
+      labelNames: ['peer'],
+      registers,
+    });
     this.#lag = new Gauge({
       name: 'paxoskv_peer_lag_slots',
-      help: 'Number of slots by which this peer lags behind the leader; leader only',
+      help: 'Number of slots by which the disk of this peer lags behind the leader; leader only',
       labelNames: ['peer'],
       registers,
     });
@@ -172,6 +179,7 @@ export class StatusGauges {
     this.#memberInfo.reset();
     this.#connected.reset();
     this.#lag.reset();
+    this.#caughtUp.reset();
     for (const member of status.members) {
       const peer = replicaText(member.id);
       const address = `${member.addresses.host}:${member.addresses.peerPort}`;
@@ -179,6 +187,7 @@ export class StatusGauges {
       if (member.id === status.id) continue;
       this.#connected.set({ peer }, Number(member.connected));
       if (member.lagSlots !== undefined) this.#lag.set({ peer }, member.lagSlots);
+      if (member.caughtUp !== undefined) this.#caughtUp.set({ peer }, Number(member.caughtUp));
     }
   }
 

@@ -80,11 +80,18 @@ export class Acceptor {
   }
 
   /**
-   * Like `acceptedThrough`, but counts an entry of this ballot only once it is on disk. Only this mark may be
-   * reported to other replicas.
+   * Like `acceptedThrough`, but counts a slot only once it is on this replica's disk, even if it is chosen.
    */
   get durableThrough(): Slot {
     return this.#durableThrough;
+  }
+
+  /**
+   * The highest mark that may be reported without waiting for the disk. A chosen slot needs no further vote,
+   * so it counts even if only the disks of other replicas hold it.
+   */
+  get votedThrough(): Slot {
+    return Math.max(this.#durableThrough, this.#chosen);
   }
 
   /**
@@ -118,7 +125,7 @@ export class Acceptor {
     this.#promised = ballot;
     this.#isPromiseDurable = false;
     this.#acceptedThrough = this.#chosen;
-    this.#durableThrough = this.#chosen;
+    this.#durableThrough = Math.min(this.#durableThrough, this.#chosen);
     out.writes.push({ kind: 'promise', ballot });
   }
 
@@ -224,7 +231,6 @@ export class Acceptor {
       if (entry.value.kind === 'configuration') this.configurations.learn(slot, entry.value.configuration);
     }
     this.#chosen = through;
-    if (this.#durableThrough < through) this.#durableThrough = Math.min(through, this.#acceptedThrough);
     out.writes.push({ kind: 'chosen', slot: through });
   }
 }

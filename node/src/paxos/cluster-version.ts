@@ -65,6 +65,9 @@ export const SINCE = {
   idleTimeout: 4,
   /** `maxmemory` and its policy are settings, of the whole store and of each database. */
   evictionSettings: 4,
+
+  /** An `accept` without entries makes an idle replica test its disk. It does so at any cluster version. */
+  diskProbes: 5,
 } as const;
 
 /**

@@ -1,13 +1,27 @@
 /**
  * Decides when a replica without a leader becomes a candidate. The timeout is random, so that candidates
  * rarely compete.
+ *
+ * An *attempt* begins when this replica promises the ballot of a candidate, which may be itself. It needs two
+ * syncs in a row, the candidate's and an acceptor's, and the next attempt makes both worthless. The timeout
+ * of an attempt therefore grows with the duration of the local sync, and with each attempt that has timed
+ * out. The first attempt on a fast disk has the normal timeout.
  */
 import type { Timing } from './timing.ts';
+
+/** The limit on each extension, in election timeouts. It is enough for syncs of about four seconds. */
+const EXTRA_TIMEOUTS_MAX = 7;
 
 export class ElectionTimer {
   readonly #timing: Timing;
   readonly #random: () => number;
   #atMs = 0;
+  /** When the latest attempt began. Undefined if a leader has been known since. */
+  #attemptAtMs: number | undefined;
+  #failedAttempts = 0;
+  #awaitsDisk = false;
+  /** The time that the current attempt may take beyond the normal timeout. */
+  #extraMs = 0;
 
   constructor(timing: Timing, random: () => number) {
     this.#timing = timing;
@@ -15,7 +29,40 @@ export class ElectionTimer {
   }
 
   isDue(nowMs: number): boolean {
-    return nowMs >= this.#atMs;
+    return !this.#awaitsDisk && nowMs >= this.#atMs + this.#extraMs;
+  }
+
+  beginAttempt(nowMs: number): void {
+    const { electionMinMs, electionMaxMs } = this.#timing;
+    // Ballots that follow each other quickly come from competing candidates, not from a timeout.
+    if (nowMs - (this.#attemptAtMs ?? nowMs) >= electionMinMs) this.#failedAttempts += 1;
+    this.#attemptAtMs = nowMs;
+    this.#awaitsDisk = true;
+    this.#extraMs = Math.min(2 ** this.#failedAttempts - 1, EXTRA_TIMEOUTS_MAX) * electionMaxMs;
+  }
+
+  /** Called when the promise is on disk. A peer may be as slow, and may have to finish another sync first. */
+  notePromiseDurable(nowMs: number): void {
+    if (!this.#awaitsDisk) return;
+    this.#awaitsDisk = false;
+    const { heartbeatMs, electionMinMs, electionMaxMs } = this.#timing;
+    const syncMs = nowMs - (this.#attemptAtMs ?? nowMs);
+    if (syncMs <= heartbeatMs) return;
+    this.#atMs = Math.max(this.#atMs, nowMs + electionMinMs);
+    this.#extraMs = Math.max(this.#extraMs, Math.min(2 * syncMs, EXTRA_TIMEOUTS_MAX * electionMaxMs));
+  }
+
+  /** Returns to the normal timeout, because more time would not help the current attempt. */
+  endAttempt(): void {
+    this.#extraMs = 0;
+  }
+
+  /** Called when this replica leads or hears a leader. */
+  noteLeader(): void {
+    this.#attemptAtMs = undefined;
+    this.#failedAttempts = 0;
+    this.#awaitsDisk = false;
+    this.#extraMs = 0;
   }
 
   /**
@@ -36,6 +83,7 @@ export class ElectionTimer {
    */
   notePause(pausedMs: number): void {
     this.#atMs += pausedMs;
+    if (this.#attemptAtMs !== undefined) this.#attemptAtMs += pausedMs;
   }
 
   /** Ends the timeout now. */

@@ -221,6 +221,35 @@ test('a leader takes no notice of catch-up that comes too late', () => {
   );
 });
 
+/** Returns how long the replica waits before its next pre-vote, which B grants. Its own disk is fast. */
+function msUntilNextAttempt(replica: CoreUnderTest): number {
+  const sinceMs = replica.nowMs;
+  for (;;) {
+    const asked = ofKind(replica.tick(50).messages, 'preVote')[0]?.message.ballot;
+    if (asked === undefined) continue;
+    replica.hear(B, { kind: 'preVoteReply', ballot: asked, granted: true, promised: BALLOT_NONE });
+    replica.persist();
+    return replica.nowMs - sinceMs;
+  }
+}
+
+test('each attempt that times out gives the next one more time, until a leader is heard', () => {
+  const replica = new CoreUnderTest(A, restored({ promised: ballot(1, C) }));
+  const waits = (length: number): number[] => Array.from({ length }, () => msUntilNextAttempt(replica));
+  assert.deepEqual(waits(6), [600, 600, 1_800, 4_200, 9_000, 9_000]);
+  replica.hear(C, heartbeat(99, C));
+  assert.deepEqual(waits(2), [600, 600]);
+});
+
+test('an attempt does not time out while its promise waits for the disk, and then allows peers two such syncs', () => {
+  const replica = new CoreUnderTest(A, restored({ promised: ballot(1, C) }));
+  replica.tick(TIMING.leaseMs);
+  replica.hear(B, { kind: 'prepare', ballot: ballot(2, B), first: 2, handedOver: BALLOT_NONE });
+  assert.deepEqual(replica.tick(2_000).messages, []);
+  replica.persist();
+  assert.equal(msUntilNextAttempt(replica), 4_600);
+});
+
 // --- Stepping down ------------------------------------------------------------------------------
 
 test('a leader that hears of no quorum steps down', () => {

@@ -9,6 +9,7 @@ import { type Configuration, quorumMark } from './configuration.ts';
 import { type Entry, NOOP, type Value } from './entry.ts';
 import { LeaseTerm } from './lease.ts';
 import type { Accepted, HeartbeatReply, ReadIndexRequest } from './message.ts';
+import { OwnDiskTimer } from './own-disk-timer.ts';
 import { newProgress, type Progress } from './progress.ts';
 import { aliveSince, hasBusyMember, quorumClockMs, quorumHeardAtMs } from './quorum-times.ts';
 import { ReadRounds } from './read-rounds.ts';
@@ -75,8 +76,7 @@ export class Leader {
   /** True if that transfer has failed, which ends this leadership. */
   #isOver = false;
   readonly #lease: LeaseTerm;
-  /** When the local disk last made progress, or had nothing left to write. */
-  #ownMarkAtMs: number;
+  readonly #ownDisk: OwnDiskTimer;
   #superseded = false;
 
   constructor(
@@ -92,7 +92,7 @@ export class Leader {
     this.#timing = timing;
     this.#recovered = [...recovered];
     this.#last = acceptor.chosen;
-    this.#ownMarkAtMs = nowMs;
+    this.#ownDisk = new OwnDiskTimer(timing, nowMs);
     this.#lease = new LeaseTerm(
       lease && acceptor.configurations.version >= SINCE.leases ? timing.leaseMs : 0,
     );
@@ -102,6 +102,7 @@ export class Leader {
     this.#fillThrough = latestFrom === FIRST_CONFIGURED ? 0 : latestFrom + alpha - 1;
     this.#own = newProgress(self, nowMs, timing.repeatMs);
     this.#own.mark = acceptor.chosen;
+    this.#own.durable = acceptor.durableThrough;
     this.#stream = new ReplicationStream(self, ballot, acceptor, timing, nowMs);
   }
 
@@ -156,6 +157,26 @@ export class Leader {
     return this.#stream.progress.get(id);
   }
 
+  /** What a member, which may be this replica, has confirmed to be on its disk. */
+  diskOf(id: ReplicaId): Readonly<Pick<Progress, 'durable' | 'confirmations'>> | undefined {
+    return id === this.#self ? this.#own : this.progressOf(id);
+  }
+
+  /**
+   * The number of slots that are not on the member's disk. A member that is not on the stream confirms
+   * nothing, but it writes what it has fetched before it fetches more, so its mark shows its progress.
+   */
+  lagOf(id: ReplicaId): number {
+    const progress = this.progressOf(id);
+    const held = progress?.streaming === false ? progress.mark : (this.diskOf(id)?.durable ?? 0);
+    return Math.max(0, this.#last - held);
+  }
+
+  requestConfirmation(member: ReplicaId, out: StepBuilder): void {
+    if (member === this.#self) out.sendAfterSync(member, ownVote(this.ballot, this.#last));
+    else this.#stream.requestConfirmation(member, out);
+  }
+
   /** Re-proposes what phase 1 found, as far as the window allows, in this ballot. */
   proposeRecovered(nowMs: number, out: StepBuilder): void {
     while (this.#recovered.length > 0 && this.#roomInWindow()) {
@@ -206,6 +227,8 @@ export class Leader {
     const progress = this.#noteReply(from, message, nowMs);
     if (progress === undefined) return;
     this.#noteMark(progress, message.mark, nowMs);
+    progress.durable = message.mark;
+    progress.confirmations += 1;
     if (message.gap && nowMs - progress.advancedAtMs >= this.#timing.heartbeatMs)
       this.#stream.rewind(progress, nowMs);
     this.#advanceChosen(nowMs, out);
@@ -292,7 +315,7 @@ export class Leader {
 
   /** Extends every timeout by a time in which this replica did not run. The lease is never extended. */
   notePause(pausedMs: number): void {
-    this.#ownMarkAtMs += pausedMs;
+    this.#ownDisk.notePause(pausedMs);
     if (this.#transfer !== undefined) this.#transfer.untilMs += pausedMs;
     for (const progress of this.#stream.progress.values()) {
       progress.responsiveAtMs += pausedMs;
@@ -328,20 +351,26 @@ export class Leader {
     return quorumHeardAtMs(configuration, this.#self, this.#stream.progress, nowMs);
   }
 
-  /**
-   * True while a quorum is alive, no newer ballot is known, and the local disk keeps up. A leader with a
-   * stalled disk still sends heartbeats, so it has to step down by itself, unless no other can replace it.
-   */
+  /** True while a quorum is alive, no newer ballot is known, and the local disk keeps up. */
   isHealthy(nowMs: number): boolean {
     const timeoutMs = this.#timing.electionMaxMs;
     const heard = aliveSince(this.#self, this.#stream.progress, nowMs - timeoutMs);
-    const diskStalls = this.#own.mark < this.#last && nowMs - this.#ownMarkAtMs > 2 * timeoutMs;
     return (
-      (!diskStalls || this.#isQuorumWith([])) &&
+      !this.#hasStalledDisk(heard, nowMs) &&
       !this.#superseded &&
       !this.#isOver &&
       this.#acceptor.configurations.isQuorumFrom(this.#acceptor.chosen + 1, heard)
     );
+  }
+
+  /** A sole voter never steps down, because no other replica can replace it. */
+  #hasStalledDisk(alive: ReadonlySet<ReplicaId>, nowMs: number): boolean {
+    if (this.#own.mark >= this.#last || this.#isQuorumWith([])) return false;
+    const waiting = [...alive].filter((id) => {
+      const progress = this.progressOf(id);
+      return progress?.streaming === true && progress.mark <= this.#own.mark;
+    });
+    return this.#ownDisk.hasExpired(nowMs, this.#isQuorumWith(waiting));
   }
 
   /** True while a quorum is alive, but only with members that have recently been busy. */
@@ -373,7 +402,7 @@ export class Leader {
 
   /** Accepts `value` for the next slot in this replica's own log. */
   #accept(value: Value, nowMs: number, out: StepBuilder): Entry {
-    if (this.#own.mark >= this.#last) this.#ownMarkAtMs = nowMs;
+    if (this.#own.mark >= this.#last) this.#ownDisk.start(nowMs);
     const entry: Entry = { slot: this.#last + 1, ballot: this.ballot, value };
     this.#last = entry.slot;
     const answer = this.#acceptor.accept(entry, out);
@@ -392,7 +421,7 @@ export class Leader {
   #noteReply(from: ReplicaId, message: Accepted | HeartbeatReply, nowMs: number): Progress | undefined {
     if (from === this.#self) {
       this.#acceptor.noteDurable(message.ballot, message.mark);
-      this.#ownMarkAtMs = nowMs;
+      if (this.#own.mark < this.#last) this.#ownDisk.noteSynced(nowMs);
       return this.#own;
     }
     const progress = this.#stream.progress.get(from);
@@ -452,7 +481,7 @@ export class Leader {
       this.#transfer = undefined;
       return;
     }
-    const mark = this.#stream.progress.get(transfer.to)?.mark ?? 0;
+    const mark = this.#stream.progress.get(transfer.to)?.durable ?? 0;
     if (transfer.isNotified || mark < this.#last || this.#acceptor.chosen < this.#last) return;
     transfer.isNotified = true;
     this.#lease.end();

@@ -61,7 +61,8 @@ export interface Refuse {
 
 /**
  * Phase 2a, streamed in slot order. Every entry has `ballot`. `chosen` is the leader's chosen mark. Slots
- * below `from` are not on this stream, and must be fetched as chosen entries.
+ * below `from` are not on this stream, and must be fetched as chosen entries. Without entries, the
+ * message only asks the receiver to confirm what is on its disk.
  */
 export interface Accept {
   readonly kind: 'accept';
@@ -104,7 +105,7 @@ export interface Heartbeat {
 
 /**
  * The reply to `heartbeat`. It confirms that this replica has promised no higher ballot, and carries the
- * durable mark.
+ * mark `Acceptor.votedThrough`.
  */
 export interface HeartbeatReply {
   readonly kind: 'heartbeatReply';
@@ -215,6 +216,8 @@ export type Event =
    * second.
    */
   | { readonly kind: 'transfer'; readonly to: ReplicaId }
+  /** Only while `leading`: asks a member, which may be this replica, to confirm what is on its disk. */
+  | { readonly kind: 'confirmDurable'; readonly member: ReplicaId }
   /** Registers a batch of reads that had all arrived by `nowMs`. `id` comes back in `Step.reads`. */
   | { readonly kind: 'read'; readonly id: number; readonly nowMs: number }
   /** Notifies the followers of the chosen mark now, instead of with the next tick. */

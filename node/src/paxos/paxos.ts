@@ -225,6 +225,9 @@ export class Paxos {
       case 'transfer':
         this.leadership?.startTransfer(event.to, this.#nowMs, out);
         break;
+      case 'confirmDurable':
+        this.leadership?.requestConfirmation(event.member, out);
+        break;
       case 'read':
         this.#onRead(event.id, out);
         break;
@@ -282,7 +285,7 @@ export class Paxos {
 
   #start(out: StepBuilder): void {
     this.#started = true;
-    if (this.#acceptor.confirmPromise(out)) this.#awaitPromise(out);
+    if (this.#acceptor.confirmPromise(out)) this.#awaitSync(out);
     if (this.#resumesAlone) return this.#election.expire(this.#nowMs);
     this.#leaderStickiness.start(this.#options.startedAtMs ?? this.#nowMs, this.#acceptor.promised);
     this.#delayElection();
@@ -333,6 +336,7 @@ export class Paxos {
       this.#campaign.repeat(this.#role, this.#nowMs, out);
     if (this.leader !== undefined) this.#countSilence(this.#excusedPauses.onTick());
     if (!this.#election.isDue(this.#nowMs)) return;
+    this.#election.endAttempt();
     // A campaign requires a promise to this replica itself, which the lease forbids like any other promise.
     if (this.#leaderStickiness.boundUntilMs > this.#nowMs)
       return this.#election.shorten(this.#leaderStickiness.boundUntilMs);
@@ -351,7 +355,7 @@ export class Paxos {
   #onMessage(from: ReplicaId, message: Message, out: StepBuilder): void {
     switch (message.kind) {
       case 'preVote':
-        if (this.#role.kind === 'preparing' && isQuarantineProbe(message)) this.#blockedAttempt = this.#role;
+        if (this.#role.kind === 'preparing' && isQuarantineProbe(message)) this.#noteBlocked(this.#role);
         return this.#onPreVote(from, message.ballot, out);
       case 'preVoteReply':
         this.#roundSeen = Math.max(this.#roundSeen, message.promised.round);
@@ -370,7 +374,7 @@ export class Paxos {
       case 'accept':
         return this.#onAccept(from, message, out);
       case 'accepted':
-        if (from === this.#self) this.#acceptor.noteDurable(message.ballot, message.mark);
+        if (from === this.#self) this.#noteDurable(message.ballot, message.mark);
         if (this.#role.kind !== 'leading' || !sameBallot(this.#role.ballot, message.ballot)) return;
         return this.#role.onAccepted(from, message, this.#nowMs, out);
       case 'heartbeat':
@@ -389,6 +393,7 @@ export class Paxos {
         // ballot.
         if (this.#role.kind === 'leading') return;
         this.#catchUp.onChosen(message.entries, this.#nowMs, this.#acceptor, out);
+        if (this.durableThrough < this.chosen) this.#awaitSync(out);
         if (this.#role.kind === 'preparing') this.#leadIfPromised(this.#role, out);
         return;
       case 'campaignNow':
@@ -397,6 +402,16 @@ export class Paxos {
         // The driver answers this from the log on disk.
         return;
     }
+  }
+
+  #noteDurable(ballot: Ballot, mark: Slot): void {
+    this.#acceptor.noteDurable(ballot, mark);
+    if (this.#acceptor.isPromiseDurable) this.#election.notePromiseDurable(this.#nowMs);
+  }
+
+  #noteBlocked(preparing: Preparing): void {
+    this.#blockedAttempt = preparing;
+    if (!isUnanimous(preparing)) this.#election.endAttempt();
   }
 
   /** False while this replica may have forgotten a promise. It then follows a leader without answering. */
@@ -488,6 +503,7 @@ export class Paxos {
     // ballot is not used again after a restart.
     this.#promise(ballot, out);
     this.#delayElection();
+    this.#election.beginAttempt(this.#nowMs);
     this.#role = this.#campaign.prepare(ballot, handedOver, this.#nowMs, out);
   }
 
@@ -504,6 +520,7 @@ export class Paxos {
       this.#follow(undefined, out);
       this.#promise(message.ballot, out);
       this.#delayElection();
+      this.#election.beginAttempt(this.#nowMs);
     }
     for (const part of this.#acceptor.promiseParts(message.first)) out.sendAfterSync(from, part);
   }
@@ -516,6 +533,7 @@ export class Paxos {
     if (recovered === undefined) return;
     const leader = new Leader(this.#options, preparing.ballot, recovered, this.#acceptor, this.#nowMs);
     this.#role = leader;
+    this.#election.noteLeader();
     this.#remoteReads.abandon(out);
     leader.proposeRecovered(this.#nowMs, out);
     leader.onTick(this.#nowMs, out);
@@ -525,6 +543,7 @@ export class Paxos {
     this.#roundSeen = Math.max(this.#roundSeen, promised.round);
     const role = this.#role;
     if (role.kind === 'following' || role.kind === 'preVoting' || !sameBallot(role.ballot, refused)) return;
+    this.#election.endAttempt();
     this.#follow(undefined, out);
   }
 
@@ -558,7 +577,7 @@ export class Paxos {
       kind: 'heartbeatReply',
       ballot: message.ballot,
       round: message.round,
-      mark: this.#acceptor.durableThrough,
+      mark: this.#acceptor.votedThrough,
       clockMs: this.#clockMs,
       leaseGranted: this.#leaderStickiness.grant(message.leaseMs, this.#nowMs),
     } as const;
@@ -613,6 +632,7 @@ export class Paxos {
 
   #onLinkDown(peer: ReplicaId): void {
     this.#linked.delete(peer);
+    if (peer === this.promised.replica) this.#election.endAttempt();
     if (this.#role.kind === 'leading') this.#role.onLinkDown(peer);
     if (this.#role.kind !== 'following' || this.#role.leader !== peer) return;
     this.#role = { kind: 'following', leader: undefined };
@@ -625,10 +645,10 @@ export class Paxos {
     this.#seeksLeader = false;
     this.#acceptor.promise(ballot, out);
     this.#leaderStickiness.end();
-    this.#awaitPromise(out);
+    this.#awaitSync(out);
   }
 
-  #awaitPromise(out: StepBuilder): void {
+  #awaitSync(out: StepBuilder): void {
     out.sendAfterSync(this.#self, ownVote(this.#acceptor.promised, this.#acceptor.acceptedThrough));
   }
 
@@ -639,7 +659,10 @@ export class Paxos {
       this.#delayElection();
     }
     if (this.leader !== leader) this.#remoteReads.abandon(out);
-    if (leader !== undefined) this.#seeksLeader = false;
+    if (leader !== undefined) {
+      this.#seeksLeader = false;
+      this.#election.noteLeader();
+    }
     this.#role = { kind: 'following', leader };
   }
 

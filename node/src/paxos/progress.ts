@@ -13,6 +13,12 @@ export interface Progress {
    * stream resumes here.
    */
   reported: Slot;
+  /**
+   * The mark of the member's last `accepted` message, and the number of those messages. Every release sends
+   * them only after a sync, whereas the mark of a heartbeat reply may include slots that are only in memory.
+   */
+  durable: Slot;
+  confirmations: number;
   /** The next slot to send; meaningful while `streaming`. */
   next: Slot;
   /** False until the member has reported its mark, and while it is further behind than the window reaches. */
@@ -49,6 +55,8 @@ export function newProgress(id: ReplicaId, nowMs: number, repeatMs: number): Pro
     id,
     mark: 0,
     reported: 0,
+    durable: 0,
+    confirmations: 0,
     next: 0,
     streaming: false,
     deferredSlots: 0,

@@ -159,6 +159,11 @@ export class ReplicationStream {
     }
   }
 
+  /** The member replies once everything that it has received is on its disk. */
+  requestConfirmation(member: ReplicaId, out: StepBuilder): void {
+    out.send(member, this.#acceptMessage([]));
+  }
+
   /** Restarts the stream after the member's last reported mark, if the window still reaches that far. */
   rewind(progress: Progress, nowMs: number): void {
     progress.next = progress.reported + 1;
@@ -204,13 +209,13 @@ export class ReplicationStream {
     return entry;
   }
 
-  /** Returns the voter with the highest mark. */
+  /** Returns the voter that has the most slots on its disk. */
   mostCaughtUp(configuration: Configuration): ReplicaId | undefined {
     let best: Progress | undefined;
     for (const { id, voter } of configuration.members) {
       const progress = this.#progress.get(id);
       if (!voter || progress === undefined || !progress.streaming) continue;
-      if (best === undefined || progress.mark > best.mark) best = progress;
+      if (best === undefined || progress.durable > best.durable) best = progress;
     }
     return best?.id;
   }

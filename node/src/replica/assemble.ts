@@ -16,6 +16,7 @@ import { ClientService } from './client-service.ts';
 import { UsageExchange } from './eviction/usage-exchange.ts';
 import { FlowMonitor } from './flow-monitor.ts';
 import { DiskMonitor } from './health/disk-monitor.ts';
+import { DiskWatchdog } from './health/disk-watchdog.ts';
 import { Drain } from './health/drain.ts';
 import { Lifecycle } from './health/lifecycle.ts';
 import { Readiness } from './health/readiness.ts';
@@ -23,6 +24,8 @@ import { StatusReporter } from './health/status.ts';
 import { UNWRITTEN_BYTES_MAX } from './limits.ts';
 import { ClusterAdmin } from './members/cluster-admin.ts';
 import { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
+import { DiskHandover } from './members/disk-handover.ts';
+import { MemberHealth } from './members/member-health.ts';
 import { QuarantineMonitor } from './members/quarantine-monitor.ts';
 import { CatchUpServer } from './peers/catch-up-server.ts';
 import { Outbox } from './peers/outbox.ts';
@@ -77,8 +80,8 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     retire: (exit) => loop.retire(exit),
   };
   applier.store.scripts.onLog = (text) => observe({ kind: 'notice', name: 'script-log', text });
-  const base = buildBase(options);
-  const membership = buildMembership(options, turn, base);
+  const base = buildBase(options, () => membership.diskHandover.expectsSuccessor);
+  const membership: Membership = buildMembership(options, turn, base);
   const requests = buildRequestPaths(options, turn, { ...base, ...membership });
   const state = buildStateKeeping(options, turn, { ...base, ...membership, ...requests });
   const layers = { ...base, ...membership, ...requests, ...state };
@@ -115,12 +118,14 @@ interface Base {
   readonly peerQueries: PeerQueries;
   readonly identity: ClusterIdentity;
   readonly timeKeeper: TimeKeeper;
+  readonly versionUpgrade: ClusterVersionUpgrade;
+  readonly watchdog: DiskWatchdog;
   readonly disk: DiskMonitor;
   readonly readiness: Readiness;
   readonly lifecycle: Lifecycle;
 }
 
-function buildBase(options: ReplicaOptions): Base {
+function buildBase(options: ReplicaOptions, expectsSuccessor: () => boolean): Base {
   const { self, clock, observe, random, timing, lease, memory } = options;
   // The flow control windows of three replicas may all be waiting for the same disk.
   const { unwrittenBytesMax = Math.min(3 * memory.logBytes, UNWRITTEN_BYTES_MAX) } = options;
@@ -131,6 +136,9 @@ function buildBase(options: ReplicaOptions): Base {
   const core = new Paxos({ self, timing, lease, random, windowBytes, isCopy, startedAtMs }, restored);
   const outbox = new Outbox(options.links, observe);
   const connected = new Set<ReplicaId>();
+  const versionUpgrade = new ClusterVersionUpgrade(self, core);
+  const { supports } = versionUpgrade;
+  const watchdog = new DiskWatchdog(log, observe);
   return {
     core,
     outbox,
@@ -138,7 +146,17 @@ function buildBase(options: ReplicaOptions): Base {
     peerQueries: new PeerQueries(core, outbox, connected),
     identity: new ClusterIdentity(log, options.cluster),
     timeKeeper: new TimeKeeper(core, applier, outbox, { self, clock, observe }),
-    disk: new DiskMonitor(core, outbox, { self, log, pendingWrites, unwrittenBytesMax }),
+    versionUpgrade,
+    watchdog,
+    disk: new DiskMonitor(core, outbox, {
+      self,
+      log,
+      pendingWrites,
+      unwrittenBytesMax,
+      watchdog,
+      supports,
+      expectsSuccessor,
+    }),
     readiness: new Readiness(),
     lifecycle: new Lifecycle(applier),
   };
@@ -147,23 +165,24 @@ function buildBase(options: ReplicaOptions): Base {
 /** The parts that track and change the members and the leader. */
 interface Membership {
   readonly peerRegistry: PeerRegistry;
-  readonly versionUpgrade: ClusterVersionUpgrade;
+  readonly memberHealth: MemberHealth;
   readonly admin: ClusterAdmin;
+  readonly diskHandover: DiskHandover;
   readonly drain: Drain;
 }
 
 function buildMembership(
   options: ReplicaOptions,
   turn: Turn,
-  { core, identity, connected }: Base,
+  { core, identity, connected, disk, versionUpgrade }: Base,
 ): Membership {
   const { self, start, incarnation, addresses, timing, clock, observe } = options;
   const peerRegistry = new PeerRegistry(core, identity, { self, start, incarnation });
-  const versionUpgrade = new ClusterVersionUpgrade(self, core);
+  const memberHealth = new MemberHealth(core, { self, timing, connected, disk, versionUpgrade, turn });
   const admin = new ClusterAdmin(core, {
     self,
     addresses,
-    timing,
+    memberHealth,
     clock,
     versionUpgrade,
     peerRegistry,
@@ -172,7 +191,8 @@ function buildMembership(
   const hasTransferTarget = (): boolean =>
     core.configurations.latest?.members.some(({ id, voter }) => voter && connected.has(id)) === true;
   const drain = new Drain(core, admin, { observe, hasTransferTarget });
-  return { peerRegistry, versionUpgrade, admin, drain };
+  const diskHandover = new DiskHandover(core, { self, disk, memberHealth, admin, observe });
+  return { peerRegistry, memberHealth, admin, diskHandover, drain };
 }
 
 /** The parts that carry writes, reads and pub/sub messages. */

@@ -1,5 +1,6 @@
 /** Tells flow control what happens in the log and on the links, and carries its reports between replicas. */
 import type { FlowControl } from '../flow/flow-control.ts';
+import { SlowRounds } from '../flow/slow-rounds.ts';
 import type { Links } from '../link/links.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import { SINCE } from '../paxos/cluster-version.ts';
@@ -15,6 +16,8 @@ export interface FlowMonitorOptions {
     | 'leader'
     | 'leadership'
     | 'chosen'
+    | 'acceptedThrough'
+    | 'patientMs'
     | 'lastHeard'
     | 'configurations'
     | 'waitsForBusyPeer'
@@ -29,11 +32,13 @@ export interface FlowMonitorOptions {
   readonly outbox: Pick<Outbox, 'send'>;
   readonly connected: ReadonlySet<ReplicaId>;
   readonly clock: Clock;
+  readonly watchdog: { readonly isSlow: boolean };
 }
 
 export class FlowMonitor {
   readonly #flow: FlowControl;
   readonly #options: FlowMonitorOptions;
+  readonly #slowRounds = new SlowRounds();
   #appliedAtReview: Slot;
   #servedAtReview = 0;
   #awaitedAtReview = 0;
@@ -70,7 +75,14 @@ export class FlowMonitor {
     flow.pacer.tick(nowMs);
     flow.fitWindow(Array.from(connected, (peer) => [peer, links.roundTripMs(peer)]));
     const { leader } = core;
+    this.#slowRounds.tick(
+      core.patientMs,
+      core.chosen,
+      leader !== undefined && core.acceptedThrough > core.chosen,
+    );
     if (leader === undefined || core.role === 'leader' || core.configurations.version < SINCE.pacing) return;
+    // One slow disk must not set the pace of the whole cluster.
+    if (this.#options.watchdog.isSlow) return;
     if (flow.lagReporter.isDue(nowMs, applier.applied, core.lastHeard))
       outbox.send(leader, { kind: 'behind', applied: applier.applied });
   }
@@ -91,7 +103,7 @@ export class FlowMonitor {
       applier.applied > this.#appliedAtReview || applier.isWithinSlot || awaitedBytes > this.#awaitedAtReview;
     this.#appliedAtReview = applier.applied;
     this.#awaitedAtReview = awaitedBytes;
-    const hasProgressed = this.#servesOnlyReaders() || hasAdvanced;
+    const hasProgressed = this.#servesOnlyReaders() || hasAdvanced || this.#slowRounds.isOnTime;
     this.#flow.stalls.review(nowMs, core.waitsForBusyPeer || (core.leader !== undefined && hasProgressed));
   }
 

@@ -113,9 +113,27 @@ export const FETCH_ENTRIES_MAX = 10_000;
 
 /**
  * The limit on log records that wait for the disk, so that a hung disk cannot exhaust memory. Above it,
- * messages with more entries are dropped, and their senders retry.
+ * messages with more entries are dropped, and their senders retry. A leader stops proposing.
  */
 export const UNWRITTEN_BYTES_MAX = 64 * 1024 * 1024;
+
+/**
+ * The limit on turns whose messages wait for the disk. A hung disk would otherwise collect a reply to every
+ * heartbeat.
+ */
+export const UNSYNCED_TURNS_MAX = 4_096;
+
+/** A disk that completes no write for this long is hung. A disk that is merely overloaded takes less. */
+export const DISK_HUNG_MS = 5_000;
+/** A disk that needs this long for a write is slow. Network volumes normally need a few milliseconds. */
+export const DISK_SLOW_MS = 250;
+/**
+ * A disk is much slower than another if it takes this many times as long. Equal disks can differ by a factor
+ * of two, because a write may have to wait for the previous one.
+ */
+export const DISK_SLOWER_FACTOR = 5;
+/** The leader of an idle cluster has all disks tested this often, so that a hung disk is noticed. */
+export const DISK_PROBE_MS = 2_000;
 
 /** After its start, a replica has caught up when it applies a slot within this time of learning of it. */
 export const CAUGHT_UP_LAG_MS_MAX = 250;

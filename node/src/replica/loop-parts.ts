@@ -11,11 +11,14 @@ import type { UsageExchange } from './eviction/usage-exchange.ts';
 import type { FlowMonitor } from './flow-monitor.ts';
 import type { ClientService } from './client-service.ts';
 import type { DiskMonitor } from './health/disk-monitor.ts';
+import type { DiskWatchdog } from './health/disk-watchdog.ts';
 import type { Drain } from './health/drain.ts';
 import type { Lifecycle } from './health/lifecycle.ts';
 import type { Readiness } from './health/readiness.ts';
 import type { ClusterAdmin } from './members/cluster-admin.ts';
 import type { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
+import type { DiskHandover } from './members/disk-handover.ts';
+import type { MemberHealth } from './members/member-health.ts';
 import type { QuarantineMonitor } from './members/quarantine-monitor.ts';
 import type { Outbox } from './peers/outbox.ts';
 import type { PeerQueries } from './peers/peer-queries.ts';
@@ -53,13 +56,16 @@ export interface LoopParts {
   readonly usageExchange: UsageExchange;
   // Membership.
   readonly peerRegistry: PeerRegistry;
+  readonly memberHealth: MemberHealth;
   readonly admin: ClusterAdmin;
+  readonly diskHandover: DiskHandover;
   readonly versionUpgrade: ClusterVersionUpgrade;
   readonly quarantine: QuarantineMonitor;
   // Health.
   readonly lifecycle: Lifecycle;
   readonly readiness: Readiness;
   readonly disk: DiskMonitor;
+  readonly watchdog: DiskWatchdog;
   readonly drain: Drain;
 }
 

@@ -153,8 +153,10 @@ export interface PeerStatus {
   readonly voter: boolean;
   readonly addresses: Addresses;
   readonly connected: boolean;
-  /** How many slots the peer is behind the leader's last slot. Only the leader knows this. */
+  /** How many of the leader's slots are not on the member's disk. Only the leader knows this. */
   readonly lagSlots: number | undefined;
+  /** See `MemberHealth.caughtUp`. Only the leader knows this. */
+  readonly caughtUp?: boolean | undefined;
   readonly roundTripMs: number | undefined;
 }
 

@@ -21,6 +21,7 @@ import type { Store } from '../kv/store.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../paxos/ballot.ts';
 import type { Envelope, Event } from '../paxos/message.ts';
 import type { SnapshotHeader } from '../snapshot/format/header.ts';
+import { UNSYNCED_TURNS_MAX } from './limits.ts';
 import type { LoopOptions, LoopParts } from './loop-parts.ts';
 import { withoutSuperseded } from './peers/outbox.ts';
 import type { PermanentExit } from './peers/peer-registry.ts';
@@ -63,7 +64,8 @@ export class Replica implements Turn {
   tick(): void {
     const parts = this.#parts;
     const { clock } = this.#options;
-    this.#inbox.push({ kind: 'tick', nowMs: clock.nowMs(), clockMs: Math.floor(clock.clockMs()) });
+    const tickedAtMs = clock.nowMs();
+    this.#inbox.push({ kind: 'tick', nowMs: tickedAtMs, clockMs: Math.floor(clock.clockMs()) });
     parts.flowMonitor.tick(clock.nowMs());
     parts.timeKeeper.tick();
     parts.usageExchange.tick();
@@ -79,6 +81,14 @@ export class Replica implements Turn {
     parts.clients.updateStaleness();
     parts.clients.availability.review(clock.nowMs());
     parts.peerQueries.tick();
+    if (!parts.lifecycle.isClosed) this.#reviewDisks(tickedAtMs);
+  }
+
+  #reviewDisks(nowMs: number): void {
+    const { core, watchdog, memberHealth, diskHandover } = this.#parts;
+    watchdog.tick(nowMs, core.leader !== undefined);
+    memberHealth.tick(nowMs);
+    diskHandover.tick();
   }
 
   /** Queues an event for the core. */
@@ -264,7 +274,13 @@ export class Replica implements Turn {
     links.flush();
     const envelopes = this.#messagesAfterSync;
     const { chosen } = core;
-    if (envelopes.length > 0 || chosen > this.#chosenWritten) {
+    if (log.durability.waiters >= UNSYNCED_TURNS_MAX) {
+      // Peers repeat their requests, so only the latest votes and the messages to this replica must be kept.
+      const { self } = this.#options;
+      this.#messagesAfterSync = withoutSuperseded(envelopes).filter(
+        ({ to, message }) => to === self || message.kind === 'accepted',
+      );
+    } else if (envelopes.length > 0 || chosen > this.#chosenWritten) {
       this.#messagesAfterSync = [];
       this.#chosenWritten = chosen;
       log.whenDurable(() => {

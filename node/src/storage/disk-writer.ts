@@ -12,6 +12,8 @@ import type { WriteBatch } from './write-batch.ts';
 import { isOutOfSpace } from './failures.ts';
 import type { File } from './files/files.ts';
 
+export type DiskWrite = Pick<WriteBatch, 'writeStart' | 'chunks' | 'end'>;
+
 export interface DiskWriterEvents {
   /** Called when the batch is durable. */
   readonly written: () => void;
@@ -24,7 +26,7 @@ export interface DiskWriterEvents {
 export class DiskWriter {
   readonly #events: DiskWriterEvents;
   #file: File | undefined;
-  #batch: WriteBatch | undefined;
+  #batch: DiskWrite | undefined;
   #shortage: Error | undefined;
 
   constructor(events: DiskWriterEvents) {
@@ -36,7 +38,7 @@ export class DiskWriter {
     return this.#shortage;
   }
 
-  write(file: File, batch: WriteBatch): void {
+  write(file: File, batch: DiskWrite): void {
     this.#file = file;
     this.#batch = batch;
     file.append(batch.writeStart, batch.chunks, this.#onWritten);

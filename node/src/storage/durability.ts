@@ -19,6 +19,19 @@ export class Durability {
    */
   #next = 0;
 
+  /** The number of writes that are on disk. */
+  get completed(): number {
+    return this.#written;
+  }
+
+  get isPending(): boolean {
+    return this.#written < this.#appended;
+  }
+
+  get waiters(): number {
+    return this.#waiters.length - this.#next;
+  }
+
   /** Records that one more write has been appended. */
   appended(): void {
     this.#appended += 1;

@@ -18,7 +18,7 @@ import { type Ballot, BALLOT_NONE, compareBallots, type ReplicaId, type Slot } f
 import type { Entry } from '../paxos/entry.ts';
 import type { LogWrite } from '../paxos/message.ts';
 import { WriteBatch } from './write-batch.ts';
-import { DiskWriter } from './disk-writer.ts';
+import { type DiskWrite, DiskWriter } from './disk-writer.ts';
 import { Durability } from './durability.ts';
 import { DiskFailure } from './failures.ts';
 import type { Done, Files } from './files/files.ts';
@@ -78,8 +78,11 @@ const RESERVED_SHARE = 1 / 16;
  */
 const RECORD_MEMORY_BYTES = 600;
 
+/** What a probe writes in place of records. It counts as one write for `Durability`. */
+const PROBE: BufferedWrites = { writes: [], records: [] };
+
 interface Writing {
-  readonly batch: WriteBatch;
+  readonly batch: DiskWrite;
   readonly segment: Segment;
   readonly buffered: BufferedWrites;
   /** Where the first of the buffered records is. */
@@ -203,6 +206,11 @@ export class WriteAheadLog {
     return records + (this.#buffer.count + (buffered?.writes.length ?? 0)) * RECORD_MEMORY_BYTES;
   }
 
+  /** The progress of the disk. */
+  get durability(): Pick<Durability, 'completed' | 'isPending' | 'waiters'> {
+    return this.#durability;
+  }
+
   /** The number of bytes written to the log since it was opened. */
   get writtenBytes(): number {
     return this.#writtenBytes;
@@ -234,6 +242,27 @@ export class WriteAheadLog {
    */
   whenDurable(done: () => void): void {
     this.#durability.wait(done);
+  }
+
+  /**
+   * Tests the disk of an idle log by writing and syncing a zero after the last record, where there is a zero
+   * already. The log does not change or grow. `whenDurable` waits for a probe as it does for a record.
+   */
+  probe(): void {
+    const segment = this.#current;
+    if (this.#phase !== 'open' || segment === undefined || this.full) return;
+    if (this.#writing !== undefined || !this.#buffer.isEmpty) return;
+    const end = this.#end;
+    if (end >= segment.bytes) {
+      // There is no byte left to overwrite, so the next segment is begun instead.
+      this.#due = true;
+      return this.#write();
+    }
+    const write = { writeStart: end, end, chunks: [new Uint8Array(1)] };
+    this.#writing = { batch: write, segment, buffered: PROBE, firstOffset: end };
+    this.#durability.appended();
+    this.#options.onWrite?.();
+    this.#writer.write(segment.file, write);
   }
 
   /** Ends a turn of the driver. The buffered records are written now, or after the write in flight. */
@@ -388,7 +417,7 @@ export class WriteAheadLog {
     if (writing === undefined || this.#phase === 'failed') return;
     const { batch, segment, buffered } = writing;
     this.#index.addAll(buffered, segment.number, writing.firstOffset);
-    this.#durability.written(buffered.writes.length);
+    this.#durability.written(buffered === PROBE ? 1 : buffered.writes.length);
     this.#writtenBytes += batch.end - batch.writeStart;
     this.#end = batch.end;
     this.#writing = undefined;

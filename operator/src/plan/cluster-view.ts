@@ -31,7 +31,7 @@ export interface Member {
   /** Whether the leader is connected to it. */
   readonly connected: boolean;
   readonly lagSlots: number | undefined;
-  /** It has all acknowledged writes, and its pod is not being deleted. */
+  /** It keeps up with the writes on its disk, and its pod is not being deleted. */
   readonly caughtUp: boolean;
 }
 
@@ -135,7 +135,7 @@ function isConfirmed(
 }
 
 function memberOf(
-  { id, voter, host, connected, lagSlots }: ReportedMember,
+  { id, voter, host, connected, lagSlots, caughtUp }: ReportedMember,
   observed: Observed,
   clusterId: string,
   leaderId: string,
@@ -144,7 +144,9 @@ function memberOf(
   const pod = observed.pods.find((each) => each.ordinal === ordinal);
   const answer = pod === undefined ? undefined : observed.reports.get(pod.name);
   const report = answer?.id === id && answer.cluster === clusterId ? answer : undefined;
-  const isNearLeader = connected && lagSlots !== undefined && lagSlots <= CAUGHT_UP_LAG_SLOTS_MAX;
+  // With few writes, a hung disk lags by only a few slots, so the leader's verdict takes precedence.
+  const isNearLeader =
+    connected && (caughtUp ?? (lagSlots !== undefined && lagSlots <= CAUGHT_UP_LAG_SLOTS_MAX));
   return {
     id,
     voter,

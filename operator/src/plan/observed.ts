@@ -157,6 +157,8 @@ export interface ReportedMember {
   readonly connected: boolean;
   /** How far it is behind the leader; only the leader reports this. */
   readonly lagSlots: number | undefined;
+  /** Whether it responds and its disk keeps up; only a leader after release 0.3.0 reports this. */
+  readonly caughtUp?: boolean;
 }
 
 /** The answer of a replica to `GET /v1/status`. */

@@ -15,13 +15,21 @@ function monitorUnderTest(full: boolean, unwrittenBytes = 0) {
     sendBulk: () => true,
   };
   const replica = new CoreUnderTest(A, restored());
-  const log = { full, exhausted: false, unwrittenBytes, retrySpace: () => undefined };
+  const log = { full, exhausted: false, unwrittenBytes, retrySpace: () => undefined, probe: () => undefined };
   const pendingWrites = { refuseUnsubmitted: () => undefined };
   const outbox = new Outbox(links, () => undefined);
   return {
     replica,
     sent,
-    monitor: new DiskMonitor(replica.core, outbox, { self: A, log, pendingWrites, unwrittenBytesMax: 1_000 }),
+    monitor: new DiskMonitor(replica.core, outbox, {
+      self: A,
+      log,
+      pendingWrites,
+      unwrittenBytesMax: 1_000,
+      watchdog: { isHung: false },
+      supports: () => 5,
+      expectsSuccessor: () => false,
+    }),
   };
 }
 

@@ -2,12 +2,13 @@
  * Handles a full or slow disk.
  *
  * While its disk is full, a replica periodically checks for space and reports the condition to its peers. A
- * leader with a full disk refuses commands that grow the data. It does the same when the replicas that have
- * space are not a quorum, so that only deletes use what is left in the log segments of the others. Followers
- * use the reports to name the full disks in their status.
+ * leader with a full disk refuses commands that grow the data, unless it can transfer leadership. It does the
+ * same when the replicas that have space are not a quorum, so that only deletes use what is left in the log
+ * segments of the others. Followers use the reports to name the full disks in their status.
  *
  * While the disk is slow, the other replicas continue, and everything that they choose would accumulate in
- * memory here. So messages that carry entries are dropped as if they were lost, and their senders retry.
+ * memory here. So messages that carry entries are dropped as if they were lost, and their senders retry. A
+ * leader stops proposing.
  */
 import type { PeerMessage } from '../../codec/peer-message.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
@@ -18,6 +19,7 @@ import { SPACE_RETRY_MS } from '../limits.ts';
 import type { Outbox } from '../peers/outbox.ts';
 import type { PendingWrites } from '../writes/pending-writes.ts';
 import type { LogSpace } from '../writes/proposer.ts';
+import { DISK_HUNG, type DiskWatchdog } from './disk-watchdog.ts';
 
 /** How long a peer's report stays valid. The peer repeats it while its disk is full. */
 const REPORT_TTL_MS = 3 * SPACE_RETRY_MS;
@@ -30,7 +32,12 @@ const CARRIES_ENTRIES: ReadonlySet<PeerMessage['kind']> = new Set(['accept', 'ch
 
 export interface DiskMonitorOptions {
   readonly self: ReplicaId;
-  readonly log: Pick<WriteAheadLog, 'full' | 'exhausted' | 'retrySpace' | 'unwrittenBytes'>;
+  readonly log: Pick<WriteAheadLog, 'full' | 'exhausted' | 'retrySpace' | 'unwrittenBytes' | 'probe'>;
+  readonly watchdog: Pick<DiskWatchdog, 'isHung'>;
+  /** Returns the highest cluster version that a peer supports. */
+  readonly supports: (peer: ReplicaId) => number;
+  /** Whether this leader is about to be replaced by one that has space. */
+  readonly expectsSuccessor: () => boolean;
   /** The limit on log records that wait for the disk. */
   readonly unwrittenBytesMax: number;
   readonly pendingWrites: Pick<PendingWrites, 'refuseUnsubmitted'>;
@@ -62,7 +69,7 @@ export class DiskMonitor implements LogSpace {
     const { log, pendingWrites, self } = this.#options;
     if (!log.full) return;
     // The replica keeps running, and writes that were never proposed can safely be refused as not done.
-    if (log.exhausted && this.#core.role === 'leader') {
+    if (log.exhausted && this.#core.role === 'leader' && this.#staysFull) {
       pendingWrites.refuseUnsubmitted("the leader's disk is full");
     }
     if (nowMs - this.#retriedAtMs < SPACE_RETRY_MS) return;
@@ -74,7 +81,28 @@ export class DiskMonitor implements LogSpace {
 
   /** True while only deletes may be proposed, because the leader's disk or too many other disks are full. */
   get full(): boolean {
-    return this.#options.log.full || this.#lacksQuorumWithSpace;
+    return this.#staysFull || this.#lacksQuorumWithSpace;
+  }
+
+  get #staysFull(): boolean {
+    return this.#options.log.full && !this.#options.expectsSuccessor();
+  }
+
+  /** True if the member's disk is full, although the members that have space are a quorum. */
+  isFullInMinority(member: ReplicaId): boolean {
+    return this.#isFull(member) && !this.#lacksQuorumWithSpace;
+  }
+
+  /** If most disks are full, all replicas stay ready, because they still serve reads. */
+  get unreadyReasons(): readonly string[] {
+    const { watchdog, log } = this.#options;
+    if (!watchdog.isHung || this.#lacksQuorumWithSpace) return [];
+    return [log.full ? 'its disk is full' : DISK_HUNG];
+  }
+
+  /** See `WriteAheadLog.probe`. */
+  probe(): void {
+    this.#options.log.probe();
   }
 
   /**
@@ -108,23 +136,27 @@ export class DiskMonitor implements LogSpace {
   }
 
   get exhausted(): boolean {
-    return this.#options.log.exhausted;
+    return this.#options.log.exhausted || this.isBacklogged;
   }
 
   /** True for an incoming message that must be dropped because too much is waiting for the disk. */
   mustDrop({ kind }: PeerMessage): boolean {
-    return CARRIES_ENTRIES.has(kind) && this.#isBacklogged;
+    return CARRIES_ENTRIES.has(kind) && this.isBacklogged;
   }
 
   /**
-   * True for an outgoing message that must not be sent now, because its answer would be dropped. It is
-   * retried later.
+   * True for an outgoing message that must not be sent now. The answer to a fetch would be dropped, and a
+   * leader of an earlier release would take a heartbeat reply as proof that this replica has caught up.
    */
   mustWait({ kind }: PeerMessage): boolean {
-    return kind === 'fetch' && this.#isBacklogged;
+    if (kind !== 'heartbeatReply') return kind === 'fetch' && this.isBacklogged;
+    const { watchdog, supports } = this.#options;
+    if (!watchdog.isHung || this.#lacksQuorumWithSpace) return false;
+    return supports(this.#core.promised.replica) < SINCE.diskProbes;
   }
 
-  get #isBacklogged(): boolean {
+  /** True while too many records wait for the disk. */
+  get isBacklogged(): boolean {
     const { log, unwrittenBytesMax } = this.#options;
     return log.unwrittenBytes > unwrittenBytesMax;
   }

@@ -8,6 +8,7 @@ import type { Applier } from '../apply/applier.ts';
 import type { ContentChecks } from '../apply/content-checks.ts';
 import type { WaitingReads } from '../blocking/waiting-reads.ts';
 import { TICK_MS } from '../limits.ts';
+import type { MemberHealth } from '../members/member-health.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import type { PeerStatus, ReplicaDetails, ReplicaStatus } from '../replica-api.ts';
 import type { Clock } from '../time/clock.ts';
@@ -36,6 +37,7 @@ export interface StatusSources {
   readonly drain: Pick<Drain, 'reasons'>;
   readonly readiness: Readiness;
   readonly disk: DiskMonitor;
+  readonly memberHealth: Pick<MemberHealth, 'caughtUp'>;
   readonly memoryPressure: MemoryPressure;
 }
 
@@ -51,11 +53,11 @@ export class StatusReporter {
   }
 
   report(): ReplicaStatus {
-    const { clock, core, peerRegistry, lifecycle, drain, readiness } = this.#sources;
+    const { clock, core, peerRegistry, lifecycle, drain, readiness, disk } = this.#sources;
     const nowMs = clock.nowMs();
     const unreadyReasons = lifecycle.isClosed
       ? [lifecycle.refusalReason]
-      : [...drain.reasons, ...readiness.reasons(peerRegistry, core.quarantine)];
+      : [...drain.reasons, ...readiness.reasons(peerRegistry, core.quarantine), ...disk.unreadyReasons];
     return statusOf(this.#sources, unreadyReasons, nowMs - this.#startedAtMs, this.#details);
   }
 
@@ -120,14 +122,15 @@ function statusOf(
 function members(sources: StatusSources): PeerStatus[] {
   const { core, self, connected } = sources;
   const leadership = core.leadership;
+  const caughtUp = leadership === undefined ? undefined : sources.memberHealth.caughtUp;
   return (core.configurations.latest?.members ?? []).map((member) => {
-    const mark = leadership?.progressOf(member.id)?.mark;
     return {
       id: member.id,
       voter: member.voter,
       addresses: member.addresses,
       connected: member.id === self || connected.has(member.id),
-      lagSlots: leadership === undefined ? undefined : member.id === self ? 0 : leadership.last - (mark ?? 0),
+      lagSlots: leadership?.lagOf(member.id),
+      caughtUp: caughtUp?.has(member.id),
       roundTripMs: member.id === self ? undefined : sources.links.roundTripMs(member.id),
     };
   });

@@ -8,12 +8,13 @@ import { type ReplicaId, replicaText, type Slot } from '../../paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../paxos/configuration.ts';
 import type { Leader } from '../../paxos/leader.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
-import type { Timing } from '../../paxos/timing.ts';
+import { NOOP } from '../../paxos/entry.ts';
 import { OLDER_RELEASE, SINCE, VERSION, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
 import { TRANSFER_MS_MAX } from '../../paxos/leader.ts';
 import type { AdminAnswer, AdminDone, AdminRefusal, BootstrapRequest, ReplicaAdmin } from '../admin-api.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
-import { ADMIN_DEADLINE_MS, ADMIN_REQUESTS_MAX, ALPHA, CAUGHT_UP_SLOTS_MAX } from '../limits.ts';
+import { ADMIN_DEADLINE_MS, ADMIN_REQUESTS_MAX, ALPHA } from '../limits.ts';
+import type { MemberHealth } from './member-health.ts';
 import { type Change, decide } from './membership.ts';
 import type { Clock } from '../time/clock.ts';
 import type { Turn } from '../turn.ts';
@@ -22,7 +23,7 @@ import type { ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
 export interface ClusterAdminOptions {
   readonly self: ReplicaId;
   readonly addresses: Addresses;
-  readonly timing: Timing;
+  readonly memberHealth: Pick<MemberHealth, 'caughtUp' | 'latencyMs'>;
   readonly clock: Clock;
   readonly versionUpgrade: ClusterVersionUpgrade;
   readonly peerRegistry: PeerRegistry;
@@ -37,6 +38,13 @@ interface PendingRequest {
   readonly deadlineMs: number;
   readonly done: Done;
   review(): AdminAnswer | undefined;
+}
+
+/** The slot that the voters must write before a change may rely on them. */
+interface DiskTest {
+  readonly deadlineMs: number;
+  leadership: Leader | undefined;
+  slot: Slot;
 }
 
 interface TransferAttempt {
@@ -180,12 +188,17 @@ export class ClusterAdmin implements ReplicaAdmin {
     let leadership: Leader | undefined;
     let settledBy: Slot = 0;
     let text = '';
+    const test: DiskTest = {
+      deadlineMs: this.#core.patientMs + ADMIN_DEADLINE_MS,
+      leadership: undefined,
+      slot: 0,
+    };
     this.#wait(done, ADMIN_DEADLINE_MS, () => {
       if (leadership !== undefined && this.#core.leadership !== leadership) {
         return refusal('unknown-outcome', LEADER_CHANGED);
       }
       if (settledBy > 0) return this.#core.chosen >= settledBy ? finished(text) : undefined;
-      const decided = this.#decide(change);
+      const decided = this.#decide(change, test);
       if (typeof decided !== 'object' || !('settledBy' in decided)) return decided;
       leadership = this.#core.leadership;
       ({ settledBy, text } = decided);
@@ -194,7 +207,10 @@ export class ClusterAdmin implements ReplicaAdmin {
   }
 
   /** Proposes the change if it is allowed. Returns undefined if the leader cannot propose it yet. */
-  #decide(change: Change): AdminAnswer | { readonly settledBy: Slot; readonly text: string } | undefined {
+  #decide(
+    change: Change,
+    test: DiskTest,
+  ): AdminAnswer | { readonly settledBy: Slot; readonly text: string } | undefined {
     const { configurations, leadership } = this.#core;
     if (leadership === undefined) return this.#notLeader();
     const configuration = configurations.latest;
@@ -202,7 +218,7 @@ export class ClusterAdmin implements ReplicaAdmin {
     if (configuration === undefined || !leadership.barrierChosen) return undefined;
     const { changeUnderWay } = leadership;
     const { supports } = this.#options.versionUpgrade;
-    const view = { configuration, changeUnderWay, caughtUp: this.#caughtUp(leadership), supports };
+    const view = { configuration, changeUnderWay, caughtUp: this.#options.memberHealth.caughtUp, supports };
     const decision = decide(change, view);
     if (decision.kind === 'refuse') return refusal(decision.code, decision.reason);
     if (decision.kind === 'already') {
@@ -210,21 +226,28 @@ export class ClusterAdmin implements ReplicaAdmin {
       return leadership.changeUnderWay ? undefined : finished(decision.reason, true);
     }
     if (!leadership.mayConfigure) return undefined;
+    if (change.kind === 'promote' || change.kind === 'remove') {
+      const tested = decide(change, { ...view, caughtUp: this.#testDisks(test, leadership, view.caughtUp) });
+      if (tested.kind === 'refuse')
+        return this.#core.patientMs < test.deadlineMs ? undefined : refusal(tested.code, tested.reason);
+      // The no-op may have taken the last slot of the window.
+      if (!leadership.roomToPropose) return undefined;
+    }
     this.#options.turn.step({ kind: 'configure', configuration: decision.configuration });
     return { settledBy: leadership.settledBy, text: successText(change) };
   }
 
-  /** Returns the members that responded or were busy recently, and lack only slots that may be in flight. */
-  #caughtUp(leadership: Leader): ReadonlySet<ReplicaId> {
-    const caughtUp = new Set([this.#options.self]);
-    const heardMs = this.#options.clock.nowMs() - this.#options.timing.electionMaxMs;
-    for (const { id } of this.#core.configurations.latest?.members ?? []) {
-      const progress = leadership.progressOf(id);
-      if (progress === undefined || !progress.streaming) continue;
-      if (Math.max(progress.responsiveAtMs, progress.busyAtMs) < heardMs) continue;
-      if (leadership.last - progress.mark <= CAUGHT_UP_SLOTS_MAX) caughtUp.add(id);
+  /**
+   * Proposes a no-op, once per leadership, and returns the members that have written it. A disk that hung a
+   * moment ago looks healthy until it is given something to write.
+   */
+  #testDisks(test: DiskTest, leadership: Leader, members: ReadonlySet<ReplicaId>): ReadonlySet<ReplicaId> {
+    if (test.leadership !== leadership) {
+      this.#options.turn.step({ kind: 'propose', value: NOOP, urgent: true });
+      test.leadership = leadership;
+      test.slot = leadership.last;
     }
-    return caughtUp;
+    return new Set([...members].filter((id) => (leadership.diskOf(id)?.durable ?? 0) >= test.slot));
   }
 
   #notLeader(): AdminRefusal {
@@ -259,13 +282,21 @@ export class ClusterAdmin implements ReplicaAdmin {
       return refusal('change-under-way', 'a membership change is in progress: try again when it is complete');
     }
     const voters = configurations.at(chosen + 1).members.filter((member) => member.voter);
-    const caughtUp = this.#caughtUp(leadership);
+    const { memberHealth } = this.#options;
+    const { caughtUp } = memberHealth;
     const candidates = voters
       .map(({ id }) => id)
       .filter((id) => id !== this.#options.self && caughtUp.has(id));
-    const markOf = (id: ReplicaId): Slot => leadership.progressOf(id)?.mark ?? 0;
+    const markOf = (id: ReplicaId): Slot => leadership.diskOf(id)?.durable ?? 0;
+    // A target whose disk hung during an earlier attempt no longer answers heartbeats.
+    const roundOf = (id: ReplicaId): number => leadership.progressOf(id)?.round ?? 0;
     const isBusy = (id: ReplicaId): boolean => leadership.isBusy(id);
-    const byMark = candidates.toSorted((one, other) => markOf(other) - markOf(one));
+    const byMark = candidates.toSorted(
+      (one, other) =>
+        markOf(other) - markOf(one) ||
+        roundOf(other) - roundOf(one) ||
+        memberHealth.latencyMs(one) - memberHealth.latencyMs(other),
+    );
     const transferTarget = to ?? byMark.find((id) => !isBusy(id)) ?? byMark[0];
     if (transferTarget === undefined) return refusal('not-caught-up', 'no other voter has caught up');
     if (!voters.some(({ id }) => id === transferTarget)) {

@@ -27,9 +27,7 @@ export interface MembershipView {
   readonly configuration: Configuration;
   /** True if another change is proposed, or is chosen but not complete. */
   readonly changeUnderWay: boolean;
-  /**
-   * The members that have caught up with the leader and responded recently. The leader is always included.
-   */
+  /** See `MemberHealth.caughtUp`. */
   readonly caughtUp: ReadonlySet<ReplicaId>;
   /** Returns the highest version that a replica is known to support. See `paxos/cluster-version.ts`. */
   readonly supports: (id: ReplicaId) => number;

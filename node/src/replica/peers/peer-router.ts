@@ -143,6 +143,7 @@ export class PeerRouter {
     } else if (message.kind === 'logTime') {
       parts.timeKeeper.receiveTime(peer, message.timeMs);
     } else {
+      if (message.kind === 'accept' && message.entries.length === 0) parts.disk.probe();
       parts.peerRegistry.noteMessage(peer, message);
       const event = { kind: 'message', from: peer, message } as const;
       parts.staleReads.noteMessage(peer);

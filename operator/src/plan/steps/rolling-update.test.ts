@@ -47,6 +47,14 @@ suite('roll()', () => {
     assert.deepEqual(deleted(withPods(down, { 1: OLD })), ['demo-1']);
   });
 
+  test('relies on the verdict of the leader about a disk, whatever the lag in slots is', () => {
+    const outdated = withPods(healthy(), { 2: OLD });
+    const hung = memberExample(1, { lagSlots: 0, caughtUp: false });
+    const loaded = memberExample(1, { lagSlots: 200, caughtUp: true });
+    assert.deepEqual(deleted(withMembers(outdated, [zero, hung, two])), []);
+    assert.deepEqual(deleted(withMembers(outdated, [zero, loaded, two])), ['demo-2']);
+  });
+
   test('evicts only voters that serve, and deletes other pods', () => {
     const outdated = withPods(healthy(), { 2: OLD });
     assert.deepEqual(evicts(outdated), [true]);
