@@ -54,6 +54,7 @@ import { ClusterClients } from './resp/client/cluster-clients.ts';
 import { ClientMemory } from './resp/connection/client-memory.ts';
 import { CLIENTS_MAX } from './resp/limits.ts';
 import { Diagnostics } from './resp/diagnostics/diagnostics.ts';
+import { RdbTransfers } from './resp/rdb-transfers.ts';
 import { Saves } from './resp/saves.ts';
 import { RespServer } from './resp/server.ts';
 import { SentinelServer } from './sentinel/server.ts';
@@ -559,6 +560,7 @@ function makeClientServers(
     diagnostics,
     pause: new ClientPause(),
     clusterClients: new ClusterClients(Date.now, started.replica.peerQueries),
+    rdbTransfers: new RdbTransfers(started.replica.backups, observe),
     saves: new Saves(served, (done) => started.replica.snapshots.request(done), Date.now),
     passwords: access.passwords,
     memory: new ClientMemory(memory.clientsBytes),

@@ -66,7 +66,12 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/collections/',
     'node:zlib',
   ],
-  'node/src/kv/state': [...KV_BASICS, 'node/src/kv/keyspace/', 'node/src/kv/scripts/limits.ts'],
+  'node/src/kv/state': [
+    ...KV_BASICS,
+    'node/src/kv/dump/dump-format.ts',
+    'node/src/kv/keyspace/',
+    'node/src/kv/scripts/limits.ts',
+  ],
   'node/src/kv/database': [
     ...KV_BASICS,
     'node/src/liveness/progress-counter.ts',
@@ -345,6 +350,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The servers for clients and operators.
   'node/src/resp': [
+    'type node/src/snapshot/backup.ts',
     'node/src/flow/',
     'node/src/replica/request-limits.ts',
     'node/src/pubsub/',

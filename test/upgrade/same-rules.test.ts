@@ -32,6 +32,7 @@ import {
 } from './testing/logs.arbitrary.ts';
 import { COMMAND_CASES } from './testing/rule-cases/commands.ts';
 import { LIMIT_CASES } from './testing/rule-cases/limits.ts';
+import { PAYLOAD_CASES } from './testing/rule-cases/payloads.ts';
 import { assertSome, type RuleCase } from './testing/rule-cases/rule-case.ts';
 import { STRING_CASES } from './testing/rule-cases/strings.ts';
 import { VERSION_4_CASES } from './testing/rule-cases/version-4.ts';
@@ -145,6 +146,7 @@ function casesAt(version: number): RuleCase[] {
   const cases: RuleCase[] = [
     ...STRING_CASES,
     ...LIMIT_CASES,
+    ...PAYLOAD_CASES,
     ...COMMAND_CASES,
     ...VERSION_4_CASES,
     { name: 'names that only later versions know', since: 3, run: newerNames },

@@ -1,16 +1,17 @@
-/** `paxosctl export`: writes keys, values and expiry times as JSON lines or Redis commands. */
+/** `paxosctl export`: writes keys, values and expiry times as JSON lines, Redis commands or an RDB file. */
 import { decodeBytes, type EntryJson } from '../../client/entry.ts';
 import { KeyApi, PAGE_ITEMS_MAX } from '../../client/key-api.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
 import { refused } from '../../lib/cli/failure.ts';
-import type { CommandLine } from '../../lib/cli/command-line.ts';
+import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
 import { DATABASES_DEFAULT } from '../../src/kv/limits.ts';
 import { ClusterDatabases, httpProbe } from '../keys/cluster-databases.ts';
 import { DATABASE, databaseOf } from '../keys/database-option.ts';
 import { CollectionReader } from '../keys/collection-reader.ts';
 import type { Command } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { exportRdb, RDB_OPTIONS, refuseOptions } from '../export/rdb-export.ts';
 import { parseRecord } from '../import/import-lines.ts';
 import { KeyCommands } from '../import/key-commands.ts';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
@@ -104,12 +105,25 @@ class Exporter {
   }
 }
 
+const FILTER_OPTIONS: readonly OptionSpec[] = [
+  { name: 'prefix', value: 'PREFIX', help: 'export only the keys with this prefix' },
+  BASE64,
+  {
+    name: DATABASE.name,
+    value: 'N',
+    help: 'export only this database; its keys keep their database number',
+  },
+];
+
 export const EXPORT: Command = {
   name: 'export',
   operands: [{ name: 'FILE', optional: true, isFile: true }],
-  summary: 'Write keys, values and expiry times as JSON lines or Redis commands',
+  summary: 'Write keys, values and expiry times as JSON lines, Redis commands or an RDB file',
   notes:
-    'Writes keys of all types and all databases to FILE or to standard output. Reads up to 1000 keys or ' +
+    'Writes keys of all types and all databases to FILE or to standard output.\n' +
+    'With --format rdb, the result is a point-in-time copy that Redis or Valkey can load, including functions. ' +
+    'It comes from the running cluster, or with --from from a backup or an archive.\n' +
+    'For the other formats, the command reads up to 1000 keys or ' +
     'elements at a time, so the result is not a point-in-time copy. For a consistent copy, use paxosctl ' +
     'backup. A change to a collection during the export can cause missing or repeated elements. If that ' +
     'may have happened, the command reports the key and exits with 1. Scripts, functions and users are not ' +
@@ -121,16 +135,18 @@ export const EXPORT: Command = {
     'groups and pending entries. The export omits consumers that have no pending entries. It also omits ' +
     'pending entries whose stream entry was deleted.',
   options: [
-    { name: 'prefix', value: 'PREFIX', help: 'export only the keys with this prefix' },
-    BASE64,
-    {
-      name: DATABASE.name,
-      value: 'N',
-      help: 'export only this database; its keys keep their database number',
-    },
-    { name: 'format', value: 'FORMAT', help: 'json, or resp for redis-cli --pipe', fallback: 'json' },
+    ...FILTER_OPTIONS,
+    { name: 'format', value: 'FORMAT', help: 'json, rdb, or resp for redis-cli --pipe', fallback: 'json' },
+    ...RDB_OPTIONS,
   ],
-  async run({ operands: [file = STANDARD_STREAM], line, output, connections, signal }): Promise<ExitCode> {
+  async run(invocation): Promise<ExitCode> {
+    const { operands, line, output, connections, signal } = invocation;
+    const [file = STANDARD_STREAM] = operands;
+    if (line.text('format') === 'rdb') {
+      refuseOptions(line, FILTER_OPTIONS, 'must not be given with --format rdb, which exports all keys');
+      return await exportRdb(invocation, file);
+    }
+    refuseOptions(line, RDB_OPTIONS, 'needs --format rdb');
     const format = formatNamed(line.text('format'));
     checkOutputFile(file);
     const prefix = parseKey(line, line.text('prefix') ?? '');
@@ -187,7 +203,7 @@ function recordOf({ key, keyEncoding, value, valueEncoding, expiresAtMs }: Entry
 
 function formatNamed(name: string | undefined): Format {
   if (name === 'json') return { encoding: 'utf8', textOf: (record) => `${JSON.stringify(record)}\n` };
-  if (name !== 'resp') throw new InvalidInput('--format', name, 'must be json or resp');
+  if (name !== 'resp') throw new InvalidInput('--format', name, 'must be json, resp or rdb');
   const commands = new KeyCommands({ replaces: true });
   let selected = 0;
   const textOf = (record: object): string => {

@@ -83,6 +83,15 @@ export class RedisConnection {
     });
   }
 
+  /**
+   * Hands the socket over to a caller that reads other data than replies. It is undefined if it has closed.
+   */
+  detach(): Socket | undefined {
+    const socket = this.#socket;
+    this.#socket = undefined;
+    return socket?.pause().removeAllListeners('data');
+  }
+
   close(): void {
     this.#socket?.destroy();
   }

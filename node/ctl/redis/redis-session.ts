@@ -14,8 +14,8 @@ import { type RedisCommand, RedisConnection, WRONG_PASSWORD } from './redis-conn
 import type { RetryingClient } from '../client/retrying-client.ts';
 
 /** Errors after which the same request may succeed. */
-const TRANSIENT = /^(?:CLUSTERDOWN|UNKNOWNOUTCOME|TRYAGAIN|LOADING) /;
-const PASSWORD_HINT = 'pass the password with --password-file';
+export const TRANSIENT = /^(?:CLUSTERDOWN|UNKNOWNOUTCOME|TRYAGAIN|LOADING) /;
+export const PASSWORD_HINT = 'pass the password with --password-file';
 
 /** Replies to `EXEC` which say that nothing was executed. */
 const ABORTED =

@@ -68,6 +68,8 @@ export const SINCE = {
 
   /** An `accept` without entries makes an idle replica test its disk. It does so at any cluster version. */
   diskProbes: 5,
+  /** `dump-format` is a setting. */
+  dumpFormat: 5,
 } as const;
 
 /**

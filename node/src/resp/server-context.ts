@@ -10,6 +10,7 @@ import type { ClientPause } from './client/client-pause.ts';
 import type { ClusterClients } from './client/cluster-clients.ts';
 import type { ClientMemory } from './connection/client-memory.ts';
 import type { Diagnostics } from './diagnostics/diagnostics.ts';
+import type { RdbTransfers } from './rdb-transfers.ts';
 import type { Saves } from './saves.ts';
 import type { Topology } from './topology.ts';
 import type { StartingSubscriptions } from './client/starting-subscriptions.ts';
@@ -41,6 +42,7 @@ export interface ServerContext {
   readonly statistics: Statistics;
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;
+  readonly rdbTransfers: RdbTransfers;
   readonly pause: ClientPause;
   readonly startingSubscriptions: StartingSubscriptions;
   readonly memory: ClientMemory;

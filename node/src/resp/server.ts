@@ -20,6 +20,7 @@ import { Diagnostics } from './diagnostics/diagnostics.ts';
 import { CLIENTS_MAX, CLOSE_SWEEP_MS, CLOSE_TIMEOUT_MS, UNSENT_BYTES_MIN } from './limits.ts';
 import { SERVER_SLICE_MS_MIN } from '../flow/limits.ts';
 import { sliceEndMs } from '../flow/time-slice.ts';
+import type { RdbTransfers } from './rdb-transfers.ts';
 import type { Saves } from './saves.ts';
 import type { Mode, ServerContext, Statistics } from './server-context.ts';
 import { createSocketServer } from './socket-server.ts';
@@ -60,6 +61,8 @@ export interface RespServerOptions {
   readonly clusterClients?: ClusterClients;
   /** Shared by all Redis ports. */
   readonly saves: Saves;
+  /** Shared by all Redis ports. */
+  readonly rdbTransfers: RdbTransfers;
   /** Limits the connections of all client ports together. By default there is no limit. */
   readonly limiter?: ConnectionLimiter;
   readonly loadBalancer?: LoadBalancer | undefined;
@@ -81,6 +84,7 @@ export class RespServer implements ServerContext {
   readonly memory: ClientMemory;
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;
+  readonly rdbTransfers: RdbTransfers;
   readonly pause: ClientPause;
   readonly startingSubscriptions = new StartingSubscriptions();
   readonly clusterClients: ClusterClients;
@@ -111,6 +115,7 @@ export class RespServer implements ServerContext {
     this.memory = options.memory ?? new ClientMemory();
     this.diagnostics = options.diagnostics ?? new Diagnostics(options.replica, options.clock);
     this.saves = options.saves;
+    this.rdbTransfers = options.rdbTransfers;
     this.pause = options.pause ?? new ClientPause();
     this.clusterClients = options.clusterClients ?? new ClusterClients(options.clock);
     this.observer = options.observer;

@@ -36,11 +36,26 @@ export interface BackupSource {
   readonly mustWait?: boolean;
 }
 
+/** A view of the store that is aborted under the same conditions as a backup. */
+export interface OpenView {
+  readonly view: StoreView;
+  /** The timestamp of the newest batch that it contains. */
+  readonly stampMs: number;
+  /** It may be called more than once. */
+  close(): void;
+}
+
+/** What the Redis server needs in order to send an RDB file. See `BackupSource`. */
+export interface ViewSource {
+  openView(onAbort: () => void): OpenView;
+  readonly mustWait: boolean;
+}
+
 export interface BackupOptions extends CopyLimits {
   readonly observe: Observer;
 }
 
-export class Backups implements BackupSource {
+export class Backups implements BackupSource, ViewSource {
   readonly #applier: AppliedState;
   readonly #core: Paxos;
   readonly #cluster: () => string | undefined;
@@ -72,13 +87,19 @@ export class Backups implements BackupSource {
     for (const view of this.#open.keys()) this.#abort(view, reason);
   }
 
+  openView(onAbort: () => void): OpenView {
+    const { store, state } = this.#applier;
+    const view = store.openView();
+    this.#open.set(view, { copies: new CopyAllowance(store, this.#options), onAbort });
+    return { view, stampMs: state.stampMs, close: () => this.#close(view) };
+  }
+
   openBackup(onAbort: () => void): OpenBackup | undefined {
     const applier = this.#applier;
     const cluster = this.#cluster();
     const slot = applier.applied;
     if (cluster === undefined || slot === 0) return undefined;
-    const view = applier.store.openView();
-    this.#open.set(view, { copies: new CopyAllowance(applier.store, this.#options), onAbort });
+    const { view } = this.openView(onAbort);
     const configurations = this.#core.configurations.through(slot);
     const writer = new SnapshotWriter(
       { cluster, applier: applier.state, configurations, store: view.header },
@@ -98,7 +119,7 @@ export class Backups implements BackupSource {
   #abort(view: StoreView, reason: string): void {
     const open = this.#open.get(view);
     this.#close(view);
-    const text = `aborted a backup or a content check: ${reason}`;
+    const text = `aborted a backup, an RDB transfer or a content check: ${reason}`;
     this.#options.observe({ kind: 'notice', name: 'backup-aborted', text });
     open?.onAbort();
   }

@@ -2,11 +2,11 @@
 import { categoriesOf, fullName, keysOfCommand, targetDatabaseOf } from './catalog.ts';
 
 /** Stands for every database. No list of databases includes it. */
-const ALL = -1;
+export const ALL_DATABASES = -1;
 
 /** A malformed index yields a number that is either denied, or refused when the command is executed. */
 export function databasesOf(name: string, args: readonly string[], database: number): readonly number[] {
-  if (name === 'flushall') return [ALL];
+  if (name === 'flushall') return [ALL_DATABASES];
   if (name === 'select' || name === 'swapdb') return args.map(Number);
   const target = targetDatabaseOf(name, args);
   if (target !== undefined) return [database, target];
@@ -16,5 +16,5 @@ export function databasesOf(name: string, args: readonly string[], database: num
 }
 
 export function databaseText(database: number): string {
-  return database === ALL ? '*' : String(database);
+  return database === ALL_DATABASES ? '*' : String(database);
 }

@@ -6,7 +6,7 @@ import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { ElementRules } from './named/element-rules.ts';
 import { NamedElements } from './named/named-elements.ts';
 
-const HASH_RULES: ElementRules = {
+export const HASH_RULES: ElementRules = {
   type: 'hash',
   hasPayload: true,
   packedMax: 128,

@@ -7,7 +7,7 @@ import type { Opening } from './collection-record.ts';
 import type { ElementRules } from './named/element-rules.ts';
 import { NamedElements } from './named/named-elements.ts';
 
-const SET_RULES: ElementRules = {
+export const SET_RULES: ElementRules = {
   type: 'set',
   hasPayload: false,
   packedMax: 128,

@@ -6,7 +6,8 @@
 import assert from 'node:assert/strict';
 import { isLongLeaf, LongEntry, type StoredEntry } from '../collections/pages/long-entry.ts';
 import { childPages } from '../collections/pages/page-layout.ts';
-import type { SequenceRoot } from '../collections/pages/sequence.ts';
+import { Pages } from '../collections/pages/pages.ts';
+import { Sequence, type SequenceRoot } from '../collections/pages/sequence.ts';
 import type { OrderReader } from '../heap/id-order.ts';
 import { imageOf, type RecordImage } from '../heap/key-record.ts';
 import { UNMETERED } from '../work/element-meter.ts';
@@ -140,6 +141,19 @@ export class DatabaseView {
         yield* this.entriesOf({ page: child, height: height - 1, length: 0 });
   }
 
+  /**
+   * Returns a function that opens sequences as they were, for lookups and repeated reads. It must not be used
+   * together with `entriesOf`, which frees the copies that it has read.
+   */
+  sequenceOpener(): (root: SequenceRoot) => Sequence {
+    const pages = new Pages(this.#records.heap, refuseChange, refuseChange, {
+      idOf: (page) => this.#copiesOf(page).get(page) ?? page,
+      keep: refuseChange,
+      needs: refuseChange,
+    });
+    return (root) => new Sequence(pages, refuseChange, root);
+  }
+
   #takePage(page: number): string {
     const copies = this.#copiesOf(page);
     const copy = copies.get(page);
@@ -192,4 +206,8 @@ export class DatabaseView {
   #copiesOf(id: number): Map<number, number> {
     return (this.#copies[id & (COPY_SHARDS - 1)] ??= new Map());
   }
+}
+
+function refuseChange(): never {
+  assert.fail('view-keeps: nothing is changed through a view');
 }

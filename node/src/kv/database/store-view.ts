@@ -69,6 +69,11 @@ export class StoreView implements ViewContent {
     this.#onClose = onClose;
   }
 
+  /** Database 0, and then the others. */
+  get databases(): readonly DatabaseView[] {
+    return [this.#first, ...this.otherDatabases];
+  }
+
   get isClosed(): boolean {
     return this.#onClose === undefined;
   }
@@ -85,7 +90,7 @@ export class StoreView implements ViewContent {
 
   /** The caller that opened the view must close it, whether it was read to its end or not. */
   close(): void {
-    for (const view of [this.#first, ...this.otherDatabases]) view.close();
+    for (const view of this.databases) view.close();
     this.#onClose?.();
     this.#onClose = undefined;
   }

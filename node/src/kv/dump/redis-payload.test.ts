@@ -151,6 +151,21 @@ test('a short payload of a huge value is stopped by either budget', () => {
   }
 });
 
+test('duplicates are merged if the search for them does not fit the memory budget', () => {
+  const client = new Caller();
+  client.store.executor.execute(INTERNAL.scriptMemory, [String(2 * MIB)], client);
+  for (const [type, value, count] of [
+    ['\x02', '', 'SCARD k'],
+    ['\x03', text('1'), 'ZCARD k'],
+    ['\x04', text('1'), 'HLEN k'],
+  ] as const) {
+    const elements = (text('n'.repeat(800)) + value).repeat(1000);
+    assert.equal(restore(client, sealed(type + length(1000) + elements)), OK, count);
+    assert.equal(client.call(count), 1);
+    client.call('DEL k');
+  }
+});
+
 const USES =
   `LRANGE k 0 -1; LPOP k; SMEMBERS k; SPOP k 2; ZRANGE k 0 -1; ZPOPMIN k 9; HGETALL k; HPERSIST k FIELDS 1 a;
   XINFO STREAM k FULL; XINFO GROUPS k; XINFO CONSUMERS k g; XADD k MAXLEN 2 * a b; XPENDING k g;

@@ -9,7 +9,7 @@
 import { ByteCursor, MalformedData } from '../../redis/rdb/byte-cursor.ts';
 import { Checksum, CRC_64_BYTES, PAYLOAD_FOOTER_BYTES } from '../../redis/rdb/checksum.ts';
 import { Allocation, isRead } from '../../redis/rdb/decoder.ts';
-import { limitError } from '../../redis/reply.ts';
+import { type ErrorReply, limitError } from '../../redis/reply.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { LONG_STRING_BYTES_MAX, STEP_COST } from '../limits.ts';
@@ -29,6 +29,8 @@ const VALKEY_VERSION = 80;
 const SCORE_BYTES_MAX = 255;
 /** Decoding, hashing or storing this many bytes is one step. */
 const STEP_BYTES = STEP_COST / COST.hashedByte;
+/** The overhead of an element in one sequence, as in the data size. */
+const SINGLE_ELEMENT_BYTES = 8;
 
 const TOO_LARGE = new RefusedCommand(
   limitError(`ERR the value is too large: an element holds at most ${LONG_STRING_BYTES_MAX} bytes`),
@@ -57,6 +59,9 @@ export class RedisPayload {
   #heldBytes = 0;
   /** The most strings that the decoder has announced at once. */
   #textsMax = 0;
+  /** The names for the search for duplicates, unless it was given up. Duplicates are merged then. */
+  #names: string[] | undefined = [];
+  #namesBytes = 0;
 
   constructor(keyspace: Keyspace, payload: string) {
     this.#keyspace = keyspace;
@@ -81,22 +86,22 @@ export class RedisPayload {
     let isValid: ((row: Row) => boolean) | undefined;
     let isEmpty = true;
     let pauseAt = this.#cost + STEP_COST;
-    const names: string[] = [];
     for (const item of this.#decode()) {
       if (item instanceof Allocation) this.#textsMax = Math.max(this.#textsMax, item.texts);
-      this.#spend(costOf(item), heldBytesOf(item, type));
+      if (isRow(item) && hasNames(type)) this.#keepName(item[0] as string);
+      this.#spend(costOf(item), heldBytesOf(item, this.#keyspace.rules.restoredElementBytes(type)));
       if (typeof item === 'string') [type, isValid] = [item, ROW_FORMATS[item].checker()];
       else if (isRow(item)) {
         if (bytesOf(item) > LONG_STRING_BYTES_MAX) throw TOO_LARGE;
         if (type === 'zset' && (item[1] as string).length > SCORE_BYTES_MAX) throw BAD_FORMAT;
         if (isValid?.(item) !== true) throw BAD_FORMAT;
-        if (hasNames(type)) names.push(item[0] as string);
         isEmpty = false;
       }
       if (this.#cost < pauseAt) continue;
       pauseAt = this.#cost + STEP_COST;
       yield;
     }
+    const names = this.#names?.splice(0) ?? [];
     // A `Set` would not do: its size is limited, and V8 hashes a long string by its length alone.
     const sorted = yield* sortInSteps(names, (left, right) => (left < right ? -1 : Number(left > right)));
     if (isEmpty || sorted.some((name, index) => name === sorted[index + 1])) throw BAD_FORMAT;
@@ -123,14 +128,27 @@ export class RedisPayload {
     if (cursor.at !== cursor.buffer.length) throw BAD_FORMAT;
   }
 
+  #keepName(name: string): void {
+    if (this.#names === undefined) return;
+    this.#names.push(name);
+    this.#namesBytes += HEAP_BYTES.text + name.length;
+  }
+
+  #refuseMemory(): ErrorReply | undefined {
+    // The names and the values of a stream entry exist side by side, in several arrays.
+    const bytes = this.#heldBytes + this.#textsMax * HEAP_BYTES.pair;
+    const refusal = refuseMemory(this.#keyspace, bytes + this.#namesBytes);
+    if (refusal === undefined || this.#keyspace.rules.requiresDuplicateSearch) return refusal;
+    this.#names = undefined;
+    this.#namesBytes = 0;
+    return refuseMemory(this.#keyspace, bytes);
+  }
+
   #spend(cost: number, heldBytes: number): void {
     const keyspace = this.#keyspace;
     this.#cost += cost;
     this.#heldBytes += heldBytes;
-    // The names and the values of a stream entry exist side by side, in several arrays.
-    const refusal = fitsBudget(keyspace, this.#cost)
-      ? refuseMemory(keyspace, this.#heldBytes + this.#textsMax * HEAP_BYTES.pair)
-      : overWorkBudget(keyspace);
+    const refusal = fitsBudget(keyspace, this.#cost) ? this.#refuseMemory() : overWorkBudget(keyspace);
     if (refusal !== undefined) throw new RefusedCommand(refusal);
     if (this.#cost <= this.#chargedCost) return;
     keyspace.chargeWork((this.#cost - this.#chargedCost) / COST_OF_WORK);
@@ -156,10 +174,12 @@ function costOf(item: Decoded): number {
   return isRow(item) ? COST.sortedChange + COST.change + bytesOf(item) * COST.hashedByte : COST.lookup;
 }
 
-/** A row uses memory in the new value. Its name is also held during the search for duplicates. */
-function heldBytesOf(item: Decoded, type: ValueType): number {
+function heldBytesOf(item: Decoded, elementBytes: number): number {
   if (item instanceof Allocation) return item.bytes;
-  if (!isRow(item)) return 0;
-  const nameBytes = hasNames(type) ? HEAP_BYTES.text + (item[0] as string).length : 0;
-  return PAGED_ELEMENT_BYTES + item.length + bytesOf(item) + nameBytes;
+  return isRow(item) ? elementBytes + item.length + bytesOf(item) : 0;
+}
+
+/** A sorted set stores each element twice. */
+export function restoredElementBytes(type: ValueType): number {
+  return type === 'zset' ? PAGED_ELEMENT_BYTES : SINGLE_ELEMENT_BYTES;
 }

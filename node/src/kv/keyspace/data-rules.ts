@@ -3,6 +3,7 @@
  * the current rules, and `scope/execution-rules.ts` declares those that need more than a keyspace.
  */
 import type { Integer } from '../../redis/integer.ts';
+import type { RdbTarget } from '../../redis/rdb/versions.ts';
 import type { ErrorReply, Reply } from '../../redis/reply.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { LazyReply, ReplyPart } from '../work/lazy-reply.ts';
@@ -119,6 +120,12 @@ export interface DataRules<Keyspace> {
 
   // DUMP and RESTORE.
 
+  /** Returns the server for which payloads are written, or undefined for PaxosKV's own format. */
+  readonly dumpTarget: (keyspace: Keyspace) => RdbTarget | undefined;
+  /** Returns the memory that an element of an RDB payload counts in the new value, beyond its bytes. */
+  readonly restoredElementBytes: (type: KeyRecord['type']) => number;
+  /** Whether an RDB payload is refused if only the search for duplicates exceeds the memory budget. */
+  readonly requiresDuplicateSearch: boolean;
   readonly dumpRowsMax: number;
   readonly dumpTooLarge: ErrorReply;
   /** Whether `RESTORE` reads this as a payload of Redis or Valkey. */

@@ -26,7 +26,8 @@ import {
   WHOLE_BYTES_MAX,
 } from '../database/strings/stored-strings.ts';
 import { keysCounted } from '../declaration/command.ts';
-import { hasRedisVersion } from '../dump/redis-payload.ts';
+import { DUMP_FORMAT_SETTING, rdbTargetOf } from '../dump/dump-format.ts';
+import { hasRedisVersion, restoredElementBytes } from '../dump/redis-payload.ts';
 import { DISK_FULL, LONG_STRING_TOO_LONG, LONGER_THAN_IN_REDIS } from '../error-replies.ts';
 import {
   COMMAND_KEYS_MAX,
@@ -119,6 +120,9 @@ export const CURRENT_RULES: StoreRules = {
   // DUMP and RESTORE. Only the size of a payload is limited, and a row takes at least one byte.
   dumpRowsMax: LONG_STRING_BYTES_MAX,
   dumpTooLarge: DUMP_TOO_LARGE,
+  dumpTarget: (keyspace) => rdbTargetOf(keyspace.setting(DUMP_FORMAT_SETTING)),
+  restoredElementBytes,
+  requiresDuplicateSearch: false,
   isRedisPayload: hasRedisVersion,
 
   // Requests.

@@ -19,4 +19,9 @@ export const VERSION_4: Partial<StoreRules> = {
   extendedStringBytesMax: LONG_STRING_BYTES_MAX,
   extendedStringTooLong: LONG_STRING_TOO_LONG,
   bitOffsetTooHigh: limitError('ERR bit offset is not an integer or out of range', LONG_VALUE_RULE),
+
+  // `DUMP` has its own format, and `RESTORE` counts more memory for the format of Redis.
+  dumpTarget: () => undefined,
+  restoredElementBytes: () => 32,
+  requiresDuplicateSearch: true,
 };

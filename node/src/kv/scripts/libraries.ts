@@ -156,10 +156,15 @@ function encodeLibrary({ functions, code }: Library): string {
   return `${JSON.stringify(functions)}\n${code}`;
 }
 
+/** Returns the code in the text of a library's definition. */
+export function codeOfLibrary(text: string): string {
+  return text.slice(text.indexOf('\n') + 1);
+}
+
 function decodeLibraries(texts: ReadonlyMap<string, string>): Library[] {
   return Array.from(texts, ([name, text]) => {
     const end = text.indexOf('\n');
-    return { name, code: text.slice(end + 1), functions: JSON.parse(text.slice(0, end)) as FunctionInfo[] };
+    return { name, code: codeOfLibrary(text), functions: JSON.parse(text.slice(0, end)) as FunctionInfo[] };
   });
 }
 

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { SINCE } from '../../paxos/cluster-version.ts';
+import { DUMP_FORMAT_SETTING, DUMP_FORMATS } from '../dump/dump-format.ts';
 import type { ReadonlyDefinitions } from './definitions.ts';
 import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import {
@@ -89,6 +90,7 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ...settingsSince(SINCE.safeQuota, [[ENFORCE_MEMORY_SETTING, oneOf('auto', 'yes', 'no')]]),
   ...settingsSince(SINCE.databases, [[DATABASES_SETTING, integer(DATABASES_DEFAULT, 1, DATABASES_MAX)]]),
   ...settingsSince(SINCE.idleTimeout, [[IDLE_TIMEOUT_SETTING, integer(0, 0, 2 ** 31 - 1)]]),
+  ...settingsSince(SINCE.dumpFormat, [[DUMP_FORMAT_SETTING, oneOf(...DUMP_FORMATS)]]),
   ...settingsSince(SINCE.evictionSettings, [
     [QUOTA_SETTING, removable(UNSET, parseMemory)],
     [POLICY_SETTING, removable(POLICY_DEFAULT, parsePolicy)],

@@ -199,6 +199,7 @@ export const OTHER_REQUESTS: readonly string[] = [
     RESTORE new 0 $A; PUBLISH channel $A; SPUBLISH $A v; kv.get string; kv.list key '' 1000 values`),
   ...forEachType('DEL %', 'UNLINK %', 'RENAME % new', 'RENAMENX % new', 'COPY % new', 'DUMP %', 'SET % v'),
   ...forEachType('EXPIRE % 10', 'PEXPIRE % 0', 'EXPIREAT % 1900000000', 'PEXPIREAT % 1900000000000'),
+  ...requests('DUMP stream:wide; DUMP stream:groups; DUMP hash:names'),
   ...forEachType('RESTORE new 0 DUMP(%)', 'kv.elements % 0 100'),
   ...Object.keys(REDIS_VALUES).map((word) => `RESTORE new 0 ${word}`),
 ];

@@ -33,6 +33,19 @@ export class Checksum {
     this.#high = high;
   }
 
+  /** Adds a string with one byte per character. */
+  addText(text: string): void {
+    this.add(Buffer.from(text, 'latin1'), 0, text.length);
+  }
+
+  /** The checksum as it is written, with one byte per character. */
+  get text(): string {
+    const bytes = Buffer.allocUnsafe(CRC_64_BYTES);
+    bytes.writeInt32LE(this.#low, 0);
+    bytes.writeInt32LE(this.#high, 4);
+    return bytes.latin1Slice();
+  }
+
   matches(written: Buffer): boolean {
     return written.readInt32LE(0) === this.#low && written.readInt32LE(4) === this.#high;
   }

@@ -8,8 +8,8 @@ const STRING_BYTES_READ_MAX = 500 * 1024 * 1024;
 const EXPANSION_MAX = 88;
 
 /** First bytes of lengths and strings. */
-const LENGTH_32 = 0x80;
-const LENGTH_64 = 0x81;
+export const LENGTH_32 = 0x80;
+export const LENGTH_64 = 0x81;
 const INTEGER_8 = 0xc0;
 const COMPRESSED = 0xc3;
 

@@ -5,9 +5,9 @@
 import { ByteCursor } from './byte-cursor.ts';
 import { damaged, unsignedFrom } from './encodings.ts';
 
-const END_OF_SEQUENCE = 0xff;
+export const END_OF_SEQUENCE = 0xff;
 /** The count in the header of a sequence that has too many items to count. */
-const UNCOUNTED = 0xffff;
+export const UNCOUNTED = 0xffff;
 const ZIPMAP_UNCOUNTED = 0xfe;
 /** In a ziplist or a zipmap, four bytes of length follow this byte. */
 const LONG_LENGTH = 0xfe;

@@ -13,13 +13,13 @@ import {
 import { listpackItems } from './packed-sequences.ts';
 
 /** The layout that added each part. */
-const SINCE = { counters: 2, activeTime: 3, producers: 4, released: 5 } as const;
+export const SINCE = { counters: 2, activeTime: 3, producers: 4, released: 5 } as const;
 
 /** A time and a sequence number, 64 bits each. */
-const ID_BYTES = 16;
+export const ID_BYTES = 16;
 /** Flags of an entry. */
 const DELETED = 1;
-const SAME_FIELDS = 2;
+export const SAME_FIELDS = 2;
 /** An item of a listpack takes at least this much. */
 const ITEM_BYTES_MIN = 2;
 /** The memory of a block, a group, a consumer or a pending entry. */

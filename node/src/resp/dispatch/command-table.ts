@@ -15,6 +15,7 @@ import { PUBSUB_COMMANDS } from '../commands/pubsub-commands.ts';
 import { SAVE_COMMANDS } from '../commands/save-commands.ts';
 import { SCRIPT_CONTAINERS } from '../commands/script-commands.ts';
 import { SERVER_COMMANDS } from '../commands/server-commands.ts';
+import { SYNC_COMMANDS } from '../commands/sync-commands.ts';
 import { SELECT_COMMAND } from './select-command.ts';
 import { SESSION_COMMANDS } from './session-commands.ts';
 import { COMMANDS } from '../../kv/commands/client-commands.ts';
@@ -48,6 +49,7 @@ const TABLE_COMMANDS: readonly TableCommand[] = [
   ...SCRIPT_CONTAINERS,
   ...SERVER_COMMANDS,
   ...SAVE_COMMANDS,
+  ...SYNC_COMMANDS,
   ...LATENCY_COMMANDS,
   ...TRANSACTION_COMMANDS,
   SELECT_COMMAND,

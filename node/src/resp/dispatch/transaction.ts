@@ -12,7 +12,7 @@ import { ErrorReply, NULL_ARRAY, NullArray, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { Failure } from '../../replica/replica-api.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
-import { Confirmations, LaterReply, NoReply, Pushes, Verbatim } from '../wire/client-reply.ts';
+import { Confirmations, LaterReply, NoReply, Pushes, RawReply, Verbatim } from '../wire/client-reply.ts';
 import type { ClientReply, CommandResult } from '../wire/client-reply.ts';
 import { type Caller, fullName } from '../commands/connection-command.ts';
 import { CommandQueue, type QueuedCommand } from './command-queue.ts';
@@ -287,7 +287,8 @@ function replyOf(reply: ClientReply): Reply {
     reply instanceof NoReply ||
     reply instanceof NullArray ||
     reply instanceof Failure ||
-    reply instanceof Pushes
+    reply instanceof Pushes ||
+    reply instanceof RawReply
   )
     return OK;
   if (reply instanceof Confirmations) return reply.pushes.flat();

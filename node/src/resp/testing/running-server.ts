@@ -4,8 +4,20 @@ import type { ReplicaApi } from '../../replica/replica-api.ts';
 import { Saves } from '../saves.ts';
 import { RespServer } from '../server.ts';
 import type { RespServerOptions } from '../server.ts';
+import { Store } from '../../kv/store.ts';
+import { RdbTransfers } from '../rdb-transfers.ts';
+import type { OpenView } from '../../snapshot/backup.ts';
 
 export const NOW_MS = 1_800_000_000_123;
+
+/** Sends the contents of a store, or an empty file. */
+export function transfersOf(store?: Store, tickMs?: number): RdbTransfers {
+  const openView = (): OpenView => {
+    const view = (store ?? new Store()).openView();
+    return { view, stampMs: NOW_MS, close: () => view.close() };
+  };
+  return new RdbTransfers({ mustWait: false, openView }, undefined, tickMs);
+}
 
 export async function runServer(
   context: TestContext,
@@ -21,6 +33,7 @@ export async function runServer(
       (done) => done(undefined, 1),
       () => NOW_MS,
     ),
+    rdbTransfers: transfersOf(),
     observer: undefined,
     listenHost: '127.0.0.1',
     listenPort: 0,

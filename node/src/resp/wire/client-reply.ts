@@ -13,6 +13,7 @@ import {
   Status,
 } from '../../redis/reply.ts';
 import type { Outcome } from '../../replica/replica-api.ts';
+import { STREAMED_BYTES_MAX } from '../limits.ts';
 
 /** Sends nothing, as after `CLIENT REPLY OFF`. */
 export class NoReply {
@@ -44,6 +45,16 @@ export class Pushes {
   }
 }
 
+/**
+ * Bytes that are produced while they are sent. An empty piece marks a step, after which others get a turn.
+ */
+export class RawReply {
+  readonly rawPieces: Iterable<string>;
+  constructor(rawPieces: Iterable<string>) {
+    this.rawPieces = rawPieces;
+  }
+}
+
 /** The reply to a command that the connection answers itself, but not at once. Later requests wait for it. */
 export class LaterReply {
   #known: ClientReply | undefined;
@@ -66,7 +77,7 @@ export class LaterReply {
 
 export const NO_REPLY = new NoReply();
 
-export type ClientReply = Outcome | NoReply | Verbatim | Confirmations | Pushes;
+export type ClientReply = Outcome | NoReply | Verbatim | Confirmations | Pushes | RawReply;
 
 /** What running a command returns. */
 export type CommandResult = ClientReply | LaterReply;
@@ -108,5 +119,6 @@ export function memoryOf(reply: ClientReply): number {
   if (reply instanceof Status || reply instanceof Verbatim) return reply.text.length;
   if (reply instanceof ErrorReply) return reply.message.length;
   if (reply instanceof Confirmations) return memoryOf(reply.pushes);
+  if (reply instanceof RawReply) return STREAMED_BYTES_MAX;
   return reply instanceof Resp3Scalar ? reply.signed.length : 0;
 }

@@ -21,7 +21,7 @@ import {
 } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { Failure, failureText } from '../../replica/replica-api.ts';
-import { Confirmations, membersOf, NoReply, Pushes, Verbatim } from './client-reply.ts';
+import { Confirmations, membersOf, NoReply, Pushes, RawReply, Verbatim } from './client-reply.ts';
 import type { Aggregate, ClientReply, Protocol } from './client-reply.ts';
 
 const LINE_ENDS = /[\r\n]/g;
@@ -52,6 +52,7 @@ export function encodeReply(reply: ClientReply, protocol: Protocol): string {
   if (reply instanceof Confirmations) return reply.pushes.map((push) => encodePush(push, protocol)).join('');
   if (reply instanceof NoReply) return '';
   if (reply instanceof Verbatim) return encodeVerbatim(reply.text, protocol);
+  if (reply instanceof RawReply) return [...reply.rawPieces].join('');
   return appendReply('', reply, protocol);
 }
 

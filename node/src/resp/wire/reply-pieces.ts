@@ -13,7 +13,14 @@ import {
   LazyText,
 } from '../../kv/work/lazy-reply.ts';
 import { KeyedReply, type Reply } from '../../redis/reply.ts';
-import { type Aggregate, type ClientReply, isAggregate, membersOf, type Protocol } from './client-reply.ts';
+import {
+  type Aggregate,
+  type ClientReply,
+  isAggregate,
+  membersOf,
+  type Protocol,
+  RawReply,
+} from './client-reply.ts';
 import { encodeHeader, encodeReply, hasFlatPairs } from './encoder.ts';
 
 /** Short elements are joined into pieces of about this size. */
@@ -42,6 +49,7 @@ class PieceEncoder {
     else if (reply instanceof LazyList) yield* this.#list(reply);
     else if (reply instanceof LazyKeyed) yield* this.#aggregate(NO_KEYS, reply.entries);
     else if (isAggregate(reply)) yield* this.#aggregate(reply, membersOf(reply));
+    else if (reply instanceof RawReply) yield* reply.rawPieces;
     else this.text += encodeReply(reply, this.#protocol);
   }
 

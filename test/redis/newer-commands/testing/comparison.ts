@@ -19,13 +19,17 @@ export function needs(reference: Reference): { readonly skip: string | false } {
   return { skip: process.env[variable] === undefined && `set ${variable} to the server of ${reference}` };
 }
 
+export function programOf(reference: Reference): string {
+  return process.env[VARIABLES[reference]] ?? '';
+}
+
 /** Returns the port. */
 export async function startReference(
   t: TestContext,
   reference: Reference,
   options: readonly string[] = [],
 ): Promise<number> {
-  return await startRedisProgram(t, process.env[VARIABLES[reference]] ?? '', options);
+  return await startRedisProgram(t, programOf(reference), options);
 }
 
 /**

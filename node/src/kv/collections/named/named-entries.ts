@@ -21,7 +21,7 @@ import type { SequenceCursor } from '../pages/sequence-cursor.ts';
 import { prefixOf, wordIn, wordText } from '../pages/page-layout.ts';
 
 /** The size of the hash that precedes the name. */
-const HASH_BYTES = 4;
+export const HASH_BYTES = 4;
 /** A scan is complete when its cursor has passed the highest hash value. */
 const HASHES = 2 ** 32;
 

@@ -33,7 +33,7 @@ export function lengthAt(bytes: Uint8Array, offset: number): number {
 }
 
 /** Like `lengthAt`, but reads from a string. */
-function lengthIn(text: string, offset: number): number {
+export function lengthIn(text: string, offset: number): number {
   let at = offset;
   let byte = text.charCodeAt(at);
   let length = byte & 0x7f;

@@ -15,11 +15,14 @@ export interface PageJournal {
   afterCommit(action: () => void): void;
 }
 
+/** Decides which version of a page is visible, and keeps the versions that are still needed. */
+type PageVersions = Pick<PageHistory, 'idOf' | 'keep' | 'needs'>;
+
 export class Pages {
   /** Defined while a transaction or a script runs. */
   journal: PageJournal | undefined;
   readonly #heap: RecordHeap;
-  readonly #history: PageHistory;
+  readonly #history: PageVersions;
   /** Called before a page is changed or removed. */
   readonly #beforeChange: (id: number) => void;
   /**
@@ -33,7 +36,7 @@ export class Pages {
     heap: RecordHeap,
     revision: () => number,
     beforeChange: (id: number) => void,
-    history = new PageHistory(heap),
+    history: PageVersions = new PageHistory(heap),
     isInView: (id: number) => boolean = () => false,
   ) {
     this.#isInView = isInView;

@@ -34,9 +34,9 @@ import { eightBytes, FIRST_ID, idAfter, integerAt, type StreamId } from './strea
 
 /** The layout above. */
 const ID_BYTES = FIRST_ID.length;
-const DELETED_AT = ID_BYTES;
-const ADDED_AT = 2 * ID_BYTES;
-const OWN_BYTES = ADDED_AT + 8;
+export const DELETED_AT = ID_BYTES;
+export const ADDED_AT = 2 * ID_BYTES;
+export const OWN_BYTES = ADDED_AT + 8;
 
 /** Entries that exceed this total size move into a sequence, because each change rewrites a packed stream. */
 const PACKED_BYTES_MAX = 512;

@@ -5,6 +5,8 @@ import { textsIn, withLength } from '../../collections/pages/entry-text.ts';
 import { openPayload, sealPayload } from '../../dump/payload.ts';
 import { ErrorReply, OK } from '../../../redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
+import { restored, snapshotOf } from '../../../snapshot/format/testing/store-snapshots.ts';
+import { THOROUGH_ONLY } from '../../../testing/thorough.ts';
 
 /** For each key, the commands that read its whole value. `$` stands for the key. */
 const READS: Readonly<Record<string, readonly string[]>> = {
@@ -28,8 +30,9 @@ const WRITES = [
   'XGROUP DELCONSUMER $ g ann',
 ];
 
-function filled(length: number): Caller {
+function filled(length: number, format = 'redis'): Caller {
   const client = new Caller();
+  client.store.state.definitions.set('setting', 'dump-format', format);
   for (let index = 1; index <= length; index += 1) {
     client.call(`APPEND string \xff${index}`);
     client.call(`RPUSH list ${index} ''`);
@@ -47,10 +50,73 @@ function filled(length: number): Caller {
   return client;
 }
 
+const FORMATS = ['redis', 'valkey', 'paxoskv'];
+
+describe('DUMP', () => {
+  it('returns the type, the value and the RDB version before the checksum', () => {
+    const client = new Caller();
+    client.call('SET k hello');
+    assert.equal((client.call('DUMP k') as string).slice(0, -8), '\0\x05hello\x06\0');
+  });
+
+  it('uses the oldest RDB version that preserves the value', () => {
+    const client = new Caller();
+    const versionAfter = (line: string): number => {
+      client.call(line);
+      const payload = client.call('DUMP k') as string;
+      return payload.charCodeAt(payload.length - 10);
+    };
+    for (const line of ['RPUSH k a', 'SADD k a', 'ZADD k 0.1 a', 'HSET k f v g w']) {
+      client.call('DEL k');
+      assert.equal(versionAfter(line), 6, line);
+    }
+    assert.equal(versionAfter('HPEXPIRE k 10 FIELDS 1 g'), 12);
+    client.store.state.definitions.set('setting', 'dump-format', 'valkey');
+    assert.equal(versionAfter('HLEN k'), 80);
+    assert.equal(versionAfter('HPERSIST k FIELDS 1 g'), 6);
+    client.call('DEL k');
+    assert.equal(versionAfter('XADD k 1-1 f v'), 9);
+    assert.equal(versionAfter('XGROUP CREATE k g 0'), 10);
+    assert.equal(versionAfter('XGROUP CREATECONSUMER k g idle'), 11);
+  });
+
+  it('returns the same bytes for the same work on a replica that has loaded a snapshot', () => {
+    const client = filled(700);
+    // Deletions leave pages partly empty, whereas a snapshot fills them.
+    for (let index = 3; index < 700; index += 3) {
+      for (const line of ['LREM list 1 $', 'SREM set -$', 'ZREM zset m$', 'HDEL hash f$', 'XDEL stream $-1'])
+        client.call(line.replace('$', String(index)));
+    }
+    for (const line of [
+      'APPEND string',
+      'RPUSH list',
+      'SADD set',
+      'ZADD zset 1',
+      'HSET hash f1',
+      'XADD stream * f',
+    ])
+      client.call(`${line} ${'x'.repeat(300_000)}`);
+    const copy = restored(snapshotOf(client.store));
+    for (const key of Object.keys(READS)) {
+      const [ours, theirs] = [client, copy].map((each) => {
+        each.store.work.restartCount();
+        return [each.words('DUMP', key), each.store.work.counted];
+      });
+      assert.deepEqual(ours, theirs, key);
+    }
+  });
+});
+
 describe('RESTORE', () => {
   it('makes the value that was dumped, of each type and size, in the place of any other', () => {
-    for (const length of [3, 1_500]) {
-      const client = filled(length);
+    for (const [length, format] of FORMATS.flatMap(
+      (each) =>
+        [
+          [3, each],
+          [1_500, each],
+        ] as const,
+    )) {
+      const client = filled(length, format);
       const bytes = client.store.quota.usedBytes;
       for (const [key, reads] of Object.entries(READS)) {
         assert.equal(client.words('RESTORE', 'to', '0', client.words('DUMP', key) as string, 'REPLACE'), OK);
@@ -61,6 +127,26 @@ describe('RESTORE', () => {
       assert.equal(client.store.quota.usedBytes, bytes);
     }
   });
+
+  it(
+    'accepts the RDB payload of a set that just fits the memory budget in the older format',
+    THOROUGH_ONLY,
+    () => {
+      const client = filled(0, 'paxoskv');
+      const parts = Math.floor(client.store.units.memoryBudgetBytes / 2 / 108 / 1000);
+      for (let part = 0; part < parts; part += 1)
+        client.words(
+          'SADD',
+          'k',
+          ...Array.from({ length: 1000 }, (_, index) => `${part}:${index}`.padEnd(100)),
+        );
+      for (const format of ['paxoskv', 'redis']) {
+        client.store.state.definitions.set('setting', 'dump-format', format);
+        assert.equal(client.words('RESTORE', 'to', '0', client.call('DUMP k') as string, 'REPLACE'), OK);
+        assert.equal(client.call('SCARD to'), 1000 * parts);
+      }
+    },
+  );
 
   it('sets the expiry time that it is given, and leaves out what has expired', () => {
     const client = filled(3);
@@ -90,7 +176,7 @@ describe('RESTORE', () => {
   });
 
   it('refuses a malformed payload whose checksum is right, or makes a sound value of it', () => {
-    const source = filled(3);
+    const source = filled(3, 'paxoskv');
     const contents = Object.keys(READS).map(
       (key) => openPayload(source.words('DUMP', key) as string) as string,
     );

@@ -1,6 +1,7 @@
 /**
- * `DUMP` and `RESTORE`. A payload contains the name of the type, the number of rows, and the rows. Each of
- * these is prefixed with its length. `RESTORE` also accepts the payloads of Redis (`dump/redis-payload.ts`).
+ * `DUMP` and `RESTORE`. Payloads are normally those of Redis (`dump/rdb-dump.ts`, `dump/redis-payload.ts`). A
+ * payload in PaxosKV's own format contains the name of the type, the number of rows, and the rows. Each of
+ * these is prefixed with its length.
  */
 import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
 import { elementPlaces } from '../../collections/collection-value.ts';
@@ -11,6 +12,7 @@ import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { BAD_FORMAT, checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
+import { dumpAsRdb } from '../../dump/rdb-dump.ts';
 import { initialCost, RedisPayload } from '../../dump/redis-payload.ts';
 import { isCount, type Row } from '../../dump/row-format.ts';
 import { ROW_FORMATS } from '../../dump/value-rows.ts';
@@ -26,7 +28,8 @@ export const DUMP_COMMANDS: readonly Command[] = [
   command({
     syntax: 'DUMP key',
     summary: 'Serialize a value',
-    difference: 'Redis cannot read the format',
+    difference:
+      'From version 5 on, the setting `dump-format` selects the format. Redis cannot read earlier payloads',
     group: 'generic',
     code: 480,
     since: 3,
@@ -35,6 +38,8 @@ export const DUMP_COMMANDS: readonly Command[] = [
     run(keyspace, [key]) {
       const record = keyspace.find(key);
       if (record === undefined) return null;
+      const target = keyspace.rules.dumpTarget(keyspace);
+      if (target !== undefined) return dumpAsRdb(keyspace, record, target);
       const { type } = record;
       const places = type === 'string' ? undefined : elementPlaces(record.value);
       const lengths = places?.roots.map(({ length }) => length) ?? [];

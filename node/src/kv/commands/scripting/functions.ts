@@ -13,6 +13,7 @@ import { ArgumentReader, keywordArgument } from '../../declaration/argument-read
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { asKeyword } from '../../declaration/keyword.ts';
+import { dumpRedisLibraries } from './redis-libraries.ts';
 
 export const FUNCTION_SUBCOMMANDS = {
   load: storeCommand({
@@ -63,7 +64,8 @@ export const FUNCTION_SUBCOMMANDS = {
   dump: storeCommand({
     syntax: 'kv.function.dump DUMP',
     summary: 'Serialize all libraries',
-    difference: 'Redis cannot read the format',
+    difference:
+      'From version 5 on, the setting `dump-format` selects the format. Redis cannot read earlier payloads',
     group: 'internal',
     code: 590,
     since: 3,
@@ -150,11 +152,9 @@ function stats(store: StoreScope): Reply {
 }
 
 function dump(store: StoreScope): Reply {
-  const payload = sealPayload(
-    allLibraries(store)
-      .map(({ code }) => withLength(code))
-      .join(''),
-  );
+  const codes = allLibraries(store).map(({ code }) => code);
+  if (store.rules.dumpTarget(store.keyspace) !== undefined) return dumpRedisLibraries(store, codes);
+  const payload = sealPayload(codes.map(withLength).join(''));
   store.work.charge(payload.length / COPIED_BYTES);
   return payload;
 }

@@ -1,6 +1,8 @@
 /** The payloads of Redis's and Valkey's `FUNCTION DUMP`. They end like those of `DUMP`. */
 import { MalformedData } from '../../../redis/rdb/byte-cursor.ts';
 import { Checksum, CRC_64_BYTES } from '../../../redis/rdb/checksum.ts';
+import { encodePayload } from '../../../redis/rdb/encoder/payload.ts';
+import { encodeLibraries } from '../../../redis/rdb/encoder/value.ts';
 import { textOfStored } from '../../../redis/rdb/encodings.ts';
 import { storedLibraries } from '../../../redis/rdb/libraries.ts';
 import { refuse } from '../../declaration/argument-reader.ts';
@@ -13,6 +15,12 @@ import { hasRedisVersion } from '../../dump/redis-payload.ts';
 
 /** No longer payload can fit into the limits, so it is refused before its checksum is computed. */
 const PAYLOAD_BYTES_MAX = 2 * LIBRARIES_BYTES_MAX;
+
+export function dumpRedisLibraries(store: StoreScope, codes: readonly string[]): string {
+  const payload = [...encodePayload(encodeLibraries(codes))].join('');
+  store.work.charge((payload.length * COST.hashedByte) / COST_OF_WORK);
+  return payload;
+}
 
 /** Returns the code of each library, or undefined if the version or the checksum is wrong. */
 export function openRedisLibraries(store: StoreScope, payload: string): string[] | undefined {

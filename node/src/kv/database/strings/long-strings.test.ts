@@ -179,6 +179,8 @@ test('DUMP and RESTORE carry a string of over 8 MiB', () => {
   assert.equal(caller.words('RESTORE', 'copy', '0', caller.call('DUMP k') as string), OK);
   assert.equal(caller.call('GETRANGE copy 9999999 -1'), '\0last');
   caller.call('SETRANGE k 30000000 last');
+  assert.equal((caller.call('DUMP k') as string).slice(-14, -10), 'last');
+  caller.store.state.definitions.set('setting', 'dump-format', 'paxoskv');
   assert.match(errorOf(caller, 'DUMP k'), /memory budget/);
 });
 

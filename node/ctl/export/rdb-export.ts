@@ -1,0 +1,130 @@
+/** `paxosctl export --format rdb`: writes a point-in-time copy that Redis or Valkey can load. */
+import { statSync } from 'node:fs';
+import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
+import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
+import { throwIfInterrupted } from '../../lib/cli/failure.ts';
+import { checkOutputFile, openOutputFile, printSummary } from '../../lib/cli/output-file.ts';
+import { bytesText } from '../../lib/cli/output.ts';
+import { Progress } from '../../lib/cli/progress.ts';
+import { InvalidInput } from '../../lib/errors.ts';
+import { rdbTargetOf } from '../../src/kv/dump/dump-format.ts';
+import { FILE_HEADER_BYTES } from '../../src/redis/rdb/encoder/file.ts';
+import { RDB_VERSION, type RdbTarget } from '../../src/redis/rdb/versions.ts';
+import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
+import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
+import type { Invocation } from '../cli/command.ts';
+import { SKIP_OPTIONS, skipRulesOf } from '../offline/skip-rules.ts';
+import { rdbOfCluster } from './live-rdb.ts';
+
+const ARCHIVE_OPTIONS = [...TARGET_OPTIONS, ...SKIP_OPTIONS, ...S3_OPTIONS];
+
+export const RDB_OPTIONS: readonly OptionSpec[] = [
+  {
+    name: 'target',
+    value: 'SERVER',
+    help: 'server that will load the RDB file: redis or valkey (default: redis)',
+  },
+  {
+    name: 'from',
+    value: 'SOURCE',
+    help: 'backup file or archive (s3://BUCKET/PREFIX or a directory) to read instead of the cluster',
+  },
+  ...ARCHIVE_OPTIONS,
+];
+
+/** The oldest servers that load each version. */
+const SERVERS: Readonly<Record<number, string>> = {
+  [RDB_VERSION.oldest]: 'Redis 2.6 or newer, or Valkey',
+  [RDB_VERSION.redis5]: 'Redis 5.0 or newer, or Valkey',
+  [RDB_VERSION.redis7]: 'Redis 7.0 or newer, or Valkey',
+  [RDB_VERSION.redis72]: 'Redis 7.2 or newer, or Valkey',
+  [RDB_VERSION.redis74]: 'Redis 7.4 or newer (for Valkey, use --target valkey)',
+  [RDB_VERSION.valkey9]: 'Valkey 9.0 or newer',
+};
+
+export async function exportRdb(invocation: Invocation, file: string): Promise<ExitCode> {
+  const { line, output, signal } = invocation;
+  const target = rdbTargetOf(line.text('target') ?? 'redis');
+  if (target === undefined)
+    throw new InvalidInput('--target', line.text('target'), 'must be redis or valkey');
+  checkOutputFile(file);
+  const progress = new Progress(output.streams, 'export');
+  const { chunks, origin, time } = await openSource(invocation, target, progress).finally(() =>
+    progress.end(),
+  );
+  const written = await openOutputFile(file);
+  let header = '';
+  let bytes = 0;
+  try {
+    for await (const chunk of chunks) {
+      throwIfInterrupted(signal);
+      header += chunk.toString('latin1', 0, FILE_HEADER_BYTES - header.length);
+      bytes += chunk.length;
+      await written.write(chunk);
+      progress.show(undefined, bytesText(bytes));
+    }
+    await written.finish();
+  } catch (error) {
+    await written.discard();
+    throw error;
+  } finally {
+    progress.end();
+  }
+  const rdbVersion = Number(header.replace(/^\D+/, ''));
+  const servers = SERVERS[rdbVersion] ?? `a server that reads RDB version ${rdbVersion}`;
+  printSummary(
+    output,
+    file,
+    { file, bytes, rdbVersion, time },
+    `exported ${bytesText(bytes)} from ${origin}; the file needs ${servers}`,
+  );
+  return EXIT.ok;
+}
+
+/** Throws `InvalidInput` if one of the options is given. */
+export function refuseOptions(line: CommandLine, options: readonly OptionSpec[], rule: string): void {
+  const given = options.find(({ name }) => line.has(name));
+  if (given !== undefined) throw new InvalidInput(`--${given.name}`, line.text(given.name), rule);
+}
+
+interface Source {
+  readonly chunks: AsyncIterable<Buffer>;
+  readonly origin: string;
+  /** The moment of an archive. */
+  readonly time?: string;
+}
+
+/** The store is imported on demand, because it would slow down the start of every other command. */
+async function openSource(invocation: Invocation, target: RdbTarget, progress: Progress): Promise<Source> {
+  const { line, output, signal } = invocation;
+  const from = line.text('from');
+  const isArchive = from !== undefined && namesArchive(from);
+  if (!isArchive) refuseOptions(line, ARCHIVE_OPTIONS, 'needs an archive, given with --from');
+  if (from === undefined)
+    return { chunks: rdbOfCluster(invocation.connections, target, signal), origin: 'the cluster' };
+  const { rdbOfBackup, rdbOfArchive } = await import('./offline-rdb.ts');
+  if (!isArchive) return { chunks: rdbOfBackup(from, target), origin: from };
+  const { stateAt } = await import('../archive/point-in-time.ts');
+  const past = await stateAt(
+    destinationOf(line, 'from', signal),
+    targetOf(line),
+    (message) => output.warn(message),
+    (text) => progress.show(undefined, text),
+    skipRulesOf(line),
+  );
+  const { cluster, time, omissions } = past;
+  for (const paragraph of omissions.report) output.warn(paragraph);
+  return { chunks: rdbOfArchive(past, target), origin: `cluster ${cluster} as it was at ${time}`, time };
+}
+
+/** A backup is read twice, so it cannot come from a pipe. */
+function namesArchive(from: string): boolean {
+  const found = statSync(from, { throwIfNoEntry: false });
+  if (found?.isFile() === true) return false;
+  if (found?.isDirectory() === true || /^\w+:/.test(from)) return true;
+  throw new InvalidInput(
+    '--from',
+    from,
+    'must be a backup file, the directory of an archive, or s3://BUCKET/PREFIX',
+  );
+}

@@ -1,0 +1,93 @@
+/**
+ * Presents a stored collection to the RDB encoder. It needs only the value of the record and its sequences,
+ * so it works for a keyspace, a view and a snapshot alike. Long elements are read in ranges.
+ */
+import type { Text } from '../../redis/rdb/encoder/pieces.ts';
+import type { Counted, SourceHash, SourceMember, SourceValue } from '../../redis/rdb/encoder/source-value.ts';
+import { elementPlaces, packedElements } from '../collections/collection-value.ts';
+import { HASH_RULES } from '../collections/hash.ts';
+import { HASH_BYTES } from '../collections/named/named-entries.ts';
+import { PackedElements } from '../collections/named/packed-elements.ts';
+import { textsIn } from '../collections/pages/entry-text.ts';
+import type { StoredEntry } from '../collections/pages/long-entry.ts';
+import type { Sequence, SequenceRoot } from '../collections/pages/sequence.ts';
+import { SET_RULES } from '../collections/set.ts';
+import { FewMembers } from '../collections/sorted/few-members.ts';
+import { SCORE_BYTES, scoreIn } from '../collections/sorted/score-bytes.ts';
+import { ManyMembers } from '../collections/sorted/sorted-members.ts';
+import { isPast } from '../heap/key-record.ts';
+import type { CollectionType } from '../heap/value-type.ts';
+import { UNMETERED } from '../work/element-meter.ts';
+import { countedIn, prefixedAt, rangeOf } from './entry-ranges.ts';
+import { largeStream, packedStream } from './stored-stream.ts';
+
+export type OpenSequence = (root: SequenceRoot) => Sequence;
+
+/** Opens the sequences immediately, but reads them lazily. Fields that have expired at `atMs` are absent. */
+export function storedCollection(
+  type: CollectionType,
+  value: string,
+  open: OpenSequence,
+  atMs: number,
+): SourceValue {
+  const places = elementPlaces(value);
+  if (places === undefined) return packedCollection(type, value, atMs);
+  const [entries, second, third] = places.roots.map((root) => open(root)) as [Sequence, Sequence?, Sequence?];
+  switch (type) {
+    case 'list':
+      return { type, ...countedIn(entries, (entry): Text => entry) };
+    case 'set':
+      return { type, ...countedIn(entries, (entry) => prefixedAt(entry, HASH_BYTES).text) };
+    case 'zset':
+      return { type, ...countedIn(entries, memberOf) };
+    case 'hash':
+      return largeHash(entries, second && third && new ManyMembers(second, third), atMs);
+    default:
+      return largeStream(places.own ?? '', entries, second);
+  }
+}
+
+function packedCollection(type: CollectionType, value: string, atMs: number): SourceValue {
+  const packed = packedElements(value) as string;
+  switch (type) {
+    case 'list':
+      return { type, ...counted(textsIn(packed)) };
+    case 'set': {
+      const members = new PackedElements(SET_RULES, value, atMs, UNMETERED).all();
+      return { type, ...counted(members.map(({ name }) => name)) };
+    }
+    case 'zset': {
+      const members = new FewMembers(UNMETERED, packed);
+      return { type, ...counted(members.slice(0, members.length)) };
+    }
+    case 'hash': {
+      // The fields that expire come first, in the order of their expiry times.
+      const fields = new PackedElements(HASH_RULES, value, atMs, UNMETERED).all();
+      return { type, firstDeadlineMs: fields[0]?.deadlineMs ?? 0, ...counted(fields) };
+    }
+    default:
+      return packedStream(packed);
+  }
+}
+
+function counted<Item>(items: readonly Item[]): Counted<Item> {
+  return { length: items.length, all: () => items };
+}
+
+function memberOf(entry: StoredEntry): SourceMember {
+  return { member: rangeOf(entry, SCORE_BYTES, entry.length), score: scoreIn(entry.slice(0, SCORE_BYTES)) };
+}
+
+function largeHash(entries: Sequence, deadlines: ManyMembers | undefined, atMs: number): SourceHash {
+  const expired = deadlines?.countBelow(atMs, true) ?? 0;
+  const { length, all } = countedIn(entries, (entry) => {
+    const { text: name, end } = prefixedAt(entry, HASH_BYTES);
+    const deadlineMs = deadlines?.scoreOf(name.slice(0, name.length)) ?? 0;
+    return isPast(deadlineMs, atMs)
+      ? undefined
+      : { name, payload: rangeOf(entry, end, entry.length), deadlineMs };
+  });
+  const firstDeadlineMs =
+    deadlines !== undefined && expired < deadlines.length ? deadlines.at(expired).score : 0;
+  return { type: 'hash', length: length - expired, all, firstDeadlineMs };
+}

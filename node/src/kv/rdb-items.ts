@@ -1,0 +1,42 @@
+/** Presents the records and the function libraries of a store as the items of an RDB file. */
+import type { FileItem } from '../redis/rdb/encoder/file.ts';
+import type { SourceValue } from '../redis/rdb/encoder/source-value.ts';
+import type { StoreView } from './database/store-view.ts';
+import { piecesPlace, StringPieces } from './database/strings/string-pieces.ts';
+import { type OpenSequence, storedCollection } from './dump/stored-value.ts';
+import { isPast, type RecordImage } from './heap/key-record.ts';
+import { codeOfLibrary } from './scripts/libraries.ts';
+import type { DefinitionImage } from './state/definitions.ts';
+
+export type StoredKey = Pick<RecordImage, 'key' | 'type' | 'value' | 'expiresAtMs'>;
+
+/** Keys and hash fields that have expired at `atMs` are left out. A view can be read only once. */
+export function* itemsOfView(view: StoreView, atMs: number): Generator<FileItem> {
+  yield* libraryItems(view.definitions);
+  for (const database of view.databases) {
+    const open = database.sequenceOpener();
+    for (let image = database.next(); image !== undefined; image = database.next())
+      yield keyItem(database.header.index, image, open, atMs);
+  }
+}
+
+export function libraryItems(definitions: readonly DefinitionImage[]): FileItem[] {
+  return definitions
+    .filter(([kind]) => kind === 'library')
+    .map(([, , text]) => ({ library: codeOfLibrary(text) }));
+}
+
+export function keyItem(database: number, stored: StoredKey, open: OpenSequence, atMs: number): FileItem {
+  const { key, expiresAtMs } = stored;
+  if (isPast(expiresAtMs, atMs)) return undefined;
+  const value = sourceOf(stored, open, atMs);
+  return value.type === 'hash' && value.length === 0 ? undefined : { database, key, expiresAtMs, value };
+}
+
+function sourceOf({ type, value }: StoredKey, open: OpenSequence, atMs: number): SourceValue {
+  if (type === 'string') return { type, text: value };
+  if (type !== 'pieces') return storedCollection(type, value, open, atMs);
+  const { root, length } = piecesPlace(value);
+  const pieces = new StringPieces(open(root), length);
+  return { type: 'string', text: { length, slice: (from, to) => pieces.read(from, to) } };
+}

@@ -1,0 +1,54 @@
+/** Encodes a listpack: size 4 · number of items 2 · items, each followed by its own size · end marker 1. */
+import type { Integer } from '../../integer.ts';
+import { END_OF_SEQUENCE, UNCOUNTED } from '../packed-sequences.ts';
+import { encodeLength, framed, littleEndian, type Pieces, type Text } from './pieces.ts';
+
+export type ListpackItem = Integer | Text;
+
+/** The header and the end marker. */
+const FIXED_BYTES = 7;
+
+/** Yields the listpack as an RDB string. */
+export function* encodeListpack(items: readonly ListpackItem[]): Pieces {
+  let bytes = FIXED_BYTES;
+  for (const item of items) {
+    const itemBytes = headOf(item).length + bodyOf(item).length;
+    bytes += itemBytes + backLength(itemBytes).length;
+    yield '';
+  }
+  yield encodeLength(bytes) + littleEndian(bytes, 4) + littleEndian(Math.min(items.length, UNCOUNTED), 2);
+  for (const item of items) {
+    const [head, body] = [headOf(item), bodyOf(item)];
+    yield* framed(head, body, backLength(head.length + body.length));
+  }
+  yield String.fromCharCode(END_OF_SEQUENCE);
+}
+
+function isInteger(item: ListpackItem): item is Integer {
+  return typeof item === 'number' || typeof item === 'bigint';
+}
+
+function bodyOf(item: ListpackItem): Text {
+  return isInteger(item) ? '' : item;
+}
+
+function headOf(item: ListpackItem): string {
+  if (isInteger(item)) return encodeInteger(item);
+  const { length } = item;
+  if (length < 0x40) return String.fromCharCode(0x80 | length);
+  if (length < 0x1000) return String.fromCharCode(0xe0 | (length >> 8), length & 0xff);
+  return `\u00f0${littleEndian(length, 4)}`;
+}
+
+function encodeInteger(integer: Integer): string {
+  if (integer >= 0 && integer < 0x80) return String.fromCharCode(Number(integer));
+  if (integer >= -(2 ** 15) && integer < 2 ** 15) return `\u00f1${littleEndian(integer, 2)}`;
+  if (integer >= -(2 ** 31) && integer < 2 ** 31) return `\u00f3${littleEndian(integer, 4)}`;
+  return `\u00f4${littleEndian(integer, 8)}`;
+}
+
+/** The size is read backwards, seven bits per byte. The highest bit says that another byte precedes. */
+function backLength(bytes: number): string {
+  if (bytes < 0x80) return String.fromCharCode(bytes);
+  return backLength(bytes >>> 7) + String.fromCharCode((bytes & 0x7f) | 0x80);
+}

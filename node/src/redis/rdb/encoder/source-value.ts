@@ -1,0 +1,72 @@
+/** The input of the encoder. Each function starts a new iteration, because some parts are read twice. */
+import type { Integer } from '../../integer.ts';
+import type { Text } from './pieces.ts';
+
+export type SourceValue =
+  | { readonly type: 'string'; readonly text: Text }
+  | ({ readonly type: 'list' | 'set' } & Counted<Text>)
+  | ({ readonly type: 'zset' } & Counted<SourceMember>)
+  | SourceHash
+  | SourceStream;
+
+export interface Counted<Item> {
+  readonly length: number;
+  readonly all: () => Iterable<Item>;
+}
+
+export interface SourceMember {
+  readonly member: Text;
+  readonly score: number;
+}
+
+/** An undefined item stands for an expired field, which `length` does not count. */
+export interface SourceHash extends Counted<SourceField | undefined> {
+  readonly type: 'hash';
+  /** The earliest expiry time of a field, or 0 if no field has one. */
+  readonly firstDeadlineMs: number;
+}
+
+export interface SourceField {
+  readonly name: Text;
+  readonly payload: Text;
+  /** It is 0 if the field does not expire. */
+  readonly deadlineMs: number;
+}
+
+/** Each ID consists of 16 big-endian bytes. Entries and pending entries ascend by ID. */
+export interface SourceStream extends Counted<SourceEntry> {
+  readonly type: 'stream';
+  readonly lastId: string;
+  readonly highestDeletedId: string;
+  readonly added: Integer;
+  readonly groups: Counted<SourceGroup>;
+}
+
+export interface SourceEntry {
+  readonly id: string;
+  /** The approximate size, which determines where a block of entries ends. */
+  readonly bytes: number;
+  /** Returns alternating names and values. */
+  readonly fields: () => readonly Text[];
+}
+
+export interface SourceGroup {
+  readonly name: string;
+  readonly lastId: string;
+  readonly entriesRead: Integer | undefined;
+  readonly pending: Counted<SourcePending>;
+  readonly consumers: Counted<SourceConsumer>;
+}
+
+export interface SourceConsumer {
+  readonly name: string;
+  readonly seenMs: number;
+  readonly activeMs: number | undefined;
+  readonly pending: Counted<SourcePending>;
+}
+
+export interface SourcePending {
+  readonly id: string;
+  readonly deliveredMs: number;
+  readonly deliveries: Integer;
+}

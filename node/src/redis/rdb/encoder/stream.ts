@@ -1,0 +1,113 @@
+/** Encodes a stream. `../stream.ts` decodes it, and describes the format. */
+import { ID_BYTES, SAME_FIELDS, SINCE } from '../stream.ts';
+import { encodeListpack, type ListpackItem } from './listpack.ts';
+import { encodeLength, encodeString, littleEndian, type Pieces, type Text } from './pieces.ts';
+import type { SourceEntry, SourceGroup, SourceStream } from './source-value.ts';
+
+/** Redis's defaults for `stream-node-max-entries` and `stream-node-max-bytes`. */
+const BLOCK_ENTRIES_MAX = 100;
+const BLOCK_BYTES_MAX = 4096;
+
+const ZERO_ID = '\0'.repeat(ID_BYTES);
+
+export type StreamLayout = 1 | typeof SINCE.counters | typeof SINCE.activeTime;
+
+/** Returns the oldest layout for which Redis derives the right values of the parts that it lacks. */
+export function* chooseLayout({
+  groups,
+  length,
+  added,
+  highestDeletedId,
+}: SourceStream): Pieces<StreamLayout> {
+  for (const { consumers } of groups.all()) {
+    for (const { seenMs, activeMs } of consumers.all()) {
+      if (activeMs !== seenMs) return SINCE.activeTime;
+      yield '';
+    }
+    yield '';
+  }
+  const hasOnlyGrown = length > 0 && added === length && highestDeletedId === ZERO_ID;
+  return hasOnlyGrown && groups.length === 0 ? 1 : SINCE.counters;
+}
+
+export function* encodeStream(stream: SourceStream, layout: StreamLayout): Pieces {
+  let blocks = 0;
+  let firstId: string | undefined;
+  for (const block of blocksOf(stream)) {
+    blocks += 1;
+    firstId ??= block[0]?.id;
+    yield* block.map(() => '');
+  }
+  yield encodeLength(blocks);
+  for (const block of blocksOf(stream)) yield* encodeBlock(block);
+  yield encodeLength(stream.length) + encodeId(stream.lastId);
+  if (layout >= SINCE.counters)
+    yield encodeId(firstId ?? ZERO_ID) + encodeId(stream.highestDeletedId) + encodeLength(stream.added);
+  yield encodeLength(stream.groups.length);
+  for (const group of stream.groups.all()) yield* encodeGroup(group, layout);
+}
+
+/** A long entry has a block of its own. */
+function* blocksOf(stream: SourceStream): Generator<SourceEntry[]> {
+  let block: SourceEntry[] = [];
+  let bytes = 0;
+  for (const entry of stream.all()) {
+    if (block.length === BLOCK_ENTRIES_MAX || (block.length > 0 && bytes + entry.bytes > BLOCK_BYTES_MAX)) {
+      yield block;
+      block = [];
+      bytes = 0;
+    }
+    block.push(entry);
+    bytes += entry.bytes;
+  }
+  if (block.length > 0) yield block;
+}
+
+function* encodeBlock(entries: readonly SourceEntry[]): Pieces {
+  const first = entries[0] as SourceEntry;
+  const [firstMs, firstNumber] = halvesOf(first.id);
+  const firstFields = first.fields();
+  const names = firstFields.filter((_, index) => index % 2 === 0);
+  const items: ListpackItem[] = [entries.length, 0, names.length, ...names, 0];
+  for (const entry of entries) {
+    const fields = entry === first ? firstFields : entry.fields();
+    const sharesNames = hasNames(fields, names);
+    const [ms, number] = halvesOf(entry.id);
+    const start = items.length;
+    items.push(sharesNames ? SAME_FIELDS : 0);
+    items.push(BigInt.asIntN(64, ms - firstMs), BigInt.asIntN(64, number - firstNumber));
+    if (!sharesNames) items.push(fields.length / 2);
+    for (const [index, text] of fields.entries()) if (!sharesNames || index % 2 === 1) items.push(text);
+    items.push(items.length - start);
+  }
+  yield* encodeString(first.id);
+  yield* encodeListpack(items);
+}
+
+function hasNames(fields: readonly Text[], names: readonly Text[]): boolean {
+  return fields.length === 2 * names.length && names.every((name, index) => name === fields[2 * index]);
+}
+
+function* encodeGroup(group: SourceGroup, layout: StreamLayout): Pieces {
+  yield* encodeString(group.name);
+  yield encodeId(group.lastId) + encodeLength(group.entriesRead ?? -1) + encodeLength(group.pending.length);
+  for (const { id, deliveredMs, deliveries } of group.pending.all())
+    yield id + littleEndian(deliveredMs, 8) + encodeLength(deliveries);
+  yield encodeLength(group.consumers.length);
+  for (const { name, seenMs, activeMs, pending } of group.consumers.all()) {
+    yield* encodeString(name);
+    yield littleEndian(seenMs, 8);
+    if (layout >= SINCE.activeTime) yield littleEndian(activeMs ?? -1, 8);
+    yield encodeLength(pending.length);
+    for (const { id } of pending.all()) yield id;
+  }
+}
+
+function halvesOf(id: string): [ms: bigint, number: bigint] {
+  const bytes = Buffer.from(id, 'latin1');
+  return [bytes.readBigUInt64BE(0), bytes.readBigUInt64BE(ID_BYTES / 2)];
+}
+
+function encodeId(id: string): string {
+  return halvesOf(id).map(encodeLength).join('');
+}

@@ -1,0 +1,96 @@
+/**
+ * Encodes a value in the oldest encoding that preserves it, so that as many servers as possible can read it.
+ * They choose their compact encodings when they load it. Scripts can store a payload of `DUMP`, so the output
+ * of this folder may change only with the cluster version. So may the number of pieces, which `DUMP` is
+ * charged for.
+ */
+import { LIBRARY_OPCODE } from '../libraries.ts';
+import { RDB_VERSION, type RdbTarget } from '../versions.ts';
+import { encodeLength, encodeString, littleEndian, type Pieces } from './pieces.ts';
+import type { SourceHash, SourceValue } from './source-value.ts';
+import { chooseLayout, encodeStream } from './stream.ts';
+
+interface Encoding {
+  /** The first byte of the value: see `ENCODINGS`. */
+  readonly code: number;
+  readonly version: number;
+}
+
+const PLAIN_CODES = { string: 0, list: 1, set: 2, zset: 3, hash: 4 } as const;
+
+const STREAM_ENCODINGS = {
+  1: { code: 15, version: RDB_VERSION.redis5 },
+  2: { code: 19, version: RDB_VERSION.redis7 },
+  3: { code: 21, version: RDB_VERSION.redis72 },
+} as const;
+
+const EXPIRING_HASH_ENCODINGS: Readonly<Record<RdbTarget, Encoding>> = {
+  redis: { code: 24, version: RDB_VERSION.redis74 },
+  valkey: { code: 22, version: RDB_VERSION.valkey9 },
+};
+
+/** Yields the type, the key if one is given, and the value. Returns the RDB version that they need. */
+export function* encodeValue(value: SourceValue, target: RdbTarget, key?: string): Pieces<number> {
+  let encoding: Encoding;
+  let content: Pieces;
+  if (value.type === 'stream') {
+    const layout = yield* chooseLayout(value);
+    encoding = STREAM_ENCODINGS[layout];
+    content = encodeStream(value, layout);
+  } else if (value.type === 'hash' && value.firstDeadlineMs !== 0) {
+    encoding = EXPIRING_HASH_ENCODINGS[target];
+    content = encodeHash(value, target);
+  } else {
+    encoding = { code: PLAIN_CODES[value.type], version: RDB_VERSION.oldest };
+    content = value.type === 'string' ? encodeString(value.text) : encodeCollection(value);
+  }
+  yield String.fromCharCode(encoding.code);
+  if (key !== undefined) yield* encodeString(key);
+  yield* content;
+  return encoding.version;
+}
+
+/** Returns the RDB version that function libraries need. */
+export function* encodeLibraries(codes: readonly string[]): Pieces<number> {
+  for (const code of codes) {
+    yield String.fromCharCode(LIBRARY_OPCODE);
+    yield* encodeString(code);
+  }
+  return RDB_VERSION.redis7;
+}
+
+function* encodeCollection(value: Exclude<SourceValue, { type: 'string' | 'stream' }>): Pieces {
+  if (value.type === 'hash') return yield* encodeHash(value, undefined);
+  yield encodeLength(value.length);
+  if (value.type === 'zset') {
+    for (const { member, score } of value.all()) {
+      yield* encodeString(member);
+      yield encodeScore(score);
+    }
+  } else for (const element of value.all()) yield* encodeString(element);
+}
+
+/** The shortest decimal text identifies a double exactly. Two special lengths stand for the infinities. */
+function encodeScore(score: number): string {
+  if (!Number.isFinite(score)) return String.fromCharCode(score > 0 ? 254 : 255);
+  const text = String(score);
+  return String.fromCharCode(text.length) + text;
+}
+
+/** Redis stores an expiry time before its field, relative to the earliest one. Valkey stores it after it. */
+function* encodeHash(hash: SourceHash, deadlines: RdbTarget | undefined): Pieces {
+  if (deadlines === 'redis') yield littleEndian(hash.firstDeadlineMs, 8);
+  yield encodeLength(hash.length);
+  for (const field of hash.all()) {
+    if (field === undefined) {
+      yield '';
+      continue;
+    }
+    const { name, payload, deadlineMs } = field;
+    if (deadlines === 'redis')
+      yield encodeLength(deadlineMs === 0 ? 0 : deadlineMs - hash.firstDeadlineMs + 1);
+    yield* encodeString(name);
+    yield* encodeString(payload);
+    if (deadlines === 'valkey') yield littleEndian(deadlineMs === 0 ? -1 : deadlineMs, 8);
+  }
+}

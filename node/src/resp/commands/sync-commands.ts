@@ -1,0 +1,121 @@
+/** SYNC and REPLCONF, as far as `redis-cli --rdb` needs them. No replication stream follows the file. */
+import { catchUp } from '../../auth/replica-as-user.ts';
+import { type Denial, denialError } from '../../kv/acl/denial.ts';
+import { ALL_DATABASES } from '../../kv/acl/request-databases.ts';
+import { usersOf } from '../../kv/acl/users.ts';
+import { ArgumentReader, refuse } from '../../kv/declaration/argument-reader.ts';
+import { DUMP_FORMAT_SETTING, rdbTargetOf } from '../../kv/dump/dump-format.ts';
+import { quotable } from '../../kv/error-replies.ts';
+import { settingOf } from '../../kv/state/settings.ts';
+import type { RdbTarget } from '../../redis/rdb/versions.ts';
+import { ErrorReply, OK } from '../../redis/reply.ts';
+import type { Client } from '../client/client.ts';
+import { NO_REPLICATION_STREAM } from '../dispatch/missing-commands.ts';
+import { type ClientReply, type CommandResult, LaterReply, RawReply } from '../wire/client-reply.ts';
+import { logDenial } from './acl-log.ts';
+import { type Caller, type ConnectionCommand, connectionCommand } from './connection-command.ts';
+
+const IN_TRANSACTION = new ErrorReply('ERR Command not allowed inside a transaction');
+const NOT_FOR_REPLICAS = new ErrorReply(`ERR SYNC requires REPLCONF rdb-only 1: ${NO_REPLICATION_STREAM}`);
+
+export const SYNC_COMMANDS: readonly ConnectionCommand[] = [
+  {
+    ...connectionCommand({
+      syntax: 'SYNC',
+      summary: 'Send all data as an RDB file, and close the connection',
+      difference: 'Requires `REPLCONF rdb-only 1`, and the permission to read all keys of all databases',
+      group: 'server',
+      since: 5,
+      flags: ['admin', 'noscript'],
+      waitsFor: 'all',
+      run: sync,
+    }),
+    refuse: () => IN_TRANSACTION,
+  },
+  connectionCommand({
+    syntax: 'REPLCONF [option value [option value ...]]',
+    summary: 'Set the options of `SYNC`',
+    difference: 'Only `rdb-only`, `rdb-filter-only` and the additional `rdb-target` have an effect',
+    group: 'server',
+    since: 5,
+    arity: -1,
+    flags: ['admin', 'noscript', 'loading', 'stale'],
+    run: configure,
+  }),
+];
+
+interface SyncOptions {
+  isRdbOnly?: boolean;
+  /** If it is set, the file has no keys. */
+  filter?: '' | 'functions';
+  target?: RdbTarget;
+}
+
+/** Few clients have options, so they are not a field of every client. */
+const OPTIONS = new WeakMap<Client, SyncOptions>();
+
+/** With these, a client only describes itself. */
+const IGNORED_OPTIONS: ReadonlySet<string> = new Set(['capa', 'listening-port', 'ip-address', 'version']);
+
+function configure({ client }: Caller, args: readonly string[]): ClientReply {
+  const options = { ...OPTIONS.get(client) };
+  for (const reader = new ArgumentReader(args); reader.remaining > 0;) {
+    const [name, value] = [reader.next().toLowerCase(), reader.next().toLowerCase()];
+    if (name === 'rdb-only') options.isRdbOnly = oneOf(name, value, ['0', '1']) === '1';
+    else if (name === 'rdb-filter-only') options.filter = oneOf(name, value, ['functions', '']);
+    else if (name === 'rdb-target') options.target = oneOf(name, value, ['redis', 'valkey']);
+    else if (!IGNORED_OPTIONS.has(name))
+      return new ErrorReply(`ERR Unrecognized REPLCONF option: ${quotable(name)}`);
+  }
+  OPTIONS.set(client, options);
+  return OK;
+}
+
+function oneOf<const Word extends string>(name: string, value: string, words: readonly Word[]): Word {
+  return (
+    words.find((word) => word === value) ??
+    refuse(new ErrorReply(`ERR REPLCONF ${name} must be '${words.join("' or '")}', not '${quotable(value)}'`))
+  );
+}
+
+function sync(caller: Caller): CommandResult {
+  const { client, server } = caller;
+  const options = OPTIONS.get(client);
+  // A replica would load the file, and then serve it as if it were current.
+  if (options?.isRdbOnly !== true) return NOT_FOR_REPLICAS;
+  return new LaterReply((reply) => {
+    // The replica must not be re-entered from its callback, and has no consistent view within a slot.
+    const attempt = (): void => {
+      if (!server.clients.has(client.id)) reply(null);
+      else if (server.rdbTransfers.mustWait) setImmediate(attempt);
+      else reply(beginTransfer(caller, options));
+    };
+    catchUp(server.replica, 'read', (failure) => {
+      if (failure === undefined) setImmediate(attempt);
+      else reply(failure);
+    });
+  });
+}
+
+function beginTransfer(caller: Caller, { filter, target }: SyncOptions): ClientReply {
+  const { client, connection, server } = caller;
+  const denial = denialOf(caller);
+  if (denial !== undefined) {
+    logDenial(caller, client.login.user, denial, 'toplevel');
+    return denialError(client.login.user, denial);
+  }
+  const reply = server.rdbTransfers.begin({
+    target: target ?? rdbTargetOf(settingOf(server.replica.definitions, DUMP_FORMAT_SETTING)) ?? 'redis',
+    filter,
+    connection,
+    isWanted: () => server.clients.has(client.id) && denialOf(caller) === undefined,
+  });
+  if (reply instanceof RawReply) caller.endAfterReplies();
+  return reply;
+}
+
+function denialOf({ client, server }: Caller): Denial | undefined {
+  const users = usersOf(server.replica);
+  if (!users.needsChecks(client.login)) return undefined;
+  return users.denialOf(client.login, [{ name: 'sync', args: [], prefix: '', database: ALL_DATABASES }]);
+}
