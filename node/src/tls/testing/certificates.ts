@@ -43,6 +43,8 @@ export class Authority {
       '-days',
       String(DAYS),
       ...subject,
+      '-addext',
+      'keyUsage=critical,keyCertSign,cRLSign',
       '-keyout',
       this.#keyFile,
       '-out',
