@@ -72,7 +72,7 @@ async function runLine(line: string, session: RedisSession, output: Output): Pro
     else await session.run(['COMMAND', 'DOCS', rest.join('|')], output);
     return true;
   } catch (error) {
-    output.streams.error(`${asFailure(error).message}\n`);
+    output.printError(`${asFailure(error).message}\n`);
     return session.isOpen;
   }
 }

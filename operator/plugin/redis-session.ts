@@ -134,7 +134,7 @@ function errorsIn(reply: Reply): string[] {
 
 function print(reply: Reply, output: Output): void {
   const { streams } = output;
-  if (output.json) streams.out(`${json(reply)}\n`);
+  if (output.json) output.print(`${json(reply)}\n`);
   else if (streams.outIsTerminal) streams.out(`${readable(reply)}\n`);
   else if (reply.type === 'error') streams.error(`${readable(reply)}\n`);
   else streams.out(Buffer.from(`${raw(reply)}\n`, 'latin1'));

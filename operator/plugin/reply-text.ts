@@ -24,9 +24,12 @@ export function readable(reply: Reply): string {
     );
   }
   const { type, text } = reply;
-  if (type === 'string') return `"${escaped(text, /["\\\p{Cc}]/gu)}"`;
+  if (type === 'string') return `"${escaped(text, /["\\\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu)}"`;
   if (type === 'boolean') return `(${text === 't'})`;
-  const printable = escaped(text.replaceAll('\r\n', '\n').trimEnd(), /[^\P{Cc}\n]/gu);
+  const printable = escaped(
+    text.replaceAll('\r\n', '\n').trimEnd(),
+    /(?!\n)[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,
+  );
   return type === 'status' || type === 'verbatim' ? printable : `(${type}) ${printable}`;
 }
 

@@ -64,9 +64,15 @@ test('scripts on a cluster', async (t) => {
   });
 
   await t.test('write log messages', async () => {
-    await ask(cluster, 0, 'EVAL', "redis.log(redis.LOG_WARNING, 'jobs left:', 3)", '0');
+    await ask(
+      cluster,
+      0,
+      'EVAL',
+      "redis.log(redis.LOG_WARNING, 'jobs left:', 3, '\\226\\130\\172\\226\\128\\174')",
+      '0',
+    );
     await eventually('the message is written', () =>
-      cluster.lines(0).find((line) => line.includes('jobs left: 3')),
+      cluster.lines(0).find((line) => line.includes('jobs left: 3 €\\u202e')),
     );
   });
 

@@ -271,7 +271,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/testing': ['node:'],
 
   // Log messages; the operator uses it, too.
-  'node/lib/logging': ['node/lib/errors.ts'],
+  'node/lib/logging': ['node/lib/control-characters.ts', 'node/lib/errors.ts'],
 
   // The delays between retries, for any program.
   'node/lib/retry': [],
@@ -404,6 +404,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/admin': [
+    'node/lib/control-characters.ts',
     'node/lib/admin-api/',
     'node/src/net/connection-limits.ts',
     'node/src/replica/replica-api.ts',
@@ -447,6 +448,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/net': ['node/lib/errors.ts', 'node/lib/logging/log-throttle.ts', 'node:'],
   'node/src/config-files': ['node/lib/errors.ts', 'node:'],
   'node/lib/cli': [
+    'node/lib/control-characters.ts',
     'node/lib/errors.ts',
     'node/lib/release.ts',
     'node/lib/logging/suggestion.ts',

@@ -65,7 +65,7 @@ export const ARCHIVE_LIST: Command = {
           windows: windowsOf(catalog),
         })),
       );
-    } else output.streams.out(all.map(archiveText).join('\n'));
+    } else output.print(all.map(archiveText).join('\n'));
     if (all.some(hasBackup)) return EXIT.ok;
     output.note(`${destination.url} has no backup.`);
     return EXIT.no;

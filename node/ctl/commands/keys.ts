@@ -28,7 +28,8 @@ export const GET: Command = {
   operands: [{ name: 'KEY' }],
   summary: 'Print the value of a key, or the elements of a collection',
   notes:
-    'Prints the exact bytes of a string. Exits with 1 if the key does not exist.\n' +
+    'Prints the exact bytes of a string. On a terminal, control characters are escaped. ' +
+    'Exits with 1 if the key does not exist.\n' +
     'Prints a collection with one element per line. The parts of an element, such as a hash field and its ' +
     'value, are separated by tabs. Each part is quoted in the same way as a key in paxosctl list. With ' +
     '--output json, each line holds one page of elements. A change to the collection during the read can ' +
@@ -63,8 +64,7 @@ export const GET: Command = {
         expiresAtMs,
       });
     } else {
-      output.streams.out(value);
-      if (output.streams.outIsTerminal) output.streams.out('\n');
+      output.bytes(value);
     }
     return EXIT.ok;
   },

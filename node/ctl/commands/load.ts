@@ -209,10 +209,10 @@ function report({ output }: Invocation, run: Run, seconds: number, unread: numbe
     ],
   );
   const errorTexts = [...run.errors].map(([name, count]) => `${name}: ${count}`);
-  output.streams.out(`errors: ${errorTexts.length === 0 ? 'none' : errorTexts.join('; ')}\n`);
+  output.print(`errors: ${errorTexts.length === 0 ? 'none' : errorTexts.join('; ')}\n`);
   const lostText = run.lost.length === 0 ? 'no acknowledged write is lost' : `LOST: ${run.lost.join('; ')}`;
   const unreadText = unread === 0 ? '' : `; ${unread} keys could not be read`;
-  output.streams.out(`${checked} keys read back: ${lostText}${unreadText}\n`);
+  output.print(`${checked} keys read back: ${lostText}${unreadText}\n`);
 }
 
 function rounded(milliseconds: number): number {

@@ -55,7 +55,7 @@ export const STATUS: Command = {
       } catch (error) {
         // Keep watching until the cluster responds again.
         if (!(error instanceof CommandFailure) || signal.aborted) break;
-        output.streams.error(`${error.message}\n`);
+        output.printError(`${error.message}\n`);
       }
       // Ctrl-C aborts the pause, and the loop condition then ends the loop.
       await pause(WATCH_INTERVAL_MS, undefined, { signal }).catch(() => undefined);

@@ -1,5 +1,6 @@
 /** In JSON, bytes are text if they are valid UTF-8. Otherwise they are base64, and another field says so. */
 import { isUtf8 } from 'node:buffer';
+import { escapeControls, hasControls } from '../../lib/control-characters.ts';
 
 /** As in the HTTP API, a longer text is base64, too: with escapes it might not fit into one string. */
 const TEXT_BYTES_MAX = 8 * 1024 * 1024;
@@ -17,9 +18,6 @@ export function bytesIn(record: Readonly<Record<string, unknown>>, name: string)
   return Buffer.from(text, record[`${name}Encoding`] === 'base64' ? 'base64' : 'utf8');
 }
 
-/** Matches control characters and line separators. */
-const UNPRINTABLE = /[\p{Cc}\u2028\u2029]/u;
-
 /**
  * Formats such a field on one line without tabs. It is printed unchanged if that is unambiguous, and
  * otherwise as a JSON string or as `base64:…`.
@@ -27,7 +25,7 @@ const UNPRINTABLE = /[\p{Cc}\u2028\u2029]/u;
 export function printable(record: Readonly<Record<string, unknown>>, name: string): string {
   const text = String(record[name]);
   if (record[`${name}Encoding`] === 'base64') return `base64:${text}`;
-  return UNPRINTABLE.test(text) || /^(?:"|base64:|$)/.test(text) ? JSON.stringify(text) : text;
+  return hasControls(text) || /^(?:"|base64:|$)/.test(text) ? escapeControls(JSON.stringify(text)) : text;
 }
 
 /** Quotes the start of a string with one character per byte, for use in a message. */

@@ -57,7 +57,7 @@ export async function openOutputFile(file: string): Promise<OutputFile> {
 
 /** Prints the summary of an export. It goes to standard error if the data went to standard output. */
 export function printSummary(output: Output, file: string, value: Row, text: string): void {
-  if (file === STANDARD_STREAM) output.streams.error(`${output.json ? JSON.stringify(value) : text}\n`);
+  if (file === STANDARD_STREAM) output.printError(`${output.json ? JSON.stringify(value) : text}\n`);
   else output.result(value, text);
 }
 

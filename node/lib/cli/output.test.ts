@@ -67,3 +67,29 @@ test('bytesText() has three digits at most', () => {
     '3.0 GiB',
   ]);
 });
+
+const HOSTILE = 'é\u001b\u007f\u009b\u061c\u202e\u2066\u2028';
+const ESCAPED = 'é\\u001b\\u007f\\u009b\\u061c\\u202e\\u2066\\u2028';
+
+test('Output escapes control characters in text and in JSON, which keeps its value', () => {
+  for (const json of [false, true]) {
+    const { streams, out, error } = recorded(false);
+    const output = new Output(json, streams);
+    const row = { key: HOSTILE };
+    output.row(row, HOSTILE);
+    output.rows([row], [{ field: 'key' }]);
+    output.result(row, HOSTILE);
+    output.no(row, HOSTILE);
+    output.warn(HOSTILE);
+    assert.equal([...out, ...error].filter((text) => text.includes(ESCAPED)).length, 5);
+    if (json) assert.deepEqual(JSON.parse(out[0] ?? ''), row);
+  }
+});
+
+test('a value is escaped for a terminal, and exact for a pipe', () => {
+  for (const isTerminal of [false, true]) {
+    const { streams, out } = recorded(isTerminal);
+    new Output(false, streams).bytes(Buffer.from(`a\n${HOSTILE}`));
+    assert.equal(out.join(''), isTerminal ? `a\n${ESCAPED}\n` : `a\n${HOSTILE}`);
+  }
+});

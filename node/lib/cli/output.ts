@@ -1,4 +1,5 @@
 /** Prints results to standard output, as text or as JSON. Notes and warnings go to standard error. */
+import { escapeControls, escapeControlsInLines } from '../control-characters.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 
@@ -21,6 +22,8 @@ export interface Streams {
 
 /** The separator between two columns. */
 const GAP = '  ';
+/** A long value is printed in pieces, because with its escapes it might not fit into one string. */
+const PIECE_BYTES = 64 * 1024;
 
 export class Output {
   readonly json: boolean;
@@ -31,21 +34,40 @@ export class Output {
     this.streams = streams;
   }
 
+  /** Prints text or JSON with its control characters escaped. */
+  print(text: string): void {
+    this.streams.out(escapeControlsInLines(text));
+  }
+
+  /** Like `print`, for standard error. */
+  printError(text: string): void {
+    this.streams.error(escapeControlsInLines(text));
+  }
+
+  /** Prints the exact bytes to a pipe or a file, and their text to a terminal. */
+  bytes(bytes: Uint8Array): void {
+    if (!this.streams.outIsTerminal) return this.streams.out(bytes);
+    const decoder = new TextDecoder();
+    for (let start = 0; start < bytes.length; start += PIECE_BYTES)
+      this.print(decoder.decode(bytes.subarray(start, start + PIECE_BYTES), { stream: true }));
+    this.print(`${decoder.decode()}\n`);
+  }
+
   /** Prints rows as a table or as a JSON array. */
   rows(rows: readonly Row[], columns: readonly Column[]): void {
     if (this.json) this.value(rows);
-    else this.streams.out(tableOf(rows, columns));
+    else this.print(tableOf(rows, columns));
   }
 
   /** Prints one row of a stream, as a line of text or JSON. */
   row(row: Row, text: string): void {
-    this.streams.out(this.json ? `${JSON.stringify(row)}\n` : `${text}\n`);
+    this.print(this.json ? `${JSON.stringify(row)}\n` : `${text}\n`);
   }
 
   /** Prints a result that is not a table. */
   result(value: Row, text: string): void {
     if (this.json) this.value(value);
-    else this.streams.out(text.endsWith('\n') ? text : `${text}\n`);
+    else this.print(text.endsWith('\n') ? text : `${text}\n`);
   }
 
   /** Prints a negative result: as a note on standard error, or as a JSON object. */
@@ -56,23 +78,23 @@ export class Output {
 
   /** Prints additional information, unless the output is JSON. */
   note(text: string): void {
-    if (!this.json) this.streams.error(`${text}\n`);
+    if (!this.json) this.printError(`${text}\n`);
   }
 
   /** Prints a warning. Unlike a note, it is also printed when the output is JSON. */
   warn(message: string): void {
-    this.streams.error(`${this.json ? JSON.stringify({ warning: { message } }) : `warning: ${message}`}\n`);
+    this.printError(`${this.json ? JSON.stringify({ warning: { message } }) : `warning: ${message}`}\n`);
   }
 
   value(value: unknown): void {
-    this.streams.out(`${JSON.stringify(value, undefined, 2)}\n`);
+    this.print(`${JSON.stringify(value, undefined, 2)}\n`);
   }
 }
 
 export function tableOf(rows: readonly Row[], columns: readonly Column[]): string {
   const cells = [
     columns.map((column) => column.heading ?? column.field.toUpperCase()),
-    ...rows.map((row) => columns.map((column) => cellText(row[column.field], column.names))),
+    ...rows.map((row) => columns.map((column) => escapeControls(cellText(row[column.field], column.names)))),
   ];
   const widths = columns.map((_, index) => Math.max(...cells.map((line) => line[index]?.length ?? 0)));
   const lines = cells.map((line) =>

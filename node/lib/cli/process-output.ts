@@ -2,7 +2,7 @@
 import { InvalidInput, NewerData } from '../errors.ts';
 import { EXIT, type ExitCode } from './exit-code.ts';
 import { CommandFailure, isExpected, refused } from './failure.ts';
-import type { Streams } from './output.ts';
+import { Output, type Streams } from './output.ts';
 
 /** Matches the credentials of a misplaced Redis URL, which an error message quotes as JSON. */
 const REDIS_LOGIN = /((?:redis|valkey)s?:\/\/)(?:[^"\\]|\\.)*@/;
@@ -40,8 +40,8 @@ export function reportFailure(program: string, error: unknown, json: boolean): E
         ? `${program} COMMAND --help`
         : undefined;
   const message = error instanceof InvalidInput ? error.message.replace(REDIS_LOGIN, '$1…@') : error.message;
-  if (json)
-    PROCESS_STREAMS.error(`${JSON.stringify({ error: { message, hint: hint ?? null, exitCode } })}\n`);
-  else PROCESS_STREAMS.error(`${program}: ${message}\n${hint === undefined ? '' : `  try: ${hint}\n`}`);
+  const output = new Output(json, PROCESS_STREAMS);
+  if (json) output.printError(`${JSON.stringify({ error: { message, hint: hint ?? null, exitCode } })}\n`);
+  else output.printError(`${program}: ${message}\n${hint === undefined ? '' : `  try: ${hint}\n`}`);
   return exitCode;
 }

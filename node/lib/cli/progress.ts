@@ -1,5 +1,6 @@
 /** A progress bar on standard error, if that is a terminal. */
 import type { Streams } from './output.ts';
+import { escapeControls } from '../control-characters.ts';
 
 const WIDTH = 30;
 /** Ten redraws a second look continuous, and cost little. */
@@ -25,7 +26,7 @@ export class Progress {
     if (now - this.#drawnMs < REDRAW_MS) return;
     this.#drawnMs = now;
     this.#isDrawn = true;
-    this.#streams.error(`${CLEAR_LINE}${this.#label} ${barText(fraction)}${text}`);
+    this.#streams.error(`${CLEAR_LINE}${this.#label} ${barText(fraction)}${escapeControls(text)}`);
   }
 
   /** Clears the line before the result is printed. */

@@ -3,6 +3,7 @@
  * other programs, which must not forge a second line, control a terminal or fill a disk.
  */
 import type { Level } from './level.ts';
+import { escapeControls, unicodeEscape } from '../control-characters.ts';
 
 export const LOG_FORMATS = ['text', 'json'] as const;
 
@@ -29,14 +30,11 @@ export function lineText({ timeMs, level, event, message, fields }: Line, format
   const time = new Date(timeMs).toISOString();
   const sentence = bounded(message);
   // The text format omits the fields, because the message contains the same information.
-  if (format === 'text') return `${time} ${level.padEnd(5)} ${sentence.replaceAll(INVISIBLE, escapeByte)}`;
+  if (format === 'text') return `${time} ${level.padEnd(5)} ${escapeControls(sentence, escapeByte)}`;
   const record = { time, level, event, message: sentence, ...fields };
   // `JSON.stringify` escapes only the control characters below U+0020.
-  return JSON.stringify(record).replaceAll(INVISIBLE, escapeUnit);
+  return escapeControls(JSON.stringify(record));
 }
-
-// oxlint-disable-next-line no-control-regex -- control characters are what this is about
-const INVISIBLE = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g;
 
 function bounded(message: string): string {
   return message.length <= MESSAGE_CHARACTERS_MAX ? message : `${message.slice(0, MESSAGE_CHARACTERS_MAX)}…`;
@@ -44,9 +42,5 @@ function bounded(message: string): string {
 
 function escapeByte(character: string): string {
   const code = character.charCodeAt(0);
-  return code > 255 ? escapeUnit(character) : `\\x${code.toString(16).padStart(2, '0')}`;
-}
-
-function escapeUnit(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return code > 255 ? unicodeEscape(character) : `\\x${code.toString(16).padStart(2, '0')}`;
 }

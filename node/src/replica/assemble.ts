@@ -79,7 +79,8 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     installSnapshot: (header, store) => loop.installSnapshot(header, store),
     retire: (exit) => loop.retire(exit),
   };
-  applier.store.scripts.onLog = (text) => observe({ kind: 'notice', name: 'script-log', text });
+  applier.store.scripts.onLog = (bytes) =>
+    observe({ kind: 'notice', name: 'script-log', text: Buffer.from(bytes, 'latin1').toString() });
   const base = buildBase(options, () => membership.diskHandover.expectsSuccessor);
   const membership: Membership = buildMembership(options, turn, base);
   const requests = buildRequestPaths(options, turn, { ...base, ...membership });

@@ -93,7 +93,7 @@ class ClusterLogs {
 
   warn(source: string, { message }: CommandFailure): void {
     if (this.#lastWarnings.get(source) !== message)
-      this.#invocation.output.streams.error(`${source}: ${message}\n`);
+      this.#invocation.output.printError(`${source}: ${message}\n`);
     this.#lastWarnings.set(source, message);
   }
 

@@ -9,3 +9,12 @@ test('a long message is not cut within a command', () => {
   events.observe({ kind: 'notice', name: 'stranger', text });
   assert.deepEqual(events.latest, [{ atMs: 0, text: `reports: ${reason} …` }]);
 });
+
+test("the text of a script is quoted as such, and does not displace the replica's events", () => {
+  const events = new RecentEvents(() => 0);
+  events.observe({ kind: 'notice', name: 'stranger', text: 'its own' });
+  for (let count = 1; count <= 50; count += 1)
+    events.observe({ kind: 'notice', name: 'script-log', text: `é"\u202e${count}` });
+  assert.equal(events.latest[0]?.text, 'reports: its own');
+  assert.equal(events.latest.at(-1)?.text, 'ran a script that logged: "é\\"\\u202e50"');
+});

@@ -3,9 +3,13 @@
  */
 import { replicaText } from '../../paxos/ballot.ts';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
+import { escapeControls } from '../../../lib/control-characters.ts';
 
 /** Each message to the page carries all of them. */
 const EVENTS_MAX = 40;
+/** Scripts can log at any rate, and must not displace the replica's own events. */
+const SCRIPT_EVENTS_MAX = 10;
+const SCRIPT_PREFIX = 'ran a script that logged: ';
 /** A sentence may quote another program. */
 const CHARACTERS_MAX = 400;
 
@@ -33,8 +37,14 @@ export class RecentEvents {
     const text = sentenceOf(event);
     if (text === undefined) return;
     this.#latest.push({ atMs: this.#clockMs(), text: shortened(text) });
+    if (this.#latest.filter(isFromScript).length > SCRIPT_EVENTS_MAX)
+      this.#latest.splice(this.#latest.findIndex(isFromScript), 1);
     if (this.#latest.length > EVENTS_MAX) this.#latest.shift();
   };
+}
+
+function isFromScript({ text }: RecentEvent): boolean {
+  return text.startsWith(SCRIPT_PREFIX);
 }
 
 /** Undefined for frequent events. */
@@ -59,7 +69,9 @@ function sentenceOf(event: ReplicaEvent): string | undefined {
     case 'retired':
       return `stopped permanently: ${event.reason}`;
     case 'notice':
-      return `reports: ${event.text}`;
+      return event.name === 'script-log'
+        ? SCRIPT_PREFIX + escapeControls(JSON.stringify(event.text))
+        : `reports: ${event.text}`;
     default:
       return undefined;
   }
