@@ -122,10 +122,36 @@ async function testClosing(suite: TestContext, cluster: RealCluster): Promise<vo
     assert.deepEqual(await a.ask('CLIENT KILL 127.0.0.1:1'), new Error('ERR No such client'));
   });
 
+  await suite.test('close the connections of a user on all replicas and ports', async (t) => {
+    const [a, b, c] = await connectToAll(t, cluster);
+    const user = 'u'.repeat(256);
+    assert.equal(await a.ask(`ACL SETUSER ${user} on nopass +@all`), 'OK');
+    // After a linearizable read, a replica knows the user.
+    for (const client of [b, c]) await client.ask('GET key');
+    const logIn = async (port: number): Promise<typeof a> => {
+      const client = await connect(t, port, 'd');
+      assert.equal(await client.ask(`AUTH ${user} any`), 'OK');
+      return client;
+    };
+    const ports = cluster.addresses.flatMap(({ redisPort, clusterPort }) => [redisPort, clusterPort]);
+    const clients = await Promise.all(ports.map(logIn));
+    const caller = await logIn(cluster.address(0).redisPort);
+    assert.equal(await caller.ask(`CLIENT KILL USER ${user} TYPE pubsub`), 0);
+    assert.equal(await caller.ask(`CLIENT KILL USER ${user}`), 6);
+    for (const client of clients) await closed(client);
+    assert.equal(await caller.ask(`CLIENT KILL USER ${user} SKIPME no`), 1);
+    await closed(caller);
+    assert.equal(await names(a), 'a b c');
+  });
+
   await suite.test('stay on one replica with any other filter', async (t) => {
     const [a] = await connectToAll(t, cluster);
     const laddr = `LADDR 127.0.0.1:${cluster.address(1).redisPort}`;
-    for (const filter of ['TYPE normal', 'USER default', 'SKIPME yes']) {
+    for (const filter of [
+      'TYPE normal',
+      `USER default LADDR 127.0.0.1:${cluster.address(0).redisPort}`,
+      'SKIPME yes',
+    ]) {
       const neighbour = await connect(t, cluster.address(0).redisPort, 'd');
       assert.equal(await a.ask(`CLIENT KILL ${filter}`), 1);
       await closed(neighbour);

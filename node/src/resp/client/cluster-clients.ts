@@ -60,7 +60,7 @@ export class ClusterClients {
     this.#gather((peer, got) => this.#queries.ask(peer, words, (answer) => got(answer?.[0] ?? '')), finish);
   }
 
-  /** Closes the matching clients of the other replicas. The filter must name an id or an address. */
+  /** Closes the matching clients of the other replicas. The filter must name an id, an address or a user. */
   killRemote(filter: ClientFilter, done: (count: number) => void): void {
     const words = ['kill', ...filterWords(filter)];
     if (words.some((word) => word.length > QUERIED_FILTER_BYTES_MAX)) return done(0);

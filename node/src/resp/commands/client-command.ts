@@ -67,7 +67,7 @@ export const CLIENT_COMMAND = containerCommand({
         'KILL ip:port|[ID id] [ADDR ip:port] [LADDR ip:port] [TYPE type] [USER username] [SKIPME (YES|NO)]',
       summary: 'Close connections',
       difference:
-        'With ID, ADDR or a bare ip:port, it finds the client on any replica. Otherwise, it covers only the replica and port that receive the command',
+        'With ID, ADDR or a bare ip:port, it finds the client on any replica. With USER, it covers all replicas. Otherwise, it covers only the replica and port that receive the command',
       arity: -3,
       run: kill,
     }),
@@ -160,8 +160,8 @@ function clientType(text: string): string {
 
 /**
  * The old form names one address and replies OK; the new one takes filters and replies with the number of
- * closed connections. Only an id or an address reaches beyond this port, because the other filters are used
- * to drain one replica.
+ * closed connections. Only an id, an address or a user reaches beyond this port, because the other filters
+ * are used to drain one replica.
  */
 function kill(caller: Caller, args: readonly string[]): CommandResult {
   const isOldForm = args.length === 2;
@@ -170,20 +170,21 @@ function kill(caller: Caller, args: readonly string[]): CommandResult {
   const { filter, skipsCaller } = parseKill(caller, words);
   const replyFor = (count: number): ClientReply => (isOldForm ? (count > 0 ? OK : NO_SUCH_CLIENT) : count);
   const { clients, clusterClients } = caller.server;
-  const { id, address } = filter;
-  let candidates = [...clients.values()];
-  if (id !== undefined || address !== undefined) {
-    candidates = clusterClients.local.matching(id === undefined ? { address } : { id });
-    if (candidates.length === 0)
-      return new LaterReply((resolve) =>
-        clusterClients.killRemote(filter, (count) => resolve(replyFor(count))),
-      );
-  }
+  const { id, address, user } = filter;
+  const namesClient = id !== undefined || address !== undefined;
+  const candidates =
+    namesClient || user !== undefined
+      ? clusterClients.local.matching(id === undefined ? { address } : { id })
+      : [...clients.values()];
   const chosen = candidates.filter(
     ({ client }) => !(skipsCaller && client === caller.client) && matches(filter, client),
   );
   for (const handle of chosen) killOne(caller, handle);
-  return replyFor(chosen.length);
+  const asksPeers = namesClient ? candidates.length === 0 : user !== undefined;
+  if (!asksPeers) return replyFor(chosen.length);
+  return new LaterReply((resolve) =>
+    clusterClients.killRemote(filter, (count) => resolve(replyFor(chosen.length + count))),
+  );
 }
 
 /** If a filter is repeated, the last value counts, as in Redis. */
