@@ -57,6 +57,8 @@ import { Diagnostics } from './resp/diagnostics/diagnostics.ts';
 import { RdbTransfers } from './resp/rdb-transfers.ts';
 import { Saves } from './resp/saves.ts';
 import { RespServer } from './resp/server.ts';
+import { REVIEW_INTERVAL_MS as MASTER_REVIEW_INTERVAL_MS } from './sentinel/limits.ts';
+import { MasterAgreement } from './sentinel/master-agreement.ts';
 import { SentinelServer } from './sentinel/server.ts';
 import { PAXOSKV_VERSION } from '../lib/release.ts';
 import { memoryLowNotices } from './process/memory-notices.ts';
@@ -567,12 +569,20 @@ function makeClientServers(
     loadBalancer: options.loadBalancer,
     clock: Date.now,
   };
+  const queries = started.replica.peerQueries;
+  const agreement = new MasterAgreement({
+    replica: served,
+    queries,
+    sentinel,
+    clock: () => performance.now(),
+  });
+  setInterval(() => agreement.review(), MASTER_REVIEW_INTERVAL_MS).unref();
   const sentinelServer =
     sentinel &&
     new SentinelServer({
       ...shared,
       masterName: sentinel.masterName,
-      masterAddress: sentinel.masterAddress,
+      agreement,
       portOffset: sentinel.announcedPort - options.addresses.redisPort,
       sentinels: sentinel.addresses,
       listenPort: sentinel.port,
@@ -580,7 +590,12 @@ function makeClientServers(
     });
   return [
     ...(sentinelServer === undefined ? [] : [sentinelServer]),
-    new RespServer({ ...redis, mode: 'plain', listenPort: listenPorts.redisPort }),
+    new RespServer({
+      ...redis,
+      mode: 'plain',
+      arrange: agreement.arrange,
+      listenPort: listenPorts.redisPort,
+    }),
     new RespServer({ ...redis, mode: 'cluster', listenPort: listenPorts.clusterPort }),
     new HttpApiServer({
       ...shared,

@@ -67,7 +67,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
     needs: LANGUAGES,
   },
   script('restarts', 'python', 'sidekiq', 'valkey'),
-  script('sentinel', ...LANGUAGES),
+  script('sentinel', ...LANGUAGES, 'nchan'),
   script('scale', ...LANGUAGES),
   script('superset', 'python'),
   {

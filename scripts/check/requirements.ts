@@ -27,6 +27,7 @@ const REQUIREMENTS = {
     'test -n "$E2E_BOUNDED_STORAGE_CLASS"',
     'set E2E_BOUNDED_STORAGE_CLASS (see test/e2e/README.md)',
   ],
+  nchan: ['test -f /usr/lib/nginx/modules/ngx_nchan_module.so', 'install libnginx-mod-nchan'],
   openssl: ['openssl version', 'install openssl'],
   prometheus: ['prometheus --version && promtool --version', 'install prometheus and promtool'],
   python: [

@@ -14,6 +14,7 @@ test('Lettuce with ReadFrom.REPLICA reads its own writes from other replicas', {
   const cluster = await RealCluster.start(t);
   const port = cluster.address(0).redisPort;
   const master = await connectTo(t, port);
+  await call(master, 'CLIENT', 'SETINFO', 'LIB-NAME', 'Lettuce');
   const info = async (): Promise<string> => (await call(master, 'INFO', 'ALL')) as string;
   await eventually('the replicas are linked', async () => /slave1:/.test(await info()) || undefined);
 

@@ -70,6 +70,10 @@ export const SINCE = {
   diskProbes: 5,
   /** `dump-format` is a setting. */
   dumpFormat: 5,
+  /** `track-idle-time` is a setting, as are more of the parameters that only tune Redis. */
+  tuningSettings: 5,
+  /** `replication-topology` is a setting, and replicas ask each other which of them is the master. */
+  topology: 5,
 } as const;
 
 /**

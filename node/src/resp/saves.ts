@@ -1,5 +1,5 @@
 /**
- * The snapshots that clients request with SAVE and BGSAVE, on any port of this replica. Those that the
+ * The snapshots that clients request on any port of this replica. Those of BGREWRITEAOF and those that the
  * replica takes by itself correspond to rewrites of Redis's append-only file, so they are not saves.
  */
 import type { ReplicaApi } from '../replica/replica-api.ts';
@@ -13,6 +13,8 @@ export class Saves {
   lastDurationMs: number | undefined;
   hasLastFailed = false;
   succeeded = 0;
+  /** Whether a snapshot that BGREWRITEAOF has requested is pending. */
+  isRewriting = false;
   readonly #replica: Pick<ReplicaApi, 'status'>;
   readonly #takeSnapshot: SnapshotTaking;
   readonly #clock: () => number;
@@ -39,6 +41,15 @@ export class Saves {
    */
   get savedAtMs(): number {
     return this.#running.size > 0 || this.hasLastFailed ? this.#requestedAtMs : this.#clock();
+  }
+
+  /** Like `begin`, for a snapshot that does not count as a save. */
+  rewrite(done: (error: Error | undefined) => void): void {
+    this.isRewriting = true;
+    this.#takeSnapshot((error) => {
+      this.isRewriting = false;
+      done(error);
+    });
   }
 
   /** Calls `done` when the snapshot is durable or has failed. A refusal comes before this method returns. */

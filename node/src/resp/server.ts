@@ -24,7 +24,7 @@ import type { RdbTransfers } from './rdb-transfers.ts';
 import type { Saves } from './saves.ts';
 import type { Mode, ServerContext, Statistics } from './server-context.ts';
 import { createSocketServer } from './socket-server.ts';
-import { type LoadBalancer, Topology } from './topology.ts';
+import { Topology, type TopologyOptions } from './topology.ts';
 import { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
 
 /**
@@ -42,11 +42,9 @@ export const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 /** Shared by all ports of the process. */
 const CLIENT_IDS = new ClientIds();
 
-export interface RespServerOptions {
-  readonly replica: ReplicaApi;
+export interface RespServerOptions extends TopologyOptions {
   /** By default the replica is always available. */
   readonly availability?: AvailabilityApi;
-  readonly mode: Mode;
   /** Wall clock in milliseconds. */
   readonly clock: () => number;
   /** Gets an event for each answered command, for metrics and logging. */
@@ -65,7 +63,6 @@ export interface RespServerOptions {
   readonly rdbTransfers: RdbTransfers;
   /** Limits the connections of all client ports together. By default there is no limit. */
   readonly limiter?: ConnectionLimiter;
-  readonly loadBalancer?: LoadBalancer | undefined;
   readonly listenHost: string;
   /** 0 lets the kernel choose. */
   readonly listenPort: number;
@@ -119,7 +116,7 @@ export class RespServer implements ServerContext {
     this.pause = options.pause ?? new ClientPause();
     this.clusterClients = options.clusterClients ?? new ClusterClients(options.clock);
     this.observer = options.observer;
-    this.topology = new Topology(options.replica, options.loadBalancer);
+    this.topology = new Topology(options);
     this.passwords = options.passwords;
     this.passwords?.onChange((current) => this.#closeRevokedClients(current));
     this.replica.definitions.onChange('user', () => this.#reviewAccess());

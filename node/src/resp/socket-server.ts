@@ -5,7 +5,7 @@ import type { PortName } from '../tls/plaintext-connections.ts';
 import type { Tls } from '../tls/tls.ts';
 
 /** Redis's default of `tcp-keepalive`: finds connections whose client has vanished. */
-const KEEP_ALIVE_DELAY_MS = 300_000;
+export const KEEP_ALIVE_DELAY_MS = 300_000;
 
 /** The error for a client that does not use TLS on a port that does. */
 const TLS_REQUIRED = '-ERR this port speaks TLS: enable it in your client (redis-cli --tls)\r\n';

@@ -2,16 +2,17 @@
  * The members of the cluster as the Redis port and the cluster port describe them.
  *
  * `CLUSTER` replies and redirections show one shard that owns every slot, with the leader as its master and
- * the other members as its replicas, each at its announced host and cluster port. In `INFO`, every replica
- * calls itself the master, and its `slaveN` lines give the Redis ports of the members that it is connected
- * to. The Sentinel port shares only the node ids: it chooses its master in `sentinel/named-master.ts`.
+ * the other members as its replicas, each at its announced host and cluster port. The roles on the Redis port
+ * are chosen in `sentinel/master-agreement.ts`.
  */
+import { hash } from 'node:crypto';
 import { replicaText } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaApi, ReplicaStatus } from '../replica/replica-api.ts';
 import { ErrorReply } from '../redis/reply.ts';
 import { keySlot } from '../redis/key-slot.ts';
 import { STATUS_AGE_MS_MAX } from './limits.ts';
+import { type Arrangement, type Roles, rolesOf, STANDALONE } from './replication-roles.ts';
 
 const NODE_ID_DIGITS = 40;
 
@@ -43,13 +44,33 @@ export type LoadBalancer = Pick<PeerStatus['addresses'], 'host' | 'clusterPort'>
 /** All replicas use this id, so that clients always see the same node behind a load balancer. */
 const BALANCED_ID = 1 as ReplicaId;
 
+/** An id in the same format that all replicas of a cluster share. */
+export function sharedId({ cluster, id }: ReplicaStatus): string {
+  return cluster === undefined ? nodeId(id) : hash('sha1', cluster);
+}
+
+/** Chooses the roles on the Redis port. */
+export type Arranger = (status: ReplicaStatus) => Arrangement;
+
+export interface TopologyOptions {
+  readonly replica: ReplicaApi;
+  readonly mode: 'plain' | 'cluster';
+  readonly loadBalancer?: LoadBalancer | undefined;
+  /** By default, the Redis port presents a standalone server. */
+  readonly arrange?: Arranger;
+}
+
 export class Topology {
+  readonly #isClusterPort: boolean;
+  readonly #arrange: Arranger;
   readonly #replica: ReplicaApi;
   readonly #loadBalancer: LoadBalancer | undefined;
   #status: ReplicaStatus | undefined;
   #statusAtMs = 0;
 
-  constructor(replica: ReplicaApi, loadBalancer: LoadBalancer | undefined) {
+  constructor({ replica, mode, loadBalancer, arrange = () => STANDALONE }: TopologyOptions) {
+    this.#isClusterPort = mode === 'cluster';
+    this.#arrange = arrange;
     this.#loadBalancer = loadBalancer;
     this.#replica = replica;
   }
@@ -68,6 +89,24 @@ export class Topology {
     const addresses = { ...member.addresses, ...this.#loadBalancer };
     const leader = status.leader === undefined ? undefined : id;
     return { ...status, id, leader, members: [{ ...member, id, addresses, voter: true }] };
+  }
+
+  /** With `needsReplicas`, even a standalone server lists the other members, if clients can reach them. */
+  roles(status: ReplicaStatus, needsReplicas = false): Roles {
+    let arrangement = this.#arrangement(status);
+    if (needsReplicas && arrangement.kind === 'standalone' && this.#loadBalancer === undefined)
+      arrangement = { kind: 'multi-master' };
+    return rolesOf(arrangement, status, this.#isClusterPort ? 'clusterPort' : 'redisPort');
+  }
+
+  /** Clients such as Nchan compare this id to learn whether two connections lead to the same server. */
+  runId(status: ReplicaStatus): string {
+    return this.#arrangement(status).kind === 'standalone' ? sharedId(status) : nodeId(status.id);
+  }
+
+  #arrangement(status: ReplicaStatus): Arrangement {
+    if (this.#loadBalancer !== undefined) return STANDALONE;
+    return this.#isClusterPort ? { kind: 'single-master', master: status.leader } : this.#arrange(status);
   }
 
   /**

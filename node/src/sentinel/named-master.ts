@@ -28,7 +28,7 @@ export interface NamedMaster extends Endpoint {
 }
 
 export interface SentinelEvent {
-  readonly channel: '+switch-master' | '+sdown' | '-sdown';
+  readonly channel: '+switch-master' | '+sdown' | '-sdown' | '+slave';
   readonly message: string;
 }
 
@@ -52,6 +52,29 @@ export function nextMaster(
   const unhealthySinceMs = named.unhealthySinceMs ?? nowMs;
   if (nowMs - unhealthySinceMs < DOWN_AFTER_MS) return { ...named, unhealthySinceMs };
   return leader ?? { ...named, unhealthySinceMs, isDown: true };
+}
+
+/**
+ * Returns the replica that a peer names, if it is healthy. That choice does not follow a change of leader.
+ */
+export function adoptedMaster(
+  named: NamedMaster | undefined,
+  view: ClusterView,
+  id: ReplicaId,
+): NamedMaster | undefined {
+  return healthyMember(view, id, Number.NEGATIVE_INFINITY) ?? named;
+}
+
+export interface ListedReplica extends Endpoint {
+  readonly id: ReplicaId;
+}
+
+/** The healthy members other than the master. */
+export function replicasBesides(view: ClusterView, master: NamedMaster): ListedReplica[] {
+  return view.members.flatMap(({ id }) => {
+    const member = id === master.id ? undefined : healthyMember(view, id, 0);
+    return member === undefined ? [] : [{ id, host: member.host, port: member.port }];
+  });
 }
 
 /** A replica knows whether it is ready itself. Of the others, it knows only whether they are connected. */
@@ -84,4 +107,26 @@ export function eventsBetween(
     { channel: '+switch-master', message: `${name} ${from} ${to}` },
     up,
   ];
+}
+
+/** The messages that make clients ask for the list of replicas again. */
+export function replicaEventsBetween(
+  name: string,
+  master: NamedMaster | undefined,
+  before: readonly Endpoint[],
+  after: readonly Endpoint[],
+): SentinelEvent[] {
+  if (master === undefined) return [];
+  const events = (
+    channel: SentinelEvent['channel'],
+    replicas: readonly Endpoint[],
+    except: readonly Endpoint[],
+  ): SentinelEvent[] =>
+    replicas
+      .filter(({ host, port }) => !except.some((other) => other.host === host && other.port === port))
+      .map(({ host, port }) => ({
+        channel,
+        message: `slave ${host}:${port} ${host} ${port} @ ${name} ${master.host} ${master.port}`,
+      }));
+  return [...events('+sdown', before, [...after, master]), ...events('+slave', after, before)];
 }

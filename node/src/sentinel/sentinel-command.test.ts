@@ -7,7 +7,7 @@ import { sentinelReply } from './sentinel-command.ts';
 function askWhileDown(id: number, subcommand: string): unknown {
   const master = { id, host: 'kv', port: 6379, namedAtMs: 0, unhealthySinceMs: 0, isDown: true };
   const view = { id: 1, leader: undefined, ready: false, members: [] };
-  const state = { name: 'm', portOffset: 0, sentinels: undefined, voters: 3, master, view };
+  const state = { name: 'm', portOffset: 0, sentinels: undefined, voters: 3, master, replicas: [], view };
   const reply = sentinelReply(state, [subcommand, 'm']);
   return reply instanceof ErrorReply ? reply.message.split(' ')[0] : reply;
 }

@@ -5,7 +5,7 @@ import { ErrorReply, mapOf, NULL_ARRAY, type Reply, Status } from '../redis/repl
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../../lib/release.ts';
 import { nodeId } from '../resp/topology.ts';
 import { DOWN_AFTER_MS } from './limits.ts';
-import type { ClusterView, Endpoint, NamedMaster } from './named-master.ts';
+import type { ClusterView, Endpoint, ListedReplica, NamedMaster } from './named-master.ts';
 
 /** What this Sentinel knows at one moment. */
 export interface SentinelState {
@@ -15,6 +15,8 @@ export interface SentinelState {
   /** The addresses to list as Sentinels instead of those of the members. */
   readonly sentinels: readonly Endpoint[] | undefined;
   readonly master: NamedMaster | undefined;
+  /** Empty unless the other members present themselves as replicas of the master. */
+  readonly replicas: readonly ListedReplica[];
   readonly view: ClusterView;
   readonly voters: number;
 }
@@ -52,9 +54,8 @@ const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>
     { takesName: true, run: (state) => (isUp(state.master) ? entry(state, state.master) : NO_MASTER) },
   ],
   ['masters', { takesName: false, run: (state) => (state.master ? [entry(state, state.master)] : []) }],
-  // Every replica calls itself a master, so clients that check the role of a replica would reject it.
-  ['replicas', { takesName: true, run: () => [] }],
-  ['slaves', { takesName: true, run: () => [] }],
+  ['replicas', { takesName: true, run: replicaEntries }],
+  ['slaves', { takesName: true, run: replicaEntries }],
   ['sentinels', { takesName: true, run: otherSentinels }],
   ['ckquorum', { takesName: true, run: checkQuorum }],
   ['myid', { takesName: false, run: ({ view }) => nodeId(view.id) }],
@@ -78,7 +79,7 @@ export function sentinelReply(state: SentinelState, [given, ...args]: readonly s
 
 /** The text of `INFO`. Without arguments it has all sections. */
 export function infoText(state: SentinelState, args: readonly string[]): string {
-  const { name, master, view } = state;
+  const { name, master, replicas, view } = state;
   const sections = {
     Server: [
       `redis_version:${REDIS_VERSION}`,
@@ -91,7 +92,7 @@ export function infoText(state: SentinelState, args: readonly string[]): string 
   if (master !== undefined) {
     const status = master.isDown ? 'sdown' : 'ok';
     sections.Sentinel.push(
-      `master0:name=${name},status=${status},address=${master.host}:${master.port},slaves=0,sentinels=${view.members.length}`,
+      `master0:name=${name},status=${status},address=${master.host}:${master.port},slaves=${replicas.length},sentinels=${view.members.length}`,
     );
   }
   const wanted = args.map((each) => each.toLowerCase());
@@ -116,7 +117,7 @@ function masterAddress({ master, view }: SentinelState): Reply {
   return [master.host, String(master.port)];
 }
 
-function entry({ name, view, voters }: SentinelState, master: NamedMaster): Reply {
+function entry({ name, view, voters, replicas }: SentinelState, master: NamedMaster): Reply {
   return mapOf({
     name,
     ip: master.host,
@@ -125,10 +126,29 @@ function entry({ name, view, voters }: SentinelState, master: NamedMaster): Repl
     flags: master.isDown ? 's_down,master' : 'master',
     'down-after-milliseconds': String(DOWN_AFTER_MS),
     'role-reported': 'master',
-    'num-slaves': '0',
+    'num-slaves': String(replicas.length),
     'num-other-sentinels': String(Math.max(0, view.members.length - 1)),
     quorum: String(Math.floor(voters / 2) + 1),
   });
+}
+
+function replicaEntries({ master, replicas }: SentinelState): Reply {
+  if (master === undefined) return [];
+  return replicas.map(({ id, host, port }) =>
+    mapOf({
+      name: `${host}:${port}`,
+      ip: host,
+      port: String(port),
+      runid: nodeId(id),
+      flags: 'slave',
+      'down-after-milliseconds': String(DOWN_AFTER_MS),
+      'role-reported': 'slave',
+      'master-link-status': master.isDown ? 'err' : 'ok',
+      'master-host': master.host,
+      'master-port': String(master.port),
+      'slave-priority': '100',
+    }),
+  );
 }
 
 /**

@@ -8,6 +8,9 @@ import type { ReplicaStatus } from '../replica/replica-api.ts';
 import { RawClient } from '../resp/testing/raw-client.ts';
 import { freePort } from '../net/free-port.ts';
 import { SentinelServer, type SentinelServerOptions } from './server.ts';
+import { StoreReplica } from '../replica/testing/store-replica.ts';
+import { MasterAgreement } from './master-agreement.ts';
+import type { Endpoint } from './named-master.ts';
 
 const MEMBERS = [1, 2].map((id) => ({
   id,
@@ -18,7 +21,7 @@ const MEMBERS = [1, 2].map((id) => ({
 
 async function serve(
   t: TestContext,
-  options: Partial<SentinelServerOptions> = {},
+  options: Partial<SentinelServerOptions> & { masterAddress?: Endpoint | undefined } = {},
   hasLeader = true,
 ): Promise<number> {
   const status = { id: 1, leader: hasLeader ? 2 : undefined, ready: hasLeader, members: MEMBERS };
@@ -26,7 +29,12 @@ async function serve(
   const server = new SentinelServer({
     replica: { status: () => status as unknown as ReplicaStatus },
     masterName: 'm',
-    masterAddress: undefined,
+    agreement: new MasterAgreement({
+      replica: new StoreReplica(),
+      queries: { peers: [], ask: () => {}, answer: () => [] },
+      sentinel: { masterAddress: options.masterAddress },
+      clock: () => performance.now(),
+    }),
     portOffset: 20_000,
     sentinels: undefined,
     listenHost: '127.0.0.1',
@@ -67,6 +75,8 @@ test('it describes one master without replicas, and the other Sentinels', async 
     ['INFO', /redis_mode:sentinel .* master0:name=m,status=ok,address=kv2:6379,slaves=0,sentinels=2/],
     ['HELLO 3\r\nSENTINEL MASTER m', /^%6 .* mode \$8 sentinel .* %10 \$4 name \$1 m /],
     ['CLIENT SETNAME a\r\nCLIENT GETNAME\r\nQUIT\r\nPING', /^\+OK \$1 a \+OK$/],
+    ['CLIENT TRACKING ON OPTIN\r\nCLIENT NO-EVICT on\r\nCLIENT NO-TOUCH OFF', /^\+OK \+OK \+OK$/],
+    ['CLIENT NO-EVICT maybe\r\nCLIENT TRACKING', /^-ERR syntax error -ERR wrong number/],
     ['GET key', /^-ERR unknown command 'GET': this is the Sentinel port/],
     [
       'SUBSCRIBE a\r\nPING\r\nROLE',

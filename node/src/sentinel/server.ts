@@ -10,15 +10,15 @@ import { createSocketServer } from '../resp/socket-server.ts';
 import type { Tls } from '../tls/tls.ts';
 import { SentinelConnection } from './connection.ts';
 import { CONNECTIONS_MAX, CONNECTIONS_SHARE, REVIEW_INTERVAL_MS, SOCKET_BUFFER_BYTES } from './limits.ts';
-import { type Endpoint, eventsBetween, fixedMaster, nextMaster } from './named-master.ts';
+import type { MasterAgreement } from './master-agreement.ts';
+import { type Endpoint, eventsBetween, replicaEventsBetween, replicasBesides } from './named-master.ts';
 import type { SentinelState } from './sentinel-command.ts';
 import { Session } from './session.ts';
 
 export interface SentinelServerOptions {
   readonly replica: Pick<ReplicaApi, 'status'>;
   readonly masterName: string;
-  /** An address that leads to all replicas, to be named instead of one of them. */
-  readonly masterAddress: Endpoint | undefined;
+  readonly agreement: MasterAgreement;
   /** See `SentinelState`. */
   readonly portOffset: number;
   /** See `SentinelState`. */
@@ -42,8 +42,8 @@ export class SentinelServer {
 
   constructor(options: SentinelServerOptions) {
     this.#options = options;
-    const { limiter, masterAddress, passwords, tls, observer } = options;
-    this.#state = this.#nextState(masterAddress && fixedMaster(masterAddress));
+    const { limiter, passwords, tls, observer } = options;
+    this.#state = this.#nextState();
     this.#server = createSocketServer('sentinel', tls, SOCKET_BUFFER_BYTES, (socket) => this.#accept(socket));
     limiter.guard(this.#server, {
       callers: 'Sentinel clients',
@@ -94,22 +94,29 @@ export class SentinelServer {
     socket.on('close', () => this.#connections.delete(connection));
   }
 
-  #nextState(named: SentinelState['master']): SentinelState {
-    const { replica, masterName, portOffset, sentinels } = this.#options;
+  #nextState(): SentinelState {
+    const { replica, agreement, masterName, portOffset, sentinels } = this.#options;
     const view = replica.status();
     const voters = view.members.filter((member) => member.voter).length;
-    const master = nextMaster(named, view, performance.now());
-    return { name: masterName, portOffset, sentinels, view, voters, master };
+    const master = agreement.named(view);
+    const hasReplicas = master !== undefined && agreement.arrange(view).kind === 'single-master';
+    const replicas = hasReplicas ? replicasBesides(view, master) : [];
+    return { name: masterName, portOffset, sentinels, view, voters, master, replicas };
   }
 
   #review(): void {
-    const before = this.#state.master;
-    this.#state = this.#nextState(before);
-    for (const event of eventsBetween(this.#state.name, before, this.#state.master)) {
+    const before = this.#state;
+    this.#state = this.#nextState();
+    const { name, master, replicas } = this.#state;
+    // These are not logged, because the log already reports the links to peers.
+    const replicaEvents = replicaEventsBetween(name, master, before.replicas, replicas);
+    const masterEvents = eventsBetween(name, before.master, master);
+    for (const event of masterEvents) {
       const text = `published on the Sentinel port: ${event.channel} ${event.message}`;
       this.#options.observer({ kind: 'notice', name: 'sentinel-event', text });
-      for (const connection of this.#connections) connection.publish(event);
     }
+    for (const event of [...masterEvents, ...replicaEvents])
+      for (const connection of this.#connections) connection.publish(event);
   }
 
   #closeRevokedClients(current: readonly Secret[]): void {

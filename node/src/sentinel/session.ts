@@ -3,7 +3,7 @@ import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import { DEFAULT_USER } from '../kv/acl/users.ts';
 import { wrongArity } from '../kv/declaration/command.ts';
-import { quotable } from '../kv/error-replies.ts';
+import { quotable, SYNTAX_ERROR } from '../kv/error-replies.ts';
 import { ErrorReply, OK, Status } from '../redis/reply.ts';
 import { refuseName } from '../resp/commands/client-name.ts';
 import {
@@ -140,11 +140,21 @@ function client(session: Session, [given = '', ...args]: readonly string[]): Cli
       return ifArity(1, () => setName(session, args[0] ?? ''));
     case 'setinfo':
       return ifArity(2, () => setInfo(session, args));
+    // Clients prepare a connection to a Sentinel like any other. This port has no keys to track or touch.
+    case 'tracking':
+      return args.length === 0 ? wrongArity('client|tracking') : onOrOff(args);
+    case 'no-evict':
+    case 'no-touch':
+      return ifArity(1, () => onOrOff(args));
     default:
       return new ErrorReply(
-        `ERR unknown subcommand '${quotable(given)}'. The Sentinel port has CLIENT ID, GETNAME, SETNAME and SETINFO.`,
+        `ERR unknown subcommand '${quotable(given)}'. The Sentinel port has CLIENT ID, GETNAME, SETNAME, SETINFO, TRACKING, NO-EVICT and NO-TOUCH.`,
       );
   }
+}
+
+function onOrOff([mode = '']: readonly string[]): ClientReply {
+  return /^(?:on|off)$/i.test(mode) ? OK : SYNTAX_ERROR;
 }
 
 function setName(session: Session, name: string): ClientReply {

@@ -15,7 +15,9 @@ var address = "127.0.0.1:" + os.Getenv("REDIS_PORT")
 var applications = map[string]func() (request, error){
 	"asynq":     startAsynq,
 	"redsync":   startRedsync,
+	"rueidis":   startRueidis,
 	"sentinel":  startSentinelClient,
+	"valkey-go": startValkeyGo,
 	"watermill": startWatermill,
 }
 

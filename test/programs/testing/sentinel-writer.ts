@@ -38,6 +38,8 @@ export const SENTINEL_CLIENTS: readonly SentinelClient[] = [
   redisPy(2),
   redisPy(3),
   { name: 'go-redis', language: 'go', application: [GO_APPLICATIONS, 'sentinel'] },
+  { name: 'rueidis', language: 'go', application: [GO_APPLICATIONS, 'rueidis'] },
+  { name: 'valkey-go', language: 'go', application: [GO_APPLICATIONS, 'valkey-go'] },
   inJava('Jedis'),
   inJava('Lettuce'),
   REDISSON,

@@ -1,6 +1,7 @@
 /**
- * Keeps the usage marks of the databases whose policy is LRU or LFU. Every replica sees all writes, but only
- * its own reads, so it collects hints about those for its peers. A lost hint costs hits, never safety.
+ * Keeps the usage marks of the databases whose policy is LRU or LFU, or of all with `track-idle-time`. Every
+ * replica sees all writes, but only its own reads, so it collects hints about those for its peers. A lost
+ * hint costs hits, never safety.
  */
 import type { Databases } from '../database/databases.ts';
 import type { Command } from '../declaration/command.ts';
@@ -57,12 +58,14 @@ export class UsageTracker implements UsageSource {
   /** Gives each database the marks that its policy needs, after a flush, a swap or a change of policy. */
   review(nowMs: number): void {
     const { state, databases } = this.#store;
-    if (!this.isActive && !evictionSettingsOf(state.definitions).mayEvict) return;
+    const { mayEvict, tracksIdleTime } = evictionSettingsOf(state.definitions);
+    if (!this.isActive && !mayEvict && !tracksIdleTime) return;
     this.nowMs = nowMs;
     this.isActive = false;
     for (const { storage } of databases.all) {
       const { records, index } = storage;
-      const kind = usageKindOf(evictionPolicyOf(state.definitions, index));
+      const kind =
+        usageKindOf(evictionPolicyOf(state.definitions, index)) ?? (tracksIdleTime ? 'lru' : undefined);
       if (kind !== records.usage?.kind) records.usage = kind && new UsageMarks(kind, this);
       this.isActive ||= kind !== undefined;
     }

@@ -103,3 +103,8 @@ test('an ACL rule can name a command of version 4 only when it is agreed', () =>
     assert.match(store.state.definitions.get('user', 'ann') ?? '', /delifeq/);
   }
 });
+
+test("an administrator's change needs the version of its newest setting", () => {
+  assert.equal(versionNeeded(INTERNAL.settings, ['set', 'timeout', '5']), 4);
+  assert.equal(versionNeeded(INTERNAL.settings, ['set', 'timeout', '5', 'track-idle-time', 'yes']), 5);
+});

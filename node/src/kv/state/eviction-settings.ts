@@ -24,6 +24,7 @@ export type EvictionPolicy = (typeof EVICTION_POLICIES)[number];
 export const QUOTA_SETTING = 'maxmemory';
 export const POLICY_SETTING = 'maxmemory-policy';
 export const SAMPLES_SETTING = 'maxmemory-samples';
+export const IDLE_TIME_SETTING = 'track-idle-time';
 
 export const POLICY_DEFAULT: EvictionPolicy = 'noeviction';
 export const SAMPLES_DEFAULT = 5;
@@ -45,6 +46,8 @@ export interface EvictionSettings {
   readonly databasePolicies: ReadonlyMap<number, EvictionPolicy>;
   /** False if every database has the policy `noeviction`. */
   readonly mayEvict: boolean;
+  /** Whether the last use of each key is recorded even if no policy needs it. */
+  readonly tracksIdleTime: boolean;
 }
 
 /** The result is cached until a setting changes, so every write can afford this call. */
@@ -94,6 +97,7 @@ function readSettings(texts: ReadonlyMap<string, string>): EvictionSettings {
     databaseQuotas: new Map([...databaseQuotas].toSorted(([one], [other]) => one - other)),
     databasePolicies,
     mayEvict: [policy, ...databasePolicies.values()].some((each) => each !== 'noeviction'),
+    tracksIdleTime: texts.get(IDLE_TIME_SETTING) === 'yes',
   };
 }
 

@@ -10,6 +10,7 @@ import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import {
   type DatabaseSetting,
   EVICTION_POLICIES,
+  IDLE_TIME_SETTING,
   parseDatabaseSettingName,
   POLICY_DEFAULT,
   POLICY_SETTING,
@@ -48,6 +49,9 @@ export const ENFORCE_MEMORY_SETTING = 'enforce-memory-budget';
 
 /** The seconds after which idle Redis clients are closed. Older releases accept only its initial value. */
 export const IDLE_TIMEOUT_SETTING = 'timeout';
+
+/** The roles that the replicas present to Redis clients: see `resp/replication-roles.ts`. */
+export const TOPOLOGY_SETTING = 'replication-topology';
 
 /** The value that removes a quota or a policy, so that the flag or the global policy applies again. */
 export const UNSET = 'default';
@@ -96,6 +100,48 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
     [POLICY_SETTING, removable(POLICY_DEFAULT, parsePolicy)],
     [SAMPLES_SETTING, integer(SAMPLES_DEFAULT, 1, SAMPLES_MAX)],
   ]),
+  ...settingsSince(SINCE.topology, [
+    [TOPOLOGY_SETTING, oneOf('auto', 'standalone', 'single-master', 'multi-master')],
+  ]),
+  ...settingsSince(SINCE.tuningSettings, [
+    [IDLE_TIME_SETTING, oneOf('no', 'yes')],
+    // These have no effect either. A parameter belongs here only if it tunes a mechanism that PaxosKV lacks,
+    // and promises nothing about replies, durability, access or limits.
+    ['active-defrag-cycle-max', integer(25, 1, 99)],
+    ['active-defrag-cycle-min', integer(1, 1, 99)],
+    ['active-defrag-ignore-bytes', memory(100 * 2 ** 20)],
+    ['active-defrag-max-scan-fields', integer(1000, 1)],
+    ['active-defrag-threshold-lower', integer(10, 0, 1000)],
+    ['active-defrag-threshold-upper', integer(100, 0, 1000)],
+    ['active-expire-effort', integer(1, 1, 10)],
+    ['activedefrag', oneOf('no', 'yes')],
+    ['activerehashing', oneOf('yes', 'no')],
+    ['aof-rewrite-incremental-fsync', oneOf('yes', 'no')],
+    ['aof-use-rdb-preamble', oneOf('yes', 'no')],
+    ['auto-aof-rewrite-min-size', memory(64 * 2 ** 20)],
+    ['auto-aof-rewrite-percentage', integer(100)],
+    ['dynamic-hz', oneOf('yes', 'no')],
+    ['hz', integer(10)],
+    ['jemalloc-bg-thread', oneOf('yes', 'no')],
+    ['lazyfree-lazy-eviction', oneOf('no', 'yes')],
+    ['lazyfree-lazy-expire', oneOf('no', 'yes')],
+    ['lazyfree-lazy-server-del', oneOf('no', 'yes')],
+    ['lazyfree-lazy-user-del', oneOf('no', 'yes')],
+    ['lazyfree-lazy-user-flush', oneOf('no', 'yes')],
+    ['maxmemory-eviction-tenacity', integer(10, 0, 100)],
+    ['no-appendfsync-on-rewrite', oneOf('no', 'yes')],
+    ['rdb-save-incremental-fsync', oneOf('yes', 'no')],
+    ['rdbcompression', oneOf('yes', 'no')],
+    ['repl-backlog-ttl', integer(3600)],
+    ['repl-disable-tcp-nodelay', oneOf('no', 'yes')],
+    ['repl-diskless-load', oneOf('disabled', 'on-empty-db', 'swapdb')],
+    ['repl-diskless-sync', oneOf('yes', 'no')],
+    ['repl-diskless-sync-delay', integer(5)],
+    ['repl-ping-replica-period', integer(10, 1)],
+    ['repl-timeout', integer(60, 1)],
+    ['replica-lazy-flush', oneOf('no', 'yes')],
+    ['stop-writes-on-bgsave-error', oneOf('no', 'yes')],
+  ]),
 ]);
 
 const DATABASE_SETTINGS: Readonly<Record<DatabaseSetting, Setting>> = {
@@ -131,6 +177,8 @@ export function olderValueOf(name: string): string | undefined {
 /** Setting names from older versions of Redis. */
 export const SETTING_ALIASES: ReadonlyMap<string, string> = new Map([
   ['lua-time-limit', 'busy-reply-threshold'],
+  ['repl-ping-slave-period', 'repl-ping-replica-period'],
+  ['slave-lazy-flush', 'replica-lazy-flush'],
   ...[...SETTINGS.keys()]
     .filter((name) => /^(?:hash|list|zset)-max-listpack/.test(name))
     .map((name) => [name.replace('listpack', 'ziplist'), name] as const),
@@ -161,6 +209,10 @@ function settingsSince(since: number, rows: readonly (readonly [string, Values])
 
 function removable(initial: string, parse: Values['parse']): Values {
   return { initial, parse: (text) => (text.toLowerCase() === UNSET ? UNSET : parse(text)) };
+}
+
+function memory(initialBytes: number): Values {
+  return { initial: String(initialBytes), parse: parseMemory };
 }
 
 function parseMemory(text: string): ReturnType<Values['parse']> {

@@ -204,6 +204,21 @@ test('an eviction takes a revision, is notified, and fails WATCH', () => {
   assert.deepEqual(cache.write(transaction(['GET k1'], [{ key: 'k0', revision: 1 }])), [null]);
 });
 
+test('track-idle-time makes OBJECT IDLETIME count without eviction, with the reads of other replicas', () => {
+  const cache = new Cache();
+  cache.write('SET a 1');
+  cache.write('CONFIG SET track-idle-time yes');
+  cache.nowMs += 7_000;
+  assert.equal(cache.read('OBJECT IDLETIME a'), 7);
+  cache.read('GET a', cache.followerStore);
+  assert.deepEqual(cache.write(transaction(['OBJECT IDLETIME a'])), [[0]]);
+  cache.store.usage.merge(cache.followerStore.usage.takeHints(), cache.nowMs);
+  cache.nowMs += 2_000;
+  assert.equal(cache.read('OBJECT IDLETIME a'), 2);
+  cache.write('CONFIG SET track-idle-time no');
+  assert.equal(cache.read('OBJECT IDLETIME a'), 0);
+});
+
 test('OBJECT IDLETIME counts from the last use, which an inspection is not', () => {
   const cache = cacheOf(100, 'allkeys-lru');
   cache.write('SET a 1');

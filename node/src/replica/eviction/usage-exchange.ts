@@ -1,6 +1,6 @@
 /**
  * Tells all peers which keys this replica has read, so that the leader evicts by the reads of the whole
- * cluster, and so that any replica can take over as leader. Nothing is sent unless a policy is LRU or LFU.
+ * cluster, and so that any replica can take over as leader. Nothing is sent unless usage is tracked.
  */
 import type { UsageHint } from '../../kv/eviction/usage-tracker.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
@@ -36,7 +36,7 @@ export class UsageExchange {
     usage.review(timeKeeper.nowMs);
     const hints = usage.takeHints();
     if (hints.length === 0) return;
-    // Only a cluster of version 4 can have such a policy, so every member knows this message.
+    // Usage is tracked only from cluster version 4 on, so every member knows this message.
     const message = { kind: 'usage', hints } as const;
     for (const peer of connected) outbox.send(peer, message);
   }

@@ -89,3 +89,34 @@ test("a managed policy accepts the value that CONFIG GET shows in the connection
   await assert.rejects(config(client, 'SET maxmemory-policy allkeys-lru'), /is managed/);
   assert.equal(await get(client, 'maxmemory-[ps]*'), 'maxmemory-policy noeviction maxmemory-samples 9');
 });
+
+test('parameters that only tune Redis are validated and stored', async (t) => {
+  const client = await connect(t);
+  assert.equal(
+    await config(client, 'SET stop-writes-on-bgsave-error no hz 50 auto-aof-rewrite-min-size 1kb'),
+    'OK',
+  );
+  assert.equal(await get(client, 'auto-aof-rewrite-min-size hz'), 'auto-aof-rewrite-min-size 1024 hz 50');
+  await assert.rejects(config(client, 'SET activedefrag maybe'), /'activedefrag'.*one of no, yes/);
+});
+
+test('a request for less durability succeeds, and CONFIG GET shows that nothing changed', async (t) => {
+  const client = await connect(t);
+  assert.equal(await client.call('CONFIG', 'SET', 'appendfsync', 'everysec', 'save', '900 1 300 10'), 'OK');
+  assert.equal(await get(client, 'appendfsync save'), 'appendfsync always save ');
+  await assert.rejects(config(client, 'SET save 900'), /Invalid save parameters/);
+  await assert.rejects(config(client, 'SET appendfsync often'), /everysec, always, no/);
+});
+
+test('a parameter whose effect would be missed is refused', async (t) => {
+  const client = await connect(t);
+  for (const change of [
+    'appendonly no',
+    'dir backups',
+    'maxclients 5',
+    'min-replicas-to-write 2',
+    'protected-mode yes',
+    'replica-read-only yes',
+  ])
+    await assert.rejects(config(client, `SET ${change}`), /immutable config|Unknown option/, change);
+});

@@ -41,6 +41,22 @@ import { requestLimitsOf } from '../../replica/request-limits.ts';
 import { knownCommand } from '../../kv/execution/registry.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { hasNoPassword, REQUIREPASS } from './requirepass.ts';
+import { KEEP_ALIVE_DELAY_MS } from '../socket-server.ts';
+
+/**
+ * These parameters bound the writes that a crash may lose. PaxosKV loses none, which satisfies every valid
+ * value. CONFIG GET keeps showing what a replica really does.
+ */
+const ALWAYS_SATISFIED: ReadonlyMap<string, { readonly valid: RegExp; readonly rule: string }> = new Map([
+  [
+    'appendfsync',
+    {
+      valid: /^(?:everysec|always|no)$/i,
+      rule: 'argument(s) must be one of the following: everysec, always, no',
+    },
+  ],
+  ['save', { valid: /^(?:[1-9]\d{0,18} \d{1,19}(?: |$)){0,64}$/, rule: 'Invalid save parameters' }],
+]);
 
 export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
   syntax: 'CONFIG subcommand [arg ...]',
@@ -57,7 +73,7 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
     }),
     subcommand({
       syntax: 'SET (directive value) ...',
-      summary: 'Change settings for the whole cluster. Other parameters accept only their current value',
+      summary: 'Change settings for the whole cluster. Most other parameters accept only their current value',
       run: (caller, args) => refuseChanges(caller, args) ?? OK,
       delegate,
     }),
@@ -86,6 +102,8 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
   const status = server.topology.status();
   const { data, details } = status;
   const rules = agreedRules(status) ?? CURRENT_RULES;
+  const { master } = server.topology.roles(status);
+  const masterAddress = master === undefined ? '' : `${master.host} ${master.port}`;
   return new Map([
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
@@ -102,11 +120,14 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
     // Not even the length of a password is shown.
     ...(hasNoPassword(server) ? [[REQUIREPASS, ''] as const] : []),
     ['repl-backlog-size', String(details().snapshots.logRetainedBytes)],
-    ['replicaof', ''],
+    ['replica-read-only', 'no'],
+    ['replicaof', masterAddress],
     ['save', ''],
-    ['slaveof', ''],
+    ['slave-read-only', 'no'],
+    ['slaveof', masterAddress],
     // Streams are trimmed in blocks of a fixed number of entries, regardless of their size in bytes.
     ['stream-node-max-bytes', '0'],
+    ['tcp-keepalive', String(KEEP_ALIVE_DELAY_MS / 1000)],
     ...[...settingNamesOf(definitions), ...SETTING_ALIASES.keys()].map(
       (name) => [name, shownValue(definitions, settingName(name), rules)] as const,
     ),
@@ -206,7 +227,9 @@ function refuseChanges(caller: Caller, args: readonly string[]): ErrorReply | un
     const name = settingName(given);
     const parsed = findSetting(name)?.parse(value);
     if (typeof parsed === 'object') return configSetFailed(given, parsed.rule);
-    if (parsed === undefined && present.get(name) !== value.toLowerCase()) {
+    const satisfied = ALWAYS_SATISFIED.get(name);
+    if (satisfied?.valid.test(value) === false) return configSetFailed(given, satisfied.rule);
+    if (parsed === undefined && satisfied === undefined && present.get(name) !== value.toLowerCase()) {
       return configSetFailed(given, "can't set immutable config");
     }
     if (name === QUOTA_SETTING && !maySetQuota(caller.server, parsed))

@@ -91,7 +91,10 @@ function hello(caller: Caller, args: readonly string[]): ClientReply {
   if (!client.authenticated) return HELLO_FIRST;
   client.protocol = request.protocol ?? client.protocol;
   if (request.name !== undefined) client.name = request.name;
-  return helloReply(client.protocol, client.id, caller.server.mode === 'cluster' ? 'cluster' : 'standalone');
+  const { topology, mode } = caller.server;
+  const { master } = topology.roles(topology.recentStatus(performance.now()));
+  const role = master === undefined ? 'master' : 'replica';
+  return helloReply(client.protocol, client.id, mode === 'cluster' ? 'cluster' : 'standalone', role);
 }
 
 function auth(caller: Caller, args: readonly string[]): ClientReply {

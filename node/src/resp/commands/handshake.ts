@@ -54,7 +54,11 @@ export function readHello(
   return { protocol, name };
 }
 
-export function helloReply(proto: Protocol, id: number, mode: 'standalone' | 'cluster' | 'sentinel'): Reply {
-  const role = mode === 'sentinel' ? undefined : 'master';
+export function helloReply(
+  proto: Protocol,
+  id: number,
+  mode: 'standalone' | 'cluster' | 'sentinel',
+  role?: 'master' | 'replica',
+): Reply {
   return mapOf({ server: 'redis', version: REDIS_VERSION, proto, id, mode, role, modules: [] });
 }

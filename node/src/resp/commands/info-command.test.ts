@@ -27,7 +27,10 @@ test('INFO has a line for each replica that it counts', async (t) => {
     peer(3, { lagSlots: undefined }),
   ];
   replica.statusChanges = { applied: 20, members };
-  const text = await info((await runServer(t, replica)).port, 'replication');
+  const { port } = await runServer(t, replica, {
+    arrange: () => ({ kind: 'single-master', master: self.id }),
+  });
+  const text = await info(port, 'replication');
   assert.deepEqual(text.match(/^.*slave.*/gm), [
     'connected_slaves:2',
     'slave0:ip=host-2,port=7002,state=online,offset=17,lag=0',

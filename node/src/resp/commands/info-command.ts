@@ -7,9 +7,10 @@ import {
   evictionSettingsOf,
 } from '../../kv/state/eviction-settings.ts';
 import { ballotText, replicaText } from '../../paxos/ballot.ts';
-import type { PeerStatus, ReplicaDetails, ReplicaStatus } from '../../replica/replica-api.ts';
+import type { ReplicaDetails, ReplicaStatus } from '../../replica/replica-api.ts';
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
-import { nodeId } from '../topology.ts';
+import { type ListedServer, mayBeLettuce } from '../replication-roles.ts';
+import { sharedId } from '../topology.ts';
 import type { ServerContext } from '../server-context.ts';
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../../../lib/release.ts';
 import type { Caller } from './connection-command.ts';
@@ -21,7 +22,7 @@ type Section = (
   server: ServerContext,
   status: ReplicaStatus,
   details: ReplicaDetails,
-  database: number,
+  client: Caller['client'],
 ) => Fields;
 
 /** The memory that is in use when the program has been loaded, before it reads any data. */
@@ -70,7 +71,7 @@ function info({ server, client }: Caller, args: readonly string[]): ClientReply 
   const parts: string[] = [];
   for (const [name, section] of Object.entries(SECTIONS)) {
     if (!all && !(usual && !LONG_SECTIONS.includes(name)) && !wanted.has(name.toLowerCase())) continue;
-    const lines = Object.entries(section(server, status, details, client.database)).map(
+    const lines = Object.entries(section(server, status, details, client)).map(
       ([field, value]) => `${field}:${value}\r\n`,
     );
     parts.push(`# ${name}\r\n${lines.join('')}`);
@@ -88,7 +89,7 @@ function serverFields(server: ServerContext, status: ReplicaStatus, details: Rep
     arch_bits: 64,
     multiplexing_api: 'libuv',
     process_id: process.pid,
-    run_id: nodeId(status.id),
+    run_id: server.topology.runId(status),
     tcp_port: server.port,
     server_time_usec: Math.floor(server.clock() * 1000),
     uptime_in_seconds: seconds,
@@ -133,7 +134,7 @@ function memoryFields(
   server: ServerContext,
   status: ReplicaStatus,
   details: ReplicaDetails,
-  database: number,
+  { database }: Caller['client'],
 ): Fields {
   const { usedBytes: used, peakBytes, residentBytes } = processMemory();
   const { definitions } = server.replica;
@@ -218,7 +219,7 @@ function persistenceFields({ saves }: ServerContext, status: ReplicaStatus, deta
     // Only an entry of the log deletes expired keys.
     rdb_last_load_keys_expired: 0,
     aof_enabled: 1,
-    aof_rewrite_in_progress: snapshots.runningMs === undefined ? 0 : 1,
+    aof_rewrite_in_progress: snapshots.runningMs === undefined && !saves.isRewriting ? 0 : 1,
     aof_rewrite_scheduled: 0,
     aof_pending_rewrite: 0,
     aof_last_rewrite_time_sec: secondsOf(snapshots.lastDurationMs),
@@ -327,20 +328,19 @@ function latencyFields({ diagnostics }: ServerContext): Fields {
   return fields;
 }
 
-/** Every replica accepts writes, so each is a master to clients that choose a server by its role. */
 function replicationFields(
   { topology }: ServerContext,
-  _status: ReplicaStatus,
+  status: ReplicaStatus,
   { log, snapshots }: ReplicaDetails,
+  client: Caller['client'],
 ): Fields {
-  const status = topology.announced();
-  const others = status.members.filter((member) => member.id !== status.id && member.connected);
+  const { master, replicas } = topology.roles(status, mayBeLettuce(client));
   return {
-    role: 'master',
-    connected_slaves: others.length,
-    ...Object.fromEntries(others.map((member, index) => [`slave${index}`, replicaLine(member, status)])),
+    ...(master === undefined ? { role: 'master' } : slaveFields(master, status)),
+    connected_slaves: replicas.length,
+    ...Object.fromEntries(replicas.map((replica, index) => [`slave${index}`, replicaLine(replica)])),
     master_failover_state: 'no-failover',
-    master_replid: nodeId(status.id),
+    master_replid: sharedId(status),
     master_repl_offset: status.applied,
     second_repl_offset: -1,
     // The log is the backlog from which peers catch up. Like all offsets, its bounds are slots.
@@ -351,14 +351,24 @@ function replicationFields(
   };
 }
 
-/** Only the leader knows how far a member is behind. Other replicas report their own offset, as ROLE does. */
-function replicaLine(
-  { addresses, lagSlots = 0, roundTripMs = 0 }: PeerStatus,
-  { applied }: ReplicaStatus,
-): string {
-  const offset = Math.max(0, applied - lagSlots);
-  const lag = Math.floor(roundTripMs / 1000);
-  return `ip=${addresses.host},port=${addresses.redisPort},state=online,offset=${offset},lag=${lag}`;
+function slaveFields({ host, port, connected, lagSeconds }: ListedServer, status: ReplicaStatus): Fields {
+  return {
+    role: 'slave',
+    master_host: host,
+    master_port: port,
+    master_link_status: connected ? 'up' : 'down',
+    master_last_io_seconds_ago: connected ? lagSeconds : -1,
+    master_sync_in_progress: 0,
+    slave_read_repl_offset: status.chosen,
+    slave_repl_offset: status.applied,
+    slave_priority: 100,
+    slave_read_only: 0,
+    replica_announced: 1,
+  };
+}
+
+function replicaLine({ host, port, offset, lagSeconds }: ListedServer): string {
+  return `ip=${host},port=${port},state=online,offset=${offset},lag=${lagSeconds}`;
 }
 
 function processorFields(): Fields {

@@ -79,3 +79,14 @@ test('SAVE is refused in a transaction', async (t) => {
   client.send('MULTI\nSAVE\nEXEC\n');
   await client.expectMatch(/^\+OK\r\n-ERR Command not allowed inside a transaction\r\n-EXECABORT/);
 });
+
+test('BGREWRITEAOF takes a snapshot, which INFO shows as a rewrite and not as a save', async (t) => {
+  const { client, disk, finish, persistence } = await start(t);
+  await client.ask('BGREWRITEAOF\n', '+Background append only file rewriting started\r\n');
+  await client.ask('BGREWRITEAOF\n', '-ERR Background append only file rewriting already in progress\r\n');
+  assert.match(await persistence(), /rdb_bgsave_in_progress:0[^]*aof_rewrite_in_progress:1/);
+  await finish();
+  assert.match(await persistence(), /rdb_saves:0[^]*aof_rewrite_in_progress:0/);
+  disk.refusal = new Error('shutting down');
+  await client.ask('BGREWRITEAOF\n', '-ERR no snapshot was taken: shutting down\r\n');
+});

@@ -1,4 +1,4 @@
-/** SAVE, BGSAVE and LASTSAVE. A save is a snapshot of this replica, in its data directory. */
+/** SAVE, BGSAVE, BGREWRITEAOF and LASTSAVE. A save is a snapshot of this replica, in its data directory. */
 import { ArgumentReader } from '../../kv/declaration/argument-reader.ts';
 import { ErrorReply, OK, Status } from '../../redis/reply.ts';
 import { type ClientReply, LaterReply } from '../wire/client-reply.ts';
@@ -7,6 +7,8 @@ import { type Caller, type ConnectionCommand, connectionCommand } from './connec
 const STARTED = new Status('Background saving started');
 const SCHEDULED = new Status('Background saving scheduled');
 const IN_PROGRESS = new ErrorReply('ERR Background save already in progress');
+const REWRITE_STARTED = new Status('Background append only file rewriting started');
+const REWRITE_IN_PROGRESS = new ErrorReply('ERR Background append only file rewriting already in progress');
 const IN_TRANSACTION = new ErrorReply('ERR Command not allowed inside a transaction');
 
 export const SAVE_COMMANDS: readonly ConnectionCommand[] = [
@@ -35,6 +37,16 @@ export const SAVE_COMMANDS: readonly ConnectionCommand[] = [
     run: saveInBackground,
   }),
   connectionCommand({
+    syntax: 'BGREWRITEAOF',
+    summary: 'Take a snapshot in the background, so that the log can be trimmed',
+    difference: 'Covers one replica',
+    group: 'server',
+    since: 5,
+    flags: ['admin', 'noscript'],
+    waitsFor: 'writes',
+    run: rewriteInBackground,
+  }),
+  connectionCommand({
     syntax: 'LASTSAVE',
     summary: 'Return when the data was last saved',
     difference:
@@ -61,6 +73,16 @@ function saveInBackground({ server }: Caller, args: readonly string[]): ClientRe
   if (isRunning && !maySchedule) return IN_PROGRESS;
   let reply: ClientReply = isRunning ? SCHEDULED : STARTED;
   server.saves.begin((error) => {
+    if (error !== undefined) reply = failed(error);
+  });
+  return reply;
+}
+
+/** A failure after the reply appears in the replica's log, and in `aof_last_bgrewrite_status` of INFO. */
+function rewriteInBackground({ server }: Caller): ClientReply {
+  if (server.saves.isRewriting) return REWRITE_IN_PROGRESS;
+  let reply: ClientReply = REWRITE_STARTED;
+  server.saves.rewrite((error) => {
     if (error !== undefined) reply = failed(error);
   });
   return reply;

@@ -41,7 +41,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
     syntax: 'ROLE',
     summary: 'Return the role in replication',
-    difference: 'Every replica is a master, because all accept writes',
+    difference: 'Depends on `replication-topology`. The Redis port accepts writes in either role',
     group: 'server',
     since: 2,
     flags: ['noscript', 'loading', 'stale', 'fast'],
@@ -82,7 +82,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   ...(['REPLICAOF', 'SLAVEOF'] as const).map((name) =>
     connectionCommand({
       syntax: `${name} host port`,
-      summary: 'Confirm that the server is a master. Accepts only the arguments NO ONE',
+      summary: 'Has no effect. Accepts only the arguments NO ONE',
       difference: 'Replicating from another server is not supported',
       group: 'server',
       since: 4,
@@ -208,14 +208,11 @@ function acknowledging(status: ReplicaStatus): number {
   return Math.max(connected, Math.floor(voters.length / 2));
 }
 
-/** Every replica accepts writes: to its clients it is a master, and the other members are its replicas. */
 function role({ server }: Caller): ClientReply {
-  const status = server.topology.announced();
-  const others = status.members.filter((member) => member.id !== status.id);
-  const replicas = others.map(({ addresses }): Reply => [
-    addresses.host,
-    String(addresses.redisPort),
-    String(status.applied),
-  ]);
-  return ['master', status.applied, replicas];
+  const status = server.topology.status();
+  const { master, replicas } = server.topology.roles(status);
+  if (master !== undefined)
+    return ['slave', master.host, master.port, master.connected ? 'connected' : 'connect', status.applied];
+  const listed = replicas.map(({ host, port, offset }): Reply => [host, String(port), String(offset)]);
+  return ['master', status.applied, listed];
 }

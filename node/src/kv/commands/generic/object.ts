@@ -38,7 +38,7 @@ export const OBJECT_COMMANDS: readonly Command[] = [
         syntax: 'IDLETIME key',
         summary: 'Return the time since the last access',
         difference:
-          'Requires an LRU policy. Fails under LFU, as in Redis. Returns 0 under other policies, in transactions, and in scripts that may write',
+          'Requires an LRU policy or `track-idle-time`, and returns 0 otherwise. Fails under LFU, as in Redis. Returns 0 in transactions and in scripts that may write',
         keys: [keyAt(2, 'RO')],
       },
       {

@@ -42,6 +42,7 @@ export const SETTINGS_COMMANDS: readonly Command[] = [
     code: INTERNAL.settings,
     since: 4,
     flags: ['write'],
+    versionOfArguments: versionOfSettings,
     run(store, args) {
       const changes = changesIn(store, args, true);
       if (args[0] === 'manage') return manage(store, changes);
