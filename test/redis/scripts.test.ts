@@ -72,7 +72,7 @@ test('scripts on a cluster', async (t) => {
       '0',
     );
     await eventually('the message is written', () =>
-      cluster.lines(0).find((line) => line.includes('jobs left: 3 €\\u202e')),
+      cluster.lines(0).find((line) => line.includes('a script logged: jobs left: 3 €\\u202e')),
     );
   });
 

@@ -60,7 +60,8 @@ function sentenceOf(event: ReplicaEvent): string {
     case 'retired':
       return `stopping permanently: ${event.reason}`;
     case 'notice':
-      return event.text;
+      // The text format omits the event name, and a script must not speak in the name of the replica.
+      return event.name === 'script-log' ? `a script logged: ${event.text}` : event.text;
     case 'roundDone':
       return `slot ${event.slot} chosen: ${event.commands} commands, ${milliseconds(event.durationMs)}`;
     case 'applied':
