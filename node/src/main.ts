@@ -572,6 +572,7 @@ function makeClientServers(
   const queries = started.replica.peerQueries;
   const agreement = new MasterAgreement({
     replica: served,
+    availability,
     queries,
     sentinel,
     clock: () => performance.now(),

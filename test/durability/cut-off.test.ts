@@ -3,14 +3,17 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import { test } from 'node:test';
 import { RawClient } from '../../node/src/resp/testing/raw-client.ts';
-import { inTime } from '../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../node/src/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
+import { RespConnection } from '../testing/resp-connection.ts';
+
+const SHORT_TIMEOUT = {
+  program: path.join(import.meta.dirname, '../programs/testing/replica-with-options.ts'),
+  environment: { REPLICA_OPTIONS: '--quorum-loss-timeout=4s' },
+};
 
 test('a replica that is cut off keeps only stale readers, and answers new connections with errors', async (t) => {
-  const cluster = await RealCluster.start(t, 3, {
-    program: path.join(import.meta.dirname, '../programs/testing/replica-with-options.ts'),
-    environment: { REPLICA_OPTIONS: '--quorum-loss-timeout=4s' },
-  });
+  const cluster = await RealCluster.start(t, 3, SHORT_TIMEOUT);
   const { redisPort, httpPort } = cluster.address(0);
   const open = async (request: string, reply = ''): Promise<RawClient> => {
     const client = await RawClient.open(redisPort);
@@ -37,4 +40,29 @@ test('a replica that is cut off keeps only stale readers, and answers new connec
   await stale.ask('GET k\n', '$1\r\nv\r\n');
   for (const request of ['GET k', 'BRPOP jobs 0'])
     await (await open(request)).expectMatch(/^-CLUSTERDOWN no leader is known/);
+});
+
+test('the Sentinel of a replica that is cut off closes its subscribers, and stops naming that replica', async (t) => {
+  const cluster = await RealCluster.start(t, 3, { ...SHORT_TIMEOUT, sentinel: { masterName: 'm' } });
+  const namedBy = async (index: number): Promise<string> => {
+    const connection = await RespConnection.open(cluster.sentinelPort(index));
+    const reply = await connection.ask('SENTINEL', 'get-master-addr-by-name', 'm');
+    connection.close();
+    return reply ?? '';
+  };
+  const namesItself = async (index: number): Promise<boolean> =>
+    (await namedBy(index)).endsWith(`\n${cluster.address(index).redisPort}\r\n`);
+  const { master } = await eventually('a Sentinel names its own replica', async () => {
+    for (const index of cluster.indexes) if (await namesItself(index)) return { master: index };
+    return undefined;
+  });
+  const subscriber = await RespConnection.open(cluster.sentinelPort(master));
+  await subscriber.ask('SUBSCRIBE', 'events');
+
+  const others = cluster.indexes.filter((index) => index !== master);
+  await cluster.kill(...others);
+  await eventually('clients are not sent back', async () => !(await namesItself(master)));
+  await eventually('the subscriber is disconnected', () => subscriber.isClosed);
+  for (const index of others) cluster.restart(index);
+  await eventually('a master is named again', async () => (await namedBy(master)).startsWith('*2'));
 });

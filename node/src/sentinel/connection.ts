@@ -20,6 +20,8 @@ const TOO_LARGE = new ErrorReply(
 );
 
 export class SentinelConnection {
+  /** The monotonic time at which the client connected. */
+  readonly openedMs = performance.now();
   readonly session: Session;
   readonly #socket: Socket;
   readonly #parser = new RequestParser(() => ({ argumentBytes: REQUEST_LIMIT, requestBytes: REQUEST_LIMIT }));

@@ -17,6 +17,8 @@ const QUERY = 'master';
 
 export interface MasterAgreementOptions {
   readonly replica: Pick<ReplicaApi, 'status' | 'definitions'>;
+  /** A replica that is cut off stays ready, but must not call back the clients that it has disconnected. */
+  readonly availability?: { readonly isCutOff: boolean };
   /** Other queries still reach the function that answers them when this object is created. */
   readonly queries: PeerQueryApi;
   /** Undefined if the Sentinel port is off. `masterAddress` leads to all replicas, and is named instead. */
@@ -44,7 +46,7 @@ export class MasterAgreement {
 
   /** Applies the local rules to the current status, and returns the resulting master. */
   named(status: ReplicaStatus): NamedMaster | undefined {
-    this.#named = nextMaster(this.#named, status, this.#options.clock());
+    this.#named = nextMaster(this.#named, this.#viewOf(status), this.#options.clock());
     return this.#named;
   }
 
@@ -71,8 +73,13 @@ export class MasterAgreement {
     this.#isAsking = true;
     queries.ask(asked, [QUERY], ([id] = []) => {
       this.#isAsking = false;
-      if (id !== undefined) this.#named = adoptedMaster(this.#named, replica.status(), Number(id));
+      if (id !== undefined)
+        this.#named = adoptedMaster(this.#named, this.#viewOf(replica.status()), Number(id));
     });
+  }
+
+  #viewOf(status: ReplicaStatus): ReplicaStatus {
+    return this.#options.availability?.isCutOff === true ? { ...status, ready: false } : status;
   }
 
   /** Only a Sentinel port that names single replicas shows that clients do not use a load balancer. */

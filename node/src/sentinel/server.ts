@@ -4,7 +4,7 @@ import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ConnectionLimiter } from '../net/connection-limits.ts';
-import type { ReplicaApi } from '../replica/replica-api.ts';
+import type { AvailabilityApi, ReplicaApi } from '../replica/replica-api.ts';
 import { addressText, TOO_MANY_CLIENTS } from '../resp/server.ts';
 import { createSocketServer } from '../resp/socket-server.ts';
 import type { Tls } from '../tls/tls.ts';
@@ -17,6 +17,8 @@ import { Session } from './session.ts';
 
 export interface SentinelServerOptions {
   readonly replica: Pick<ReplicaApi, 'status'>;
+  /** By default the replica is always available. */
+  readonly availability?: AvailabilityApi;
   readonly masterName: string;
   readonly agreement: MasterAgreement;
   /** See `SentinelState`. */
@@ -52,6 +54,7 @@ export class SentinelServer {
       refused: () => observer({ kind: 'clientCut', reason: 'too-many' }),
     });
     passwords?.onChange((current) => this.#closeRevokedClients(current));
+    options.availability?.onCutOff((beforeMs) => this.#closeCutOffClients(beforeMs));
   }
 
   /** `done` gets the system's error if the port cannot be bound. */
@@ -117,6 +120,15 @@ export class SentinelServer {
     }
     for (const event of [...masterEvents, ...replicaEvents])
       for (const connection of this.#connections) connection.publish(event);
+  }
+
+  /** Subscribers would miss the switches that the other Sentinels publish. */
+  #closeCutOffClients(beforeMs: number): void {
+    for (const connection of this.#connections) {
+      if (connection.openedMs > beforeMs) continue;
+      this.#options.observer({ kind: 'clientCut', reason: 'no-quorum' });
+      connection.destroy();
+    }
   }
 
   #closeRevokedClients(current: readonly Secret[]): void {
