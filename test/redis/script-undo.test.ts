@@ -8,6 +8,7 @@ import { queued, wordsArbitrary } from '../../node/src/kv/testing/commands.arbit
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { INTERNAL } from '../../node/src/kv/wrappers/internal-codes.ts';
 import { encodeTransaction } from '../../node/src/kv/wrappers/multi-exec.ts';
+import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { ErrorReply, type Reply } from '../../node/src/redis/reply.ts';
 import { Caller } from '../../node/src/kv/testing/caller.ts';
 import { restored, snapshotOf } from '../../node/src/snapshot/format/testing/store-snapshots.ts';
@@ -81,8 +82,8 @@ function apply(caller: Caller, ...commands: Words[]): { replies: Reply[]; work: 
 }
 
 /** Everything that watchers and subscribers get from now on. */
-function listen({ store }: Caller): unknown[] {
-  const heard: unknown[] = [];
+function listen({ store }: Caller): unknown[][] {
+  const heard: unknown[][] = [];
   const note = (...event: unknown[]): void => void heard.push(event);
   store.changes.setListener({
     forgottenThrough: 0,
@@ -97,6 +98,11 @@ function listen({ store }: Caller): unknown[] {
   store.effects.recordsKeys = true;
   store.effects.listener = (effects) => note(effects.filter(({ kind }) => kind !== 'command'));
   return heard;
+}
+
+/** A long string is reported as a handle that refers to its store. */
+function contentOf(value: unknown): unknown {
+  return (value as { read?: () => unknown } | undefined)?.read?.() ?? value;
 }
 
 function assertSameState(left: Caller, right: Caller): void {
@@ -115,7 +121,7 @@ for (const [title, family] of Object.entries(FAMILIES)) {
     maxLength: 30,
     size: 'max',
   });
-  const filled = (before: readonly Words[], version = 4): Caller => {
+  const filled = (before: readonly Words[], version = VERSION): Caller => {
     const caller = new Caller();
     caller.store.state.agreedVersion = version;
     apply(caller, script([...(FILLINGS[title] ?? []), ['COPY', 'a', 'b'], ...before]));
@@ -148,7 +154,11 @@ for (const [title, family] of Object.entries(FAMILIES)) {
             runAway();
             replies = apply(caller, script(after)).replies;
           });
-          return { heard, replies, snapshot: snapshot.toString('latin1') };
+          return {
+            heard: heard.map((event) => event.map(contentOf)),
+            replies,
+            snapshot: snapshot.toString('latin1'),
+          };
         });
         assert.deepEqual(first, second);
         assertSameState(tried, twin);
@@ -189,7 +199,11 @@ for (const [title, family] of Object.entries(FAMILIES)) {
             fail();
             replies = apply(caller, script(after)).replies;
           });
-          return { heard, replies, snapshot: snapshot.toString('latin1') };
+          return {
+            heard: heard.map((event) => event.map(contentOf)),
+            replies,
+            snapshot: snapshot.toString('latin1'),
+          };
         });
         assert.deepEqual(first, second);
         assertSameState(tried, twin);
