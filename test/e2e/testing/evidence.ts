@@ -6,7 +6,8 @@ const LOG_LINES = 60;
 
 export async function printEvidence(namespace: string): Promise<void> {
   const show = async (...args: string[]): Promise<void> => {
-    const { stdout, stderr } = await kubectl(['--namespace', namespace, ...args]);
+    // A request for the logs of a pod on a failed node gets no response.
+    const { stdout, stderr } = await kubectl(['--namespace', namespace, '--request-timeout=5s', ...args]);
     console.log(`\n$ kubectl ${args.join(' ')}\n${stdout}${stderr}`.trimEnd());
   };
   await show('get', 'pxc,statefulsets,pods,pvc,services,pdb,endpointslices', '-o', 'wide');

@@ -17,7 +17,7 @@ export interface KubeObject {
 }
 
 export interface Pod extends KubeObject {
-  readonly spec: { readonly containers: readonly { readonly image: string }[] };
+  readonly spec: { readonly nodeName?: string; readonly containers: readonly { readonly image: string }[] };
   readonly status: {
     readonly phase: string;
     readonly podIP?: string;
@@ -59,9 +59,12 @@ export const isReady = (pod: Pod): boolean =>
 
 export class Namespace {
   readonly name: string;
+  /** The fields of a pod's spec that decide where the story's own programs run. */
+  readonly programPlacement: object;
 
-  constructor(name: string) {
+  constructor(name: string, programPlacement: object = {}) {
     this.name = name;
+    this.programPlacement = programPlacement;
   }
 
   run(...args: string[]): Promise<Answer> {

@@ -20,7 +20,7 @@ export interface ProgramPod {
 export async function startProgramPod(namespace: Namespace, program: ProgramPod): Promise<Pod> {
   const { name } = program;
   await namespace.apply(sourcesOf(program));
-  await namespace.apply(podOf(program));
+  await namespace.apply(podOf(program, namespace.programPlacement));
   return await until(`${name} runs`, START_MS, async () => {
     const pod = await namespace.find<Pod>('pod', name);
     return pod !== undefined && isReady(pod) ? { done: pod } : { yet: `it is ${pod?.status.phase}` };
@@ -38,12 +38,13 @@ function sourcesOf({ name, files }: ProgramPod): object {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data };
 }
 
-function podOf({ name, files, env = [], readiness }: ProgramPod): object {
+function podOf({ name, files, env = [], readiness }: ProgramPod, placement: object): object {
   return {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name, labels: { 'paxoskv.dev/e2e': 'client' } },
     spec: {
+      ...placement,
       restartPolicy: 'Never',
       automountServiceAccountToken: false,
       terminationGracePeriodSeconds: 1,

@@ -10,6 +10,7 @@ import { printEvidence } from './evidence.ts';
 import { NODE_IMAGE } from '../images.ts';
 import { Namespace } from './kube.ts';
 import { Load } from './load.ts';
+import { Nodes, ON_CONTROL_PLANE } from './nodes.ts';
 import { Operator } from './operator.ts';
 
 /** Small, since the machine may be small. */
@@ -27,6 +28,8 @@ export interface World {
   readonly context: TestContext;
   readonly namespace: Namespace;
   readonly operator: Operator;
+  /** Has no workers unless the story asks for them. */
+  readonly nodes: Nodes;
   /** Prints a message with the elapsed time. */
   readonly log: (line: string) => void;
   /** Creates a cluster and waits until it is healthy. */
@@ -38,19 +41,30 @@ export interface StoryOptions {
   readonly operators?: number;
   /** False: the story installs the operator itself. */
   readonly installed?: boolean;
+  /** The story is skipped unless the cluster has this many worker nodes that can be made to fail. */
+  readonly workers?: number;
 }
 
 export function story(
   name: string,
   body: (world: World) => Promise<void>,
-  { operators = 1, installed = true }: StoryOptions = {},
+  { operators = 1, installed = true, workers = 0 }: StoryOptions = {},
 ): void {
   const skip =
     process.env['KUBECONFIG'] === undefined
       ? 'no KUBECONFIG: npm run test:e2e finds or makes a cluster'
       : false;
   void test(name, { skip }, async (context) => {
-    const namespace = new Namespace(`${NAME_PREFIX}-${randomBytes(3).toString('hex')}`);
+    const nodes = await Nodes.find(workers);
+    if ('missing' in nodes) {
+      context.skip(nodes.missing);
+      return;
+    }
+    context.after(() => nodes.restore());
+    const namespace = new Namespace(
+      `${NAME_PREFIX}-${randomBytes(3).toString('hex')}`,
+      workers > 0 ? ON_CONTROL_PLANE : {},
+    );
     await applyDefinition();
     await mustKubectl(['apply', '--server-side', '-f', '-'], {
       apiVersion: 'v1',
@@ -71,6 +85,7 @@ export function story(
         context,
         namespace,
         operator,
+        nodes,
         log,
         createCluster: clusterCreator(namespace, log),
         load: (cluster) => Load.start(cluster),
