@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import type { Dashboard, Panel } from '@grafana/grafana-foundation-sdk/dashboard';
+import type { Dashboard, Panel, RowPanel } from '@grafana/grafana-foundation-sdk/dashboard';
 import type { Dataquery } from '@grafana/grafana-foundation-sdk/prometheus';
 import { dashboardFiles } from './dashboards.ts';
 
@@ -31,7 +31,11 @@ function headingsOf(page: string): string[] {
 }
 
 function panelsOf({ panels = [] }: Dashboard): Panel[] {
-  return panels.filter((panel): panel is Panel => panel.type !== 'row');
+  return panels.flatMap((panel) => ('panels' in panel ? panel.panels : [panel]));
+}
+
+function rowsOf({ panels = [] }: Dashboard): RowPanel[] {
+  return panels.filter((panel) => 'panels' in panel);
 }
 
 function expressionsOf(panel: Panel): string[] {
@@ -52,7 +56,7 @@ for (const { name, dashboard } of dashboardFiles()) {
   });
 
   test(`${name}: every panel, row or chapter that a description refers to exists`, () => {
-    const titles = (dashboard.panels ?? []).map(({ title = '' }) => title);
+    const titles = [...rowsOf(dashboard), ...panels].map(({ title = '' }) => title);
     for (const { title: from = '', description = '' } of panels)
       for (const [, page, title = ''] of description.matchAll(/(?:(docs\/[\w/-]+\.md), )?"([A-Z][^"]*)"/g)) {
         const known = page === undefined ? titles : headingsOf(page);
@@ -63,7 +67,7 @@ for (const { name, dashboard } of dashboardFiles()) {
   test(`${name}: no two panels have the same title or id`, () => {
     const titles = panels.map(({ title }) => title);
     assert.deepEqual(titles, [...new Set(titles)]);
-    const ids = (dashboard.panels ?? []).map(({ id }) => id);
+    const ids = [...rowsOf(dashboard), ...panels].map(({ id }) => id);
     assert.equal(new Set(ids).size, ids.length);
   });
 
@@ -134,4 +138,15 @@ test('each dashboard has its own uid, and links lead to existing dashboards', ()
   const linked = [...JSON.stringify(files).matchAll(/"\/d\/([\w-]+)/g)].map(([, uid]) => uid);
   assert.ok(linked.length > 0);
   for (const uid of linked) assert.ok(uids.includes(uid), uid);
+});
+
+test('the cluster dashboard opens one screen, which has the status and the round latency', () => {
+  const { panels = [] } =
+    dashboardFiles().find(({ name }) => name === 'paxoskv-cluster.json')?.dashboard ?? {};
+  const open = panels.filter(({ type }) => type !== 'row');
+  assert.equal(open[0]?.title, 'Status');
+  assert.ok(open.some(({ title }) => title === 'Round latency, p99'));
+  // A unit of the grid is 38 pixels high, so a laptop shows about 18 of them.
+  for (const { title, gridPos } of open)
+    assert.ok(gridPos !== undefined && gridPos.y + gridPos.h <= 18, title);
 });

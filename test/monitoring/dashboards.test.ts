@@ -1,7 +1,8 @@
 /**
  * Tests the dashboards against a real Prometheus that scrapes live replicas and the operator, with the labels
  * that the monitors attach. Every query of every panel must return data for every choice of the variables,
- * also with a replica down and after a leader change. Injected faults must change what the panels show.
+ * also with a replica down and after a leader change. Injected faults must change what the panels show, and
+ * missing data must never be green.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -27,6 +28,9 @@ const [FLEET, CLUSTER, OPERATOR] = ['fleet', 'cluster', 'operator'].map(
 
 /** More than a subscriber may leave unread. */
 const [LARGE_BYTES, UNREAD_MESSAGES] = [1024 * 1024, 64];
+const NO_DATA = /^#6e7079: no data$/;
+const NOT_GREEN = /^(?!.*green)/;
+const ZERO = /^green: 0$/;
 const PODS = ['demo-0', 'demo-1', 'demo-2'];
 const ONE_CLUSTER: Choices = { namespace: ['shop'], cluster: ['demo'] };
 const FLEET_CHOICES: readonly Choices[] = [{}, ONE_CLUSTER];
@@ -36,14 +40,13 @@ const OPERATOR_CHOICES: readonly Choices[] = [
   { namespace: [OPERATOR_NAMESPACE], pod: [OPERATOR_POD] },
 ];
 
-/** Two selections: "All" for every variable, and a single value for every variable. */
+/** The default selection, which is all pods of `demo`, and each pod alone. */
 function choicesOfCluster(pods: readonly string[]): Choices[] {
-  return [{}, ONE_CLUSTER, ...pods.map((pod) => ({ ...ONE_CLUSTER, pod: [pod] }))];
+  return [{}, ...pods.map((pod) => ({ ...ONE_CLUSTER, pod: [pod] }))];
 }
 
 const FURTHER_CHOICES: readonly Choices[] = [
-  { namespace: ['shop'] },
-  { namespace: ['shop', 'stage'], cluster: ['demo', 'single'], pod: ['demo-0', 'single-0'] },
+  { ...ONE_CLUSTER, pod: ['demo-0', 'demo-1'] },
   { namespace: ['stage'], cluster: ['single'] },
   { namespace: ['stage'], cluster: ['single'], pod: ['single-0'] },
 ];
@@ -60,6 +63,10 @@ test(
       withAnotherLeader,
       whenAClientGoesTooFar,
       whenTheOperatorFails,
+      withoutAQuorum,
+      withoutReplicas,
+      withoutTheOperator,
+      withoutScrapeTargets,
     ]) {
       const startedMs = performance.now();
       await act(scene);
@@ -71,8 +78,8 @@ test(
 async function variablesListWhatThereIs(scene: DashboardScene): Promise<void> {
   assert.deepEqual(await scene.listed(CLUSTER), {
     namespace: ['shop', 'stage'],
-    cluster: ['demo', 'single'],
-    pod: [...PODS, 'single-0'],
+    cluster: ['demo'],
+    pod: PODS,
   });
   assert.deepEqual(await scene.listed(FLEET), { namespace: ['shop'], cluster: ['demo'] });
   assert.deepEqual(await scene.listed(OPERATOR), { namespace: [OPERATOR_NAMESPACE], pod: [OPERATOR_POD] });
@@ -90,6 +97,17 @@ async function whenAllIsWell(scene: DashboardScene): Promise<void> {
   await scene.shows(FLEET, 'Unreachable replicas', (count) => count === 0);
   await scene.shows(OPERATOR, 'Leader', (count) => count === 1);
   await scene.shows(OPERATOR, 'Failed requests', (rate) => rate === 0);
+  await scene.looks(
+    CLUSTER,
+    { Status: /^green: serving$/, Leader: /^green: demo-\d$/, 'Failed commands': ZERO },
+    { others: /: \d/ },
+  );
+  await scene.looks(FLEET, {
+    'Not available': ZERO,
+    'Quorum lost or unknown': ZERO,
+    Degraded: ZERO,
+    'demo / Quorum': /^green/,
+  });
 }
 
 async function withAReplicaDown(scene: DashboardScene): Promise<void> {
@@ -99,6 +117,7 @@ async function withAReplicaDown(scene: DashboardScene): Promise<void> {
   await demo.kill(lost);
   await scene.shows(FLEET, 'Unreachable replicas', (count) => count === 1);
   await scene.shows(CLUSTER, 'Spare voters', (count) => count === 0, ONE_CLUSTER);
+  await scene.looks(CLUSTER, { Status: /^orange: degraded$/ });
   await scene.window();
   const ofTheLost: Choices = { ...ONE_CLUSTER, pod: [pod] };
   const mayBeEmpty = ({ expression }: PanelQuery, choice: Choices): boolean =>
@@ -125,9 +144,11 @@ async function withAnotherLeader(scene: DashboardScene): Promise<void> {
   assert.deepEqual(await scene.faults(FLEET, FLEET_CHOICES), []);
   await namesTheLeader(scene);
   await scene.shows(CLUSTER, 'Leader changes', (count) => count > 0, ONE_CLUSTER);
+  await scene.looks(CLUSTER, { 'Leader changes': /^orange: \d+$/ });
+  await scene.looks(FLEET, { 'demo / Leader changes': /^orange: \d+$/ });
   const [annotation] = CLUSTER.annotations.list;
   assert.ok(annotation !== undefined);
-  assert.notDeepEqual(await prometheus.lately(filledIn(annotation.expr, CLUSTER, {}, {}), 60), []);
+  assert.notDeepEqual(await prometheus.lately(filledIn(annotation.expr, CLUSTER, ONE_CLUSTER, {}), 60), []);
 }
 
 async function namesTheLeader(scene: DashboardScene): Promise<void> {
@@ -168,7 +189,58 @@ async function whenTheOperatorFails(scene: DashboardScene): Promise<void> {
   await scene.shows(OPERATOR, 'Failed reconciles', (rate) => rate > 0);
   await scene.shows(FLEET, 'Clusters', (count) => count === 2);
   await scene.shows(FLEET, 'Quorum lost or unknown', (count) => count === 2);
+  await scene.looks(FLEET, { 'Not available': NOT_GREEN });
   assert.deepEqual(await scene.faults(OPERATOR, OPERATOR_CHOICES), []);
   operator.refuseThirdClusterAndEvents();
   await scene.showsOf(OPERATOR, 'Dropped events', {}, (count) => count > 0);
+}
+
+async function withoutAQuorum(scene: DashboardScene): Promise<void> {
+  await scene.demo.kill(0);
+  await scene.demo.kill(1);
+  await scene.looks(
+    CLUSTER,
+    {
+      Status: /^red: no leader$/,
+      Leader: /^red: none$/,
+      'Spare voters': /^red: quorum lost$/,
+      // The surviving replica still measures its disk.
+      'Free disk space': /: \d/,
+    },
+    { others: NOT_GREEN },
+  );
+}
+
+/** The other cluster is healthy, and must not hide the dead one. */
+async function withoutReplicas(scene: DashboardScene): Promise<void> {
+  await scene.demo.kill(2);
+  await scene.looks(CLUSTER, { Status: /^red: no response$/, Leader: /^red: none$/ }, { others: NO_DATA });
+  await scene.looks(FLEET, { 'demo / Status': /^red: no response$/, 'single / Status': /^green: serving$/ });
+}
+
+async function withoutTheOperator(scene: DashboardScene): Promise<void> {
+  await scene.operator.stopMetrics();
+  await scene.looks(
+    FLEET,
+    {
+      'Unreachable replicas': /^orange: 3$/,
+      'demo / Status': /^red: no response$/,
+      'demo / Quorum': NO_DATA,
+    },
+    { others: NO_DATA, choices: ONE_CLUSTER },
+  );
+  await scene.looks(OPERATOR, { Leader: /^red: 0$/ }, { others: NO_DATA });
+}
+
+/** When pods are deleted, even `up` disappears. No graph may then draw a line at 0. */
+async function withoutScrapeTargets(scene: DashboardScene): Promise<void> {
+  const choices: Choices = { namespace: ['gone'] };
+  await scene.looks(
+    CLUSTER,
+    { Status: /^red: no response$/, Leader: /^red: none$/ },
+    { others: NO_DATA, choices },
+  );
+  assert.deepEqual(await scene.panelsWithData(CLUSTER, choices), ['Status', 'Leader']);
+  assert.deepEqual(await scene.panelsWithData(FLEET, choices), []);
+  assert.deepEqual(await scene.panelsWithData(OPERATOR, choices), ['Leader']);
 }

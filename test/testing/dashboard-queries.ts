@@ -1,4 +1,5 @@
 /** The queries of a dashboard's file, with its variables filled in as Grafana would. */
+import type { FieldConfigSource } from '@grafana/grafana-foundation-sdk/dashboard';
 import { SCRAPE_INTERVAL_SECONDS } from './prometheus.ts';
 
 export interface DashboardVariable {
@@ -6,6 +7,7 @@ export interface DashboardVariable {
   readonly type: 'datasource' | 'query';
   readonly definition?: string;
   readonly allValue?: string;
+  readonly includeAll?: boolean;
 }
 
 export interface DashboardTarget {
@@ -21,7 +23,10 @@ export interface DashboardPanel {
   readonly description?: string;
   readonly targets?: readonly DashboardTarget[];
   readonly gridPos: { readonly x: number; readonly y: number; readonly w: number; readonly h: number };
-  readonly fieldConfig?: { readonly defaults: { readonly unit?: string; readonly thresholds?: object } };
+  readonly fieldConfig?: FieldConfigSource;
+  readonly options?: { readonly textMode?: string };
+  /** The panels of a collapsed row. */
+  readonly panels?: readonly DashboardPanel[];
 }
 
 export interface DashboardDocument {
@@ -39,13 +44,17 @@ export interface PanelQuery {
   readonly isInstant: boolean;
 }
 
-/** The selected values of each variable. Undefined means "All". */
+/**
+ * The selected values of each variable. Undefined means "All", or the first value if "All" is not offered.
+ */
 export type Choices = Readonly<Record<string, readonly string[] | undefined>>;
 
 export function queriesOf({ panels }: DashboardDocument): PanelQuery[] {
-  return panels.flatMap(({ title, targets = [] }) =>
-    targets.map(({ expr, instant = false }) => ({ panel: title, expression: expr, isInstant: instant })),
-  );
+  return panels
+    .flatMap((panel) => panel.panels ?? [panel])
+    .flatMap(({ title, targets = [] }) =>
+      targets.map(({ expr, instant = false }) => ({ panel: title, expression: expr, isInstant: instant })),
+    );
 }
 
 /** The first query of the panel with this title. */
@@ -90,11 +99,13 @@ export function filledIn(
 }
 
 function valueOf(
-  { allValue }: DashboardVariable,
+  { allValue, includeAll }: DashboardVariable,
   chosen: readonly string[] | undefined,
   all: readonly string[],
 ): string {
   if (chosen === undefined && allValue !== undefined) return allValue;
-  const values = (chosen ?? all).map((value) => value.replaceAll(/[.*+?^${}()|[\]\\]/g, String.raw`\\$&`));
+  const values = (chosen ?? (includeAll === true ? all : all.slice(0, 1))).map((value) =>
+    value.replaceAll(/[.*+?^${}()|[\]\\]/g, String.raw`\\$&`),
+  );
   return values.length === 1 ? (values[0] ?? '') : `(${values.join('|')})`;
 }

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { archiveDirectory, RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
+import { type Tiles, tilesOf } from './dashboard-colours.ts';
 import {
   type Choices,
   type DashboardDocument,
@@ -139,7 +140,40 @@ export class DashboardScene {
     );
   }
 
-  /** The values of each variable when all preceding variables are set to "All". */
+  /** Waits until the named tiles match their patterns, and all other tiles match `others`. */
+  async looks(
+    dashboard: DashboardDocument,
+    named: Readonly<Record<string, RegExp>>,
+    { others = /./, choices = {} }: { others?: RegExp; choices?: Choices } = {},
+  ): Promise<void> {
+    const listed = await this.listed(dashboard);
+    let tiles: Tiles = {};
+    const wrong = (): string[] =>
+      Object.keys({ ...tiles, ...named }).filter(
+        (title) => !(named[title] ?? others).test(tiles[title] ?? ''),
+      );
+    await poll(
+      () => `${dashboard.title} shows the right ${wrong().join('; ')}: ${JSON.stringify(tiles)}`,
+      async () => {
+        tiles = await tilesOf(dashboard, (expression) =>
+          this.prometheus.now(filledIn(expression, dashboard, choices, listed)),
+        );
+        return wrong().length === 0;
+      },
+    );
+  }
+
+  /** The panels that currently have a number to show. */
+  async panelsWithData(dashboard: DashboardDocument, choices: Choices): Promise<string[]> {
+    const listed = await this.listed(dashboard);
+    const titles = new Set<string>();
+    for (const { panel, expression } of queriesOf(dashboard))
+      if ((await this.prometheus.now(filledIn(expression, dashboard, choices, listed))).length > 0)
+        titles.add(panel);
+    return [...titles];
+  }
+
+  /** The values of each variable when all preceding variables have their defaults. */
   async listed(dashboard: DashboardDocument): Promise<Record<string, string[]>> {
     const listed: Record<string, string[]> = {};
     for (const { name, type, definition = '' } of dashboard.templating.list) {

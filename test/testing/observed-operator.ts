@@ -36,6 +36,7 @@ export class ObservedOperator {
   readonly #machine: WorldInApiServer;
   readonly #controller: PaxosClusterController;
   readonly #namespace: string;
+  readonly #health: HealthServer;
   /** The port that serves the metrics. */
   readonly port: number;
 
@@ -44,12 +45,14 @@ export class ObservedOperator {
     machine: WorldInApiServer,
     controller: PaxosClusterController,
     namespace: string,
+    health: HealthServer,
     port: number,
   ) {
     this.#server = server;
     this.#machine = machine;
     this.#controller = controller;
     this.#namespace = namespace;
+    this.#health = health;
     this.port = port;
   }
 
@@ -109,9 +112,14 @@ export class ObservedOperator {
     election.start();
     await election.acquired();
     await controller.start();
-    const operator = new ObservedOperator(server, machine, controller, namespace, port);
+    const operator = new ObservedOperator(server, machine, controller, namespace, health, port);
     await operator.#found(t);
     return operator;
+  }
+
+  /** To Prometheus, the operator is then dead. */
+  async stopMetrics(): Promise<void> {
+    await this.#health.stop();
   }
 
   /** Creates a second cluster, whose Services the API server refuses. */

@@ -1,11 +1,11 @@
 /** The state of the replicas, and the outcomes of commands. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
+import { POD_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
-import { CLUSTER_LABEL, ofClusters, ofPods, PER_POD, NO_ARCHIVER } from '../panels/label-selectors.ts';
+import { CLUSTER_LABEL, ofClusters, ofPods, PER_POD } from '../panels/label-selectors.ts';
 import { type Query, units } from '../panels/panel.ts';
-import { orNone, rate, sum } from '../panels/promql.ts';
-import { CRITICAL, NEUTRAL, OK, warnBelow, warnIfAny, WARNING } from '../panels/thresholds.ts';
-import { timeline } from '../panels/timeline.ts';
+import { orNone, orZero, rate, sum } from '../panels/promql.ts';
+import { warnBelow, warnIfAny } from '../panels/thresholds.ts';
 import { spareVoters } from './shared-queries.ts';
 
 /** Values of the label `outcome`, with their legends. */
@@ -19,25 +19,6 @@ const OUTCOMES: readonly (readonly [string, string])[] = [
 export const availability: PanelRow = {
   title: 'Availability',
   panels: [
-    timeline({
-      title: 'Replicas',
-      shows: 'The state of each selected pod.',
-      normal:
-        'One pod is the leader, and the others are followers. A rolling restart shows one short gap for each pod, with the leader last.',
-      ifNot:
-        'If a pod does not respond, the process is down or Prometheus cannot reach port 9379. Run `kubectl get pods` and `kubectl logs --previous`. If a pod is not ready, `kubectl exec POD -- paxosctl status` shows the reason. A replica that is catching up becomes ready automatically.',
-      query: {
-        expression: `1 + ${ofPods('paxoskv_is_ready')} + ${ofPods('paxoskv_is_leader')} or on(namespace, pod) 0 * ${ofPods('up', NO_ARCHIVER)}`,
-        legend: '{{pod}}',
-      },
-      valueTexts: [
-        { value: 0, text: 'no response', color: CRITICAL },
-        { value: 1, text: 'not ready', color: WARNING },
-        { value: 2, text: 'follower', color: OK },
-        { value: 3, text: 'leader', color: NEUTRAL },
-      ],
-      width: 12,
-    }),
     graph({
       title: 'Spare voters over time',
       shows: 'How many more voters each cluster can lose before it loses its quorum.',
@@ -47,7 +28,7 @@ export const availability: PanelRow = {
       queries: [{ expression: spareVoters(), legend: `{{${CLUSTER_LABEL}}}` }],
       unit: units.count,
       thresholds: warnBelow(0, 1),
-      width: 6,
+      width: 12,
     }),
     graph({
       title: 'Links down',
@@ -63,7 +44,7 @@ export const availability: PanelRow = {
       ],
       unit: units.count,
       thresholds: warnIfAny(),
-      width: 6,
+      width: 12,
     }),
     graph({
       title: 'Commands by outcome',
@@ -75,7 +56,7 @@ export const availability: PanelRow = {
         'Commands are `not done` if there is no leader, quorum, disk space or quota left, or if too many requests are queued. The outcome is `unknown` if the cluster makes no progress while a write is pending. Clients that must know the outcome should use sessions (docs/concepts/exactly-once.md).',
       queries: OUTCOMES.map(([outcome, legend]): Query => {
         const counted = sum(rate(ofPods('paxoskv_commands_total', `outcome="${outcome}"`)));
-        return { expression: `${counted} or on() vector(0)`, legend };
+        return { expression: orZero(counted, POD_RESPONDS), legend };
       }),
       unit: units.perSecond,
       width: 12,
@@ -92,6 +73,7 @@ export const availability: PanelRow = {
           expression: orNone(
             `${sum(rate(ofPods('paxoskv_commands_total', 'outcome=~"not-done|unknown"')), 'command, outcome')} > 0`,
             'command',
+            POD_RESPONDS,
           ),
           legend: '{{command}} {{outcome}}',
         },

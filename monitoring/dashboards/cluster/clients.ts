@@ -1,5 +1,6 @@
 /** Connections, refused clients and watches. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
+import { POD_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
 import { ofPods, PER_POD } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
@@ -93,7 +94,11 @@ export const clients: PanelRow = {
         '`slow` means that the client reads too slowly. `compacted` means that the watch started at a revision that is no longer in the history. `too-many` means that a limit was reached (docs/reference/limits.md).',
       queries: [
         {
-          expression: orNone(sum(increase(ofPods('paxoskv_watches_ended_total')), 'reason'), 'reason'),
+          expression: orNone(
+            sum(increase(ofPods('paxoskv_watches_ended_total')), 'reason'),
+            'reason',
+            POD_RESPONDS,
+          ),
           legend: '{{reason}}',
         },
       ],

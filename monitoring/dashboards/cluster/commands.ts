@@ -1,5 +1,6 @@
 /** Commands of the clients. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
+import { POD_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
 import { ofClusters, ofPods, PER_POD } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
@@ -17,7 +18,7 @@ export const commands: PanelRow = {
         'If a new command appears, find the client that was recently deployed. Note that `KEYS`, and `SCAN` with a pattern, read all keys. If the rate drops to 0 while clients are connected, see "Availability".',
       queries: [
         {
-          expression: orNone(sum(rate(ofPods('paxoskv_commands_total')), 'command'), 'command'),
+          expression: orNone(sum(rate(ofPods('paxoskv_commands_total')), 'command'), 'command', POD_RESPONDS),
           legend: '{{command}}',
         },
       ],
@@ -37,6 +38,7 @@ export const commands: PanelRow = {
           expression: orNone(
             quantile(0.99, ofPods, 'paxoskv_command_duration_seconds', 'command'),
             'command',
+            POD_RESPONDS,
           ),
           legend: '{{command}}',
         },
@@ -53,7 +55,7 @@ export const commands: PanelRow = {
         'If one follower receives all commands, it has to forward them all. Connect the clients to the leader, or spread them across the pods.',
       queries: [
         {
-          expression: orNone(sum(rate(ofPods('paxoskv_commands_total')), PER_POD), 'pod'),
+          expression: orNone(sum(rate(ofPods('paxoskv_commands_total')), PER_POD), 'pod', POD_RESPONDS),
           legend: '{{pod}}',
         },
       ],

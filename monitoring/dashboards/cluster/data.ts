@@ -1,5 +1,6 @@
 /** The stored data, its quota and the members. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
+import { CLUSTER_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
 import { CLUSTER_LABEL, ofClusters, ofPods, PER_CLUSTER } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
@@ -29,7 +30,10 @@ export const data: PanelRow = {
       queries: [
         { expression: max(ofClusters('paxoskv_data_bytes'), PER_CLUSTER), legend: `{{${CLUSTER_LABEL}}}` },
         {
-          expression: orZero(`${max(ofClusters('paxoskv_data_quota_bytes'), PER_CLUSTER)} > 0`),
+          expression: orZero(
+            `${max(ofClusters('paxoskv_data_quota_bytes'), PER_CLUSTER)} > 0`,
+            CLUSTER_RESPONDS,
+          ),
           legend: `quota {{${CLUSTER_LABEL}}}`,
         },
       ],
@@ -48,6 +52,7 @@ export const data: PanelRow = {
               `${ofClusters('paxoskv_data_bytes')} / (${ofClusters('paxoskv_data_quota_bytes')} > 0)`,
               PER_CLUSTER,
             ),
+            CLUSTER_RESPONDS,
           ),
           legend: `{{${CLUSTER_LABEL}}}`,
         },

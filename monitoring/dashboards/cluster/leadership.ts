@@ -1,5 +1,6 @@
 /** Leader changes and their usual cause, the links between replicas. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
+import { POD_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
 import { CLUSTER_LABEL, ofClusters, ofPods, PER_CLUSTER, PER_POD } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
@@ -51,6 +52,7 @@ export const leadership: PanelRow = {
           expression: orNone(
             `${quantile(0.99, ofPods, 'paxoskv_peer_round_trip_seconds', `${PER_CLUSTER}, pod, peer`)} ${WITH_ADDRESS}`,
             'pod',
+            POD_RESPONDS,
           ),
           legend: '{{pod}} to {{address}}',
         },
@@ -67,7 +69,7 @@ export const leadership: PanelRow = {
         "A follower that sends a lot of data is transferring a snapshot or part of its log to a replica that is catching up. If traffic approaches the network's capacity, there are too many writes, or the values are too large.",
       queries: [
         {
-          expression: orZero(sum(rate(ofPods('paxoskv_peer_sent_bytes_total')), PER_POD)),
+          expression: orZero(sum(rate(ofPods('paxoskv_peer_sent_bytes_total')), PER_POD), POD_RESPONDS),
           legend: '{{pod}}',
         },
       ],
@@ -85,6 +87,7 @@ export const leadership: PanelRow = {
           expression: orNone(
             `${sum(increase(ofPods('paxoskv_peer_link_failures_total')), `${PER_POD}, peer`)} > 0`,
             'pod',
+            POD_RESPONDS,
           ),
           legend: '{{pod}} {{peer}}',
         },

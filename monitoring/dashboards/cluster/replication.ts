@@ -1,5 +1,6 @@
 /** The position of each replica in the log, and how replicas catch up. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
+import { LEADER_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
 import { ofPods, PER_POD } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
@@ -28,7 +29,12 @@ export const replication: PanelRow = {
       normal: '0 when idle, and a few hundred under load.',
       ifNot:
         'Interpret this like "Lag by replica", except that this value is exact. For a replica that is down, it shows how much the replica has missed.',
-      queries: [{ expression: orNone(`${LAG_BY_LEADER} ${WITH_ADDRESS}`, 'address'), legend: '{{address}}' }],
+      queries: [
+        {
+          expression: orNone(`${LAG_BY_LEADER} ${WITH_ADDRESS}`, 'address', LEADER_RESPONDS),
+          legend: '{{address}}',
+        },
+      ],
       unit: units.count,
       thresholds: warnAbove(1_000, 10_000),
       width: 8,

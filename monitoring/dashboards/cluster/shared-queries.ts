@@ -2,17 +2,18 @@
 import { ofClusters, ofPods, PER_CLUSTER } from '../panels/label-selectors.ts';
 import { max, sum } from '../panels/promql.ts';
 
+export const VOTERS: string = max(ofClusters('paxoskv_members', 'role="voter"'), PER_CLUSTER);
+export const READY_VOTERS: string = sum(
+  `${ofClusters('paxoskv_is_ready')} * (1 - ${ofClusters('paxoskv_is_learner')})`,
+  PER_CLUSTER,
+);
+
 /**
  * For each cluster, how many more voters it can lose before it loses its quorum; negative: the quorum is
  * lost. No value for a cluster of which no replica responds.
  */
 export function spareVoters(): string {
-  const readyVoters = sum(
-    `${ofClusters('paxoskv_is_ready')} * (1 - ${ofClusters('paxoskv_is_learner')})`,
-    PER_CLUSTER,
-  );
-  const voters = max(ofClusters('paxoskv_members', 'role="voter"'), PER_CLUSTER);
-  return `${readyVoters} - floor(${voters} / 2) - 1`;
+  return `${READY_VOTERS} - floor(${VOTERS} / 2) - 1`;
 }
 
 /**

@@ -1,10 +1,12 @@
 /** A table of all clusters, with the most important columns first. */
 import { CLUSTER_UID } from '../cluster/cluster.ts';
 import { LAG_BY_LEADER, spareVoters } from '../cluster/shared-queries.ts';
+import { STATUS, STATUS_TEXTS } from '../cluster/status.ts';
 import type { PanelRow } from '../panels/dashboard-layout.ts';
+import { LEADER_IS_KNOWN } from '../panels/evidence.ts';
 import { CLUSTER_LABEL, ofClusters, PER_CLUSTER } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
-import { increase, max, min, quantile, rate, SHOWN_RANGE, sum } from '../panels/promql.ts';
+import { increase, max, min, onlyWhile, quantile, rate, SHOWN_RANGE, sum } from '../panels/promql.ts';
 import { table } from '../panels/table.ts';
 import { CRITICAL, NEUTRAL, OK, warnAbove, warnBelow, warnIfAny, WARNING } from '../panels/thresholds.ts';
 import { condition, perCluster, shouldBeFalse, shouldBeTrue } from './operator-status.ts';
@@ -19,16 +21,17 @@ export const clusters: PanelRow = {
     table({
       title: 'All clusters',
       shows:
-        "One row per cluster, with the operator's status on the left and the replicas' metrics on the right. The name links to the cluster's dashboard.",
+        "One row per cluster. The columns from Available to Wanted come from the operator, and the others from the replicas. The name links to the cluster's dashboard.",
       normal:
         'All cells are green, and all desired replicas are ready. Clusters of three or more replicas have at least one spare voter.',
       ifNot:
-        'Look at red cells first, which mean that a cluster is unavailable or has no quorum. If the right half is empty, no replica responds, or Prometheus is not scraping them (check `spec.monitoring.monitor` and the network policies). If the left half is empty, Prometheus is not scraping the operator, or the operator has no leader.',
+        'Look at red cells first, which mean that a cluster is unavailable or has no quorum. If the columns of the replicas have no data, no replica responds, or Prometheus is not scraping them (check `spec.monitoring.monitor` and the network policies). If those of the operator have none, Prometheus is not scraping the operator, or the operator has no leader.',
       keys: [
         { label: 'namespace', title: 'Namespace' },
         { label: CLUSTER_LABEL, title: 'Cluster' },
       ],
       columns: [
+        { title: 'Status', expression: STATUS, unit: units.count, valueTexts: STATUS_TEXTS },
         {
           title: 'Available',
           expression: condition('Available'),
@@ -78,7 +81,11 @@ export const clusters: PanelRow = {
         },
         {
           title: 'Leader changes',
-          expression: max(increase(ofClusters('paxoskv_leader_changes_total'), SHOWN_RANGE), PER_CLUSTER),
+          expression: onlyWhile(
+            max(increase(ofClusters('paxoskv_leader_changes_total'), SHOWN_RANGE), PER_CLUSTER),
+            LEADER_IS_KNOWN,
+            PER_CLUSTER,
+          ),
           unit: units.count,
           thresholds: warnIfAny(),
         },
@@ -89,7 +96,11 @@ export const clusters: PanelRow = {
         },
         {
           title: 'Latency, p99',
-          expression: quantile(0.99, ofClusters, 'paxoskv_command_duration_seconds', PER_CLUSTER),
+          expression: onlyWhile(
+            quantile(0.99, ofClusters, 'paxoskv_command_duration_seconds', PER_CLUSTER),
+            LEADER_IS_KNOWN,
+            PER_CLUSTER,
+          ),
           unit: units.seconds,
           thresholds: warnAbove(0.1, 1),
         },

@@ -1,5 +1,6 @@
 /** The most important values over time, one line for each cluster. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
+import { CLUSTER_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
 import { CLUSTER_LABEL, ofClusters, PER_CLUSTER } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
@@ -31,7 +32,11 @@ export const comparison: PanelRow = {
         'If all clusters drop together, check the network and the nodes that they share. If one cluster drops, open its dashboard.',
       queries: [
         {
-          expression: orNone(sum(rate(ofClusters('paxoskv_commands_total')), PER_CLUSTER), CLUSTER_LABEL),
+          expression: orNone(
+            sum(rate(ofClusters('paxoskv_commands_total')), PER_CLUSTER),
+            CLUSTER_LABEL,
+            CLUSTER_RESPONDS,
+          ),
           legend: LEGEND,
         },
       ],

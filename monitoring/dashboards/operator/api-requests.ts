@@ -1,5 +1,6 @@
 /** Requests to the API server, and the informers' watches. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
+import { OPERATOR_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
 import { ofOperator } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
@@ -19,7 +20,11 @@ export const apiRequests: PanelRow = {
         'Constant PATCH requests from an idle operator mean that another program is reverting its changes. `kubectl get --show-managed-fields` shows which program.',
       queries: [
         {
-          expression: orNone(sum(rate(ofOperator('rest_client_requests_total')), 'method, code'), 'method'),
+          expression: orNone(
+            sum(rate(ofOperator('rest_client_requests_total')), 'method, code'),
+            'method',
+            OPERATOR_RESPONDS,
+          ),
           legend: '{{method}} {{code}}',
         },
       ],
@@ -38,6 +43,7 @@ export const apiRequests: PanelRow = {
           expression: orNone(
             `${sum(rate(ofOperator('rest_client_requests_total', FAILED)), 'method, code')} > 0`,
             'method',
+            OPERATOR_RESPONDS,
           ),
           legend: '{{method}} {{code}}',
         },
@@ -73,6 +79,7 @@ export const apiRequests: PanelRow = {
           expression: orNone(
             sum(increase(ofOperator('paxoskv_operator_informer_failures_total')), 'resource'),
             'resource',
+            OPERATOR_RESPONDS,
           ),
           legend: '{{resource}}',
         },
@@ -89,7 +96,11 @@ export const apiRequests: PanelRow = {
       ifNot: 'Repeated `recovery` lists mean that watches are breaking. See "Failed lists and watches".',
       queries: [
         {
-          expression: orNone(sum(increase(ofOperator('paxoskv_operator_lists_total')), 'why'), 'why'),
+          expression: orNone(
+            sum(increase(ofOperator('paxoskv_operator_lists_total')), 'why'),
+            'why',
+            OPERATOR_RESPONDS,
+          ),
           legend: '{{why}}',
         },
       ],

@@ -1,5 +1,6 @@
 /** Reconciles: how many, how long, and with what result. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
+import { OPERATOR_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
 import { heatMap } from '../panels/heat-map.ts';
 import { ofOperator } from '../panels/label-selectors.ts';
@@ -33,7 +34,11 @@ export const reconciles: PanelRow = {
       ifNot: "error: see the operator's log.",
       queries: [
         {
-          expression: orNone(sum(rate(ofController('reconcile_total')), 'result'), 'result'),
+          expression: orNone(
+            sum(rate(ofController('reconcile_total')), 'result'),
+            'result',
+            OPERATOR_RESPONDS,
+          ),
           legend: '{{result}}',
         },
       ],
@@ -49,10 +54,13 @@ export const reconciles: PanelRow = {
         "The operator's log has the cause of each failure. A cluster that fails does not delay the others.",
       queries: [
         {
-          expression: orNone(sum(rate(ofController('reconcile_errors_total'))), 'result'),
+          expression: orNone(sum(rate(ofController('reconcile_errors_total'))), 'result', OPERATOR_RESPONDS),
           legend: 'errors',
         },
-        { expression: orNone(sum(rate(ofQueue('retries_total'))), 'result'), legend: 'retries' },
+        {
+          expression: orNone(sum(rate(ofQueue('retries_total'))), 'result', OPERATOR_RESPONDS),
+          legend: 'retries',
+        },
       ],
       unit: units.perSecond,
       thresholds: warnIfAny(),

@@ -15,6 +15,8 @@ import type { Variable } from './variables.ts';
 export interface PanelRow {
   readonly title: string;
   readonly panels: readonly Builder<Panel>[];
+  /** Grafana runs the queries of a collapsed row only when someone opens it. */
+  readonly isCollapsed?: boolean;
 }
 
 export interface DashboardLayout {
@@ -61,12 +63,16 @@ export function buildDashboard({
   let id = 0;
   for (const row of rows) {
     id += 1;
-    builder.withRow(new RowBuilder(row.title).id(id));
-    for (const panel of row.panels) {
+    const heading = new RowBuilder(row.title).id(id);
+    const panels = row.panels.map((panel) => {
       id += 1;
       const numbered = { ...panel.build(), id };
-      builder.withPanel({ build: () => numbered });
-    }
+      return { build: () => numbered };
+    });
+    // The panels of a collapsed row are inside it, and those of an open row follow it.
+    if (row.isCollapsed === true) for (const panel of panels) heading.withPanel(panel);
+    builder.withRow(heading);
+    if (row.isCollapsed !== true) for (const panel of panels) builder.withPanel(panel);
   }
   const dashboard = builder.build();
   // The builder would put the links into a menu; they belong at the top, to get from the fleet to a cluster.

@@ -16,9 +16,9 @@ export function rate(counter: string): string {
   return `rate(${counter}[${STEP}])`;
 }
 
-/** A counter's increase in one step, or in `range`. */
+/** A counter's increase in one step, or in `range`. It is rounded, because Prometheus extrapolates. */
 export function increase(counter: string, range = STEP): string {
-  return `increase(${counter}[${range}])`;
+  return `round(increase(${counter}[${range}]))`;
 }
 
 /** The increase per second of a gauge that only rises. */
@@ -59,12 +59,20 @@ export function mean(select: Select, histogram: string, labels = ''): string {
   return `${part('sum')} / ${part('count')}`;
 }
 
-/** Returns 0 if there is no series, because an empty panel looks like broken monitoring. */
-export function orZero(expression: string): string {
-  return `${expression} or on() vector(0)`;
+/**
+ * Returns 0 if the expression has no series, as for a counter before its first event. That needs `evidence`:
+ * a query that has a result only while such events would be reported. Otherwise, an outage would read as 0.
+ */
+export function orZero(expression: string, evidence: string): string {
+  return `${expression} or on() (vector(0) and on() ${evidence})`;
 }
 
 /** The same for series with a label, which is then `none`. */
-export function orNone(expression: string, label: string): string {
-  return `${expression} or on() label_replace(vector(0), "${label}", "none", "", "")`;
+export function orNone(expression: string, label: string, evidence: string): string {
+  return `${expression} or on() (label_replace(vector(0), "${label}", "none", "", "") and on() ${evidence})`;
+}
+
+/** Has no result unless `evidence` has one. A rate would otherwise outlive its source by a whole window. */
+export function onlyWhile(expression: string, evidence: string, labels = ''): string {
+  return `(${expression}) and on(${labels}) ${evidence}`;
 }

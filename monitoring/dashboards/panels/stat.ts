@@ -4,6 +4,7 @@ import { PanelBuilder } from '@grafana/grafana-foundation-sdk/stat';
 import { DATA_SOURCE, descriptionOf, instantQuery, type PanelText, type Query, type Size } from './panel.ts';
 import { MIN_INTERVAL } from './promql.ts';
 import {
+  NO_DATA,
   NO_THRESHOLDS,
   type Thresholds,
   thresholdsConfig,
@@ -11,7 +12,7 @@ import {
   type ValueText,
 } from './thresholds.ts';
 
-const HEIGHT = 5;
+const HEIGHT = 4;
 
 export interface Stat extends PanelText {
   readonly query: Query;
@@ -20,10 +21,11 @@ export interface Stat extends PanelText {
   /** Words instead of numbers. */
   readonly valueTexts?: readonly ValueText[];
   readonly width: Size['width'];
-  /** The names of the series instead of their numbers. */
+  /**
+   * The names of the series instead of their numbers. The query must always have a result, or the tile is
+   * blank.
+   */
   readonly showsNames?: boolean;
-  /** Text when the query returns no series. */
-  readonly textWhenEmpty?: string;
 }
 
 export function stat(options: Stat): PanelBuilder {
@@ -32,12 +34,11 @@ export function stat(options: Stat): PanelBuilder {
     query,
     unit,
     thresholds = NO_THRESHOLDS,
-    valueTexts,
+    valueTexts = [],
     width,
     showsNames = false,
-    textWhenEmpty,
   } = options;
-  const panel = new PanelBuilder()
+  return new PanelBuilder()
     .interval(MIN_INTERVAL)
     .title(title)
     .description(descriptionOf(options))
@@ -50,8 +51,6 @@ export function stat(options: Stat): PanelBuilder {
     .graphMode(common.BigValueGraphMode.None)
     .colorMode(common.BigValueColorMode.Background)
     .textMode(showsNames ? common.BigValueTextMode.Name : common.BigValueTextMode.Value)
-    .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(['lastNotNull']).values(false));
-  if (valueTexts !== undefined) panel.mappings(valueMappings(valueTexts));
-  if (textWhenEmpty !== undefined) panel.noValue(textWhenEmpty);
-  return panel;
+    .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(['lastNotNull']).values(false))
+    .mappings([...valueMappings(valueTexts), NO_DATA]);
 }

@@ -3,7 +3,8 @@ import * as common from '@grafana/grafana-foundation-sdk/common';
 import type { DynamicConfigValue } from '@grafana/grafana-foundation-sdk/dashboard';
 import { PanelBuilder } from '@grafana/grafana-foundation-sdk/table';
 import { DATA_SOURCE, descriptionOf, type PanelText, refId, type Size, tableQuery } from './panel.ts';
-import { type Thresholds, thresholdsConfig, valueMappings, type ValueText } from './thresholds.ts';
+import { MIN_INTERVAL } from './promql.ts';
+import { NO_DATA, type Thresholds, thresholdsConfig, valueMappings, type ValueText } from './thresholds.ts';
 
 /** A label that all queries have: results with the same labels form one row. */
 export interface KeyColumn {
@@ -28,6 +29,7 @@ export interface Table extends PanelText, Size {
 
 export function table({ keys, columns, link, width, height, ...told }: Table): PanelBuilder {
   const panel = new PanelBuilder()
+    .interval(MIN_INTERVAL)
     .title(told.title)
     .description(descriptionOf(told))
     .datasource(DATA_SOURCE)
@@ -63,7 +65,7 @@ function columnOverrides({ unit, thresholds, valueTexts }: ValueColumn): Dynamic
   const properties: DynamicConfigValue[] = [{ id: 'unit', value: unit }];
   if (thresholds !== undefined)
     properties.push({ id: 'thresholds', value: thresholdsConfig(thresholds).build() });
-  if (valueTexts !== undefined) properties.push({ id: 'mappings', value: valueMappings(valueTexts) });
+  properties.push({ id: 'mappings', value: [...valueMappings(valueTexts ?? []), NO_DATA] });
   if (thresholds !== undefined || valueTexts !== undefined)
     properties.push({
       id: 'custom.cellOptions',

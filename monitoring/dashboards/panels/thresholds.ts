@@ -5,6 +5,7 @@ import {
   ThresholdsMode,
   type ValueMapping,
   MappingType,
+  SpecialValueMatch,
 } from '@grafana/grafana-foundation-sdk/dashboard';
 
 export const OK = 'green';
@@ -12,6 +13,8 @@ export const WARNING = 'orange';
 export const CRITICAL = 'red';
 /** Neither good nor bad. */
 export const NEUTRAL = 'blue';
+/** Grey, for missing data. */
+export const MISSING = '#6e7079';
 
 export type Thresholds = readonly Threshold[];
 
@@ -59,5 +62,14 @@ export function valueMappings(list: readonly ValueText[]): ValueMapping[] {
   const options = list.map(
     ({ value, text, color }, index) => [String(value), { text, color, index }] as const,
   );
-  return [{ type: MappingType.ValueToText, options: Object.fromEntries(options) }];
+  return list.length === 0 ? [] : [{ type: MappingType.ValueToText, options: Object.fromEntries(options) }];
 }
+
+/**
+ * Without this mapping, Grafana gives a missing value the colour of the lowest threshold, which is often
+ * green.
+ */
+export const NO_DATA: ValueMapping = {
+  type: MappingType.SpecialValue,
+  options: { match: SpecialValueMatch.NullAndNan, result: { text: 'no data', color: MISSING } },
+};

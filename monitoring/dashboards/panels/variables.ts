@@ -5,7 +5,7 @@ import {
   VariableRefresh,
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard';
-import { CLUSTER_LABEL } from './label-selectors.ts';
+import { CLUSTER_LABEL, NO_ARCHIVER } from './label-selectors.ts';
 import { DATA_SOURCE } from './panel.ts';
 
 export type Variable = DatasourceVariableBuilder | QueryVariableBuilder;
@@ -21,8 +21,9 @@ export interface VariableOptions {
   readonly values: string;
   /**
    * What "All" matches: any value, or only the listed ones, for metrics that other programs export as well.
+   * With `not-offered`, exactly one value is selected, by default the first.
    */
-  readonly all: 'any-value' | 'listed-values';
+  readonly all: 'any-value' | 'listed-values' | 'not-offered';
 }
 
 export function queryVariable({ name, label, values, all }: VariableOptions): Variable {
@@ -34,27 +35,27 @@ export function queryVariable({ name, label, values, all }: VariableOptions): Va
     // Lists everything that existed in the selected time range, lost pods included.
     .refresh(VariableRefresh.OnTimeRangeChanged)
     // oxlint-disable-next-line unicorn/no-array-sort -- this is a builder method, not Array.sort
-    .sort(VariableSort.AlphabeticalAsc)
-    .multi(true)
-    .includeAll(true)
-    .current({ selected: true, text: 'All', value: '$__all' });
+    .sort(VariableSort.AlphabeticalAsc);
+  if (all === 'not-offered') return variable.multi(false).includeAll(false);
+  variable.multi(true).includeAll(true).current({ selected: true, text: 'All', value: '$__all' });
   return all === 'any-value' ? variable.allValue('.+') : variable;
 }
 
-/** A metric that every replica exports, whatever its state. */
-const ANY_REPLICA = 'paxoskv_has_leader';
+/** Selects the replicas among the series of `up`, which exist even if a replica never responds. */
+const ANY_REPLICA = `${CLUSTER_LABEL}!="", ${NO_ARCHIVER}`;
 
 export function namespaceVariable(): Variable {
-  const values = `label_values(${ANY_REPLICA}, namespace)`;
-  return queryVariable({ name: 'namespace', label: 'Namespace', values, all: 'any-value' });
+  const values = `label_values(up{${ANY_REPLICA}}, namespace)`;
+  return queryVariable({ name: 'namespace', label: 'Namespace', values, all: 'not-offered' });
 }
 
+/** Selects one cluster, because the values of a healthy cluster would hide a dead one. */
 export function clusterVariable(): Variable {
-  const values = `label_values(${ANY_REPLICA}{namespace=~"$namespace"}, ${CLUSTER_LABEL})`;
-  return queryVariable({ name: 'cluster', label: 'Cluster', values, all: 'any-value' });
+  const values = `label_values(up{${ANY_REPLICA}, namespace=~"$namespace"}, ${CLUSTER_LABEL})`;
+  return queryVariable({ name: 'cluster', label: 'Cluster', values, all: 'not-offered' });
 }
 
 export function podVariable(): Variable {
-  const values = `label_values(${ANY_REPLICA}{namespace=~"$namespace", ${CLUSTER_LABEL}=~"$cluster"}, pod)`;
+  const values = `label_values(up{${ANY_REPLICA}, namespace=~"$namespace", ${CLUSTER_LABEL}=~"$cluster"}, pod)`;
   return queryVariable({ name: 'pod', label: 'Pod', values, all: 'any-value' });
 }
