@@ -215,6 +215,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // I/O: files and peer links.
   'node/src/storage': [
+    'node/lib/file-lock.ts',
     'node/lib/sync-directory.ts',
     'node/src/paxos/',
     'node/src/codec/',
@@ -448,6 +449,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/net': ['node/lib/errors.ts', 'node/lib/logging/log-throttle.ts', 'node:'],
   'node/src/config-files': ['node/lib/errors.ts', 'node:'],
   'node/lib/cli': [
+    'node/lib/file-lock.ts',
     'node/lib/control-characters.ts',
     'node/lib/errors.ts',
     'node/lib/release.ts',

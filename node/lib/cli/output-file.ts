@@ -3,12 +3,12 @@
  * until it is complete and synced. A partial file from an interrupted run is overwritten, unless another
  * process is still writing it.
  */
-import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { InvalidInput } from '../errors.ts';
+import { completeLock, isLockHeld, LOCK_FLAGS } from '../file-lock.ts';
 import { EXIT } from './exit-code.ts';
 import { refused } from './failure.ts';
 import type { Output, Row } from './output.ts';
@@ -19,8 +19,6 @@ export const STANDARD_STREAM = '-';
 
 /** The file contains user data, so only its owner may read it. */
 const FILE_MODE = 0o600;
-/** The exit status that flock uses if another process holds the lock, as opposed to its own failures. */
-const STATUS_HELD = 11;
 
 export interface OutputFile {
   write(chunk: Uint8Array): Promise<void>;
@@ -75,7 +73,11 @@ class NewFile implements OutputFile {
   static async open(file: string): Promise<NewFile> {
     const part = `${file}.part`;
     const { O_RDWR, O_CREAT, O_NOFOLLOW } = constants;
-    const handle = await open(part, O_RDWR | O_CREAT | O_NOFOLLOW, FILE_MODE);
+    const handle = await open(part, O_RDWR | O_CREAT | O_NOFOLLOW | LOCK_FLAGS, FILE_MODE).catch(
+      (error: unknown) => {
+        throw isLockHeld(error) ? inUse(file) : error;
+      },
+    );
     try {
       lock(handle.fd, file, part);
       // The other process may have just finished.
@@ -110,24 +112,22 @@ class NewFile implements OutputFile {
 }
 
 /**
- * Locks the file until it is closed: the lock belongs to the open file description, which the child process
- * shares. Without flock, an abandoned file cannot be distinguished from one in use, so only an empty file is
- * accepted.
+ * Locks the file until it is closed. Without flock, an abandoned file cannot be distinguished from one in
+ * use, so only an empty file is accepted.
  */
 function lock(descriptor: number, file: string, part: string): void {
-  const child = spawnSync('flock', ['-n', '-E', String(STATUS_HELD), '3'], {
-    stdio: ['ignore', 'ignore', 'pipe', descriptor],
-  });
-  if (child.status === 0) return;
-  if (child.status === STATUS_HELD) {
-    throw refused(`another paxosctl is writing ${file}`, 'wait for it, or choose another file name');
-  }
+  const result = completeLock(descriptor);
+  if (result === 'locked') return;
+  if (result === 'held') throw inUse(file);
   if (statSync(part).size === 0) return;
-  const reason = child.error?.message ?? child.stderr.toString().trim();
   throw refused(
-    `${part} exists, and without flock paxosctl cannot check whether another process is writing it: ${reason}`,
+    `${part} exists, and without flock paxosctl cannot check whether another process is writing it: ${result.message}`,
     `remove ${part} if no process is writing it`,
   );
+}
+
+function inUse(file: string): Error {
+  return refused(`another paxosctl is writing ${file}`, 'wait for it, or choose another file name');
 }
 
 class StandardOutput implements OutputFile {

@@ -1,17 +1,23 @@
 /**
  * `Files` on a real directory.
  *
- * An existing file is opened with O_DSYNC, so a write returns from the kernel only when it is on disk. A
- * write followed by a sync then costs one trip through the thread pool instead of two. That gains nothing on
- * an idle event loop, but with turns of 0.2 ms it doubles the batches per second, because each completion
- * waits for the current turn to end. A newly created file, such as a snapshot, has one sync for many writes
- * instead. Appends, and the zeros of new segments, bypass the page cache where they can (see
+ * On Linux, an existing file is opened with O_DSYNC, so a write returns from the kernel only when it is on
+ * disk. A write followed by a sync then costs one trip through the thread pool instead of two. That gains
+ * nothing on an idle event loop, but with turns of 0.2 ms it doubles the batches per second, because each
+ * completion waits for the current turn to end. A newly created file, such as a snapshot, has one sync for
+ * many writes instead. Appends, and the zeros of new segments, bypass the page cache where they can (see
  * `direct-appender.ts`).
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { areZeroBlocks, DirectAppender } from './direct-appender.ts';
 import type { Done, File, Files } from './files.ts';
+
+/**
+ * On macOS, O_DSYNC leaves the data in the drive's cache. Every sync then calls `fdatasync`, for which
+ * Node.js uses F_FULLFSYNC, which flushes that cache.
+ */
+const DSYNC_IS_DURABLE = process.platform === 'linux';
 
 /** The chunks per system call. This is below IOV_MAX (1,024), so that a short write is always a prefix. */
 const CHUNKS_MAX = 1_000;
@@ -57,7 +63,8 @@ export class DiskFiles implements Files {
   }
 
   open(name: string, done: Done<File>): void {
-    this.#open(name, fs.constants.O_RDWR | fs.constants.O_DSYNC, true, done);
+    const { O_RDWR, O_DSYNC } = fs.constants;
+    this.#open(name, DSYNC_IS_DURABLE ? O_RDWR | O_DSYNC : O_RDWR, DSYNC_IS_DURABLE, done);
   }
 
   rename(from: string, to: string, done: Done): void {

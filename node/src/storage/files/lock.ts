@@ -1,17 +1,10 @@
-/**
- * Ensures that only one process uses a data directory. `flock` from util-linux is run once on a descriptor
- * that the child inherits. The lock belongs to the open file description, which parent and child share, so it
- * outlives the child and is released when this process exits for any reason. Node.js opens files
- * close-on-exec, so no later child keeps the lock alive.
- */
-import { spawnSync } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
+/** Ensures that only one process uses a data directory. */
+import { closeSync, constants, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { NodeError } from '../../../lib/errors.ts';
+import { completeLock, isLockHeld, LOCK_FLAGS } from '../../../lib/file-lock.ts';
 
 export const LOCK_NAME = 'lock';
-/** The exit status of flock when another process holds the lock. Its own failures use other statuses. */
-const STATUS_HELD = 11;
 
 /** The directory is in use, or cannot be locked at all. */
 export class DirectoryNotLocked extends NodeError {
@@ -28,7 +21,7 @@ export interface DirectoryLock {
 
 /** Locks `directory` for this process; throws `DirectoryNotLocked`, or the system's error on opening. */
 export function lockDirectory(directory: string): DirectoryLock {
-  return lock(directory, openSync(join(directory, LOCK_NAME), 'a'));
+  return lock(directory, constants.O_WRONLY | constants.O_CREAT);
 }
 
 /**
@@ -36,34 +29,35 @@ export function lockDirectory(directory: string): DirectoryLock {
  * directory, it has no lock file, and none is created.
  */
 export function lockForReading(directory: string): DirectoryLock {
-  let descriptor;
   try {
-    descriptor = openSync(join(directory, LOCK_NAME), 'r');
+    return lock(directory, constants.O_RDONLY);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     return { release: () => undefined };
   }
-  return lock(directory, descriptor);
 }
 
-function lock(directory: string, descriptor: number): DirectoryLock {
-  const child = spawnSync('flock', ['-n', '-E', String(STATUS_HELD), '3'], {
-    stdio: ['ignore', 'ignore', 'pipe', descriptor],
-  });
-  if (child.status === 0) return { release: () => closeSync(descriptor) };
-  closeSync(descriptor);
-  if (child.status === STATUS_HELD) {
-    throw new DirectoryNotLocked(
-      `data directory ${directory} is in use by another process: one process per directory`,
-    );
+function lock(directory: string, flags: number): DirectoryLock {
+  let descriptor: number;
+  try {
+    descriptor = openSync(join(directory, LOCK_NAME), flags | LOCK_FLAGS);
+  } catch (error) {
+    throw isLockHeld(error) ? inUse(directory) : error;
   }
-  const failure: NodeJS.ErrnoException | undefined = child.error;
-  const isMissing = failure?.code === 'ENOENT';
-  const reason = failure?.message ?? child.stderr.toString().trim();
+  const result = completeLock(descriptor);
+  if (result === 'locked') return { release: () => closeSync(descriptor) };
+  closeSync(descriptor);
+  if (result === 'held') throw inUse(directory);
   throw new LockUnavailable(
-    isMissing
+    result.code === 'ENOENT'
       ? `data directory ${directory} cannot be locked: the program flock was not found. Install util-linux, then start this replica again`
-      : `data directory ${directory} cannot be locked with flock (util-linux): ${reason}`,
-    child.error === undefined ? {} : { cause: child.error },
+      : `data directory ${directory} cannot be locked with flock (util-linux): ${result.message}`,
+    { cause: result },
+  );
+}
+
+function inUse(directory: string): DirectoryNotLocked {
+  return new DirectoryNotLocked(
+    `data directory ${directory} is in use by another process: one process per directory`,
   );
 }
