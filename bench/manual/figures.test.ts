@@ -78,3 +78,12 @@ test('the chart has the points of the tables, and omits the other checkout', () 
   assert.ok(chart.includes('d="M64 350L328.2 350"'));
   assert.ok(chart.includes('PaxosKV, 3 replicas, etcd, 3 members</title>'));
 });
+
+test('the README gives the rate of BullMQ as a share of that on Valkey', () => {
+  const measurements = {
+    bullmq_cold: { paxoskv: rounds(100), valkey_alone: rounds(1_000) },
+    bullmq_warm: { paxoskv: rounds(500), valkey_alone: rounds(2_000) },
+  };
+  assert.match(readmeParts({ ...RUN, measurements })['bullmq'] ?? '', /\s10%[^]*\s25%/);
+  assert.equal(readmeParts(RUN)['bullmq'], '');
+});

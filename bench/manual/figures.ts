@@ -45,15 +45,29 @@ const COMMANDS = {
 
 /** The generated parts of README.md, by the name in their markers. */
 export function readmeParts(run: RecordedRun): Record<string, string> {
-  const loads = { put_c50: 'Writes', get_c50: 'Linearizable reads' };
+  const loads = { put_c50: 'Writes', get_c50: 'Reads' };
   const table = markdownTable('Operations per second', loads, [
-    ...columnsOf(run, ['paxoskv', 'etcd'], ['operationsPerSecond']),
+    ...columnsOf(run, ['paxoskv', 'etcd', 'valkey'], ['operationsPerSecond']),
     ratioColumn(run, 'etcd'),
   ]);
   const setting =
     `Three replicas and 50 clients share one machine with ${run.machine.cores} cores, and values have ` +
     `${VALUE_BYTES} bytes:`;
-  return { speed: introduced(setting, table) };
+  return { speed: introduced(setting, table), bullmq: bullmqComparison(run) };
+}
+
+function bullmqComparison(run: RecordedRun): string {
+  const [cold, warm] = ['bullmq_cold', 'bullmq_warm'].map((load) => {
+    const ours = median(run, load, 'paxoskv', 'operationsPerSecond');
+    const theirs = median(run, load, 'valkey_alone', 'operationsPerSecond');
+    return ours === undefined || !theirs ? undefined : Math.round((100 * ours) / theirs);
+  });
+  if (cold === undefined || warm === undefined) return '';
+  return wordWrap(
+    `Scripts cost more, because every replica executes them. BullMQ reaches ${cold}% of its rate on a single ` +
+      `Valkey when the servers have just started, and ${warm}% once they have warmed up.`,
+    PAGE_COLUMNS,
+  );
 }
 
 /** The generated parts of docs/reference/performance.md, by the name in their markers. */

@@ -51,7 +51,7 @@ export class LatencyPanel {
       make('i.line-sample'),
       'mean ',
       make('i.line-sample.high'),
-      'mean and 99th percentile; each chart has its own scale',
+      '99th percentile; each chart has its own scale',
     );
     byId('latency').append(make('h2', { id: 'latency-title' }, 'Latency', legend), grid);
   }

@@ -148,8 +148,11 @@ suite('the console', { skip: withoutBrowser }, () => {
 
     if (process.env['RECORD'] === '1') {
       await page.evaluate(() => window.scrollTo(0, 0));
-      const top = await page.$eval('#keys', (panel) => panel.getBoundingClientRect().top);
-      writeFileSync(PICTURE, await page.screenshot({ clip: { x: 0, y: 0, width: 1280, height: top } }));
+      const bottom = await page.$eval('#members', (panel) => panel.getBoundingClientRect().bottom);
+      writeFileSync(
+        PICTURE,
+        await page.screenshot({ clip: { x: 0, y: 0, width: 1280, height: bottom + 12 } }),
+      );
     }
     writes.abort();
 
