@@ -22,5 +22,18 @@
       <artifactId>lettuce-core</artifactId>
       <version>6.5.5.RELEASE</version>
     </dependency>
+    <!-- Lettuce needs these to set TCP_USER_TIMEOUT. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <version>4.2.18.Final</version>
+      <classifier>linux-x86_64</classifier>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <version>4.2.18.Final</version>
+      <classifier>linux-aarch_64</classifier>
+    </dependency>
   </dependencies>
 </project>
