@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 5a3560ddd5dca5b195d1aa796dac27d620eabf4fad4c09de590addb92e2c2400
+# sha256 of the chart's files: 153c33b44081b80295dea060232ec65155538a8c61ec3494e6b69de7a093ef13
 ---
 apiVersion: v1
 kind: Namespace
@@ -3739,7 +3739,7 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                 readyReplicas:
-                  description: The number of ready pods.
+                  description: The number of ready pods that are not cut off from the quorum.
                   type: integer
                   format: int32
                   minimum: 0
@@ -3803,7 +3803,7 @@ spec:
                         type: string
                         maxLength: 128
                       ready:
-                        description: Whether the pod of the member is ready.
+                        description: Whether the pod of the member is ready and not cut off from the quorum.
                         type: boolean
                 dataQuota:
                   description: 'The data quota in effect. It is the lower of two values: the configured quota, and the amount of data that fits on the member with the least memory.'
@@ -4482,7 +4482,7 @@ metadata:
     app.kubernetes.io/part-of: paxoskv
     app.kubernetes.io/version: 0.4.0
 spec:
-  replicas: 1
+  replicas: 2
   strategy:
     type: RollingUpdate
   selector:
@@ -4507,6 +4507,29 @@ spec:
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          maxSkew: 1
+          nodeTaintsPolicy: Honor
+          matchLabelKeys:
+            - pod-template-hash
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: paxoskv-operator
+              app.kubernetes.io/instance: paxoskv-operator
+              app.kubernetes.io/component: operator
+        - topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          maxSkew: 1
+          nodeTaintsPolicy: Honor
+          matchLabelKeys:
+            - pod-template-hash
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: paxoskv-operator
+              app.kubernetes.io/instance: paxoskv-operator
+              app.kubernetes.io/component: operator
       containers:
         - name: operator
           image: paxoskv/operator:0.4.0

@@ -25,7 +25,7 @@ commonAnnotations: {}
 
 # -- Number of operator pods. Only one is active, and a standby takes over if the active pod's node fails.
 # Clusters keep serving while no operator is running.
-replicas: 1
+replicas: 2
 # -- Namespaces to manage, which must exist. The operator gets a Role in each. If the list is empty, the
 # operator gets a ClusterRole and manages all namespaces.
 watchNamespaces: []
@@ -73,7 +73,8 @@ nodeSelector: {}
 tolerations: []
 # -- Affinity of the pods.
 affinity: {}
-# -- How the pods spread over nodes and zones.
+# -- How the pods spread over nodes and zones. If the list is empty, they run on different nodes if there are
+# several, and preferably in different zones.
 topologySpreadConstraints: []
 # -- PriorityClass of the pods.
 priorityClassName: ''

@@ -34,7 +34,7 @@ export const OPERATOR_ALERTS: readonly Alert[] = [
     name: 'PaxosKVOperatorDeaf',
     severity: 'warning',
     for: '5m',
-    // Standby pods do not watch the API server.
+    // Only the active pod acts on what it watches.
     expr: `max by (namespace, job, pod, resource) (${OURS} > 600 and on (namespace, job, instance) (leader_election_master_status == 1))`,
     summary: `${OPERATOR} gets no updates from the API server`,
     description:

@@ -108,6 +108,8 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => vo
 
 await health.start();
 election.start();
+// A standby process serves the console too, because `kubectl port-forward` may choose any pod.
+await controller.watch();
+await fleet?.start();
 await election.acquired();
 await controller.start();
-await fleet?.start();

@@ -34,6 +34,7 @@ export function podExample(ordinal: number, changes: Partial<ObservedPod> = {}):
     exitCode: undefined,
     createdMs: NOW_MS - 3_600_000,
     labelledLeader: ordinal === 0,
+    labelledServing: true,
     ...changes,
   };
 }

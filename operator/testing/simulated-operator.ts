@@ -249,10 +249,12 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
         throw new Error('the simulated world has only one StorageClass');
       case 'deletePod':
         return this.#deletePod(action);
+      case 'labelServing':
       case 'labelLeader': {
         const pod = world.pods.get(action.pod.name);
         if (pod?.uid !== action.pod.uid) throw new Conflict('another pod');
-        pod.labelledLeader = action.leads;
+        if (action.kind === 'labelLeader') pod.labelledLeader = action.leads;
+        else pod.labelledServing = action.serves;
         return;
       }
       case 'annotateVolume': {

@@ -28,6 +28,7 @@ export interface WorldPod {
   waitingReason: string | undefined;
   exitCode: number | undefined;
   labelledLeader: boolean;
+  labelledServing: boolean;
   /**
    * The operator keeps receiving the report from when the pod froze, and the other replicas cannot reach it.
    */
@@ -216,6 +217,7 @@ export class World {
       waitingReason: 'ContainerCreating',
       exitCode: undefined,
       labelledLeader: false,
+      labelledServing: true,
       frozen: false,
       hidden: false,
       stalled: false,
@@ -351,6 +353,7 @@ export function seenPod(pod: WorldPod, ready: boolean): ObservedPod {
     exitCode,
     createdMs,
     labelledLeader,
+    labelledServing: pod.labelledServing,
   };
 }
 

@@ -28,6 +28,7 @@ export const STORIES: readonly Story[] = [
   { name: 'backup-mistakes', labels: [] },
   { name: 'deleted', labels: [] },
   { name: 'drained', labels: [] },
+  { name: 'node-failures', labels: [] },
   { name: 'customized', labels: [] },
   { name: 'encrypted', labels: [] },
   { name: 'tls-turned-on', labels: [] },

@@ -3672,7 +3672,7 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                 readyReplicas:
-                  description: The number of ready pods.
+                  description: The number of ready pods that are not cut off from the quorum.
                   type: integer
                   format: int32
                   minimum: 0
@@ -3736,7 +3736,7 @@ spec:
                         type: string
                         maxLength: 128
                       ready:
-                        description: Whether the pod of the member is ready.
+                        description: Whether the pod of the member is ready and not cut off from the quorum.
                         type: boolean
                 dataQuota:
                   description: 'The data quota in effect. It is the lower of two values: the configured quota, and the amount of data that fits on the member with the least memory.'

@@ -51,10 +51,24 @@ spec:
       affinity:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.topologySpreadConstraints }}
       topologySpreadConstraints:
+        {{- with .Values.topologySpreadConstraints }}
         {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- else }}
+        {{- range $key, $action := dict "kubernetes.io/hostname" "DoNotSchedule" "topology.kubernetes.io/zone" "ScheduleAnyway" }}
+        - topologyKey: {{ $key }}
+          whenUnsatisfiable: {{ $action }}
+          maxSkew: 1
+          {{- /* The pods share a node if all others are tainted, cordoned or dead. */}}
+          nodeTaintsPolicy: Honor
+          {{- /* The pods that an upgrade is about to stop do not count. */}}
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels:
+              {{- include "paxoskv-operator.selectorLabels" $ | nindent 14 }}
+              app.kubernetes.io/component: operator
+        {{- end }}
+        {{- end }}
       containers:
         - name: operator
           image: {{ include "paxoskv-operator.image" . }}

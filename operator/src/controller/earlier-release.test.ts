@@ -15,6 +15,7 @@ import { decide } from '../plan/decide.ts';
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
 import { OWNED_KINDS, PAXOS_CLUSTER } from './cluster-objects.ts';
 import { PaxosClusterController } from './paxos-cluster-controller.ts';
+import { effectiveRevision } from './serving-label-adoption.ts';
 
 const NAME = { namespace: 'shop', name: 'demo' };
 const KEPT = [
@@ -93,7 +94,15 @@ suite('a cluster of an earlier release', () => {
         .map((secret) => (secret as { data?: unknown }).data),
       secrets,
     );
-    assert.equal(server.get(STATEFUL_SET, NAME).metadata.generation, before.set.metadata.generation);
+    // The serving label is the only change, and outdates no pod.
+    const statefulSet = server.get(STATEFUL_SET, NAME);
+    assert.equal(statefulSet.metadata.generation, (before.set.metadata.generation ?? 0) + 1);
+    const observed = { ...statefulSet, status: { updateRevision: 'labelled' } };
+    for (const { metadata } of server.list(POD))
+      assert.equal(
+        effectiveRevision(metadata.labels?.['controller-revision-hash'] ?? '', observed),
+        'labelled',
+      );
     assert.deepEqual(
       server.list(POD).map(({ metadata }) => metadata.uid),
       before.pods.map(({ metadata }) => metadata.uid),

@@ -1,5 +1,5 @@
 /** Executes one action of the plan, at a replica or at the API server. */
-import { LEADER_ROLE, ROLE_LABEL } from '../desired/labels.ts';
+import { LEADER_ROLE, ROLE_LABEL, SERVING_LABEL } from '../desired/labels.ts';
 import { podHost } from '../desired/names.ts';
 import { PORTS } from '../desired/ports.ts';
 import { PERSISTENT_VOLUME_CLAIM, POD, STATEFUL_SET } from '../kube/builtin-kinds.ts';
@@ -7,6 +7,7 @@ import { NotFound, Unavailable } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { ObjectName } from '../kube/kube-object.ts';
 import type { Action } from '../plan/decision.ts';
+import type { ObjectIdentity } from '../plan/observed.ts';
 import {
   type NewMember,
   type ReplicaClient,
@@ -77,12 +78,10 @@ async function perform(action: Action, context: ActionContext): Promise<void> {
       // The StatefulSet creates the new claim together with the new pod.
       if (action.pod !== undefined) await unlessGone(api.delete(POD, { ...action.pod, namespace }));
       return;
-    case 'labelLeader': {
-      const { name, uid } = action.pod;
-      const labels = { [ROLE_LABEL]: action.leads ? LEADER_ROLE : null };
-      await api.patch(POD, { name, namespace }, { metadata: { uid, labels } });
-      return;
-    }
+    case 'labelLeader':
+      return await labelPod(action.pod, { [ROLE_LABEL]: action.leads ? LEADER_ROLE : null }, context);
+    case 'labelServing':
+      return await labelPod(action.pod, { [SERVING_LABEL]: String(action.serves) }, context);
     case 'annotateVolume': {
       const { name, uid, resourceVersion } = action.volume;
       const annotations = {
@@ -97,6 +96,14 @@ async function perform(action: Action, context: ActionContext): Promise<void> {
       );
     }
   }
+}
+
+async function labelPod(
+  { name, uid }: ObjectIdentity,
+  labels: Readonly<Record<string, string | null>>,
+  { api, cluster }: ActionContext,
+): Promise<void> {
+  await api.patch(POD, { name, namespace: cluster.namespace }, { metadata: { uid, labels } });
 }
 
 async function deletePod(

@@ -16,8 +16,8 @@ function servesAs(pod: LooseObject, role: string | undefined): boolean {
   return labels?.[ROLE_LABEL] === role && deletionTimestamp === undefined && isReady(pod);
 }
 
-export function isFollowerKnown(pods: readonly LooseObject[]): boolean {
-  return pods.some((pod) => servesAs(pod, FOLLOWER_ROLE));
+export function isFollowerKnown(pods: readonly LooseObject[], servingFollowers: readonly string[]): boolean {
+  return pods.some((pod) => servesAs(pod, FOLLOWER_ROLE) && servingFollowers.includes(pod.metadata.name));
 }
 
 export function podsWithoutRole(cluster: string, pods: readonly LooseObject[]): LooseObject[] {

@@ -54,6 +54,7 @@ import {
   templateStorage,
 } from './read-objects.ts';
 import type { ApplyRefusal } from './refusals.ts';
+import { servingLabelUse } from './serving-label-adoption.ts';
 import type { ClusterCredentials, SharedSecrets } from './shared-secrets.ts';
 import { readStatus, writtenStatus } from './status-record.ts';
 import type { ClusterReader, ClusterWriter } from './reconcile.ts';
@@ -124,9 +125,11 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       ...(await this.#dependencies.secrets.credentialsOf(cluster, objects)),
       podUser: await this.#dependencies.podUsers.userOf(metadata, objects),
     };
-    // Query the archiver first, so that the replicas' reports are as fresh as possible.
-    const archive = await new LiveArchive(this.#dependencies, cluster, objects).observe();
-    const reports = await this.#reportsOf(objects, credentials);
+    // If a dead node ran both the archiver and a replica, their timeouts must not add up.
+    const [archive, reports] = await Promise.all([
+      new LiveArchive(this.#dependencies, cluster, objects).observe(),
+      this.#reportsOf(objects, credentials),
+    ]);
     const status = readStatus(cluster.status);
     const memory = await this.#memoryOf(cluster, objects, credentials, reports);
     this.#holdsMemoryLimit = holdMemoryLimit({ memory, reports, status }) !== undefined;
@@ -288,6 +291,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       podCount,
       orders,
       leaderKnown,
+      followerKnown: isFollowerKnown(objects.pods, decision.servingFollowers),
       voterCount: voters.length,
       lostVoterCount: lost.length,
     });
@@ -415,7 +419,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       metadata,
       spec: this.#holdsMemoryLimit ? withTemplateMemory(spec, objects.statefulSet) : spec,
       surplusVolumesGo: surplusVolumesGo(decided.podCount, { pods, volumes }),
-      followerKnown: isFollowerKnown(objects.pods),
+      servingLabel: servingLabelUse(objects.statefulSet, pods),
       templateStorage: templateStorage(objects.statefulSet),
       operator: this.#dependencies.operator,
       served: this.#dependencies.optionalKinds.served,
@@ -430,6 +434,7 @@ type Decided = Pick<
   | 'voterCount'
   | 'lostVoterCount'
   | 'leaderKnown'
+  | 'followerKnown'
   | 'orders'
   | 'clusterSecret'
   | 'password'
@@ -445,6 +450,7 @@ const NOTHING_DECIDED: Decided = {
   voterCount: 0,
   lostVoterCount: 0,
   leaderKnown: false,
+  followerKnown: false,
   orders: {},
   clusterSecret: undefined,
   password: undefined,

@@ -14,6 +14,7 @@ import type { KubeApi } from '../kube/kube-api.ts';
 import { keyOf, type KubeObject, nameOfKey } from '../kube/kube-object.ts';
 import { type Reconciled, ReconcileLoop } from '../kube/reconcile-loop.ts';
 import type { RuntimeObserver } from '../kube/runtime-event.ts';
+import { changesOnlyMetadata } from '../plan/decision.ts';
 import { ReplicaBusy, ReplicaClient } from '../replica-client/replica-client.ts';
 import { parsePaxosCluster } from '../resource/paxos-cluster.ts';
 import { faultText } from '../resource/schema/parse.ts';
@@ -41,8 +42,11 @@ const AFTER_CONFLICT_MS = 200;
 const AFTER_REFUSAL_MS = 1_000;
 /** A busy replica is not down. Its report arrives when its current command ends. */
 const AFTER_BUSY_MS = 1_000;
-/** A reconcile spends most of its time waiting for replicas. */
-const CONCURRENCY = 8;
+/**
+ * A reconcile spends most of its time waiting for replicas. When a node dies, every cluster with a replica on
+ * it waits for a timeout.
+ */
+const CONCURRENCY = 32;
 
 export interface ControllerOptions {
   readonly api: KubeApi;
@@ -75,6 +79,8 @@ export class PaxosClusterController {
   readonly #events: EventRecorder;
   /** By the cluster's key, for clusters whose StatefulSet this process has applied. */
   readonly #known = new Map<string, { readonly uid: string; readonly transferFailures: number }>();
+  /** The keys seen before `start`. In the queue, they would look like a backlog of the standby process. */
+  #deferred: Set<string> | undefined = new Set();
 
   constructor(options: ControllerOptions) {
     const { api, observer, reporter } = options;
@@ -123,16 +129,24 @@ export class PaxosClusterController {
     return [...this.#informers.values()].flat();
   }
 
-  /** Resolves when the caches have synced and reconciles have started. */
-  async start(): Promise<void> {
+  /** Resolves when the caches have synced. A standby process keeps them current, and changes nothing. */
+  async watch(): Promise<void> {
     for (const informer of this.informers) informer.start();
     await Promise.all(this.required.map(async (informer) => await informer.synced()));
+  }
+
+  /** Resolves when the caches have synced and reconciles have started. */
+  async start(): Promise<void> {
+    await this.watch();
     await this.#optionalKinds.start();
+    for (const key of this.#deferred ?? []) this.loop.add(key);
+    this.#deferred = undefined;
     this.loop.start();
   }
 
-  /** From the cache; empty before `start`. */
+  /** From the cache; empty before `start`, so that only the active process reports a cluster. */
   clusters(): ClusterSummary[] {
+    if (this.#deferred !== undefined) return [];
     return this.cached.all(PAXOS_CLUSTER).map(clusterSummary);
   }
 
@@ -173,7 +187,7 @@ export class PaxosClusterController {
         ? metadata.name
         : (metadata.labels?.[CLUSTER_LABEL] ?? metadata.labels?.[ARCHIVE_LABEL]);
     if (name === undefined || metadata.namespace === undefined) return;
-    this.loop.add(keyOf({ namespace: metadata.namespace, name }));
+    (this.#deferred ?? this.loop).add(keyOf({ namespace: metadata.namespace, name }));
   }
 
   async #reconcile(key: string): Promise<Reconciled> {
@@ -218,7 +232,7 @@ export class PaxosClusterController {
     { requeueAfterMs, refused, done }: ReconcileResult,
   ): Reconciled {
     const failed = refused?.action.kind === 'transfer';
-    const acted = done.some(({ kind }) => kind !== 'labelLeader' && kind !== 'annotateVolume');
+    const acted = done.some((action) => !changesOnlyMetadata(action));
     if (requeueAfterMs === undefined) this.#known.delete(key);
     else this.#known.set(key, { uid, transferFailures: failed ? before + 1 : acted ? 0 : before });
     return { requeueAfterMs: refused === undefined ? requeueAfterMs : AFTER_REFUSAL_MS };

@@ -1,5 +1,5 @@
 /** Converts objects of the API server to the observed state. */
-import { LEADER_ROLE, ROLE_LABEL, TRACKING_LABEL } from '../desired/labels.ts';
+import { LEADER_ROLE, ROLE_LABEL, SERVING_LABEL, TRACKING_LABEL } from '../desired/labels.ts';
 import { DATA_VOLUME } from '../desired/names.ts';
 import { ORDERS_KEY } from '../desired/orders.ts';
 import { KEPT_BY_ARGO_CD, SYNC_OPTIONS } from '../desired/owned-object.ts';
@@ -17,6 +17,7 @@ import {
 import { parseQuantity } from '../resource/quantity.ts';
 import { statusMessage } from '../resource/status/backup.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
+import { effectiveRevision } from './serving-label-adoption.ts';
 
 export const CLUSTER_ID_ANNOTATION = 'paxoskv.dev/cluster-id';
 export const REPLICA_ID_ANNOTATION = 'paxoskv.dev/replica-id';
@@ -57,7 +58,11 @@ interface ContainerState {
 }
 
 /** Undefined for a pod that does not belong to the StatefulSet. */
-function readPod(cluster: string, pod: LooseObject): ObservedPod | undefined {
+function readPod(
+  cluster: string,
+  pod: LooseObject,
+  statefulSet: LooseObject | undefined,
+): ObservedPod | undefined {
   const { metadata } = pod;
   const ordinal = ordinalOf(cluster, metadata.name);
   if (ordinal === undefined) return undefined;
@@ -69,7 +74,7 @@ function readPod(cluster: string, pod: LooseObject): ObservedPod | undefined {
     name: metadata.name,
     uid: metadata.uid,
     ordinal,
-    revision: metadata.labels?.[REVISION_LABEL] ?? '',
+    revision: effectiveRevision(metadata.labels?.[REVISION_LABEL] ?? '', statefulSet),
     deleting: metadata.deletionTimestamp !== undefined,
     ready: isReady(pod),
     running,
@@ -79,7 +84,13 @@ function readPod(cluster: string, pod: LooseObject): ObservedPod | undefined {
     sidecars: runningSidecars(status),
     createdMs: Date.parse(metadata.creationTimestamp ?? ''),
     labelledLeader: metadata.labels?.[ROLE_LABEL] === LEADER_ROLE,
+    labelledServing: servingLabelOf(pod),
   };
+}
+
+function servingLabelOf({ metadata }: LooseObject): boolean | undefined {
+  const value = metadata.labels?.[SERVING_LABEL];
+  return value === undefined ? undefined : value === 'true';
 }
 
 function whyWaiting(
@@ -146,12 +157,12 @@ function sidecarTrouble({
  */
 export function readPodsAndVolumes(
   cluster: string,
-  { pods, claims }: Pick<ClusterObjects, 'pods' | 'claims'>,
+  { pods, claims, statefulSet }: Pick<ClusterObjects, 'pods' | 'claims'> & Partial<ClusterObjects>,
   wantedSize: string,
 ): Pick<Observed, 'pods' | 'volumes'> {
   return {
     pods: pods
-      .map((pod) => readPod(cluster, pod))
+      .map((pod) => readPod(cluster, pod, statefulSet))
       .filter((pod) => pod !== undefined)
       .toSorted(byOrdinal),
     volumes: claims

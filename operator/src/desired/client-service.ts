@@ -1,7 +1,7 @@
-/** The Service for clients: all ready pods. */
+/** The Service for clients: all ready pods, except those that a quorum cannot reach. */
 import type { V1Service } from '@kubernetes/client-node';
 import type { ServiceSettings } from '../resource/spec/service.ts';
-import { podSelector, ROLE_LABEL } from './labels.ts';
+import { podSelector, ROLE_LABEL, SERVING } from './labels.ts';
 import { ownedMetadata, type Owned } from './owned-object.ts';
 import { CLIENT_PORTS, type ServicePort, servicePorts } from './ports.ts';
 import { secondSentinelPorts, sentinelPorts } from './sentinel.ts';
@@ -42,6 +42,7 @@ export function serviceFor(
       ...asInKubernetes,
       selector: {
         ...podSelector(input.metadata.name),
+        ...(input.servingLabel.inSelectors ? SERVING : {}),
         ...(role === undefined ? {} : { [ROLE_LABEL]: role }),
       },
       ports: ports.map((port) => (port.name in fixed ? { ...port, nodePort: fixed[port.name] } : port)),

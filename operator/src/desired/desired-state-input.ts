@@ -22,6 +22,7 @@ export interface DesiredStateInput {
   readonly leaderKnown: boolean;
   /** The same for the follower label. */
   readonly followerKnown: boolean;
+  readonly servingLabel: ServingLabelUse;
   /** Undefined while a Secret is missing: the binding then stays as it is. */
   readonly binding?: Binding | undefined;
   /** Objects follow this instead of `spec.tls`, which the pods may not have reached yet. */
@@ -45,6 +46,14 @@ export interface DesiredStateInput {
   readonly operator: OperatorPods | undefined;
   /** Which optional kinds exist. */
   readonly served: ServedKinds;
+}
+
+/** The Services select the serving label only after the pod template and all pods have it. */
+export interface ServingLabelUse {
+  readonly inTemplate: boolean;
+  readonly inSelectors: boolean;
+  /** Identifies the pod template that an earlier release created without the label. */
+  readonly unlabelledRevision?: string | undefined;
 }
 
 /** The credentials that applications get. */

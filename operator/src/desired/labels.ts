@@ -2,6 +2,9 @@
 
 export const CLUSTER_LABEL = 'paxoskv.dev/cluster';
 export const ROLE_LABEL = 'paxoskv.dev/role';
+/** The Services for clients select the value `true`. It is `false` while a quorum cannot reach the pod. */
+export const SERVING_LABEL = 'paxoskv.dev/serving';
+export const SERVING = { [SERVING_LABEL]: 'true' } as const;
 /** Set on the generated Secret of a user. The value is the user name. */
 export const USER_LABEL = 'paxoskv.dev/user';
 /** On the pods of the archiver and of a restore, in place of `CLUSTER_LABEL`. */

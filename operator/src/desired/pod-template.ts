@@ -2,7 +2,7 @@
 import type { V1Container, V1PodSpec, V1PodTemplateSpec, V1VolumeMount } from '@kubernetes/client-node';
 import { wholeUnits } from '../resource/quantity.ts';
 import { externalAddresses, hostAndPort } from './external-addresses.ts';
-import { objectLabels, podSelector } from './labels.ts';
+import { objectLabels, podSelector, SERVING } from './labels.ts';
 import type { Manifest } from './manifest.ts';
 import { mounts, ORDERS_FILE } from './mounts.ts';
 import { DATA_VOLUME, podHost } from './names.ts';
@@ -37,7 +37,13 @@ export function podTemplate(input: DesiredStateInput): Manifest<Required<V1PodTe
   const inherited = inheritedMetadata(input);
   return {
     metadata: {
-      labels: { ...inherited.labels, ...labels, ...added?.labels, ...objectLabels(metadata.name) },
+      labels: {
+        ...inherited.labels,
+        ...labels,
+        ...added?.labels,
+        ...objectLabels(metadata.name),
+        ...(input.servingLabel.inTemplate ? SERVING : {}),
+      },
       annotations: { ...inherited.annotations, ...annotations, ...added?.annotations, ...DEFAULT_CONTAINER },
     },
     spec: withAdditions(spec.podTemplate?.spec ?? {}, {

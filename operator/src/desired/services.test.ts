@@ -12,6 +12,7 @@ test('peerService() publishes pods that are not ready', () => {
   const spec = specOf(service);
   assert.equal(service.metadata.name, 'demo-peers');
   assert.equal(spec.clusterIP, 'None');
+  assert.deepEqual(spec.selector, podSelector('demo'));
   assert.equal(spec.publishNotReadyAddresses, true);
 });
 
@@ -36,8 +37,8 @@ test('leaderService() selects the leader, or all pods while no leader is known',
   const [known, unknown] = [true, false].map((leaderKnown) =>
     specOf(leaderService(inputExample({}, { leaderKnown }))),
   );
-  assert.deepEqual(known.selector, { ...podSelector('demo'), 'paxoskv.dev/role': 'leader' });
-  assert.deepEqual(unknown.selector, podSelector('demo'));
+  assert.deepEqual(known.selector, { ...unknown.selector, 'paxoskv.dev/role': 'leader' });
+  assert.deepEqual(unknown.selector, { ...podSelector('demo'), 'paxoskv.dev/serving': 'true' });
 });
 
 test('the target ports of Services exist in the pods', () => {

@@ -28,12 +28,18 @@ export interface LeaseTiming {
   /** Whole seconds, as in a Lease. */
   readonly leaseMs: number;
   readonly renewDeadlineMs: number;
-  /** Between two renewals, or two checks of a follower. */
+  /** The time between two renewals. */
   readonly retryMs: number;
 }
 
-/** As in controller-runtime: a dead leader is replaced after 15 to 17.4 s. */
+/** As in controller-runtime: a dead leader is replaced after about 15 s. */
 export const LEASE_TIMING: LeaseTiming = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2_000 };
+
+/**
+ * A drain may evict the active operator together with the leader of a cluster, whose pod stays in its Service
+ * for only two more seconds. A follower must notice the released Lease well within that time.
+ */
+const CHECKS_PER_RENEWAL = 4;
 
 /** For the `KubeApi` of an election: leaves time for a second try before the deadline. */
 export const LEASE_REQUEST_TIMEOUT_MS = 4_000;
@@ -246,7 +252,7 @@ export class LeaderElection {
 
   /** The next check happens no later than when the Lease expires. */
   #nextCheckMs(): number {
-    const usualMs = jittered(this.#timing.retryMs, 0.2);
+    const usualMs = jittered(this.#timing.retryMs / CHECKS_PER_RENEWAL, 0.2);
     const untilExpiryMs = this.#untilExpiryMs();
     return untilExpiryMs > 0 ? Math.min(usualMs, untilExpiryMs + 1) : usualMs;
   }

@@ -3,6 +3,7 @@ import type { Step } from './decision.ts';
 import type { Observed } from './observed.ts';
 import { findQuorum, type QuorumFinding } from './quorum.ts';
 import { type KnownCluster, knownCluster } from './steps/bootstrap.ts';
+import { cutOffPods } from './steps/serving-label.ts';
 import { type ClusterView, viewOf } from './cluster-view.ts';
 
 export interface ClusterState {
@@ -13,6 +14,8 @@ export interface ClusterState {
   /** Undefined without a confirmed leader. */
   readonly view: ClusterView | undefined;
   readonly quorum: QuorumFinding;
+  /** The names of the ready pods that a quorum cannot reach. */
+  readonly cutOff: readonly string[];
 }
 
 /** What the operator does next. */
@@ -27,5 +30,12 @@ export function clusterStateOf(observed: Observed): ClusterState {
   const cluster = knownCluster(observed);
   const clusterId = cluster.kind === 'known' ? cluster.clusterId : undefined;
   const view = viewOf(observed, clusterId);
-  return { observed, cluster, clusterId, view, quorum: findQuorum(observed, clusterId, view) };
+  return {
+    observed,
+    cluster,
+    clusterId,
+    view,
+    quorum: findQuorum(observed, clusterId, view),
+    cutOff: cutOffPods(observed, clusterId),
+  };
 }

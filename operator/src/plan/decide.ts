@@ -22,6 +22,7 @@ import { restore } from './steps/restore.ts';
 import { roll } from './steps/rolling-update.ts';
 import { removeTopMember } from './steps/scale-down.ts';
 import { addLearner, promote } from './steps/scale-up.ts';
+import { labelServing, servingPods } from './steps/serving-label.ts';
 import { blockedTlsChange } from './steps/tls-change.ts';
 import { annotateVolumes } from './steps/annotate-volumes.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -46,6 +47,7 @@ export function decide(observed: Observed): Decision {
   const podCount =
     restore(observed, state.clusterId) === undefined ? podCountOf(observed, state.clusterId, state.view) : 0;
   const events = observed.deleting ? [] : eventsOf(observed, plan, status);
+  const serving = servingPods(observed, state.cutOff);
   return {
     podCount: isReadOnly ? undefined : podCount,
     orders: {
@@ -53,7 +55,8 @@ export function decide(observed: Observed): Decision {
       // Also while the cluster is paused, which is when people restore volumes.
       volumeClaims: volumeClaims(observed),
     },
-    leaderKnown: isLeaderReachable(observed, state.view),
+    leaderKnown: isLeaderReachable(serving, state.view),
+    servingFollowers: serving.map(({ name }) => name).filter((name) => name !== state.view?.leaderPod),
     actions,
     status,
     events,
@@ -120,16 +123,24 @@ function updatesOf({ observed, view, quorum }: ClusterState): (Step | undefined)
   return [observed.spec.rolls ? roll(observed, view, quorum) : undefined, blockedTlsChange(observed, quorum)];
 }
 
-function actionsOf({ observed, view }: ClusterState, { step }: Plan): Action[] {
+function actionsOf({ observed, view, cutOff }: ClusterState, { step }: Plan): Action[] {
   const actions = step?.actions ?? [];
   // The status must hold the intent before the operator acts on it.
   if (actions.some(({ kind }) => kind === 'recordBootstrap' || kind === 'recordRecovery'))
     return [...actions];
-  if (view === undefined) return [...actions];
-  return [...annotateVolumes(observed, view), ...labelLeader(observed, view), ...actions];
+  const routing = labelServing(observed, cutOff);
+  if (view === undefined) return [...routing, ...actions];
+  return [...routing, ...annotateVolumes(observed, view), ...labelLeader(observed, view), ...actions];
 }
 
-function pauseAfter({ view }: ClusterState, actions: readonly Action[], { step, waiting }: Plan): number {
+function pauseAfter(
+  { observed, view, cutOff }: ClusterState,
+  actions: readonly Action[],
+  { step, waiting }: Plan,
+): number {
   if (actions.length > 0) return BUSY_MS;
+  // If the node of a silent pod has died, a quorum is about to report it.
+  const isSilent = servingPods(observed, cutOff).some(({ name }) => !observed.reports.has(name));
+  if (view !== undefined && isSilent) return BUSY_MS;
   return view === undefined || step !== undefined || waiting.length > 0 ? WAITING_MS : RESTING_MS;
 }

@@ -56,6 +56,7 @@ export type Action =
       readonly claim: ObjectIdentity & { readonly resourceVersion: string };
       readonly pod: ObjectIdentity | undefined;
     }
+  | { readonly kind: 'labelServing'; readonly pod: ObjectIdentity; readonly serves: boolean }
   | { readonly kind: 'labelLeader'; readonly pod: ObjectIdentity; readonly leads: boolean };
 
 export type DeletionReason =
@@ -89,6 +90,8 @@ export interface Decision {
   readonly orders: Orders;
   /** Whether the leader's Service selects the pod with the leader label. If false, it selects all pods. */
   readonly leaderKnown: boolean;
+  /** The pods that the Service for reads can rely on while the labels change. */
+  readonly servingFollowers: readonly string[];
   /** Executed in this order. */
   readonly actions: readonly Action[];
   /** Written if it differs from the observed one. */
@@ -117,6 +120,10 @@ export interface Step {
 /**
  * Actions that stop pods, change the membership or transfer leadership must not be based on a stale cache.
  */
-export function needsUncachedRead({ kind }: Action): boolean {
-  return kind !== 'annotateVolume' && kind !== 'labelLeader' && kind !== 'takeSnapshot';
+export function needsUncachedRead(action: Action): boolean {
+  return !changesOnlyMetadata(action) && action.kind !== 'takeSnapshot';
+}
+
+export function changesOnlyMetadata({ kind }: Action): boolean {
+  return kind === 'annotateVolume' || kind === 'labelLeader' || kind === 'labelServing';
 }

@@ -62,6 +62,8 @@ export interface ObservedPod extends ObjectIdentity {
   readonly createdMs: number;
   /** It has the label that the leader's Service selects. */
   readonly labelledLeader: boolean;
+  /** The label that all Services for clients select. Undefined on a pod of an earlier release. */
+  readonly labelledServing: boolean | undefined;
 }
 
 export interface ArchiverReport extends ArchiveStatus {

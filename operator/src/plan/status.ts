@@ -18,7 +18,7 @@ const LAG_REPORTED_MIN = 1_024;
 const MIB = 1024 * 1024;
 
 export function statusOf(state: ClusterState, plan: Plan, conditions: readonly Condition[]): RecordedStatus {
-  const { observed, view, clusterId } = state;
+  const { observed, view, clusterId, cutOff } = state;
   const { statefulSet, pods, status, generation } = observed;
   if (observed.deleting) return status;
   const updated = pods.filter(
@@ -36,9 +36,9 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     members:
       view === undefined
         ? remembered(observed, clusterId)
-        : view.members.map(recorded).toSorted(byPlace(observed.name)),
+        : view.members.map((member) => recorded(member, cutOff)).toSorted(byPlace(observed.name)),
     replicas: pods.length,
-    readyReplicas: pods.filter(({ ready }) => ready).length,
+    readyReplicas: pods.filter(({ name, ready }) => ready && !cutOff.includes(name)).length,
     updatedReplicas: updated.length,
     ...(dataQuota === undefined ? {} : { dataQuota }),
     ...(usage === undefined ? {} : { usage }),
@@ -75,13 +75,13 @@ function latchesOf({ observed, clusterId }: ClusterState, { step, waiting }: Pla
   return { clusterId, bootstrap, recovery, refusedRecovery };
 }
 
-function recorded(member: Member): RecordedMember {
+function recorded(member: Member, cutOff: readonly string[]): RecordedMember {
   const lag = member.lagSlots;
   return {
     id: member.id,
     pod: member.ordinal === undefined ? undefined : member.pod?.name,
     role: member.leads ? 'Leader' : member.voter ? 'Voter' : 'Learner',
-    ready: member.report?.ready === true && member.pod?.ready === true,
+    ready: member.report?.ready === true && member.pod?.ready === true && !cutOff.includes(member.pod.name),
     // Rounded to powers of two: otherwise the status changes all the time while a replica catches up.
     lag: lag === undefined ? undefined : lag < LAG_REPORTED_MIN ? 0 : 2 ** Math.floor(Math.log2(lag)),
     version: member.report?.version,

@@ -3,9 +3,10 @@ import { suite, test } from 'node:test';
 import { healthy, withPods, ledBy, viewExample } from '../../../testing/observed-example.ts';
 import type { Observed } from '../observed.ts';
 import { isLeaderReachable, labelLeader } from './leader-label.ts';
+import { servingPods } from './serving-label.ts';
 
 const reachable = (observed: Observed, led = true): boolean =>
-  isLeaderReachable(observed, led ? viewExample(observed) : undefined);
+  isLeaderReachable(servingPods(observed, []), led ? viewExample(observed) : undefined);
 suite("the leader's label", () => {
   test('is added to the new leader before it is removed from the old one', () => {
     const observed = ledBy(2, healthy());

@@ -1,6 +1,6 @@
 /** The label by which the leader's Service selects its pod. */
 import type { Action } from '../decision.ts';
-import type { Observed } from '../observed.ts';
+import type { Observed, ObservedPod } from '../observed.ts';
 import type { ClusterView } from '../cluster-view.ts';
 
 export function labelLeader(observed: Observed, view: ClusterView): Action[] {
@@ -11,10 +11,13 @@ export function labelLeader(observed: Observed, view: ClusterView): Action[] {
     .map((pod) => ({ kind: 'labelLeader', pod: { name: pod.name, uid: pod.uid }, leads: leads(pod.name) }));
 }
 
-/** Whether the leader's pod is ready. If it is not, the leader's Service selects all ready pods. */
-export function isLeaderReachable(observed: Observed, view: ClusterView | undefined): boolean {
-  return observed.pods.some(
-    ({ name, labelledLeader, ready, deleting }) =>
-      ready && !deleting && (view === undefined ? labelledLeader : name === view.leaderPod),
+/**
+ * Whether the label leads to one of the `serving` pods, both before and after it moves to a new leader. If it
+ * does not, the leader's Service selects all serving pods.
+ */
+export function isLeaderReachable(serving: readonly ObservedPod[], view: ClusterView | undefined): boolean {
+  return (
+    serving.some(({ labelledLeader }) => labelledLeader) &&
+    (view === undefined || serving.some(({ name }) => name === view.leaderPod))
   );
 }

@@ -41,7 +41,7 @@ const MEMBER = record('One member of the cluster.', {
   ),
   lag: optional(integer('How many log entries (slots) the member is behind the leader.', SLOTS)),
   version: optional(text('The release that the member runs.', { charactersMax: 128 })),
-  ready: required(boolean('Whether the pod of the member is ready.')),
+  ready: required(boolean('Whether the pod of the member is ready and not cut off from the quorum.')),
 });
 
 export type MemberStatus = ValueOf<typeof MEMBER>;
@@ -108,7 +108,7 @@ export const STATUS = record(
       ),
     ),
     replicas: optional(integer('The number of pods.', COUNT)),
-    readyReplicas: optional(integer('The number of ready pods.', COUNT)),
+    readyReplicas: optional(integer('The number of ready pods that are not cut off from the quorum.', COUNT)),
     updatedReplicas: optional(integer('The number of pods with the current settings.', COUNT)),
     ready: optional(text('Ready and desired pods, such as 3/3.', { charactersMax: 16 })),
     selector: optional(text('The label selector of the pods, for autoscalers.', { charactersMax: 1_024 })),
