@@ -16,6 +16,7 @@ import { GATE } from './gate.ts';
 import { hasPassed, loadProgress, type Progress, summaryOf } from './progress.ts';
 import { RELEASE_CHECK } from './release-check.ts';
 import { runStages } from './run-stages.ts';
+import { interruptionSignal } from './shell.ts';
 
 /** Tests derive further seeds from this one by multiplication, and the products must stay exact. */
 const SEED_MAX = 1_000_000_000;
@@ -88,8 +89,6 @@ function stageList(): string {
 const start = optionsOrExit(parse);
 process.chdir(root);
 shareCompileCache();
-const interruption = new AbortController();
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interruption.abort());
 const described = spawnSync('git', ['describe', '--always', '--dirty'], { encoding: 'utf8' });
 const revision = described.status === 0 ? described.stdout.trim() : 'an unknown commit';
 const settings = { PAXOSKV_TEST_SEED: String(start.seed), PAXOSKV_TEST_THOROUGH: isGate ? '0' : '1' };
@@ -105,7 +104,7 @@ const end = await runStages(
     environment: settings,
     revision,
     progressFile,
-    interruption: interruption.signal,
+    interruption: interruptionSignal(),
   },
   start,
 );

@@ -90,6 +90,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
   {
     ...script('e2e', ...KUBERNETES, 'bounded volumes', 'chromium', 'git history', 'prometheus', 'seaweedfs'),
     images: 'all releases',
+    workers: 3,
   },
   { name: 'soak', commands: ['npm run test:e2e -- --story measure'], needs: KUBERNETES, images: 'current' },
   script('simulation'),

@@ -20,11 +20,12 @@ const REQUIREMENTS = {
     'install kubectl 1.35 or newer',
   ],
   kubernetes: [
-    'test -n "$PAXOSKV_TEST_KUBERNETES" || { test -n "$KUBECONFIG" && kubectl version --request-timeout=10s; }',
-    'set KUBECONFIG to a running test cluster, or set PAXOSKV_TEST_KUBERNETES (see CONTRIBUTING.md)',
+    'test -n "$E2E_KUBECONFIG$PAXOSKV_TEST_KUBERNETES" || docker info',
+    'install Docker and start its engine, or choose another cluster (see test/e2e/README.md)',
   ],
+  // kind has no such StorageClass, so it is exempt.
   'bounded volumes': [
-    'test -n "$E2E_BOUNDED_STORAGE_CLASS"',
+    'test -n "$E2E_BOUNDED_STORAGE_CLASS" || test -z "$E2E_KUBECONFIG$PAXOSKV_TEST_KUBERNETES"',
     'set E2E_BOUNDED_STORAGE_CLASS (see test/e2e/README.md)',
   ],
   nchan: ['test -f /usr/lib/nginx/modules/ngx_nchan_module.so', 'install libnginx-mod-nchan'],

@@ -72,6 +72,7 @@ test('an interruption ends the run and removes the Kubernetes cluster', async (t
   const provider = `#!/bin/sh
     case $1 in status) exit 1 ;; env) echo export KUBECONFIG=config ;; *) echo $1 >>'${log}' ;; esac`;
   writeFileSync(`${log}.sh`, provider, { mode: 0o755 });
+  delete process.env['E2E_KUBECONFIG'];
   process.env['PAXOSKV_TEST_KUBERNETES'] = `${log}.sh`;
   const running = runStages({ ...run, stopsAtFailure: false }, start);
   await eventually('the stage runs', () => logged().includes('config'));

@@ -1,7 +1,7 @@
 /**
  * Runs stages one after the other. Stages never overlap, because tests miss their deadlines on busy cores.
  */
-import { withKubernetes } from './kubernetes.ts';
+import { withKubernetes } from '../kubernetes/test-cluster.ts';
 import { hasPassed, type Progress, saveProgress } from './progress.ts';
 import { unmetRequirements } from './requirements.ts';
 import { runCommand, StageFailure } from './shell.ts';
@@ -45,9 +45,7 @@ async function outcomeOf(stage: Stage, { environment, interruption }: Run): Prom
       await runCommand(command, { ...environment, ...more }, interruption);
   };
   try {
-    await (stage.images === undefined
-      ? runCommands({})
-      : withKubernetes(stage.images, interruption, runCommands));
+    await (stage.images === undefined ? runCommands({}) : withKubernetes(stage, interruption, runCommands));
     return {};
   } catch (error) {
     if (!(error instanceof StageFailure)) throw error;

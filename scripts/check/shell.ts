@@ -6,6 +6,20 @@ import type { Environment } from './stage.ts';
 /** A stage did not pass. The message says why. */
 export class StageFailure extends Error {}
 
+/** Turns Ctrl-C and similar signals into an `AbortSignal`, so that the program can clean up. */
+export function interruptionSignal(): AbortSignal {
+  const interruption = new AbortController();
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interruption.abort());
+  return interruption.signal;
+}
+
+/** Joins words into a shell command, and quotes those that need it. */
+export function shellWords(...words: readonly string[]): string {
+  return words
+    .map((word) => (/^[\w./:=-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`))
+    .join(' ');
+}
+
 /** Shows the output of the command as it runs. Throws `StageFailure`. */
 export async function runCommand(
   command: string,

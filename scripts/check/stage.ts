@@ -13,4 +13,6 @@ export interface Stage {
   readonly needs?: readonly Requirement[];
   /** The stage runs on a Kubernetes cluster that has these images. */
   readonly images?: 'none' | 'current' | 'all releases';
+  /** The worker nodes of that cluster. By default, it has a single node. */
+  readonly workers?: number;
 }

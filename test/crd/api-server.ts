@@ -1,6 +1,6 @@
 /**
- * Uses kubectl to reach the real API server that `KUBECONFIG` names, to install the PaxosCluster CRD and to
- * create a temporary namespace.
+ * Uses kubectl to reach the real API server that `E2E_KUBECONFIG` names, to install the PaxosCluster CRD and
+ * to create a temporary namespace.
  */
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -16,14 +16,30 @@ export interface Answer {
   readonly stderr: string;
 }
 
+export const NO_CLUSTER = 'E2E_KUBECONFIG does not name a disposable cluster (see test/e2e/README.md)';
+
+/**
+ * Directs this process and its children to the cluster in `E2E_KUBECONFIG`, and returns that file. Tests
+ * never use an exported `KUBECONFIG`, because it may name a cluster in production, and they replace the CRD.
+ */
+export function useTestCluster(): string | undefined {
+  const file = process.env['E2E_KUBECONFIG'];
+  if (!file) return undefined;
+  process.env['KUBECONFIG'] = path.resolve(file);
+  // For Helm, these variables take precedence over the kubeconfig.
+  for (const name of Object.keys(process.env)) if (name.startsWith('HELM_KUBE')) delete process.env[name];
+  return process.env['KUBECONFIG'];
+}
+
 /** The reason why no API server is available, or undefined if one is. */
 export async function apiServerMissing(): Promise<string | undefined> {
-  if (process.env['KUBECONFIG'] === undefined) return 'no KUBECONFIG';
+  if (useTestCluster() === undefined) return NO_CLUSTER;
   const version = await kubectl(['version', '--request-timeout=10s']);
   return version.accepted ? undefined : `kubectl: ${version.stderr.trim()}`;
 }
 
 export async function kubectl(args: readonly string[], object?: unknown): Promise<Answer> {
+  if (useTestCluster() === undefined) throw new Error(NO_CLUSTER);
   const child = spawn('kubectl', args, { timeout: KUBECTL_TIMEOUT_MS });
   const ended = new Promise<Pick<Answer, 'accepted'> & { error?: Error }>((resolve) => {
     child.once('error', (error) => resolve({ accepted: false, error }));

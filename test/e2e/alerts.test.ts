@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { prometheusMissing, RealPrometheus, type ScrapeJob } from '../alerts/testing/real-prometheus.ts';
 import { kubectlProxy } from './testing/kubectl-listening.ts';
+import { startProgramPod } from './testing/program-pod.ts';
 import { story, type World } from './testing/story.ts';
 
 const HEALED_MS = 180_000;
+const SCRAPER_PORT = 8080;
 const PODS = ['demo-0', 'demo-1', 'demo-2'];
 const ALERTS = [
   'PaxosKVQuorumLost',
@@ -13,25 +15,28 @@ const ALERTS = [
   'PaxosKVClusterDegraded',
 ];
 
-/** Scrapes the same targets as the monitors, through the proxy of the API server. */
+/**
+ * Scrapes the same targets as the monitors. The NetworkPolicies do not admit the proxy of the API server, so
+ * the requests pass through a pod that has the label of a Prometheus.
+ */
 async function jobsOf({ context, namespace, operator }: World): Promise<ScrapeJob[]> {
-  const address = await kubectlProxy(context);
-  const job = (name: string, pods: readonly string[], port: number): ScrapeJob => ({
-    job: name,
-    targets: pods.map((pod) => ({
-      address,
-      path: `/api/v1/namespaces/${namespace.name}/pods/${pod}:${port}/proxy/metrics`,
-      labels: { namespace: namespace.name, pod, instance: `${pod}:${port}` },
-    })),
+  await startProgramPod(namespace, {
+    name: 'scraper',
+    files: ['test/e2e/testing/scraper-pod.ts'],
+    labels: { 'app.kubernetes.io/name': 'prometheus' },
+    env: [{ name: 'SCRAPER_PORT', value: String(SCRAPER_PORT) }],
+    readiness: { path: '/', port: SCRAPER_PORT },
   });
-  const operators = await operator.pods();
+  const address = await kubectlProxy(context);
+  const target = (pod: string, host: string, port: number): ScrapeJob['targets'][number] => ({
+    address,
+    path: `/api/v1/namespaces/${namespace.name}/pods/scraper:${SCRAPER_PORT}/proxy/${host}:${port}`,
+    labels: { namespace: namespace.name, pod, instance: `${pod}:${port}` },
+  });
+  const [only] = await operator.ready(1);
   return [
-    job('demo-peers', PODS, 9379),
-    job(
-      'paxoskv-operator',
-      operators.map(({ metadata }) => metadata.name),
-      8081,
-    ),
+    { job: 'demo-peers', targets: PODS.map((pod) => target(pod, `${pod}.demo-peers`, 9379)) },
+    { job: 'paxoskv-operator', targets: [target(only?.metadata.name ?? '', 'paxoskv-operator', 8081)] },
   ];
 }
 

@@ -1,81 +1,67 @@
-/**
- * `npm run test:e2e`: runs the stories on a real Kubernetes, one after the other.
- *
- *     npm run test:e2e                          all stories except measurements
- *     npm run test:e2e -- --story smoke         stories with this name or label; can be repeated
- *     npm run test:e2e -- --times 3             all stories three times
- *     npm run test:e2e -- --list                lists the stories
- */
-import { spawnSync } from 'node:child_process';
+/** `npm run test:e2e`: runs the stories on a real Kubernetes, one after the other. */
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { parseArgs } from 'node:util';
-import { STORIES } from './stories.ts';
-import { findTarget, type Target } from './target.ts';
+import { optionsOrExit } from '../../node/lib/cli/command-line.ts';
+import { interruptionSignal, runCommand, shellWords, StageFailure } from '../../scripts/check/shell.ts';
+import type { Environment } from '../../scripts/check/stage.ts';
+import { withKubernetes } from '../../scripts/kubernetes/test-cluster.ts';
+import { parseOptions } from './options.ts';
 
 /** The timeout of one story: more than the longest story takes on a slow machine. */
 const STORY_TIMEOUT_MS = 45 * 60_000;
-const ONLY_ON_REQUEST = 'measure';
-const EXIT_MISSING = 1;
-const EXIT_USAGE = 2;
 
-const { values } = parseArgs({
-  options: {
-    story: { type: 'string', multiple: true },
-    times: { type: 'string', default: '1' },
-    list: { type: 'boolean', default: false },
-  },
-});
+const fileOf = (story: string): string => path.join(import.meta.dirname, `${story}.test.ts`);
+const usesEarlierReleases = (story: string): boolean =>
+  readFileSync(fileOf(story), 'utf8').includes('imagesOfRelease');
 
-if (values.list) {
-  for (const { name, labels } of STORIES) console.log(`${name.padEnd(24)}${labels.join(', ')}`);
-  process.exit(0);
-}
+const { stories, workers } = optionsOrExit(() => parseOptions(process.argv.slice(2)));
+const interruption = interruptionSignal();
+const summary: string[] = [];
 
-const wanted = values.story;
-const selected = STORIES.filter(({ name, labels }) =>
-  wanted === undefined
-    ? !labels.includes(ONLY_ON_REQUEST)
-    : wanted.some((each) => each === name || labels.some((label) => label === each)),
+const images = stories.some(usesEarlierReleases) ? 'all releases' : 'current';
+await succeeds(
+  withKubernetes({ images, workers }, interruption, async (environment) => {
+    for (const story of stories) {
+      summary.push(await runStory(story, environment));
+      if (interruption.aborted) throw new StageFailure('The run was interrupted.');
+    }
+  }),
 );
-const times = Number(values.times);
-if (selected.length === 0 || !Number.isInteger(times) || times < 1) {
-  console.error('--story must be a name or label from --list, and --times at least 1.');
-  process.exit(EXIT_USAGE);
+if (summary.length > 0) console.log(`\n${summary.join('\n')}`);
+
+/** Returns the story's line of the summary. */
+async function runStory(story: string, environment: Environment): Promise<string> {
+  using folder = mkdtempDisposableSync(path.join(tmpdir(), 'paxoskv-e2e-'));
+  const report = path.join(folder.path, 'report.tap');
+  const command = shellWords(
+    process.execPath,
+    '--test',
+    `--test-timeout=${STORY_TIMEOUT_MS}`,
+    '--test-reporter=spec',
+    '--test-reporter-destination=stdout',
+    '--test-reporter=tap',
+    `--test-reporter-destination=${report}`,
+    fileOf(story),
+  );
+  const startedAt = performance.now();
+  const passed = await succeeds(runCommand(command, environment, interruption));
+  const seconds = ((performance.now() - startedAt) / 1_000).toFixed(0);
+  const line = `${story.padEnd(24)}${seconds.padStart(5)} s`;
+  if (!passed) return `✖ ${line}`;
+  const skipped = /# SKIP (.*)/.exec(readFileSync(report, 'utf8'))?.[1];
+  return skipped === undefined ? `✔ ${line}` : `- ${line}  a test was skipped: ${skipped}`;
 }
 
-const target = findTarget();
-if ('missing' in target) {
-  console.error(target.missing);
-  process.exit(EXIT_MISSING);
-}
-console.log(`Running in ${target.description}:`);
-let results: ReturnType<typeof run>;
-try {
-  results = run(target);
-} finally {
-  target.remove();
-}
-console.log();
-for (const { name, passed, seconds } of results) {
-  console.log(`${passed ? '✔' : '✖'} ${name.padEnd(24)}${seconds.toFixed(0).padStart(5)} s`);
-}
-process.exitCode = results.every(({ passed }) => passed) ? 0 : 1;
-
-function run({ kubeconfig }: Target): { name: string; passed: boolean; seconds: number }[] {
-  return Array.from({ length: times }, () => selected)
-    .flat()
-    .map(({ name }) => {
-      const startedAt = performance.now();
-      const { status } = spawnSync(
-        process.execPath,
-        [
-          '--test',
-          '--test-reporter=spec',
-          `--test-timeout=${STORY_TIMEOUT_MS}`,
-          path.join(import.meta.dirname, `${name}.test.ts`),
-        ],
-        { stdio: 'inherit', env: { ...process.env, KUBECONFIG: kubeconfig } },
-      );
-      return { name, passed: status === 0, seconds: (performance.now() - startedAt) / 1_000 };
-    });
+/** Reports a failure, which also fails the run. */
+async function succeeds(work: Promise<void>): Promise<boolean> {
+  try {
+    await work;
+    return true;
+  } catch (error) {
+    if (!(error instanceof StageFailure)) throw error;
+    console.error(error.message);
+    process.exitCode = 1;
+    return false;
+  }
 }

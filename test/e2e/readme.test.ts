@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { kubectl, mustKubectl } from '../crd/api-server.ts';
+import { kubectl, mustKubectl, NO_CLUSTER, useTestCluster } from '../crd/api-server.ts';
 import { scratchFolder } from '../testing/plugin.ts';
 import { printEvidence } from './testing/evidence.ts';
 import { until } from './testing/waiting.ts';
@@ -24,8 +24,7 @@ const ALONE_MS = 90_000;
 
 const list = (...args: string[]): Promise<string> => mustKubectl(['get', ...args, '--no-headers']);
 const run = promisify(execFile);
-const skip =
-  process.env['KUBECONFIG'] === undefined && 'no KUBECONFIG: npm run test:e2e finds or makes a cluster';
+const skip = useTestCluster() === undefined && NO_CLUSTER;
 
 test('the commands of the README create a cluster that is ready', { skip }, async (t) => {
   const [, commands] =

@@ -547,6 +547,10 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Descriptions of the alerts, which `scripts` converts to Prometheus rules.
   'monitoring/alerts': ['node:'],
   scripts: [
+    // The images of every release are built for the end-to-end stories.
+    'test/e2e/images.ts',
+    'test/testing/commit-sources.ts',
+    'test/testing/releases.ts',
     'package.json',
     'node/src/',
     'node/lib/',
@@ -554,6 +558,23 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'operator/src/controller/cluster-objects.ts',
     'scripts/generate/',
     'js-yaml',
+    'node:',
+  ],
+  // The demo installs PaxosKV with the code of the end-to-end stories.
+  'scripts/demo': [
+    'scripts/check/shell.ts',
+    'scripts/kubernetes/',
+    'test/crd/api-server.ts',
+    'test/e2e/testing/cluster.ts',
+    'test/e2e/testing/evidence.ts',
+    'test/e2e/testing/kube.ts',
+    'test/e2e/testing/kubectl-listening.ts',
+    'test/e2e/testing/load-protocol.ts',
+    'test/e2e/testing/nodes.ts',
+    'test/e2e/testing/operator.ts',
+    'test/e2e/testing/waiting.ts',
+    'test/testing/resp-connection.ts',
+    'node/lib/',
     'node:',
   ],
   // Manifests and reference pages are generated from the same descriptions that the programs use.
@@ -578,9 +599,9 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Validates the operator's objects against a real API server, through kubectl.
   'test/crd': ['operator/src/resource/', 'operator/src/desired/', 'node:'],
   test: [
-    // The end-to-end runner builds and loads the images of every release.
-    'test/testing/commit-sources.ts',
-    'test/testing/releases.ts',
+    // The end-to-end runner gets its cluster in the same way as the gate.
+    'scripts/check/',
+    'scripts/kubernetes/',
     'node/src/',
     'node/lib/',
     'node/local/',

@@ -56,7 +56,7 @@ test('each file that is listed as slow exists', () => {
 });
 
 function npmTest(...args: string[]) {
-  const env = { ...process.env, NODE_TEST_CONTEXT: undefined, KUBECONFIG: undefined };
+  const env = { ...process.env, NODE_TEST_CONTEXT: undefined, E2E_KUBECONFIG: undefined };
   return spawnSync(process.execPath, ['scripts/test.ts', ...args], { cwd: root, env, encoding: 'utf8' });
 }
 
@@ -71,5 +71,5 @@ test('with --fail-on-skip, a skipped test fails the run and is named', () => {
   assert.equal(npmTest(file).status, 0);
   const { status, stderr } = npmTest(file, '--fail-on-skip');
   assert.equal(status, 1);
-  assert.match(stderr, /the runtime against a real API server: KUBECONFIG/);
+  assert.match(stderr, /the runtime against a real API server: E2E_KUBECONFIG/);
 });

@@ -25,6 +25,7 @@ export interface Pod extends KubeObject {
     readonly containerStatuses?: readonly {
       readonly restartCount: number;
       readonly ready: boolean;
+      readonly state?: { readonly waiting?: { readonly reason?: string } };
       readonly lastState?: { readonly terminated?: { readonly reason?: string } };
     }[];
   };
@@ -131,7 +132,10 @@ export class Namespace {
     throw new Error(`evicting ${pod}: ${answer.stderr}`);
   }
 
-  /** Sends a request to a pod through the proxy of the API server. */
+  /**
+   * Sends a request to a program pod through the proxy of the API server. The NetworkPolicies of the operator
+   * and the replicas do not admit that proxy, so use `startForwarding` for their pods.
+   */
   async askPod<Body>(pod: string, port: number, path: string): Promise<Body> {
     return JSON.parse(await this.askPodForText(pod, port, path)) as Body;
   }

@@ -1,4 +1,4 @@
-/** The ways to make a Kubernetes node fail. */
+/** Makes Kubernetes nodes fail through a command. For kind, that is `scripts/kubernetes/kind.sh node`. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 

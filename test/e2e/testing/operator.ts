@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
-import { kubectl } from '../../crd/api-server.ts';
 import { OPERATOR_IMAGE } from '../images.ts';
 import { isReady, type KubeObject, type Namespace, type Pod } from './kube.ts';
+import { startForwarding } from './kubectl-listening.ts';
 import { until } from './waiting.ts';
 
 const NAME = 'paxoskv-operator';
@@ -100,21 +100,14 @@ export class Operator {
 
   /** The operator's resident memory in bytes, or undefined while it does not respond. */
   async residentBytes(): Promise<number | undefined> {
-    const [pod] = await this.pods();
-    const metrics = `pods/${pod?.metadata.name}:${HEALTH_PORT}/proxy/metrics`;
-    const { stdout } = await kubectl([
-      'get',
-      '--raw',
-      `/api/v1/namespaces/${this.#namespace.name}/${metrics}`,
-    ]);
-    const [, bytes] = /^process_resident_memory_bytes (\S+)$/m.exec(stdout) ?? [];
+    const text = await this.#metrics().catch(() => '');
+    const [, bytes] = /^process_resident_memory_bytes (\S+)$/m.exec(text) ?? [];
     return bytes === undefined ? undefined : Number(bytes);
   }
 
   /** Requests to the API server so far, by method. */
   async requests(): Promise<Record<string, number>> {
-    const [pod] = await this.pods();
-    const text = await this.#namespace.askPodForText(pod?.metadata.name ?? '', HEALTH_PORT, '/metrics');
+    const text = await this.#metrics();
     const counts: Record<string, number> = {};
     for (const line of text.split('\n')) {
       const [, method, count] = /^rest_client_requests_total\{.*method="(\w+)".*\} (\d+)$/.exec(line) ?? [];
@@ -126,6 +119,17 @@ export class Operator {
   async scale(replicas: number): Promise<void> {
     await this.#namespace.must('scale', 'deployment', NAME, `--replicas=${replicas}`);
     await this.ready(replicas);
+  }
+
+  async #metrics(): Promise<string> {
+    const [pod] = await this.pods();
+    await using listener = await startForwarding(
+      this.#namespace.name,
+      `pod/${pod?.metadata.name}`,
+      HEALTH_PORT,
+    );
+    const answer = await fetch(`http://127.0.0.1:${listener.port}/metrics`);
+    return await answer.text();
   }
 
   #helm(args: readonly string[], input = ''): void {

@@ -11,6 +11,7 @@ export interface ProgramPod {
   readonly name: string;
   /** The program, followed by the files that it imports, as paths in the repository. */
   readonly files: readonly [string, ...string[]];
+  readonly labels?: Readonly<Record<string, string>>;
   readonly env?: readonly object[];
   /** The readiness probe. */
   readonly readiness: { readonly path: string; readonly port: number };
@@ -38,11 +39,11 @@ function sourcesOf({ name, files }: ProgramPod): object {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data };
 }
 
-function podOf({ name, files, env = [], readiness }: ProgramPod, placement: object): object {
+function podOf({ name, files, labels, env = [], readiness }: ProgramPod, placement: object): object {
   return {
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: { name, labels: { 'paxoskv.dev/e2e': 'client' } },
+    metadata: { name, labels: { 'paxoskv.dev/e2e': 'client', ...labels } },
     spec: {
       ...placement,
       restartPolicy: 'Never',

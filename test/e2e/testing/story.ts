@@ -4,7 +4,8 @@
  */
 import { randomBytes } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
-import { applyDefinition, mustKubectl } from '../../crd/api-server.ts';
+import { THOROUGH } from '../../../node/src/testing/thorough.ts';
+import { applyDefinition, mustKubectl, NO_CLUSTER, useTestCluster } from '../../crd/api-server.ts';
 import { Cluster } from './cluster.ts';
 import { printEvidence } from './evidence.ts';
 import { NODE_IMAGE } from '../images.ts';
@@ -50,13 +51,12 @@ export function story(
   body: (world: World) => Promise<void>,
   { operators = 1, installed = true, workers = 0 }: StoryOptions = {},
 ): void {
-  const skip =
-    process.env['KUBECONFIG'] === undefined
-      ? 'no KUBECONFIG: npm run test:e2e finds or makes a cluster'
-      : false;
+  const skip = useTestCluster() === undefined && NO_CLUSTER;
   void test(name, { skip }, async (context) => {
     const nodes = await Nodes.find(workers);
     if ('missing' in nodes) {
+      // The release check must not pass without these stories.
+      if (THOROUGH) throw new Error(nodes.missing);
       context.skip(nodes.missing);
       return;
     }

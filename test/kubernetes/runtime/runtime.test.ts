@@ -1,5 +1,5 @@
 /**
- * Runs the contract suite of the operator's fake API server against the real one that `KUBECONFIG` names.
+ * Runs the contract suite of the operator's fake API server against the real one that `E2E_KUBECONFIG` names.
  * This confirms that the behaviour on which the operator's other tests rely is real.
  */
 import { test } from 'node:test';
@@ -9,7 +9,7 @@ import { realServer } from './testing/real-server.ts';
 
 const server = realServer();
 if (server === undefined) {
-  test('the runtime against a real API server', { skip: 'KUBECONFIG names none' });
+  test('the runtime against a real API server', { skip: 'E2E_KUBECONFIG names none' });
 } else {
   testApiServer('a real API server', async () => ({
     transport: server.transport,

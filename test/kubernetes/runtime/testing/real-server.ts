@@ -1,10 +1,11 @@
-/** A namespace of its own on the API server that `KUBECONFIG` names, for the tests of one file. */
+/** A namespace of its own on the API server that `E2E_KUBECONFIG` names, for the tests of one file. */
 import { randomBytes } from 'node:crypto';
 import { after } from 'node:test';
 import { NAMESPACE } from '../../../../operator/src/kube/builtin-kinds.ts';
 import { apiServerFromEnvironment } from '../../../../operator/src/kube/kubeconfig.ts';
 import { HttpTransport } from '../../../../operator/src/kube/http-transport.ts';
 import { KubeApi } from '../../../../operator/src/kube/kube-api.ts';
+import { useTestCluster } from '../../../crd/api-server.ts';
 
 export interface RealServer {
   readonly kubeconfig: string;
@@ -16,8 +17,8 @@ export interface RealServer {
 
 /** Returns `undefined` if no cluster is configured. The caller then skips its tests and reports why. */
 export function realServer(): RealServer | undefined {
-  const kubeconfig = process.env['KUBECONFIG'];
-  if (kubeconfig === undefined || kubeconfig === '') return undefined;
+  const kubeconfig = useTestCluster();
+  if (kubeconfig === undefined) return undefined;
   const access = apiServerFromEnvironment();
   const transport = new HttpTransport({ access, userAgent: 'paxoskv-operator/test', observer: () => {} });
   const api = new KubeApi({ transport, fieldManager: 'paxoskv-test' });

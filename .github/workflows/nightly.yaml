@@ -1,0 +1,36 @@
+name: Release check
+
+on:
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        # GitHub ends a job after six hours, so the longest stages get their own jobs.
+        stages:
+          - e2e
+          - soak
+          - mutants new-seeds
+          - --without e2e --without soak --without mutants --without new-seeds
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The upgrade tests run the sources of earlier releases.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - uses: mamba-org/setup-micromamba@v2
+      - name: Raise the inotify limits for the nodes of kind
+        run: sudo sysctl fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288
+      # Some tests mount file systems and create cgroups, which requires root.
+      - run: sudo env "PATH=$PATH" .ci/run check ${{ matrix.stages }}

@@ -1,0 +1,43 @@
+name: Publish
+
+on:
+  push:
+    tags: ['v*']
+
+permissions:
+  contents: read
+
+jobs:
+  gate:
+    uses: ./.github/workflows/gate.yaml
+
+  publish:
+    needs: gate
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    permissions:
+      contents: write
+      packages: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - uses: docker/setup-buildx-action@v3
+      - run: echo "REPOSITORY=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_ENV"
+      - run: npm ci
+      - run: .ci/package "$GITHUB_REF_NAME" "$REPOSITORY" "$RUNNER_TEMP/release"
+      - name: Publish the images, the charts and the package
+        env:
+          GH_TOKEN: ${{ github.token }}
+          REVISION: ${{ github.sha }}
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          docker buildx bake release --push
+          for chart in "$RUNNER_TEMP"/release/paxoskv-{operator,cluster}-*.tgz; do
+            helm push "$chart" "oci://$REPOSITORY/charts"
+          done
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes 'See CHANGELOG.md.' "$RUNNER_TEMP"/release/*

@@ -1,0 +1,39 @@
+/** Builds the images of the end-to-end stories. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import {
+  imagesOfRelease,
+  NODE_IMAGE,
+  OPERATOR_IMAGE,
+  OTHER_NODE_IMAGE,
+  RELEASE_IMAGES,
+} from '../../test/e2e/images.ts';
+import { writeSources } from '../../test/testing/commit-sources.ts';
+import { RELEASES, sourcesMissing } from '../../test/testing/releases.ts';
+import { StageFailure } from '../check/shell.ts';
+import type { Provider } from './provider.ts';
+
+const ROOT = path.join(import.meta.dirname, '../..');
+
+export async function buildCurrentImages(provider: Provider): Promise<void> {
+  const [defaultNodeImage, defaultOperatorImage] = RELEASE_IMAGES;
+  for (const tag of [NODE_IMAGE, OTHER_NODE_IMAGE, defaultNodeImage]) await provider.build(tag, 'node', ROOT);
+  for (const tag of [OPERATOR_IMAGE, defaultOperatorImage]) await provider.build(tag, 'operator', ROOT);
+}
+
+export async function buildEarlierImages(provider: Provider): Promise<void> {
+  const missing = sourcesMissing(...RELEASES);
+  if (missing !== false)
+    throw new StageFailure(`Cannot build the images for upgrades: ${missing}. Run "git fetch --unshallow".`);
+  for (const { name, commit } of RELEASES) {
+    const sources = mkdtempSync(path.join(tmpdir(), 'paxoskv-image-'));
+    try {
+      writeSources(commit, sources);
+      for (const image of ['node', 'operator'] as const)
+        await provider.build(imagesOfRelease(name)[image], image, sources);
+    } finally {
+      rmSync(sources, { recursive: true });
+    }
+  }
+}
