@@ -18,10 +18,10 @@ export function hasOwnScript(file: string): boolean {
 }
 
 /**
- * Tests next to the sources are quick, except the alert tests, which run Prometheus. Tests that only read the
- * repository are also quick.
+ * Tests next to the sources are quick, except those that run Prometheus or whole simulated clusters. Tests
+ * that only read the repository are also quick.
  */
 export function startsClusters(file: string): boolean {
-  if (file.startsWith('monitoring/alerts/')) return true;
+  if (file.startsWith('monitoring/alerts/') || file.startsWith('node/simulation/cluster/')) return true;
   return file.startsWith('test/') && !/^test\/(?:repository|testing)\//.test(file);
 }

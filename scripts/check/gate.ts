@@ -33,7 +33,10 @@ const DURABILITY = [
 
 export const GATE: readonly Stage[] = [
   ...STATIC_STAGES,
-  { name: 'simulator', commands: ['npm run simulate -- --seeds 50 --quiet'] },
+  {
+    name: 'simulator',
+    commands: ['npm run simulate -- --seeds 50 --quiet', 'npm test -- node/simulation/cluster/'],
+  },
   {
     name: 'redis',
     commands: [

@@ -93,7 +93,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
     workers: 3,
   },
   { name: 'soak', commands: ['npm run test:e2e -- --story measure'], needs: KUBERNETES, images: 'current' },
-  script('simulation'),
+  { name: 'simulation', commands: [`${TEST} node/simulation/cluster/`, 'npm run test:simulation'] },
   { name: 'mutants', commands: ['npm run mutants'] },
   {
     name: 'new-seeds',
