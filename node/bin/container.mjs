@@ -11,6 +11,6 @@ const isGiven = (/** @type {string} */ option) => process.argv.some((word) => wo
 if (!isGiven('--dir')) {
   // Not the root of the volume, which may have `lost+found`. Pods use the same directory.
   process.argv.splice(2, 0, '--dir=/data/replica');
-  if (!isGiven('--listen-host')) process.argv.splice(2, 0, '--listen-host=0.0.0.0');
+  if (!isGiven('--listen-host')) process.argv.splice(2, 0, '--listen-host=::');
 }
 await import('../../dist/src/main.js');

@@ -17,6 +17,7 @@ import { runtimeLogLines } from './log-lines.ts';
 import { OperatorMetrics } from './metrics.ts';
 import { parseOptions } from './options.ts';
 import { VERSION } from './resource/release.ts';
+import { detectNetwork, readResolverFiles } from './detect-network.ts';
 
 const FIELD_MANAGER = 'paxoskv-operator';
 const EXIT_LEASE_LOST = 1;
@@ -32,6 +33,7 @@ function accessOrExit(): ApiServerAccess {
 }
 
 const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));
+const network = optionsOrExit(() => detectNetwork(process.env, readResolverFiles()));
 const logger = processLogger(options.log);
 const writeLine = runtimeLogLines(logger);
 let metrics: OperatorMetrics | undefined;
@@ -65,6 +67,7 @@ const controller = new PaxosClusterController({
   namespaces: options.namespaces,
   operator: isInCluster ? { namespace: access.namespace, labels: options.podLabels } : undefined,
   observer,
+  network,
   documentation: options.documentation,
   reporter: 'paxoskv.dev/operator',
 });

@@ -12,7 +12,7 @@ test('parseOptions() has a default for everything', () => {
     namespaces: [],
     leaseNamespace: undefined,
     leaseName: 'paxoskv-operator',
-    healthHost: '0.0.0.0',
+    healthHost: '::',
     healthPort: 8_081,
     consolePort: undefined,
     podLabels: { 'app.kubernetes.io/name': 'paxoskv-operator' },

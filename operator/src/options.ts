@@ -7,6 +7,7 @@ import {
   loggingOptions,
   type Surroundings,
 } from '../../node/lib/logging/logging-options.ts';
+import { ALL_ADDRESSES } from '../../node/lib/addresses.ts';
 
 export interface Options {
   /** The managed namespaces. An empty list means all namespaces. */
@@ -46,7 +47,7 @@ const OPTIONS: readonly OptionSpec[] = [
     name: 'health-host',
     value: 'ADDRESS',
     help: 'address of /healthz, /readyz and /metrics',
-    fallback: '0.0.0.0',
+    fallback: ALL_ADDRESSES,
   },
   {
     name: 'health-port',

@@ -207,6 +207,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/tls': [
+    'node/lib/addresses.ts',
     'node/lib/errors.ts',
     'node/src/config-files/file-reloader.ts',
     'node/src/config-files/small-files.ts',
@@ -223,6 +224,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/link': [
+    'node/lib/addresses.ts',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
     'node/src/codec/',
@@ -305,6 +307,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The driver: the only loop.
   'node/src/replica': [
+    'node/lib/addresses.ts',
     'node/src/net/peer-address.ts',
     'node/src/flow/',
     'type node/lib/admin-api/content-checks.ts',
@@ -351,6 +354,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The servers for clients and operators.
   'node/src/resp': [
+    'node/lib/addresses.ts',
     'type node/src/snapshot/backup.ts',
     'node/src/flow/',
     'node/src/replica/request-limits.ts',
@@ -371,6 +375,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/sentinel': [
+    'node/lib/addresses.ts',
     'node/src/resp/',
     'node/src/redis/',
     'node/src/kv/',
@@ -384,6 +389,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/http': [
+    'node/lib/addresses.ts',
     'node/src/flow/',
     'node/src/replica/request-limits.ts',
     'node/lib/release.ts',
@@ -405,6 +411,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/admin': [
+    'node/lib/addresses.ts',
     'node/lib/control-characters.ts',
     'node/lib/admin-api/',
     'node/src/net/connection-limits.ts',
@@ -432,6 +439,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/observe': [
+    'node/lib/addresses.ts',
     'type node/src/pubsub/',
     'type node/src/events/',
     'node/lib/logging/',
@@ -446,7 +454,12 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
 
   // Sockets, configuration files and command lines, for any program.
-  'node/src/net': ['node/lib/errors.ts', 'node/lib/logging/log-throttle.ts', 'node:'],
+  'node/src/net': [
+    'node/lib/addresses.ts',
+    'node/lib/errors.ts',
+    'node/lib/logging/log-throttle.ts',
+    'node:',
+  ],
   'node/src/config-files': ['node/lib/errors.ts', 'node:'],
   'node/lib/cli': [
     'node/lib/file-lock.ts',
@@ -501,6 +514,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The operator's Kubernetes runtime, which works with any API server and any kind of object.
   'operator/src/kube': ['node/lib/retry/', '@kubernetes/client-node', 'node:'],
   'operator/src': [
+    'node/lib/addresses.ts',
     'operator/src/',
     'node/lib/cli/',
     'node/lib/errors.ts',

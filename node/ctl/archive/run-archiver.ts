@@ -12,6 +12,7 @@ import { Connections } from '../client/connections.ts';
 import { Archiver } from './archiver.ts';
 import { destinationOf } from './destination-options.ts';
 import { statusServer } from './status-server.ts';
+import { hostToBind } from '../../lib/addresses.ts';
 
 /** The time allowed for writing the final log file. Docker kills a container 10 s after asking it to stop. */
 const STOP_MS = 8_000;
@@ -45,7 +46,8 @@ export async function runArchiver({ line, connections, signal }: Invocation): Pr
   const tokens = tokensOf(line.text('token-file'), logger);
   const server = statusServer(archiver, host, tokens);
   try {
-    if (line.has('port')) await once(server.listen(line.integer('port', 1, 65_535), host), 'listening');
+    if (line.has('port'))
+      await once(server.listen(line.integer('port', 1, 65_535), hostToBind(host)), 'listening');
     await archiver.run();
   } finally {
     server.close().closeAllConnections();

@@ -3,6 +3,7 @@ import { isIPv6 } from 'node:net';
 import { parseInteger } from '../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 /** An endpoint is the origin of a URL, such as `http://127.0.0.1:9379`. */
 export type Endpoint = string;
@@ -62,7 +63,7 @@ function splitAuthority(
 /** Returns the endpoint of a member's port, with the same scheme as `like`. */
 export function endpointOf(like: Endpoint, { host }: Pick<Addresses, 'host'>, port: number): Endpoint {
   const scheme = like.slice(0, like.indexOf(':'));
-  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  return `${scheme}://${hostAndPort(host, port)}`;
 }
 
 export function isSameEndpoint(left: Endpoint, right: Endpoint): boolean {

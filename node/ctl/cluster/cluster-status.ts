@@ -11,6 +11,7 @@ import { type Endpoint, endpointOf, isSameEndpoint } from '../client/endpoint.ts
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 export interface Reached {
   readonly endpoint: Endpoint;
@@ -156,7 +157,7 @@ function lostMembers(
     const failure = new CommandFailure(
       EXIT.unreachable,
       `its disk is lost: another replica, ${answer.id}, answers at its address. To replace it: paxosctl member add ${answer.id} ` +
-        `${host}:${peerPort}; when that has caught up, paxosctl member remove ${member.id} and paxosctl member promote ${answer.id}`,
+        `${hostAndPort(host, peerPort)}; when that has caught up, paxosctl member remove ${member.id} and paxosctl member promote ${answer.id}`,
     );
     lost.push({ endpoint, member, failure, isLost: true });
   }

@@ -4,6 +4,7 @@
  */
 import { haltText } from '../../lib/admin-api/halt.ts';
 import type { MemberAddresses, MemberStatus, ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 export type HealingStep =
   | { readonly kind: 'add'; readonly id: string; readonly addresses: MemberAddresses }
@@ -36,7 +37,7 @@ function stepFor(
 ): HealingStep {
   const wait = (reason: string): HealingStep => ({
     kind: 'wait',
-    reason: `member ${id} at ${addresses.host}:${addresses.peerPort} ${reason}`,
+    reason: `member ${id} at ${hostAndPort(addresses.host, addresses.peerPort)} ${reason}`,
   });
   const rivals = seats.filter(
     (seat) =>

@@ -29,6 +29,7 @@ import { checkVolumeClaim } from '../offline/volume-claim.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 import { syncDirectory } from '../../lib/sync-directory.ts';
 import { examine, lockOrRefuse, make } from './recover.ts';
+import { ALL_ADDRESSES } from '../../lib/addresses.ts';
 
 /**
  * A directory with this name replaces the replica's directory. It is created by a recovery, or by a user who
@@ -64,7 +65,7 @@ export const PREPARE: Command = {
       name: 'listen-host',
       value: 'ADDRESS',
       help: 'address where other pods read the directory during a recovery',
-      fallback: '0.0.0.0',
+      fallback: ALL_ADDRESSES,
     },
   ],
   async run(invocation: Invocation): Promise<ExitCode> {

@@ -32,6 +32,7 @@ import { SKIP_OPTIONS, skipRulesOf } from '../offline/skip-rules.ts';
 import { StreamedFile } from '../offline/streamed-file.ts';
 import { bytesText } from '../../lib/cli/output.ts';
 import { Progress } from '../../lib/cli/progress.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 const CLUSTER_ID_BYTES = 16;
 const REPLICA_ID_MAX = 2 ** 48 - 1;
@@ -214,7 +215,7 @@ export function memberAddresses(directories: readonly string[], texts: readonly 
   const places = new Map<string, string>();
   for (const [index, { host, ...ports }] of addresses.entries()) {
     for (const port of Object.values(ports)) {
-      const place = `${host}:${port}`;
+      const place = hostAndPort(host, port);
       const other = places.get(place);
       if (other !== undefined) {
         const text = texts[index] ?? '';

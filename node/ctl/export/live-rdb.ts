@@ -11,6 +11,7 @@ import { RetryingClient } from '../client/retrying-client.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { RedisConnection, WRONG_PASSWORD } from '../redis/redis-connection.ts';
 import { PASSWORD_HINT, TRANSIENT } from '../redis/redis-session.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 /** A replica sends continuously. It is considered dead after a silence of this multiple of `--timeout`. */
 const SILENT_TIMEOUTS = 6;
@@ -51,7 +52,7 @@ async function begin(
   target: RdbTarget,
   signal: AbortSignal,
 ): Promise<Transfer | CommandFailure> {
-  const address = `the Redis port ${endpoint.addresses.host}:${endpoint.addresses.redisPort}`;
+  const address = `the Redis port ${hostAndPort(endpoint.addresses.host, endpoint.addresses.redisPort)}`;
   const connection = new RedisConnection(connections, endpoint);
   if ((await connection.open()) === WRONG_PASSWORD)
     throw refused(`${address} refused: ${WRONG_PASSWORD}`, PASSWORD_HINT);

@@ -12,6 +12,7 @@ import { commandIn, type DatabaseCommand, withSelects } from './database-command
 import { bytesOf } from '../import/key-commands.ts';
 import { type RedisCommand, RedisConnection, WRONG_PASSWORD } from './redis-connection.ts';
 import type { RetryingClient } from '../client/retrying-client.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 /** Errors after which the same request may succeed. */
 export const TRANSIENT = /^(?:CLUSTERDOWN|UNKNOWNOUTCOME|TRYAGAIN|LOADING) /;
@@ -158,7 +159,7 @@ export class RedisSession {
       this.#current = { endpoint, connection: new RedisConnection(this.#connections, endpoint) };
     }
     const { connection } = this.#current;
-    const address = `the Redis port ${endpoint.addresses.host}:${endpoint.addresses.redisPort}`;
+    const address = `the Redis port ${hostAndPort(endpoint.addresses.host, endpoint.addresses.redisPort)}`;
     const reason = await connection.open();
     if (reason === WRONG_PASSWORD)
       throw new CommandFailure(EXIT.refused, `${address} refused: ${reason}`, PASSWORD_HINT);

@@ -12,6 +12,7 @@ import type { Observer } from '../events/replica-events.ts';
 import { replicaText } from '../paxos/ballot.ts';
 import type { AdminAnswer, AdminRefusal, ReplicaAdmin } from '../replica/admin-api.ts';
 import { parseBootstrapRequest, parseNewMember, parseReplica, parseTransfer } from './request-body.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 /** For refusals that are temporary. */
 const RETRY_AFTER_SECONDS = 1;
@@ -83,7 +84,7 @@ function problemOf({ code, reason, leader }: AdminRefusal, { protocol, originalU
   const name = code;
   if (leader !== undefined) {
     const { host, adminPort } = leader.addresses;
-    const authority = `${host.includes(':') ? `[${host}]` : host}:${adminPort}`;
+    const authority = hostAndPort(host, adminPort);
     const location = `${protocol}://${authority}${originalUrl}`;
     const more = { leader: { id: replicaText(leader.id), host, adminPort }, outcome: 'not-done' };
     return { status, name, title, detail: reason, more, headers: { Location: location } };

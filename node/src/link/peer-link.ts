@@ -28,6 +28,7 @@ import type { LinkListener } from './links.ts';
 import { type PulseDialler, PulseLink } from './pulse-link.ts';
 import { Redial } from './redial.ts';
 import { discard, refuse } from './web-socket-options.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 export interface PeerListener extends LinkListener {
   /** Called before `up`: an unjoined replica learns here which cluster it is added to. */
@@ -267,7 +268,7 @@ export class PeerLink implements ConnectionOwner {
 
   /** Handles the result of an attempt. Returns true if it produced a connection that is now in use. */
   #opened(purpose: Purpose, target: PeerTarget, dialled: Dialled): boolean {
-    const where = `${target.host}:${target.peerPort}`;
+    const where = hostAndPort(target.host, target.peerPort);
     const peer = `replica ${replicaText(this.id)} at ${where} (${purpose})`;
     if (dialled.kind === 'failed') {
       // When both ends dial at once, one of the two connections is closed without a reason.

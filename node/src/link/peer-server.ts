@@ -19,6 +19,7 @@ import { HELLO_BYTES_MAX } from './hello.ts';
 import type { Hello } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
 import { FALLBACK_HEADER, PEER_PATH, WEB_SOCKET_OPTIONS, discard, refuse } from './web-socket-options.ts';
+import { hostToBind, remoteHostOf } from '../../lib/addresses.ts';
 
 /** The response to a plaintext client on a TLS port. paxosctl recognizes it by the words "speaks TLS". */
 const PLAIN_ANSWER =
@@ -112,7 +113,7 @@ export class PeerServer {
       done(error, port);
     };
     this.#server.once('error', failed);
-    this.#server.listen(port, host, () => {
+    this.#server.listen(port, hostToBind(host), () => {
       this.#server.off('error', failed);
       this.#server.on('error', (error) => {
         this.#owner.failed(error);
@@ -136,7 +137,7 @@ export class PeerServer {
     tls.guard(server, 'peer', PLAIN_ANSWER);
     server.on('tlsClientError', (error, socket) => {
       const reason = certificateFault(socket) ?? error.message;
-      this.#owner.refused(socket.remoteAddress ?? UNKNOWN_ADDRESS, `the TLS handshake failed: ${reason}`);
+      this.#owner.refused(remoteHostOf(socket), `the TLS handshake failed: ${reason}`);
     });
     return server;
   }
@@ -183,7 +184,7 @@ export class PeerServer {
   #upgrade(request: IncomingMessage, stream: Duplex, head: Buffer): void {
     const socket = request.socket;
     const name = nameOf(socket);
-    const from = socket.remoteAddress ?? UNKNOWN_ADDRESS;
+    const from = remoteHostOf(socket);
     let admitted = false;
     // This listener runs after that of `ws`, so that an admission within the same chunk counts. More data may
     // follow directly after a proof.
@@ -207,8 +208,6 @@ export class PeerServer {
     });
   }
 }
-
-const UNKNOWN_ADDRESS = 'an unknown address';
 
 /** Returns a name that is unique among the open connections of one port. */
 function nameOf(socket: Socket): string {

@@ -16,6 +16,7 @@ import type { Tls } from '../tls/tls.ts';
 import { TICKET_BYTES } from './connection.ts';
 import type { LinkTiming } from './link-timing.ts';
 import { Redial } from './redial.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 export type PulseDialler = Pick<LivenessThread, 'connect'>;
 
@@ -100,7 +101,7 @@ export class PulseLink {
     const { host, peerPort: port } = target;
     const sinceMs = performance.now();
     const ended = (reason: string): void => {
-      if (failures >= UNREPORTED_FAILURES) onUnreachable(`${host}:${port}`, reason);
+      if (failures >= UNREPORTED_FAILURES) onUnreachable(hostAndPort(host, port), reason);
       this.#redial.succeeded();
       this.#redial.lost(performance.now() - sinceMs);
       this.#scheduleDial();

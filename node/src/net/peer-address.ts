@@ -1,4 +1,5 @@
 /** The address of a peer port. Two addresses may lead to the same replica, which only a probe can detect. */
+import { hostAndPort } from '../../lib/addresses.ts';
 export interface PeerAddress {
   readonly host: string;
   readonly peerPort: number;
@@ -10,7 +11,7 @@ export function samePeer(one: PeerAddress, other: PeerAddress): boolean {
 
 /** Formats the address in the syntax of `--peers`. */
 export function peerText({ host, peerPort }: PeerAddress): string {
-  return host.includes(':') ? `[${host}]:${peerPort}` : `${host}:${peerPort}`;
+  return hostAndPort(host, peerPort);
 }
 
 /** Host names are case-insensitive, and may end with a dot. */

@@ -2,6 +2,7 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { replicaText } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 /** Gauges without labels: name, meaning, and where the number comes from. */
 const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => number])[] = [
@@ -182,7 +183,7 @@ export class StatusGauges {
     this.#caughtUp.reset();
     for (const member of status.members) {
       const peer = replicaText(member.id);
-      const address = `${member.addresses.host}:${member.addresses.peerPort}`;
+      const address = hostAndPort(member.addresses.host, member.addresses.peerPort);
       this.#memberInfo.set({ peer, address, role: member.voter ? 'voter' : 'learner' }, 1);
       if (member.id === status.id) continue;
       this.#connected.set({ peer }, Number(member.connected));

@@ -26,6 +26,7 @@ import type { Mode, ServerContext, Statistics } from './server-context.ts';
 import { createSocketServer } from './socket-server.ts';
 import { Topology, type TopologyOptions } from './topology.ts';
 import { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
+import { hostAndPort, hostToBind, unmappedAddress } from '../../lib/addresses.ts';
 
 /**
  * The number of connections that the kernel accepts while the process is busy. This is Redis's default for
@@ -150,7 +151,7 @@ export class RespServer implements ServerContext {
     const { listenHost, listenPort } = this.#options;
     const failed = (error: Error): void => done(error, 0);
     this.#server.once('error', failed);
-    this.#server.listen({ host: listenHost, port: listenPort, backlog: BACKLOG }, () => {
+    this.#server.listen({ host: hostToBind(listenHost), port: listenPort, backlog: BACKLOG }, () => {
       this.port = (this.#server.address() as AddressInfo).port;
       this.#server.off('error', failed);
       // Later errors concern single connections, for example when file descriptors run out. The server keeps
@@ -280,5 +281,5 @@ export class RespServer implements ServerContext {
 
 export function addressText(host: string | undefined, port: number | undefined): string {
   if (host === undefined || port === undefined) return '?:0';
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+  return hostAndPort(unmappedAddress(host), port);
 }

@@ -7,6 +7,7 @@
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
 import { DOWN_AFTER_MS, SETTLE_MS } from './limits.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 export interface Endpoint {
   readonly host: string;
@@ -126,7 +127,7 @@ export function replicaEventsBetween(
       .filter(({ host, port }) => !except.some((other) => other.host === host && other.port === port))
       .map(({ host, port }) => ({
         channel,
-        message: `slave ${host}:${port} ${host} ${port} @ ${name} ${master.host} ${master.port}`,
+        message: `slave ${hostAndPort(host, port)} ${host} ${port} @ ${name} ${master.host} ${master.port}`,
       }));
   return [...events('+sdown', before, [...after, master]), ...events('+slave', after, before)];
 }

@@ -6,6 +6,7 @@ import { PAXOSKV_VERSION, REDIS_VERSION } from '../../lib/release.ts';
 import { nodeId } from '../resp/topology.ts';
 import { DOWN_AFTER_MS } from './limits.ts';
 import type { ClusterView, Endpoint, ListedReplica, NamedMaster } from './named-master.ts';
+import { hostAndPort } from '../../lib/addresses.ts';
 
 /** What this Sentinel knows at one moment. */
 export interface SentinelState {
@@ -136,7 +137,7 @@ function replicaEntries({ master, replicas }: SentinelState): Reply {
   if (master === undefined) return [];
   return replicas.map(({ id, host, port }) =>
     mapOf({
-      name: `${host}:${port}`,
+      name: hostAndPort(host, port),
       ip: host,
       port: String(port),
       runid: nodeId(id),
@@ -158,7 +159,7 @@ function replicaEntries({ master, replicas }: SentinelState): Reply {
 function otherSentinels({ master, view, portOffset, sentinels }: SentinelState): Reply {
   if (sentinels !== undefined) {
     return sentinels.map(({ host, port }) =>
-      mapOf({ name: `${host}:${port}`, ip: host, port: String(port), runid: '', flags: 'sentinel' }),
+      mapOf({ name: hostAndPort(host, port), ip: host, port: String(port), runid: '', flags: 'sentinel' }),
     );
   }
   if (master !== undefined && master.id === undefined) return [];

@@ -1,5 +1,6 @@
 /** Keeps track of the connections without TLS, which tell an administrator when TLS can be required. */
 import type { Duplex } from 'node:stream';
+import { remoteHostOf } from '../../lib/addresses.ts';
 
 export const PORT_NAMES = ['redis', 'cluster', 'sentinel', 'http', 'admin', 'peer'] as const;
 export type PortName = (typeof PORT_NAMES)[number];
@@ -24,7 +25,7 @@ export class PlaintextConnections {
 
   /** The connection counts as open until the socket closes. */
   add(port: PortName, socket: Duplex & { readonly remoteAddress?: string | undefined }): void {
-    const connection = { port, address: socket.remoteAddress ?? 'an unknown address' };
+    const connection = { port, address: remoteHostOf(socket) };
     if (!socket.destroyed) {
       this.#open.add(connection);
       socket.once('close', () => this.#open.delete(connection));

@@ -13,6 +13,7 @@ import { LiveCluster } from './live-cluster.ts';
 import { ObjectWriter } from './object-writer.ts';
 import { PodUserResolver } from './pod-user-resolver.ts';
 import { SharedSecrets } from './shared-secrets.ts';
+import { DEFAULT_NETWORK } from '../desired/cluster-network.ts';
 
 const NAME = { namespace: 'shop', name: 'demo' };
 
@@ -33,6 +34,7 @@ function liveCluster(server: FakeApiServer): LiveCluster {
       server: source,
       replicas: new ReplicaClient(() => true),
       secrets: new SharedSecrets(api, cached, () => {}),
+      network: DEFAULT_NETWORK,
       podUsers: new PodUserResolver(api),
       events: new EventRecorder({ api, controller: 'paxoskv.dev/operator', observer: () => {} }),
       operator: undefined,

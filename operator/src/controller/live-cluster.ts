@@ -58,6 +58,7 @@ import { servingLabelUse } from './serving-label-adoption.ts';
 import type { ClusterCredentials, SharedSecrets } from './shared-secrets.ts';
 import { readStatus, writtenStatus } from './status-record.ts';
 import type { ClusterReader, ClusterWriter } from './reconcile.ts';
+import type { ClusterNetwork } from '../desired/cluster-network.ts';
 
 const CLUSTER_ID_BYTES = 16;
 const RECOVER_ANNOTATION = 'paxoskv.dev/recover';
@@ -77,6 +78,7 @@ export interface ClusterDependencies {
   readonly optionalKinds: { readonly served: ServedKinds };
   /** The base URL of `docs/`. */
   readonly documentation: string;
+  readonly network: ClusterNetwork;
   readonly clockMs: () => number;
 }
 
@@ -422,6 +424,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       servingLabel: servingLabelUse(objects.statefulSet, pods),
       templateStorage: templateStorage(objects.statefulSet),
       operator: this.#dependencies.operator,
+      network: this.#dependencies.network,
       served: this.#dependencies.optionalKinds.served,
       ...decided,
     };

@@ -56,12 +56,17 @@ class Operator {
   readonly reasons: string[] = [];
   readonly #secrets: SharedSecrets;
 
-  constructor(server = new FakeApiServer()) {
+  constructor(server = new FakeApiServer(), clusterDomain?: string) {
     this.server = server;
     const api = new KubeApi({ transport: server.transport(), fieldManager: 'paxoskv-operator' });
-    this.#secrets = new SharedSecrets(api, new CurrentObjects(server), (_, { reason }) => {
-      this.reasons.push(reason);
-    });
+    this.#secrets = new SharedSecrets(
+      api,
+      new CurrentObjects(server),
+      (_, { reason }) => {
+        this.reasons.push(reason);
+      },
+      clusterDomain,
+    );
     if (this.secret('demo-auth') !== undefined) return;
     this.create('demo-auth', { password: 'sesame' });
     this.create('demo-cluster-secret', { secret: 'shared' });
@@ -283,6 +288,18 @@ suite('tls.managed', () => {
     for (const name of ['demo', 'demo-leader', 'demo-0.demo-peers'])
       for (const host of [`${name}.shop.svc`, `${name}.shop.svc.cluster.local`])
         assert.ok(certificate.checkHost(host), host);
+  });
+
+  test('adds the names under a custom cluster domain to an existing certificate, once', async () => {
+    const earlier = new Operator();
+    await earlier.observe(running);
+    const operator = new Operator(earlier.server, 'k8s.example');
+    for (let times = 0; times < 2; times += 1) await operator.observe(running);
+    assert.deepEqual(operator.reasons, ['CertificateIssued']);
+    const certificate = new X509Certificate(operator.secret('demo-tls-server')?.['tls.crt'] ?? '');
+    for (const name of ['demo', 'demo-leader', 'demo-0.demo-peers'])
+      for (const domain of ['k8s.example', 'cluster.local'])
+        assert.ok(certificate.checkHost(`${name}.shop.svc.${domain}`), `${name} in ${domain}`);
   });
 
   test('keeps the binding up to date while the authority is lost', async () => {

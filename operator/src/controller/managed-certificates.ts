@@ -31,10 +31,12 @@ export interface ManagedCertificate {
 
 export class ManagedCertificates {
   readonly #tools: SecretTools;
+  readonly #clusterDomain: string;
   /** The last intact data of the authority, by the name of its Secret. */
   readonly #memory = new ClusterMemory<SecretData>();
 
-  constructor(tools: SecretTools) {
+  constructor(tools: SecretTools, clusterDomain: string) {
+    this.#clusterDomain = clusterDomain;
     this.#tools = tools;
   }
 
@@ -108,7 +110,7 @@ export class ManagedCertificates {
       authorityCopy: memory.get(name),
       publishedId: status.tls?.authority,
       replacedId: metadata.annotations[REPLACE_AUTHORITY_ANNOTATION],
-      hosts: managedCertificateHosts(cluster),
+      hosts: managedCertificateHosts(cluster, this.#clusterDomain),
       nowMs,
     };
   }

@@ -33,6 +33,7 @@ import { PodUserResolver } from './pod-user-resolver.ts';
 import { SharedSecrets } from './shared-secrets.ts';
 import { timeText } from './status-record.ts';
 import { reconcileCluster, type ReconcileResult } from './reconcile.ts';
+import { type ClusterNetwork, DEFAULT_NETWORK } from '../desired/cluster-network.ts';
 
 const CONTROLLER_NAME = 'paxoscluster';
 const MANAGED_BY = { 'app.kubernetes.io/managed-by': 'paxoskv-operator' };
@@ -56,6 +57,7 @@ export interface ControllerOptions {
   readonly namespaces: readonly string[];
   /** The operator's own pods; undefined if it runs outside of Kubernetes. */
   readonly operator: OperatorPods | undefined;
+  readonly network?: ClusterNetwork;
   readonly observer: RuntimeObserver;
   /** The base URL of `docs/`, without a slash at the end, for links in conditions and events. */
   readonly documentation: string;
@@ -83,7 +85,7 @@ export class PaxosClusterController {
   #deferred: Set<string> | undefined = new Set();
 
   constructor(options: ControllerOptions) {
-    const { api, observer, reporter } = options;
+    const { api, observer, reporter, network = DEFAULT_NETWORK } = options;
     const applier = new ServerSideApplier(api);
     const informersOf = (kind: Kind): readonly Informer[] => this.#informersOf(options, kind, applier);
     this.#informers = new Map([PAXOS_CLUSTER, ...OWNED_KINDS].map((kind) => [kind, informersOf(kind)]));
@@ -106,12 +108,17 @@ export class PaxosClusterController {
       cached: this.cached,
       server: new ServerObjects(api),
       replicas: this.#replicas,
-      secrets: new SharedSecrets(api, this.cached, (regarding, { type, reason, message }) =>
-        this.#events.record({ regarding, type, reason, action: reason, note: message }),
+      secrets: new SharedSecrets(
+        api,
+        this.cached,
+        (regarding, { type, reason, message }) =>
+          this.#events.record({ regarding, type, reason, action: reason, note: message }),
+        network.domain,
       ),
       podUsers: new PodUserResolver(api),
       events: this.#events,
       operator: options.operator,
+      network,
       optionalKinds: this.#optionalKinds,
       documentation: options.documentation,
       clockMs: options.clockMs ?? Date.now,

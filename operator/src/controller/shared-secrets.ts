@@ -27,6 +27,7 @@ import { ManagedCertificates } from './managed-certificates.ts';
 import { NamedSecrets } from './named-secrets.ts';
 import { podSpecs, secretVolumes, type Workload } from './pod-specs.ts';
 import { dataOf, lackingText } from './secret-data.ts';
+import { DEFAULT_NETWORK } from '../desired/cluster-network.ts';
 
 const SECRET_BYTES = 32;
 
@@ -47,12 +48,17 @@ export class SharedSecrets {
   readonly #generated: GeneratedSecrets;
   readonly #certificates: ManagedCertificates;
 
-  constructor(api: KubeApi, cached: CachedObjects, recordEvent: SecretTools['recordEvent']) {
+  constructor(
+    api: KubeApi,
+    cached: CachedObjects,
+    recordEvent: SecretTools['recordEvent'],
+    clusterDomain: string = DEFAULT_NETWORK.domain,
+  ) {
     this.#cached = cached;
     this.#named = new NamedSecrets(api);
     const tools = { api, cached, named: this.#named, recordEvent };
     this.#generated = new GeneratedSecrets(tools);
-    this.#certificates = new ManagedCertificates(tools);
+    this.#certificates = new ManagedCertificates(tools, clusterDomain);
   }
 
   /** To be called when the cluster is gone. */

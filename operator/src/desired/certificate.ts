@@ -9,6 +9,7 @@ import {
 } from './names.ts';
 import { inheritedMetadata, ownedMetadata, type OwnedObject } from './owned-object.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
+import { DEFAULT_NETWORK } from './cluster-network.ts';
 
 const IP_ADDRESS = /^[\d.]+$|:/;
 
@@ -37,9 +38,16 @@ export function certificate(input: DesiredStateInput): OwnedObject | undefined {
  * The names and IP addresses on a certificate that the operator issues. The Certificate lacks the names with
  * the cluster domain, because adding them would make cert-manager issue it again after an upgrade.
  */
-export function managedCertificateHosts(cluster: Pick<DesiredStateInput, 'metadata' | 'spec'>): string[] {
+export function managedCertificateHosts(
+  cluster: Pick<DesiredStateInput, 'metadata' | 'spec'>,
+  clusterDomain: string,
+): string[] {
   const hosts = certificateHosts(cluster);
-  const qualified = hosts.filter((host) => host.endsWith('.svc')).map((host) => `${host}.cluster.local`);
+  // Earlier releases used the default domain everywhere, so clients may verify those names.
+  const domains = [DEFAULT_NETWORK.domain, clusterDomain];
+  const qualified = hosts
+    .filter((host) => host.endsWith('.svc'))
+    .flatMap((host) => domains.map((domain) => `${host}.${domain}`));
   return [...new Set([...hosts, ...qualified])];
 }
 

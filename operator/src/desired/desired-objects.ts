@@ -25,6 +25,7 @@ import { serviceBinding } from './service-binding.ts';
 import { statefulSet } from './stateful-set.ts';
 import { userSecrets } from './user-secrets.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
+import { withAppProtocols } from './app-protocols.ts';
 
 /** In the order of creation: pods come after the objects that they need and the policy that protects them. */
 export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
@@ -40,10 +41,9 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
     orders(input),
     // Network access, and how pods and clients find each other.
     networkPolicy(input),
-    peerService(input),
-    clientService(input),
-    leaderService(input),
-    readService(input),
+    ...[peerService(input), clientService(input), leaderService(input), readService(input)].map(
+      (service) => service && withAppProtocols(service, input.tls),
+    ),
     podDisruptionBudget(input),
     statefulSet(input),
     // For clients.

@@ -3,6 +3,7 @@ import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { PodUser } from './pod-user.ts';
 import type { ClusterTls } from './tls-settings.ts';
+import type { ClusterNetwork } from './cluster-network.ts';
 
 export interface DesiredStateInput {
   readonly metadata: Pick<PaxosCluster['metadata'], 'name' | 'namespace' | 'uid'>;
@@ -41,6 +42,7 @@ export interface DesiredStateInput {
         readonly askedClass?: string | undefined;
       })
     | undefined;
+  readonly network: ClusterNetwork;
   readonly podUser: PodUser;
   /** The operator's pods, for the NetworkPolicy; undefined if it runs outside of Kubernetes. */
   readonly operator: OperatorPods | undefined;

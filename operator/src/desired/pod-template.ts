@@ -125,6 +125,8 @@ function initContainer(input: DesiredStateInput): Manifest<V1Container> {
       `--orders=${ORDERS_FILE}`,
       '--pod=$(POD_NAME)',
       `--address=${podHost('{pod}', metadata.name, metadata.namespace)}`,
+      // Before release 0.4.0, the default is 0.0.0.0.
+      ...(input.network.listenHost === '::' ? ['--listen-host=::'] : []),
       // During a recovery, it serves its directory to other pods.
       ...known.filter((option) => /^--(?:cluster-secret|tls-(?:cert|key|ca))-file=/.test(option)),
     ],
@@ -156,7 +158,7 @@ function options(input: DesiredStateInput): string[] {
     '--join',
     // Kubernetes expands the variable.
     `--host=${podHost('$(POD_NAME)', metadata.name, metadata.namespace)}`,
-    '--listen-host=0.0.0.0',
+    `--listen-host=${input.network.listenHost}`,
     `--drain-time=${DRAIN_SECONDS}s`,
     // Without this option, replicas would keep an earlier quota.
     `--data-quota=${dataQuota === undefined ? 0 : wholeUnits(dataQuota)}`,

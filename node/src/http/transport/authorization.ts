@@ -5,6 +5,7 @@ import type { Secret } from '../../auth/secret.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { sendProblem } from './problem.ts';
+import { remoteHostOf } from '../../../lib/addresses.ts';
 
 const BEARER = /^bearer +(.+)$/i;
 
@@ -48,7 +49,7 @@ export function refuseUnauthorized(
   observer?.({
     kind: 'refusedAccess',
     door: server,
-    from: request.socket.remoteAddress ?? 'an unknown address',
+    from: remoteHostOf(request.socket),
   });
   // Drain the body, so that the client can read the response.
   request.resume();

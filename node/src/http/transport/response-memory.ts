@@ -8,6 +8,7 @@ import type { Socket } from 'node:net';
 import type { CutReason, Observer } from '../../events/replica-events.ts';
 import { type ReplyHolder, ReplyMemory } from '../../flow/reply-memory.ts';
 import { busy, sendProblem } from './problem.ts';
+import { remoteHostOf } from '../../../lib/addresses.ts';
 
 /** The limit for a port that does not share its `ReplyMemory` with other ports. */
 const UNREAD_BYTES_DEFAULT = 256 * 1024 * 1024;
@@ -154,7 +155,7 @@ class UnreadResponse implements ReplyHolder {
   }
 
   cut(reason: CutReason, why: string): void {
-    const text = `closed the connection of HTTP client ${this.#response.socket?.remoteAddress}: ${why}`;
+    const text = `closed the connection of HTTP client ${remoteHostOf(this.#response.socket ?? {})}: ${why}`;
     this.#observer?.({ kind: 'notice', name: 'closing-client', text });
     this.#observer?.({ kind: 'clientCut', reason });
     this.release();

@@ -13,6 +13,7 @@ import {
   REMOVED_MAX,
 } from '../../paxos/configuration.ts';
 import { OLDER_RELEASE, SINCE } from '../../paxos/cluster-version.ts';
+import { hostAndPort } from '../../../lib/addresses.ts';
 
 export type Change =
   | { readonly kind: 'addLearner'; readonly id: ReplicaId; readonly addresses: Addresses }
@@ -104,7 +105,7 @@ function addLearner(id: ReplicaId, addresses: Addresses, { configuration }: Memb
     const { host, peerPort } = member.addresses;
     return refuse(
       'address-differs',
-      `${name} is already a member, with other addresses (${host}:${peerPort}): the leader updates them when the replica moves`,
+      `${name} is already a member, with other addresses (${hostAndPort(host, peerPort)}): the leader updates them when the replica moves`,
     );
   }
   if (configuration.members.length >= MEMBERS_MAX) {

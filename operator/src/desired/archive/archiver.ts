@@ -114,7 +114,7 @@ export function archiverDeployment(
       keep: backup.keep,
       'keep-days': backup.keepDays,
       endpoints: endpoints.join(','),
-      'listen-host': '0.0.0.0',
+      'listen-host': input.network.listenHost,
       port: ARCHIVER_PORT,
     }),
     ports: [{ name: PORT_NAME, containerPort: ARCHIVER_PORT, protocol: 'TCP' }],
@@ -167,7 +167,9 @@ function monitoring(input: DesiredStateInput): OwnedObject[] {
   if (monitor === 'PodMonitor' && input.served.podMonitor)
     return [{ ...objectOf(input, monitor, labels), spec: { selector, podMetricsEndpoints: endpoints } }];
   if (monitor !== 'ServiceMonitor' || !input.served.serviceMonitor) return [];
-  const ports = [{ name: PORT_NAME, port: ARCHIVER_PORT, targetPort: PORT_NAME, protocol: 'TCP' }];
+  const ports = [
+    { name: PORT_NAME, port: ARCHIVER_PORT, targetPort: PORT_NAME, protocol: 'TCP', appProtocol: 'http' },
+  ];
   return [
     {
       ...objectOf(input, 'Service'),

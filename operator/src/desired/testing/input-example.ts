@@ -6,6 +6,7 @@ import type { OwnedObject } from '../owned-object.ts';
 import { IMAGE_USER } from '../pod-user.ts';
 import { NO_TLS, wantedTls } from '../tls-settings.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
+import { DEFAULT_NETWORK } from '../cluster-network.ts';
 
 export function inputExample(spec: object = {}, more: Partial<DesiredStateInput> = {}): DesiredStateInput {
   const metadata = { name: 'demo', namespace: 'shop', uid: 'u-1', generation: 1, resourceVersion: '1' };
@@ -28,6 +29,7 @@ export function inputExample(spec: object = {}, more: Partial<DesiredStateInput>
     password: 'open sesame',
     userPasswords: new Map(),
     templateStorage: undefined,
+    network: DEFAULT_NETWORK,
     podUser: IMAGE_USER,
     operator: { namespace: 'paxoskv-system', labels: { 'app.kubernetes.io/name': 'paxoskv-operator' } },
     served: { serviceMonitor: true, podMonitor: true, certificate: true },
