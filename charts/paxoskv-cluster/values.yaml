@@ -124,7 +124,9 @@ engine:
   dataQuota: null
   # -- Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.
   leaseReads: false
-  # -- The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected. Requires release 0.4.0 or later.
+  # -- The highest cluster version that the replicas may agree on. Set it to the current version when you change the image, so that you can return to the previous image. Remove it to complete the upgrade. It never lowers the version. Releases before 0.4.0 ignore this field.
+  maxClusterVersion: null
+  # -- The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected. Releases before 0.4.0 ignore this field.
   quorumLossTimeoutSeconds: null
 # -- The numbered databases, with their quotas and eviction policies. A change does not restart the pods. CONFIG SET cannot override these settings. Requires release 0.3.0 or later. Fields: count, evictionPolicy, evictionSamples, overrides.
 databases: null

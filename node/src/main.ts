@@ -78,6 +78,7 @@ import type { TracingParts } from './trace/open-tracing.ts';
 import type { TracesChoice } from './process/options/traces-options.ts';
 import { WatchHub } from './watch/watch-hub.ts';
 import { watchLimitsFor } from './watch/limits.ts';
+import { heldVersionText } from './process/held-version.ts';
 
 /** The size of one log segment, which holds a second or two of writes at full speed. */
 const SEGMENT_BYTES = 32 * 1024 * 1024;
@@ -237,7 +238,8 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
         const bootstrapped = cluster !== undefined && replica.core.role !== 'unjoined';
         const intent = cluster === undefined ? bootstrap?.intent : undefined;
         const figures = { scriptMemory: memory.commandBytes, dataMemory: memory.dataBytes };
-        return { cluster, replica: self, bootstrapped, intent, diskState, supports: VERSION, ...figures };
+        const versions = { supports: VERSION, versionMax: options.versionMax };
+        return { cluster, replica: self, bootstrapped, intent, diskState, ...versions, ...figures };
       },
       listenHost: options.listenHost,
       listenPort: options.listenPorts.peerPort,
@@ -367,6 +369,7 @@ function start(): void {
       noteLeader: liveness.noteLeader,
       readFailed: (command, details) => observe(readFailedEvent(command, details)),
       traceHook: tracing?.traceHook,
+      versionMax: options.versionMax,
       lease: options.lease,
       quorumLossTimeoutMs: options.quorumLossTimeoutMs,
       verifyIntervalMs: options.verifyIntervalMs,
@@ -391,6 +394,7 @@ function makeBootstrap({ replica: running, recovered }: Started): Bootstrap {
     self: recovered.replica,
     addresses: options.addresses,
     peers: options.peers,
+    versionMax: options.versionMax,
     isEmpty: () => running.peerRegistry.isEmpty,
     probe: (host, port, done) => links?.probe(host, port, done),
     generateClusterId: () => randomBytes(CLUSTER_ID_BYTES).toString('hex'),
@@ -622,6 +626,8 @@ function logStart(own: string, cutBytes: number): void {
   if (access.tls !== undefined) notice('tls', `using TLS: ${access.tls.text}`);
   if (access.tls?.plaintext !== undefined)
     notice('plaintext-allowed', plaintextWarning(options.access.tls?.clientAuthority !== undefined));
+  const held = heldVersionText(options.versionMax, replica?.core.configurations.latest?.version);
+  if (held !== undefined) notice('version-held', held);
   if (options.tracesNotice !== undefined) notice('traces-variable-refused', options.tracesNotice);
   if (cutBytes > 0) {
     const text = `removed ${cutBytes} incomplete bytes from the end of the log, which were never synced`;

@@ -123,7 +123,7 @@ test('a cluster on ::1 serves clients of both families, paxosctl and the archive
   await succeeds(() => paxosctl(['verify', endpoints]));
   const port = await freePort();
   run(t, [PROGRAM, 'archive', endpoints, `--to=${folder}/archive`, `--port=${port}`]);
-  for (const host of ['[::1]', '127.0.0.1']) await responds(`http://${host}:${port}/readyz`);
+  for (const host of ['[::1]', '127.0.0.1']) await responds(`http://${host}:${port}/livez`);
 });
 
 test('the operator answers probes of both families', { skip }, async (t) => {

@@ -2952,8 +2952,14 @@ spec:
                       description: Whether the leader serves reads under a lease. This is faster, but reads can be stale if a clock's rate is off by 20% or if the leader's machine is suspended.
                       type: boolean
                       default: false
+                    maxClusterVersion:
+                      description: The highest cluster version that the replicas may agree on. Set it to the current version when you change the image, so that you can return to the previous image. Remove it to complete the upgrade. It never lowers the version. Releases before 0.4.0 ignore this field.
+                      type: integer
+                      format: int32
+                      minimum: 2
+                      maximum: 255
                     quorumLossTimeoutSeconds:
-                      description: The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected. Requires release 0.4.0 or later.
+                      description: The time without a quorum after which a replica disconnects its clients, so that they reconnect to another replica. If it is omitted, the time is 30 seconds. With 0, clients stay connected. Releases before 0.4.0 ignore this field.
                       type: integer
                       format: int32
                       minimum: 0

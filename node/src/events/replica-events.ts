@@ -65,6 +65,7 @@ export type NoticeName =
   | 'script-budget-too-large'
   | 'safe-quota-not-enforced'
   | 'data-quota-overridden'
+  | 'version-held'
   | 'memory-low'
   | 'backup-aborted'
   | 'script-log'

@@ -69,6 +69,8 @@ export interface Hello {
   readonly announces?: true | undefined;
   /** The newest cluster version that the sender supports. See `paxos/cluster-version.ts`. */
   readonly supports: number;
+  /** The value of `--max-cluster-version`, if it is given. */
+  readonly versionMax?: number | undefined;
   /**
    * The largest memory budget of scripts that the sender can afford, in bytes. Releases before 0.3.0 leave it
    * out.
@@ -100,6 +102,7 @@ export function encodeHello(hello: Hello): string {
     promised: ballotText(hello.promised),
     held: hello.held,
     supports: hello.supports,
+    versionMax: hello.versionMax,
     scriptMemory: hello.scriptMemory,
     dataMemory: hello.dataMemory,
     addresses: hello.addresses,
@@ -135,6 +138,7 @@ export function parseHello(value: unknown): Hello {
     ...parseDiskState(fields),
     // Version 1 has no such field.
     supports: fields['supports'] === undefined ? 1 : count(fields['supports'], 'supports'),
+    ...(fields['versionMax'] === undefined ? {} : { versionMax: count(fields['versionMax'], 'versionMax') }),
     ...(fields['scriptMemory'] === undefined
       ? {}
       : { scriptMemory: count(fields['scriptMemory'], 'scriptMemory') }),

@@ -50,6 +50,8 @@ export interface Identity {
   readonly diskState: DiskState;
   /** The newest cluster version that this program supports. */
   readonly supports: number;
+  /** The value of `--max-cluster-version`, if it is given. */
+  readonly versionMax?: number | undefined;
   /** See `Hello`. */
   readonly scriptMemory?: number;
   readonly dataMemory?: number;
@@ -248,8 +250,9 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   // Builds this replica's hello, for the peer server and the peer links.
 
   myHello(purpose: Purpose, receiver: ReplicaId | undefined): Hello {
-    const { cluster, replica, bootstrapped, intent, diskState, supports, scriptMemory, dataMemory } =
+    const { cluster, replica, bootstrapped, intent, diskState, supports, ...limits } =
       this.#options.identity();
+    const { versionMax, scriptMemory, dataMemory } = limits;
     const { addresses, announces, secrets } = this.#options;
     const nonce = secrets === undefined ? undefined : generateNonce();
     const own = { cluster, sender: replica, bootstrapped, intent, ...diskState, addresses, supports };
@@ -257,6 +260,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
       purpose,
       receiver,
       ...own,
+      ...(versionMax === undefined ? {} : { versionMax }),
       ...(scriptMemory === undefined ? {} : { scriptMemory }),
       ...(dataMemory === undefined ? {} : { dataMemory }),
       nonce,

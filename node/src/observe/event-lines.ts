@@ -53,6 +53,7 @@ export const LINE_LEVELS = {
   'plaintext-allowed': 'warn',
   'safe-quota-not-enforced': 'warn',
   'data-quota-overridden': 'warn',
+  'version-held': 'warn',
   'memory-low': 'warn',
   'backup-aborted': 'warn',
   'script-log': 'info',

@@ -80,3 +80,5 @@ export const SINCE = {
  * The error for a request that needs a later version than the cluster uses. paxosctl matches on this text.
  */
 export const OLDER_RELEASE = 'a member runs an older release, which does not support this: upgrade it first';
+/** The same for clients, whose request may also fail because the version is held. */
+export const VERSION_TOO_LOW = `${OLDER_RELEASE}. If all members are upgraded, remove --max-cluster-version (spec.engine.maxClusterVersion on Kubernetes)`;

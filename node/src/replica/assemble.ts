@@ -137,7 +137,7 @@ function buildBase(options: ReplicaOptions, expectsSuccessor: () => boolean): Ba
   const core = new Paxos({ self, timing, lease, random, windowBytes, isCopy, startedAtMs }, restored);
   const outbox = new Outbox(options.links, observe);
   const connected = new Set<ReplicaId>();
-  const versionUpgrade = new ClusterVersionUpgrade(self, core);
+  const versionUpgrade = new ClusterVersionUpgrade(self, core, options.versionMax);
   const { supports } = versionUpgrade;
   const watchdog = new DiskWatchdog(log, observe);
   return {

@@ -66,6 +66,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly memoryPressure: MemoryPressure;
   /** See `SnapshotParts`. */
   readonly onLoading?: SnapshotParts['onLoading'];
+  /** The value of `--max-cluster-version`, if it is given. */
+  readonly versionMax?: number | undefined;
   readonly timing: Timing;
   /** See `LeaderOptions`. */
   readonly lease: boolean;

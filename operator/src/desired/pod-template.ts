@@ -81,7 +81,7 @@ function container(input: DesiredStateInput): ReplicaContainer {
     image: spec.image,
     imagePullPolicy: spec.imagePullPolicy,
     args: options(input),
-    env: [POD_NAME, ...paxosctlVariables(input), ...(spec.pod.env ?? [])],
+    env: [POD_NAME, ...paxosctlVariables(input), ...optionVariables(input), ...(spec.pod.env ?? [])],
     ports: [...ALL_PORTS, ...sentinelPorts(spec)].map((name) => ({
       name,
       containerPort: PORTS[name],
@@ -92,6 +92,15 @@ function container(input: DesiredStateInput): ReplicaContainer {
     securityContext: RESTRICTED,
     volumeMounts: volumeMounts(input),
   };
+}
+
+/** Newer options are passed as variables, so that the image of an earlier release starts and ignores them. */
+function optionVariables({ spec }: DesiredStateInput): { name: string; value: string }[] {
+  const { maxClusterVersion: version, quorumLossTimeoutSeconds: seconds } = spec.engine;
+  return [
+    ...(version === undefined ? [] : [{ name: 'PAXOSKV_MAX_CLUSTER_VERSION', value: String(version) }]),
+    ...(seconds === undefined ? [] : [{ name: 'PAXOSKV_QUORUM_LOSS_TIMEOUT', value: `${seconds}s` }]),
+  ];
 }
 
 /** So that `kubectl exec demo-0 -- paxosctl status` needs no options. */
@@ -151,7 +160,7 @@ function volumeMounts(input: DesiredStateInput): Manifest<V1VolumeMount>[] {
  */
 function options(input: DesiredStateInput): string[] {
   const { metadata, spec } = input;
-  const { dataQuota, leaseReads, quorumLossTimeoutSeconds } = spec.engine;
+  const { dataQuota, leaseReads } = spec.engine;
   const [external] = externalAddresses(spec);
   return [
     `--dir=${REPLICA_DIRECTORY}`,
@@ -163,7 +172,6 @@ function options(input: DesiredStateInput): string[] {
     // Without this option, replicas would keep an earlier quota.
     `--data-quota=${dataQuota === undefined ? 0 : wholeUnits(dataQuota)}`,
     ...(leaseReads ? ['--lease'] : []),
-    ...(quorumLossTimeoutSeconds === undefined ? [] : [`--quorum-loss-timeout=${quorumLossTimeoutSeconds}s`]),
     ...(external === undefined
       ? []
       : [`--load-balancer=${hostAndPort(external.host, external.clusterPort)}`]),

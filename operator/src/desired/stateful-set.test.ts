@@ -79,6 +79,6 @@ test('statefulSet() keeps its template if only other objects change', () => {
   assert.notDeepEqual(setOf({ engine: { leaseReads: true } }).template, before);
   assert.match(
     JSON.stringify(setOf({ engine: { quorumLossTimeoutSeconds: 0 } }).template),
-    /"--quorum-loss-timeout=0s"/,
+    /"PAXOSKV_QUORUM_LOSS_TIMEOUT","value":"0s"/,
   );
 });

@@ -28,6 +28,8 @@ export interface BootstrapOptions {
   readonly addresses: Addresses;
   /** If empty, the replica waits for `paxosctl member add` or `paxosctl bootstrap`. */
   readonly peers: readonly PeerAddress[];
+  /** The value of `--max-cluster-version`, if it is given. */
+  readonly versionMax?: number | undefined;
   /** False as soon as this replica belongs to a cluster. */
   readonly isEmpty: () => boolean;
   readonly probe: (
@@ -203,11 +205,11 @@ export class Bootstrap {
   #bootstrap(answers: readonly Answer[]): void {
     const { self, addresses, peers, bootstrap, generateClusterId } = this.#options;
     const members = new Map<ReplicaId, Member>();
-    let version = VERSION;
+    let version = Math.min(VERSION, this.#options.versionMax ?? VERSION);
     for (const { hello } of answers) {
       if (hello === undefined || hello.sender === self) continue;
-      // The highest version that all initial members support.
-      version = Math.min(version, hello.supports);
+      // The highest version that all initial members support and allow.
+      version = Math.min(version, hello.supports, hello.versionMax ?? VERSION);
       members.set(hello.sender, { id: hello.sender, voter: true, addresses: hello.addresses });
     }
     const position = peers.findIndex((peer) => samePeer(peer, addresses));

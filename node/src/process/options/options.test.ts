@@ -54,6 +54,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     checksMarks: true,
     crashRoute: false,
     quorumLossTimeoutMs: 30_000,
+    versionMax: undefined,
     verifyIntervalMs: 3_600_000,
     falsifiesDigests: false,
     consoleWrites: false,
@@ -232,4 +233,20 @@ test('the Sentinel port is off by default, and its other options need it', () =>
   refuses(['--dir=d', '--sentinel-password-file=f'], /--sentinel-port is required/);
   refuses(['--dir=d', '--sentinel-port=6379'], /must differ from --redis-port/);
   refuses([...on, '--sentinel-master-name=a b'], /--sentinel-master-name/);
+});
+
+test('the highest cluster version comes from its option, or else from its variable', () => {
+  const surroundings = {
+    env: { PAXOSKV_MAX_CLUSTER_VERSION: '4', PAXOSKV_QUORUM_LOSS_TIMEOUT: '7s' },
+    stdout: {},
+  };
+  assert.partialDeepStrictEqual(parseOptions(['--dir=d'], surroundings), {
+    versionMax: 4,
+    quorumLossTimeoutMs: 7_000,
+  });
+  assert.partialDeepStrictEqual(parseOptions(['--dir=d', '--max-cluster-version', '9'], surroundings), {
+    versionMax: 9,
+  });
+  for (const value of ['1', '0.3.0', '256'])
+    refuses(['--dir=d', `--max-cluster-version=${value}`], /^--max-cluster-version must be .*2 to 255/);
 });

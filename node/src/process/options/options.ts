@@ -16,6 +16,7 @@ import type { Endpoint } from '../../sentinel/named-master.ts';
 import { parseSentinelChoice, SENTINEL_SPECS, type SentinelChoice } from './sentinel-options.ts';
 import { parseTraces, TRACES_SPECS, type TracesSettings } from './traces-options.ts';
 import { QUORUM_LOSS_TIMEOUT_MS } from '../../replica/limits.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 
 type Ports = Omit<Addresses, 'host'>;
 
@@ -53,6 +54,8 @@ export interface Options extends TracesSettings {
   readonly drainMs: number;
   /** How long clients stay connected while the replica has no quorum, or 0 for no limit. */
   readonly quorumLossTimeoutMs: number;
+  /** The cluster version does not rise above this while this replica is a member. */
+  readonly versionMax: number | undefined;
   /** Whether the leader answers reads under a lease. */
   readonly lease: boolean;
   /** The quota applies while this replica leads. 0 removes the quota, and undefined leaves it unchanged. */
@@ -88,6 +91,19 @@ const DRAIN_MS_MAX = 600_000;
 const HOST_CHARACTERS_MAX = 253;
 /** An IPv6 address is in brackets, to separate it from the port. */
 const HOST_AND_PORT = /^(?:\[([^\]\s]+)\]|([^:[\]\s]+))(?::(.*))?$/;
+
+/**
+ * A version that this release does not know is accepted, so that the option can be set ahead of an upgrade.
+ */
+const HELD_VERSION_MAX = 255;
+/**
+ * Earlier releases reject these options but ignore their variables, which can therefore stay set in a
+ * rollback.
+ */
+const OPTION_VARIABLES = {
+  '--max-cluster-version': 'PAXOSKV_MAX_CLUSTER_VERSION',
+  '--quorum-loss-timeout': 'PAXOSKV_QUORUM_LOSS_TIMEOUT',
+} as const;
 
 const PORT_NAMES = ['redis-port', 'peer-port', 'http-port', 'admin-port', 'cluster-port'] as const;
 type PortName = (typeof PORT_NAMES)[number];
@@ -172,6 +188,11 @@ const SPECS: readonly OptionSpec[] = [
     fallback: `${QUORUM_LOSS_TIMEOUT_MS / 1_000}s`,
   },
   {
+    name: 'max-cluster-version',
+    value: 'NUMBER',
+    help: 'do not raise the cluster version above this, so that an upgrade can be rolled back',
+  },
+  {
     name: 'lease',
     help: "serve reads without a quorum round; they can be stale if a clock's rate is off by 20%",
   },
@@ -206,7 +227,7 @@ const SPECS: readonly OptionSpec[] = [
  * Throws `InvalidInput`. Returns the text to print instead of the options if, for example, help is requested.
  */
 export function parseOptions(argv: readonly string[], surroundings: Surroundings): Options | string {
-  const line = new CommandLine(SPECS, argv);
+  const line = new CommandLine(SPECS, [...optionsFromVariables(argv, surroundings), ...argv]);
   const answer = line.helpOrVersion('paxoskv', 'Runs one replica of PaxosKV.');
   if (answer !== undefined) return answer;
 
@@ -231,6 +252,10 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
 
     drainMs: line.durationMs('drain-time', 0, DRAIN_MS_MAX) ?? 0,
     quorumLossTimeoutMs: line.durationMs('quorum-loss-timeout', 0) ?? 0,
+    // Removing a member raises the version to `SINCE.changes`, so no lower version can be held.
+    versionMax: line.has('max-cluster-version')
+      ? line.integer('max-cluster-version', SINCE.changes, HELD_VERSION_MAX)
+      : undefined,
     lease: line.has('lease'),
     dataQuotaBytes: line.bytes('data-quota', DATA_QUOTA_BYTES_MAX),
     memoryLimitBytes: parseMemoryLimit(line),
@@ -243,6 +268,14 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     ...parseTraces(line, surroundings),
     exitWithParent: line.has('exit-with-parent'),
     access: parseCredentialFiles(line),
+  });
+}
+
+/** The command line takes precedence over a variable. */
+function optionsFromVariables(argv: readonly string[], { env }: Surroundings): string[] {
+  return Object.entries(OPTION_VARIABLES).flatMap(([option, variable]) => {
+    const value = env[variable] ?? '';
+    return value === '' || argv.some((word) => word.split('=')[0] === option) ? [] : [`${option}=${value}`];
   });
 }
 

@@ -9,7 +9,7 @@ import type { Addresses, Configuration, Member } from '../../paxos/configuration
 import type { Leader } from '../../paxos/leader.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { NOOP } from '../../paxos/entry.ts';
-import { OLDER_RELEASE, SINCE, VERSION, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
+import { OLDER_RELEASE, SINCE, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
 import { TRANSFER_MS_MAX } from '../../paxos/leader.ts';
 import type { AdminAnswer, AdminDone, AdminRefusal, BootstrapRequest, ReplicaAdmin } from '../admin-api.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
@@ -120,7 +120,7 @@ export class ClusterAdmin implements ReplicaAdmin {
       const others = request.members.filter((member) => member.id !== own.id);
       const members = [own, ...others.map((member) => ({ ...member, voter: true }))];
       // Other members may run an older release. The leader raises the version soon.
-      const version = others.length > 0 ? VERSION_OLDEST : VERSION;
+      const version = others.length > 0 ? VERSION_OLDEST : this.#options.versionUpgrade.allowedBy(own.id);
       this.createCluster(cluster, { version, alpha: ALPHA, members, removed: [] });
       this.#wait(done, ADMIN_DEADLINE_MS, () =>
         this.#options.peerRegistry.cluster === cluster

@@ -34,6 +34,8 @@ export interface PeerHello extends MemoryFigures {
   readonly cluster: string | undefined;
   /** The highest cluster version that the peer supports. */
   readonly supports: number;
+  /** The value of `--max-cluster-version`, if it is given. */
+  readonly versionMax?: number | undefined;
 }
 
 export interface PeerRouterOptions {
@@ -74,7 +76,7 @@ export class PeerRouter {
   hello(peer: ReplicaId, hello: PeerHello): void {
     const { peerRegistry, versionUpgrade, memoryAgreement } = this.#options;
     if (hello.cluster !== undefined) peerRegistry.join(hello.cluster);
-    versionUpgrade.note(peer, hello.supports);
+    versionUpgrade.note(peer, hello.supports, hello.versionMax);
     memoryAgreement.note(peer, hello);
   }
 

@@ -6,7 +6,7 @@
 import type { PubSubMessage } from '../../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { type ReplicaId, sameBallot } from '../../paxos/ballot.ts';
-import { OLDER_RELEASE, SINCE } from '../../paxos/cluster-version.ts';
+import { VERSION_TOO_LOW, SINCE } from '../../paxos/cluster-version.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { Broker } from '../../pubsub/broker.ts';
@@ -79,7 +79,7 @@ export class MessageRelay {
     // A replica that has no configuration yet queues the message.
     if (this.#isSupportedByCluster || this.#core.configurations.latest === undefined)
       this.#pending.add(message, sink, token);
-    else sink.settle(token, new Failure('notDone', OLDER_RELEASE));
+    else sink.settle(token, new Failure('notDone', VERSION_TOO_LOW));
   }
 
   /** The messages of this replica's clients that await their reply. */

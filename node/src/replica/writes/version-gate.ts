@@ -4,7 +4,7 @@
  * learned the version yet, or the leader is about to raise it.
  */
 import { isAgreedOn, versionNeeded } from '../../kv/execution/version-needed.ts';
-import { OLDER_RELEASE } from '../../paxos/cluster-version.ts';
+import { VERSION_TOO_LOW } from '../../paxos/cluster-version.ts';
 import { STALL_MS_MAX } from '../../flow/limits.ts';
 import { Failure, type ReplicaApi, type ReplySink } from '../replica-api.ts';
 
@@ -42,7 +42,7 @@ export class VersionGate {
     if (earlier === undefined) {
       if (isAgreedOn(code, args, version())) return write(code, args, sink, token);
       if (hasMemberBelow(versionNeeded(code, args)))
-        return sink.settle(token, new Failure('notDone', OLDER_RELEASE));
+        return sink.settle(token, new Failure('notDone', VERSION_TOO_LOW));
       this.#held.set(sink, []);
     }
     this.#held.get(sink)?.push({ code, args, token, deadlineMs: nowMs() + STALL_MS_MAX });
@@ -57,7 +57,7 @@ export class VersionGate {
         const { code, args, token, deadlineMs } = first;
         if (isAgreedOn(code, args, version())) write(code, args, sink, token);
         else if (hasMemberBelow(versionNeeded(code, args)))
-          sink.settle(token, new Failure('notDone', OLDER_RELEASE));
+          sink.settle(token, new Failure('notDone', VERSION_TOO_LOW));
         else if (nowMs() >= deadlineMs) sink.settle(token, new Failure('notDone', NOT_AGREED));
         else break;
         writes.shift();

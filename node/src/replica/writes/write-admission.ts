@@ -38,7 +38,7 @@ export interface WriteAdmissionOptions {
   readonly applier: Pick<Applier, 'store' | 'applied'>;
   readonly pendingWrites: PendingWrites;
   readonly waitingReads: WaitingReads;
-  readonly versionUpgrade: Pick<ClusterVersionUpgrade, 'hasMemberBelow'>;
+  readonly versionUpgrade: Pick<ClusterVersionUpgrade, 'hasMemberBelow' | 'isHeldBelow'>;
   readonly availability: Pick<Availability, 'isCutOff'>;
   readonly lifecycle: ReadonlyLifecycle;
   readonly memoryPressure: MemoryPressure;
@@ -57,7 +57,8 @@ export class WriteAdmission {
     this.#options = options;
     this.versionGate = new VersionGate({
       version: () => core.configurations.version,
-      hasMemberBelow: (version) => versionUpgrade.hasMemberBelow(version),
+      hasMemberBelow: (version) =>
+        versionUpgrade.hasMemberBelow(version) || versionUpgrade.isHeldBelow(version),
       nowMs: () => clock.nowMs(),
       write: this.#route,
     });

@@ -15,7 +15,7 @@ import {
   QUOTA_SETTING,
 } from '../../kv/state/eviction-settings.ts';
 import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
-import { OLDER_RELEASE } from '../../paxos/cluster-version.ts';
+import { VERSION_TOO_LOW } from '../../paxos/cluster-version.ts';
 import {
   findSetting,
   olderValueOf,
@@ -233,7 +233,7 @@ function refuseChanges(caller: Caller, args: readonly string[]): ErrorReply | un
       return configSetFailed(given, "can't set immutable config");
     }
     if (name === QUOTA_SETTING && !maySetQuota(caller.server, parsed))
-      return configSetFailed(given, OLDER_RELEASE);
+      return configSetFailed(given, VERSION_TOO_LOW);
   }
   return undefined;
 }
