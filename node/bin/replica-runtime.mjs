@@ -2,22 +2,47 @@
  * The settings of Node.js and of the C library with which a replica stays within its memory budget. Both read
  * them only when the process starts, so the launchers have to make them. A setting of the user is kept.
  */
-import { totalmem } from 'node:os';
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 
 const MIB = 1024 * 1024;
 
 /** Replaces the process if a setting is missing. It keeps its id, so signals need no forwarding. */
 export function applyRuntimeSettings() {
-  const limitBytes = Math.min(process.constrainedMemory() || Infinity, totalmem(), optionBytes());
+  const systemBytes = systemLimitBytes();
+  const limitBytes = Math.min(systemBytes, optionBytes());
   const allocator = allocatorSettings(limitBytes);
   const given = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
   const flags = [];
-  if (!/--max.old.space.size/.test(given)) flags.push('--max-old-space-size-percentage=75');
+  if (!/--max.old.space.size/.test(given)) flags.push(heapFlag(systemBytes));
   if (!/--max.semi.space.size/.test(given))
     flags.push(`--max-semi-space-size=${semiSpaceMebibytes(limitBytes)}`);
   if (flags.length === 0 && Object.keys(allocator).every((name) => name in process.env)) return;
   const args = [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)];
   process.execve(process.execPath, args, { ...allocator, ...process.env });
+}
+
+/**
+ * The module is loaded late, because this file is also imported by a Node.js that is too old for it. Checkouts
+ * have the sources, while images and installed packages have `dist`.
+ *
+ * @returns {number}
+ */
+function systemLimitBytes() {
+  const source = '../lib/memory-limit.ts';
+  const file = existsSync(new URL(source, import.meta.url)) ? source : '../../dist/lib/memory-limit.js';
+  return createRequire(import.meta.url)(file).memoryLimitBytes();
+}
+
+/**
+ * Under cgroup v1, Node.js would take the percentage of the soft limit.
+ *
+ * @param {number} systemBytes
+ */
+function heapFlag(systemBytes) {
+  return (process.constrainedMemory() || Infinity) < systemBytes
+    ? `--max-old-space-size=${Math.floor((0.75 * systemBytes) / MIB)}`
+    : '--max-old-space-size-percentage=75';
 }
 
 /**

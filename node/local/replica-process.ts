@@ -7,9 +7,9 @@
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
-import { totalmem } from 'node:os';
 import { createInterface } from 'node:readline';
 import { backoffMs, type BackoffPolicy } from '../lib/retry/backoff.ts';
+import { memoryLimitBytes } from '../lib/memory-limit.ts';
 
 /** As in `bin/replica-runtime.mjs`: with these, glibc returns the memory of freed buffers. */
 const ALLOCATOR_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '66560', MALLOC_TRIM_THRESHOLD_: '4194304' };
@@ -149,6 +149,6 @@ export class ReplicaProcess {
 
 function allocatorSettings(command: readonly string[]): Readonly<Record<string, string>> {
   const isLimited = command.some((argument) => argument.startsWith('--memory-limit'));
-  const memoryBytes = Math.min(process.constrainedMemory() || Infinity, totalmem());
+  const memoryBytes = memoryLimitBytes();
   return isLimited || memoryBytes < AMPLE_MEMORY_BYTES ? ALLOCATOR_SETTINGS : AMPLE_ALLOCATOR_SETTINGS;
 }

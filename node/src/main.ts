@@ -30,7 +30,7 @@ import type { NoticeName, ReplicaEvent } from './events/replica-events.ts';
 import { logLines } from './observe/log-lines.ts';
 import { ReplicaMetrics } from './observe/metrics.ts';
 import { registerPlaintextMetrics } from './observe/plaintext-metrics.ts';
-import { heapLimitBytes, memoryLimitBytes } from './observe/process-gauges.ts';
+import { heapLimitBytes } from './observe/process-gauges.ts';
 import { WriteTimer } from './observe/write-timer.ts';
 import { MemberAddresses, REVIEW_INTERVAL_MS } from './process/bootstrap/member-addresses.ts';
 import { parseOptions } from './process/options/options.ts';
@@ -44,7 +44,7 @@ import type { ApplyFailure } from './replica/apply/apply-failure.ts';
 import { TICK_MS } from './replica/limits.ts';
 import type { ReplicaApi, ReplicaStatus } from './replica/replica-api.ts';
 import type { AssembledReplica } from './replica/assemble.ts';
-import { memoryBudget } from '../lib/memory/budget.ts';
+import { LiveBudget } from './memory/live-budget.ts';
 import { MemoryGuard } from './memory/guard.ts';
 import { ProcessMemory } from './memory/process-memory.ts';
 import { type Started, startReplica } from './replica/start.ts';
@@ -61,7 +61,7 @@ import { REVIEW_INTERVAL_MS as MASTER_REVIEW_INTERVAL_MS } from './sentinel/limi
 import { MasterAgreement } from './sentinel/master-agreement.ts';
 import { SentinelServer } from './sentinel/server.ts';
 import { PAXOSKV_VERSION } from '../lib/release.ts';
-import { memoryLowNotices } from './process/memory-notices.ts';
+import { memoryLowNotices, memoryResizedText } from './process/memory-notices.ts';
 import { RefusalLog } from './process/refusal-log.ts';
 import { logPlaintextConnections, plaintextWarning } from './process/plaintext-notices.ts';
 import { guardStartup } from './process/startup-memory.ts';
@@ -82,7 +82,10 @@ import { heldVersionText } from './process/held-version.ts';
 
 /** The size of one log segment, which holds a second or two of writes at full speed. */
 const SEGMENT_BYTES = 32 * 1024 * 1024;
-/** How often the replica measures the disk and checks whether writes are being refused. */
+/**
+ * How often the replica measures the disk, reads its memory limit and checks whether writes are being
+ * refused.
+ */
 const CAPACITY_REVIEW_MS = 1_000;
 const CLUSTER_ID_BYTES = 16;
 /** The data directory is damaged or in use: a restart does not help. */
@@ -112,10 +115,8 @@ setFlagsFromString('--no-turboshaft-loop-unrolling');
 
 const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));
 const logger = processLogger(options.log);
-const memory = memoryBudget({
-  memoryBytes: memoryLimitBytes(options.memoryLimitBytes),
-  heapBytes: heapLimitBytes(),
-});
+const budget = new LiveBudget(options.memoryLimitBytes, heapLimitBytes());
+const memory = budget.shares;
 
 const digests = new DigestCheckpoints(options.falsifiesDigests, () => replica?.contentChecks.latest);
 let replica: AssembledReplica | undefined;
@@ -173,7 +174,12 @@ const capacity = new CapacityCheck(memory, processMemory, (text) =>
 const memoryGuard = new MemoryGuard(memory, {
   memory: processMemory,
   nowMs: () => performance.now(),
-  onChange: memoryLowNotices(memory.limitBytes, (text) => notice('memory-low', text)),
+  onChange: memoryLowNotices(memory, (text) => notice('memory-low', text)),
+});
+budget.onResize(() => {
+  memoryGuard.resize(memory);
+  hub.resize(watchLimitsFor(memory.historyBytes, memory.commandBytes));
+  notice('memory-resized', memoryResizedText(memory));
 });
 const endStartupGuard = guardStartup(memoryGuard, memory);
 const incarnation = randomInt(1, 2 ** 48 - 1);
@@ -434,11 +440,13 @@ function capacityOf(status: ReplicaStatus): Capacity {
 }
 
 /** The disk is measured in the background, so that the status never waits for it. */
-function watchCapacity({ clients }: AssembledReplica): void {
+function watchCapacity({ clients, memoryUpdates }: AssembledReplica): void {
   const refusals = new RefusalLog(notice);
   void diskSpace.ask();
   setInterval(() => {
     void diskSpace.ask();
+    budget.review();
+    memoryUpdates.review();
     refusals.review(capacityOf(clients.status()).writesRefused, performance.now());
   }, CAPACITY_REVIEW_MS).unref();
 }
@@ -593,6 +601,21 @@ function makeClientServers(
       listenPort: sentinel.port,
       passwords: access.sentinelPasswords,
     });
+  const httpServer = new HttpApiServer({
+    ...shared,
+    hub,
+    memoryBytes: memory.clientsBytes,
+    replyMemory: redis.memory.replies,
+    traced: tracing !== undefined,
+    passwords: access.passwords,
+    listenPort: listenPorts.httpPort,
+    crashEnabled: options.crashRoute,
+    printLog: new LogPrinter(new DiskFiles(options.directory)),
+  });
+  budget.onResize(() => {
+    redis.memory.resize(memory.clientsBytes);
+    httpServer.resize(memory.clientsBytes);
+  });
   return [
     ...(sentinelServer === undefined ? [] : [sentinelServer]),
     new RespServer({
@@ -602,17 +625,7 @@ function makeClientServers(
       listenPort: listenPorts.redisPort,
     }),
     new RespServer({ ...redis, mode: 'cluster', listenPort: listenPorts.clusterPort }),
-    new HttpApiServer({
-      ...shared,
-      hub,
-      memoryBytes: memory.clientsBytes,
-      replyMemory: redis.memory.replies,
-      traced: tracing !== undefined,
-      passwords: access.passwords,
-      listenPort: listenPorts.httpPort,
-      crashEnabled: options.crashRoute,
-      printLog: new LogPrinter(new DiskFiles(options.directory)),
-    }),
+    httpServer,
   ];
 }
 

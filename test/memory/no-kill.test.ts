@@ -12,6 +12,7 @@ import { CgroupUnavailable, MemoryCgroup } from './testing/cgroup.ts';
 import { GROWTH_CASES } from './testing/growth-cases.ts';
 import { buildProgram, LimitedCluster } from './testing/limited-cluster.ts';
 import { Trial } from './testing/trial.ts';
+import { agreesOn, followsResizes } from './testing/resizes.ts';
 
 const MIB = 1024 * 1024;
 const LIMITS_MIB = [256, 512, 2048];
@@ -48,12 +49,16 @@ after(cleanUp);
 for (const signal of ['SIGINT', 'SIGTERM'] as const)
   process.on(signal, () => void cleanUp().finally(() => process.exit(1)));
 
-async function startCluster(t: TestContext, limitMib: number): Promise<LimitedCluster> {
+async function startCluster(
+  t: TestContext,
+  limitMib: number,
+  reservedBytes?: number,
+): Promise<LimitedCluster> {
   program ??= buildProgram();
   const cluster = new LimitedCluster();
   running = cluster;
   t.after(() => cluster.end());
-  await cluster.start(program, limitMib * MIB);
+  await cluster.start(program, limitMib * MIB, reservedBytes);
   return cluster;
 }
 
@@ -67,6 +72,19 @@ for (const [name, run] of Object.entries(limits.includes(256) ? GROWTH_CASES : {
     );
   });
 }
+
+test('the budget ignores a reservation and follows a resized limit', { skip }, async (t) => {
+  const cluster = await startCluster(t, 512, 128 * MIB);
+  await followsResizes(cluster).finally(() => cluster.assertAlive());
+});
+
+test('no replica is killed after its limit has shrunk from 2048 to 512 MiB', { skip }, async (t) => {
+  const cluster = await startCluster(t, 2048);
+  await agreesOn(cluster, 2048);
+  for (const { group } of cluster.replicas) group.resize(512 * MIB);
+  await agreesOn(cluster, 512);
+  await new Trial(cluster, (text) => t.diagnostic(text)).run(loadMs).finally(() => cluster.assertAlive());
+});
 
 for (const limit of limits) {
   test(`no replica is killed under a memory limit of ${limit} MiB`, { skip }, async (t) => {

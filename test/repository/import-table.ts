@@ -261,7 +261,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
 
   // The guard of a replica's real memory.
-  'node/src/memory': ['node/lib/memory/', 'node:'],
+  'node/src/memory': ['node/lib/memory-limit.ts', 'node/lib/memory/', 'node:'],
 
   // What the replica, paxosctl and the operator share. It imports from none of them.
   'node/lib': ['node:'],
@@ -439,6 +439,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/observe': [
+    'node/lib/memory-limit.ts',
     'node/lib/addresses.ts',
     'type node/src/pubsub/',
     'type node/src/events/',

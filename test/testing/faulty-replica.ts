@@ -53,8 +53,11 @@ const rightNow = Date.now;
 Date.now = () => rightNow() + (faults.clockAheadMs ?? 0);
 
 const rightLimit = process.constrainedMemory.bind(process);
+// Only the metric gets the false limit. If the budget followed it, the quota would prevent the alerts.
 process.constrainedMemory = () =>
-  faults.memoryLimitMiB === undefined ? rightLimit() : faults.memoryLimitMiB * 2 ** 20;
+  faults.memoryLimitMiB === undefined || new Error('caller').stack?.includes('process-gauges') !== true
+    ? rightLimit()
+    : faults.memoryLimitMiB * 2 ** 20;
 
 type Write = (...args: readonly unknown[]) => void;
 for (const name of ['write', 'writev'] as const) {

@@ -67,6 +67,7 @@ export type NoticeName =
   | 'data-quota-overridden'
   | 'version-held'
   | 'memory-low'
+  | 'memory-resized'
   | 'backup-aborted'
   | 'script-log'
   | 'script-too-large'

@@ -30,7 +30,7 @@ export interface ReplyNeed {
 export class ReplyMemory {
   readonly pool = new MemoryPool<ReplyHolder>();
   readonly longReplies = new LongReplies();
-  readonly #limitBytes: number;
+  #limitBytes: number;
   readonly #requests: { readonly bytes: number };
   readonly #onGrowth: () => void;
   /** The holders with a read in steps that has begun, and those that wait to begin one, in order. */
@@ -61,6 +61,11 @@ export class ReplyMemory {
     this.#limitBytes = limitBytes;
     this.#requests = requests;
     this.#onGrowth = onGrowth;
+  }
+
+  resize(limitBytes: number): void {
+    this.#limitBytes = limitBytes;
+    this.review();
   }
 
   add(holder: ReplyHolder): void {

@@ -64,6 +64,7 @@ const SHORTENED = new Set(['/v1/', '/store/', '/store/get/', '/store/set/']);
 export class HttpApiServer {
   readonly #options: HttpApiServerOptions;
   readonly #listener: HttpListener;
+  readonly #bodies: BodyReader;
   readonly #watch: WatchRoute;
   readonly #calls: RequestQueue;
 
@@ -81,6 +82,7 @@ export class HttpApiServer {
       origins === undefined
         ? new BodyReader(observer, limits)
         : new TracedBodyReader(observer, limits, origins);
+    this.#bodies = bodies;
     const kv = new KvRoutes(calls, responses, bodies);
     this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords, options.memoryBytes);
     options.availability?.onCutOff((beforeMs) => this.#watch.closeCutOff(beforeMs));
@@ -114,6 +116,12 @@ export class HttpApiServer {
         observer,
       },
     );
+  }
+
+  /** Changes `memoryBytes` of the options. */
+  resize(memoryBytes: number): void {
+    this.#bodies.resize(memoryBytes);
+    this.#watch.resize(memoryBytes);
   }
 
   /** Calls `done` with the bound port, or with the system's error. */

@@ -41,9 +41,9 @@ export class MemoryGuard implements MemoryPressure {
   isLoading = false;
   readonly #options: MemoryGuardOptions;
   readonly #garbage: GarbageAllowance;
-  readonly #usableBytes: number;
-  readonly #highBytes: number;
-  readonly #criticalBytes: number;
+  #usableBytes = 0;
+  #highBytes = 0;
+  #criticalBytes = 0;
   #level: PressureLevel = 'normal';
   /** The lowest resident memory since the last collection. Anything above it may be garbage. */
   #lowestBytes = Infinity;
@@ -52,9 +52,13 @@ export class MemoryGuard implements MemoryPressure {
   /** The time from which critical memory cannot be blamed on garbage. Undefined while it is not critical. */
   #criticalFromMs: number | undefined;
 
-  constructor({ limitBytes, commandBytes, garbageBytes }: MemoryBudget, options: MemoryGuardOptions) {
+  constructor(budget: MemoryBudget, options: MemoryGuardOptions) {
     this.#options = options;
-    this.#garbage = new GarbageAllowance(garbageBytes, options.memory);
+    this.#garbage = new GarbageAllowance(budget.garbageBytes, options.memory);
+    this.resize(budget);
+  }
+
+  resize({ limitBytes, commandBytes }: MemoryBudget): void {
     this.#usableBytes = limitBytes - KERNEL_BYTES;
     this.#highBytes = this.#usableBytes - HIGH_COMMANDS * commandBytes;
     this.#criticalBytes = this.#usableBytes - CRITICAL_COMMANDS * commandBytes;

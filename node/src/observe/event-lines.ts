@@ -54,6 +54,7 @@ export const LINE_LEVELS = {
   'safe-quota-not-enforced': 'warn',
   'data-quota-overridden': 'warn',
   'version-held': 'warn',
+  'memory-resized': 'info',
   'memory-low': 'warn',
   'backup-aborted': 'warn',
   'script-log': 'info',

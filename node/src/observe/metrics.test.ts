@@ -4,9 +4,10 @@ import { totalmem } from 'node:os';
 import { test } from 'node:test';
 import { SELF, StoreReplica } from '../replica/testing/store-replica.ts';
 import { DiskSpace } from './disk-space.ts';
-import { memoryLimitBytes, youngBytes } from './process-gauges.ts';
+import { youngBytes } from './process-gauges.ts';
 import type { MetricSources, ReplicaMetrics } from './metrics.ts';
 import { exampleMetrics } from './testing/example-metrics.ts';
+import { memoryLimitBytes } from '../../lib/memory-limit.ts';
 
 const PEER = 0x1;
 const replica = new StoreReplica();

@@ -3,10 +3,10 @@
  * scrape.
  */
 import type { StatsFs } from 'node:fs';
-import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client';
 import type { DiskSpace } from './disk-space.ts';
+import { memoryLimitBytes } from '../../lib/memory-limit.ts';
 
 export interface MachineSources {
   /** The file system of the log and the snapshots. */
@@ -90,14 +90,6 @@ export function registerMachineGauges(registry: Registry, sources: MachineSource
 export function heapLimitBytes(): number {
   const nodeOptions = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv];
   return getHeapStatistics().heap_size_limit - youngBytes(nodeOptions);
-}
-
-/**
- * Returns the lowest of the configured limit, the limit of the cgroup and the memory of the machine. A cgroup
- * without a limit reports 0, or more than any machine has.
- */
-export function memoryLimitBytes(configuredBytes = Infinity): number {
-  return Math.min(configuredBytes, process.constrainedMemory() || Infinity, totalmem());
 }
 
 function registerDiskGauges(registry: Registry, space: DiskSpace): void {

@@ -74,6 +74,8 @@ export const SINCE = {
   tuningSettings: 5,
   /** `replication-topology` is a setting, and replicas ask each other which of them is the master. */
   topology: 5,
+  /** A resized replica tells the peers that support this what it can afford, also at cluster version 4. */
+  memoryUpdates: 5,
 } as const;
 
 /**

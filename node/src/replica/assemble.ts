@@ -43,6 +43,7 @@ import type { Turn } from './turn.ts';
 import { Proposer } from './writes/proposer.ts';
 import { MemoryAgreement } from './writes/memory-agreement.ts';
 import { WriteAdmission } from './writes/write-admission.ts';
+import { MemoryUpdates } from './peers/memory-updates.ts';
 
 /** The parts of a replica that its process, or the simulator, connects to the outside world. */
 export interface AssembledReplica {
@@ -61,6 +62,7 @@ export interface AssembledReplica {
   readonly peerRegistry: PeerRegistry;
   readonly peerQueries: PeerQueries;
   readonly versionUpgrade: ClusterVersionUpgrade;
+  readonly memoryUpdates: MemoryUpdates;
   readonly drain: Drain;
   readonly flowMonitor: FlowMonitor;
   readonly snapshots: SnapshotKeeper;
@@ -102,6 +104,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     applier,
     peerRegistry,
     peerQueries: parts.peerQueries,
+    memoryUpdates: new MemoryUpdates({ ...parts, self, memory: options.memory }),
     versionUpgrade,
     drain,
     flowMonitor,
@@ -288,7 +291,9 @@ function buildFlowControl(
     readsInFlight: () => pendingReads.cost + relay.pending.cost,
     costs: pendingWrites.costs,
     // The log has to hold the flow control windows of several replicas at once.
-    windowBytesMax: memory.logBytes / 2,
+    get windowBytesMax() {
+      return memory.logBytes / 2;
+    },
     pressure: memoryPressure,
     defer,
   });
@@ -321,13 +326,17 @@ function buildStateKeeping(
     { core, backups, write: (code, args, sink, token) => admission.write(code, args, sink, token) },
     { applier, clock, observe, defer, rest, verifyIntervalMs },
   );
+  // The core's cache keeps its initial size.
+  const { logCacheBytes } = options.memory;
   const applyLoop = new ApplyLoop(core, proposer, snapshots, {
     applier,
     pendingWrites,
     deliveries: relay.deliveries,
     beginCheck: () => contentChecks.begin(),
     pacer: parts.flow.pacer,
-    backlogBytesMax: options.memory.logBytes + options.memory.logCacheBytes,
+    get backlogBytesMax() {
+      return options.memory.logBytes + logCacheBytes;
+    },
     clock,
     observe,
     applyWorkMax: options.applyWorkMax,

@@ -20,7 +20,7 @@ import type { MessageRelay } from './pubsub/message-relay.ts';
 import { NO_LEADER } from './quorum-failures.ts';
 import type { PendingReads } from './reads/pending-reads.ts';
 import type { StaleReads } from './reads/stale-reads.ts';
-import type { Outcome, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
+import type { Outcome, LimitInputs, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
 import { Failure, waitingSinceMs } from './replica-api.ts';
 import type { Clock } from './time/clock.ts';
 import type { TimeKeeper } from './time/time-keeper.ts';
@@ -33,7 +33,7 @@ export interface ClientServiceOptions {
   readonly random: () => number;
   readonly observe: Observer;
   readonly turn: Pick<Turn, 'step' | 'wake' | 'wakeForReads'>;
-  readonly core: Pick<Paxos, 'role' | 'leader' | 'patientMs'>;
+  readonly core: Pick<Paxos, 'role' | 'leader' | 'patientMs' | 'configurations'>;
   readonly applier: Pick<Applier, 'store' | 'applied'>;
   readonly timeKeeper: Pick<TimeKeeper, 'nowMs'>;
   readonly lifecycle: ReadonlyLifecycle;
@@ -103,6 +103,14 @@ export class ClientService implements ReplicaApi {
 
   status(): ReplicaStatus {
     return this.#options.statusReporter.report();
+  }
+
+  limitInputs(): LimitInputs {
+    const { core, applier } = this.#options;
+    return {
+      version: core.configurations.latest?.version,
+      affordableBytes: applier.store.scripts.host.affordableBytes,
+    };
   }
 
   /** The number of writes and reads that await their reply. */

@@ -111,6 +111,14 @@ export interface ReplicaApi {
   /** A server asks here before each call of `write`, `read` or `publish`. */
   readonly admission: Admission;
   status(): ReplicaStatus;
+  /** This is much cheaper than `status`. */
+  limitInputs(): LimitInputs;
+}
+
+/** The parts of the status that determine the limits of requests. */
+export interface LimitInputs {
+  readonly version: number | undefined;
+  readonly affordableBytes: number;
 }
 
 /** Tells a server when the replica cannot serve its clients. */

@@ -62,6 +62,7 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly rest: (resume: () => void) => void;
   /** Is notified of every change to the store, and when a snapshot replaces the store. */
   readonly storeListener?: StoreListener | undefined;
+  /** The shares change in place when the container is resized. */
   readonly memory: MemoryBudget;
   readonly memoryPressure: MemoryPressure;
   /** See `SnapshotParts`. */

@@ -15,8 +15,8 @@ import {
 import { rulesOf } from '../kv/rules/selection.ts';
 import type { StoreRules } from '../kv/scope/store-scope.ts';
 import { ErrorReply } from '../redis/reply.ts';
-import { VERSION, VERSION_OLDEST } from '../paxos/cluster-version.ts';
-import type { ReplicaApi } from './replica-api.ts';
+import { VERSION_OLDEST } from '../paxos/cluster-version.ts';
+import type { LimitInputs, ReplicaApi } from './replica-api.ts';
 
 const MIB = 1024 * 1024;
 
@@ -90,16 +90,16 @@ export function requestLimits(version: number, memoryBytes: number): RequestLimi
   };
 }
 
-/** The cluster version never decreases, and reading the status costs more than queueing a command. */
-const finalLimits = new WeakMap<ReplicaApi, RequestLimits>();
+/** Computing the limits costs more than queueing a command. They change only in an upgrade or a resize. */
+const lastLimits = new WeakMap<ReplicaApi, LimitInputs & { readonly limits: RequestLimits }>();
 
 /** Callers skip this for requests that are within the limits of every version. */
 export function requestLimitsOf(replica: ReplicaApi): RequestLimits {
-  const known = finalLimits.get(replica);
-  if (known !== undefined) return known;
-  const { version = VERSION_OLDEST, scriptMemory } = replica.status();
-  const limits = requestLimits(version, scriptMemory.affordableBytes);
-  if (version === VERSION) finalLimits.set(replica, limits);
+  const { version = VERSION_OLDEST, affordableBytes } = replica.limitInputs();
+  const last = lastLimits.get(replica);
+  if (last?.version === version && last.affordableBytes === affordableBytes) return last.limits;
+  const limits = requestLimits(version, affordableBytes);
+  lastLimits.set(replica, { version, affordableBytes, limits });
   return limits;
 }
 

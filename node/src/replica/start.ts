@@ -83,8 +83,7 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
         // Attach before replay, so that watches get the changes retained in the log and can resume after a
         // restart.
         options.storeListener?.attach(applier.store);
-        const affordableScriptBytes = options.memory.commandBytes;
-        const largeScripts = new LargeScripts(applier, { ...options, affordableScriptBytes });
+        const largeScripts = new LargeScripts(applier, options);
         applier.store.scripts.host = largeScripts;
         const configurations = new ConfigurationHistory(active);
         const replay = new Replay(log, applier, configurations);

@@ -13,6 +13,7 @@ import type { Paxos } from '../paxos/paxos.ts';
 import {
   Failure,
   type Outcome,
+  type LimitInputs,
   type ReplicaApi,
   type ReplicaStatus,
   type ReplySink,
@@ -254,6 +255,10 @@ class TracedReplica implements ReplicaApi {
 
   status(): ReplicaStatus {
     return this.#replica.status();
+  }
+
+  limitInputs(): LimitInputs {
+    return this.#replica.limitInputs();
   }
 }
 

@@ -20,8 +20,8 @@ const CHUNKS = 64;
 
 export class ChangeHistory {
   readonly #eventsMax: number;
-  readonly #bytesMax: number;
-  readonly #revisionBytesMax: number;
+  #bytesMax: number;
+  #revisionBytesMax: number;
   /** The chunks, oldest first. None is empty. */
   #chunks: HistoryChunk[] = [];
   #first = 0;
@@ -38,6 +38,12 @@ export class ChangeHistory {
    */
   constructor(eventsMax: number, bytesMax: number, revisionBytesMax: number) {
     this.#eventsMax = eventsMax;
+    this.#bytesMax = bytesMax;
+    this.#revisionBytesMax = revisionBytesMax;
+  }
+
+  /** Any excess is dropped when the current chunk is full. */
+  resize(bytesMax: number, revisionBytesMax: number): void {
     this.#bytesMax = bytesMax;
     this.#revisionBytesMax = revisionBytesMax;
   }
@@ -180,9 +186,10 @@ export class ChangeHistory {
   #chunkFor(revision: number): HistoryChunk {
     const last = this.#chunks.at(-1);
     if (last !== undefined && !last.isFull) return last;
+    const bytesMax = Math.ceil(this.#bytesMax / CHUNKS);
+    const free = this.#dropOldest(revision);
     const chunk =
-      this.#dropOldest(revision) ??
-      new HistoryChunk(Math.ceil(this.#eventsMax / CHUNKS), Math.ceil(this.#bytesMax / CHUNKS));
+      free?.bytesMax === bytesMax ? free : new HistoryChunk(Math.ceil(this.#eventsMax / CHUNKS), bytesMax);
     chunk.beginAt(this.#end);
     this.#chunks.push(chunk);
     return chunk;

@@ -59,6 +59,10 @@ export class HistoryChunk {
     this.#texts = Buffer.allocUnsafeSlow(bytesMax);
   }
 
+  get bytesMax(): number {
+    return this.#texts.length;
+  }
+
   get isFull(): boolean {
     return this.count * NUMBERS === this.#numbers.length || this.bytes >= this.#texts.length;
   }

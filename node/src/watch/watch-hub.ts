@@ -48,7 +48,7 @@ export interface HubCounts {
 const KIND_OF_REMOVAL = { deleted: 'delete', expired: 'expire', evicted: 'evict' } as const;
 
 export class WatchHub implements ChangeListener, StoreListener {
-  readonly #options: WatchHubOptions;
+  #options: WatchHubOptions;
   readonly #history: ChangeHistory;
   readonly #index = new WatchIndex();
   readonly #watches = new Set<Watch>();
@@ -72,6 +72,11 @@ export class WatchHub implements ChangeListener, StoreListener {
     this.#options = options;
     const { historyEventsMax, historyBytesMax, revisionBytesMax } = options.limits;
     this.#history = new ChangeHistory(historyEventsMax, historyBytesMax, revisionBytesMax);
+  }
+
+  resize(limits: WatchLimits): void {
+    this.#options = { ...this.#options, limits };
+    this.#history.resize(limits.historyBytesMax, limits.revisionBytesMax);
   }
 
   /** The newest revision that is applied here. */

@@ -32,10 +32,26 @@ export class MemoryCgroup {
       this.remove();
       throw new CgroupUnavailable(`the memory controller is not enabled for the groups below ${directory}`);
     }
+    this.resize(limitBytes);
+  }
+
+  resize(limitBytes: number): void {
+    const version = this.#version;
+    const files = FILES[version];
+    // Version 1 rejects a limit above that of memory and swap.
+    if (version === 1 && existsSync(this.#file(files.swap))) writeFileSync(this.#file(files.swap), '-1');
     writeFileSync(this.#file(files.limit), String(limitBytes));
     // Swap would hide an excess. Version 1 limits memory and swap together.
     if (existsSync(this.#file(files.swap)))
       writeFileSync(this.#file(files.swap), String(version === 1 ? limitBytes : 0));
+  }
+
+  /** Does what Docker's `--memory-reservation` does. */
+  reserve(bytes: number): void {
+    writeFileSync(
+      this.#file(this.#version === 1 ? 'memory.soft_limit_in_bytes' : 'memory.low'),
+      String(bytes),
+    );
   }
 
   /** Returns a command that runs `command` in this group from its first instruction on. */

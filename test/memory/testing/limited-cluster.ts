@@ -44,11 +44,12 @@ export class LimitedCluster {
   }, SAMPLE_MS);
 
   /** The caller must call `end`, also if this throws. */
-  async start(program: string, limitBytes: number): Promise<void> {
+  async start(program: string, limitBytes: number, reservedBytes?: number): Promise<void> {
     const portBase = await freePortBase(REPLICAS);
     const all = Array.from({ length: REPLICAS }, (_, index) => addressesOf(portBase, index));
     for (const [index, addresses] of all.entries()) {
       const group = new MemoryCgroup(`paxoskv-${process.pid}-${index}`, limitBytes);
+      if (reservedBytes !== undefined) group.reserve(reservedBytes);
       const [shell = '', ...args] = group.enclose([
         process.execPath,
         path.join(program, 'node/bin/container.mjs'),

@@ -41,7 +41,7 @@ interface Reservation {
 }
 
 export class BodyMemory {
-  readonly #limits: Readonly<Record<Reservation['part'], number>>;
+  #limits: Readonly<Record<Reservation['part'], number>> = { main: 0, spare: 0 };
   readonly #reserved = { main: 0, spare: 0 };
   readonly #reservations = new Map<LargeBody, Reservation>();
   /** The bodies that wait for the main part, in order of arrival. */
@@ -49,6 +49,10 @@ export class BodyMemory {
   #timer: NodeJS.Timeout | undefined;
 
   constructor(bytesMax: number) {
+    this.resize(bytesMax);
+  }
+
+  resize(bytesMax: number): void {
     this.#limits = { main: bytesMax * (1 - SPARE_SHARE), spare: bytesMax * SPARE_SHARE };
   }
 

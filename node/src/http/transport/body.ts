@@ -101,7 +101,7 @@ class IncomingBody implements LargeBody {
 export class BodyReader {
   readonly #observer: Observer | undefined;
   readonly #bytesMax: (kind: BodyKind) => number;
-  readonly #totalBytesMax: number;
+  #totalBytesMax: number;
   readonly #decoder = new ContentDecoder();
   readonly #memory: BodyMemory;
   #smallBytes = 0;
@@ -111,6 +111,11 @@ export class BodyReader {
     this.#bytesMax = bytesMax ?? (() => BODY_BYTES_MAX);
     this.#totalBytesMax = Math.min(BODIES_BYTES_MAX, memoryBytes);
     this.#memory = new BodyMemory(this.#totalBytesMax);
+  }
+
+  resize(memoryBytes: number): void {
+    this.#totalBytesMax = Math.min(BODIES_BYTES_MAX, memoryBytes);
+    this.#memory.resize(this.#totalBytesMax);
   }
 
   /**

@@ -19,11 +19,15 @@ export class WatchConnections {
   /** The unsent bytes of each connection. They count only while its socket reports backpressure. */
   readonly #unsent = new Map<WatchConnection, number>();
   readonly #openedMs = new WeakMap<WatchConnection, number>();
-  readonly #unsentBytesMax: number;
+  #unsentBytesMax = 0;
   #unsentBytes = 0;
 
   /** `memoryBytes` is what the replica has for all its clients. */
   constructor(memoryBytes = Infinity) {
+    this.resize(memoryBytes);
+  }
+
+  resize(memoryBytes: number): void {
     this.#unsentBytesMax = Math.min(memoryBytes / 4, UNSENT_BYTES_ALL_MAX);
   }
 

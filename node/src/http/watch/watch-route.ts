@@ -88,6 +88,10 @@ export class WatchRoute {
     };
   }
 
+  resize(memoryBytes: number): void {
+    this.#context.connections.resize(memoryBytes);
+  }
+
   add(routes: Express): void {
     const onlyGet = onlyMethods('GET');
     routes

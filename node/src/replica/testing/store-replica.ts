@@ -11,6 +11,7 @@ import {
   handOver,
   type Outcome,
   type PeerStatus,
+  type LimitInputs,
   type ReplicaApi,
   type ReplicaStatus,
   type ReplySink,
@@ -143,6 +144,11 @@ export class StoreReplica implements ReplicaApi {
       }),
       ...this.statusChanges,
     };
+  }
+
+  limitInputs(): LimitInputs {
+    const { version, scriptMemory } = this.status();
+    return { version, affordableBytes: scriptMemory.affordableBytes };
   }
 
   #answer(code: number, args: readonly string[], sink: ReplySink, token: number): void {

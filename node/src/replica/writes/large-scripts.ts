@@ -36,15 +36,18 @@ const SNAPSHOT_BYTES_PER_WORK = 512;
 type Snapshots = Pick<SnapshotKeeper, 'request'>;
 
 export interface LargeScriptsOptions {
-  /** The largest memory budget of scripts that this process can afford: see `memory-agreement.ts`. */
-  readonly affordableScriptBytes: number;
+  /**
+   * `commandBytes` is the largest memory budget of scripts that this process can afford: see
+   * `memory-agreement.ts`.
+   */
+  readonly memory: { readonly commandBytes: number };
   /** Collects garbage if memory is short. It is called while a script grows, and when it has ended. */
   readonly reviewMemory?: () => void;
   readonly observe: Observer;
 }
 
 export class LargeScripts implements ScriptHost {
-  readonly affordableBytes: number;
+  readonly #memory: LargeScriptsOptions['memory'];
   readonly onGarbage: LargeScriptsOptions['reviewMemory'];
   readonly #applier: Pick<Applier, 'applied' | 'store'>;
   readonly #observe: Observer;
@@ -61,11 +64,15 @@ export class LargeScripts implements ScriptHost {
 
   /** To be created before the log is replayed. */
   constructor(applier: Pick<Applier, 'applied' | 'store'>, options: LargeScriptsOptions) {
-    this.affordableBytes = options.affordableScriptBytes;
+    this.#memory = options.memory;
     this.onGarbage = options.reviewMemory;
     this.#applier = applier;
     this.#observe = options.observe;
     this.#unseenThrough = applier.applied;
+  }
+
+  get affordableBytes(): number {
+    return this.#memory.commandBytes;
   }
 
   readonly onFootprint = (bytes: number): void => {

@@ -32,7 +32,8 @@ export class ClusterClients {
   constructor(clock: () => number, queries: PeerQueryApi = withoutPeers()) {
     this.local = new LocalClients(clock);
     this.#queries = queries;
-    queries.answer = (words) => this.#answer(words);
+    const answerOthers = queries.answer;
+    queries.answer = (words) => this.#answer(words) ?? answerOthers(words);
   }
 
   /**
@@ -73,7 +74,7 @@ export class ClusterClients {
     else this.#count(['unblock', String(id), how], true, done);
   }
 
-  #answer([query, ...words]: readonly string[]): readonly string[] {
+  #answer([query, ...words]: readonly string[]): readonly string[] | undefined {
     switch (query) {
       case 'list': {
         const { text, lastId } = this.local.page(
@@ -97,7 +98,7 @@ export class ClusterClients {
           : [];
       }
       default:
-        return [];
+        return undefined;
     }
   }
 

@@ -31,8 +31,8 @@ export interface MemoryHolder extends PoolMember {
 }
 
 export class ClientMemory {
-  readonly limitBytes: number;
-  readonly bounds: ConnectionBounds;
+  limitBytes: number;
+  bounds: ConnectionBounds;
   readonly replies: ReplyMemory;
   readonly growing: GrowingRequests;
   readonly #requests = new MemoryPool<MemoryHolder>();
@@ -47,6 +47,13 @@ export class ClientMemory {
     this.bounds = connectionBounds(limitBytes);
     this.growing = new GrowingRequests(this.#requests, limitBytes / 4);
     this.replies = new ReplyMemory(limitBytes, this.#requests, () => this.#enforceLimit());
+  }
+
+  resize(limitBytes: number): void {
+    this.limitBytes = limitBytes;
+    this.bounds = connectionBounds(limitBytes);
+    this.growing.resize(limitBytes / 4);
+    this.replies.resize(limitBytes);
   }
 
   get bytes(): number {

@@ -15,7 +15,7 @@ export interface GrowingHolder {
 
 export class GrowingRequests {
   readonly #all: { readonly bytes: number };
-  readonly #shareBytes: number;
+  #shareBytes: number;
   /** The oldest comes first. */
   readonly #growing = new Set<GrowingHolder>();
   readonly #waiting = new Set<GrowingHolder>();
@@ -26,6 +26,10 @@ export class GrowingRequests {
    */
   constructor(all: { readonly bytes: number }, shareBytes: number) {
     this.#all = all;
+    this.#shareBytes = shareBytes;
+  }
+
+  resize(shareBytes: number): void {
     this.#shareBytes = shareBytes;
   }
 

@@ -1,6 +1,13 @@
 /** A replica that answers when the test tells it to, in any order. */
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
-import type { Outcome, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from '../../replica/replica-api.ts';
+import type {
+  Outcome,
+  LimitInputs,
+  ReplicaApi,
+  ReplicaStatus,
+  ReplySink,
+  Staleness,
+} from '../../replica/replica-api.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 import { Handovers } from '../../replica/blocking/handovers.ts';
 
@@ -45,6 +52,11 @@ export class ScriptedReplica implements ReplicaApi {
 
   status(): ReplicaStatus {
     return new StoreReplica().status();
+  }
+
+  limitInputs(): LimitInputs {
+    const { version, scriptMemory } = this.status();
+    return { version, affordableBytes: scriptMemory.affordableBytes };
   }
 
   /** Resolves with all calls as text when there are `count` of them. */
