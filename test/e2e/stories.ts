@@ -38,6 +38,7 @@ export const STORIES: readonly Story[] = [
   { name: 'operator-takeover', labels: [] },
   { name: 'operator-uninstalled', labels: [] },
   { name: 'operator-upgraded', labels: [] },
+  { name: 'rolled-back', labels: [] },
   { name: 'openshift', labels: [] },
   { name: 'installed-cluster-wide', labels: [] },
   { name: 'at-rest', labels: [] },

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -17,6 +17,7 @@ import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { HealthServer } from '../../operator/src/health.ts';
 import { paxosctl, PROGRAM, succeeds, withoutOurs } from '../testing/paxosctl.ts';
+import { RealCluster } from '../testing/real-cluster.ts';
 
 const START_MS_MAX = 60_000;
 /** Makes `socket` fail as it does after booting with `ipv6.disable=1`. */
@@ -103,7 +104,7 @@ test('a cluster on ::1 serves clients of both families, paxosctl and the archive
     for (const host of ['::1', '127.0.0.1']) assert.ok(await accepts(host, port), `${host}, port ${port}`);
 
   const ipv4 = new Redis(first.redisPort, '127.0.0.1');
-  const ipv6 = new Redis(second.redisPort, '::1');
+  const ipv6 = new Redis({ host: '::1', port: second.redisPort });
   const cluster = new Redis.Cluster([{ host: '::1', port: first.clusterPort }]);
   const sentinel = new Redis({ name: 'mymaster', sentinels: [{ host: '::1', port: first.redisPort + 5 }] });
   const clients = [ipv4, ipv6, cluster, sentinel];
@@ -124,6 +125,34 @@ test('a cluster on ::1 serves clients of both families, paxosctl and the archive
   const port = await freePort();
   run(t, [PROGRAM, 'archive', endpoints, `--to=${folder}/archive`, `--port=${port}`]);
   for (const host of ['[::1]', '127.0.0.1']) await responds(`http://${host}:${port}/livez`);
+});
+
+test('during a recovery, prepare accepts connections of both families', { skip }, async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const fromCluster = (await cluster.status(0))?.cluster;
+  await cluster.kill(0);
+  const recovery = {
+    fromCluster,
+    toCluster: 'ab'.repeat(16),
+    seedPod: '127.0.0.1',
+    survivors: ['127.0.0.1', '[::1]'],
+  };
+  const orders = path.join(folder, 'orders.json');
+  const secret = path.join(folder, 'secret');
+  writeFileSync(orders, JSON.stringify({ removedReplicas: [], retiredClusters: [], recovery }));
+  writeFileSync(secret, 'a secret of the cluster that is long enough');
+  const { peerPort, adminPort } = cluster.address(0);
+  run(t, [
+    PROGRAM,
+    'prepare',
+    `--dir=${cluster.directoryOf(0)}`,
+    `--orders=${orders}`,
+    '--pod=[::1]',
+    `--address={pod}:${peerPort}`,
+    `--cluster-secret-file=${secret}`,
+  ]);
+  for (const host of ['::1', '127.0.0.1'])
+    await eventually(`prepare listens on ${host}`, () => accepts(host, adminPort));
 });
 
 test('the operator answers probes of both families', { skip }, async (t) => {

@@ -27,7 +27,7 @@ test('0.3.0 takes over again with all data after every replica ran this release'
   const connection = await RespConnection.open(cluster.address(0).redisPort);
   assert.match(
     (await connection.ask('CONFIG', 'SET', 'dump-format', 'paxoskv')) ?? '',
-    /^-ERR .*remove --max-cluster-version/,
+    /^-CLUSTERDOWN .*remove --max-cluster-version/,
   );
   connection.close();
   // One replica will load a snapshot of this release, and the others will replay its log.
