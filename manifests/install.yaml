@@ -2,8 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 153c33b44081b80295dea060232ec65155538a8c61ec3494e6b69de7a093ef13
-# sha256 of the chart's files: 3d27e4ec31bf2b21742122d34753755c29916f7c22d866793e4bc891c33861d6
+# sha256 of the chart's files: 4580630158bd4481f40a25a23c5caa30c46691650b04dbd3ce3a3d98425f2645
 ---
 apiVersion: v1
 kind: Namespace
