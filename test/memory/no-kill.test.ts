@@ -83,7 +83,9 @@ test('no replica is killed after its limit has shrunk from 2048 to 512 MiB', { s
   await agreesOn(cluster, 2048);
   for (const { group } of cluster.replicas) group.resize(512 * MIB);
   await agreesOn(cluster, 512);
-  await new Trial(cluster, (text) => t.diagnostic(text)).run(loadMs).finally(() => cluster.assertAlive());
+  await new Trial(cluster, (text) => console.log(`shrunk: ${text}`))
+    .run(loadMs)
+    .finally(() => cluster.assertAlive());
 });
 
 for (const limit of limits) {
