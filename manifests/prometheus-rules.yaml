@@ -347,6 +347,15 @@ groups:
           summary: PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} is degraded
           description: 'The condition Degraded has been True for 15 minutes: a voter is missing, or there is a problem that you must solve. The condition Available says whether the cluster serves clients. Run: kubectl --namespace {{ $labels.namespace }} describe paxoscluster {{ $labels.name }}'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVClusterDegraded.md
+      - alert: PaxosKVQuorumOnOneNode
+        expr: max by (namespace, name) (paxoskv_operator_cluster_condition{type="MembersSpread"}) == 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} has a quorum of its replicas on one node
+          description: 'The condition MembersSpread is False: the cluster stops if that node fails. Run: kubectl --namespace {{ $labels.namespace }} describe paxoscluster {{ $labels.name }}'
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVQuorumOnOneNode.md
       - alert: PaxosKVSpecInvalid
         expr: max by (namespace, name) (paxoskv_operator_cluster_condition{type="SpecValid"}) == 0
         for: 5m

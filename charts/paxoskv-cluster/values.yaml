@@ -44,6 +44,8 @@ scheduling:
   topologySpreadConstraints: null
   # -- The PriorityClass of the pods.
   priorityClassName: null
+# -- When the operator replaces a member with a new one on a new volume. Fields: automatic, afterSeconds.
+replacement: null
 # How a new image or other changes are rolled out to the pods.
 updateStrategy:
   # -- LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete updates a pod only when you delete it.

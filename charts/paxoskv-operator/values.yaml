@@ -51,6 +51,9 @@ rbac:
   create: true
   # -- Whether the ClusterRoles `view`, `edit` and `admin` include PaxosClusters.
   aggregateClusterRoles: true
+  # -- Whether a ClusterRole lets the operator list Nodes and get and patch PersistentVolumes, which it needs
+  # to replace members. The default is true, unless `watchNamespaces` is set.
+  replaceMembers: null
 
 serviceAccount:
   # -- Whether the chart creates the ServiceAccount.

@@ -59,6 +59,13 @@ testAlerts('status of clusters', [
     description: `The condition Degraded has been True for 15 minutes: a voter is missing, or there is a problem that you must solve. The condition Available says whether the cluster serves clients. Run: ${DESCRIBE}`,
   },
   {
+    name: 'PaxosKVQuorumOnOneNode',
+    series: [condition('MembersSpread', 1, 0, -1)],
+    labels,
+    summary: 'PaxosCluster shop/demo has a quorum of its replicas on one node',
+    description: `The condition MembersSpread is False: the cluster stops if that node fails. Run: ${DESCRIBE}`,
+  },
+  {
     name: 'PaxosKVSpecInvalid',
     series: [condition('SpecValid', 1, 0)],
     labels,

@@ -49,6 +49,15 @@ export const CLUSTER_ALERTS: readonly Alert[] = [
     description: `The condition Degraded has been True for 15 minutes: a voter is missing, or there is a problem that you must solve. The condition Available says whether the cluster serves clients. Run: ${DESCRIBE}`,
   },
   {
+    name: 'PaxosKVQuorumOnOneNode',
+    severity: 'warning',
+    // By default, the operator starts to move a replica after 10 minutes.
+    for: '30m',
+    expr: `${condition('MembersSpread')} == 0`,
+    summary: `${NAMED} has a quorum of its replicas on one node`,
+    description: `The condition MembersSpread is False: the cluster stops if that node fails. Run: ${DESCRIBE}`,
+  },
+  {
     name: 'PaxosKVSpecInvalid',
     severity: 'warning',
     for: '5m',

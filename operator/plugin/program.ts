@@ -6,6 +6,7 @@ import { BACKUP } from './commands/backup.ts';
 import { CLI } from './commands/cli.ts';
 import { HIBERNATE_OFF, HIBERNATE_ON } from './commands/hibernate.ts';
 import { LOGS } from './commands/logs.ts';
+import { REPLACE } from './commands/replace.ts';
 import { REPORT } from './commands/report.ts';
 import { RESTORE } from './commands/restore.ts';
 import { STATUS } from './commands/status.ts';
@@ -15,7 +16,7 @@ import { KUBECTL_OPTIONS } from './kubectl.ts';
 export const PLUGIN: Program<Command> = {
   name: 'kubectl paxoskv',
   about: 'Manages PaxosKV clusters on Kubernetes. NAME is the name of a PaxosCluster.',
-  commands: [STATUS, LOGS, CLI, SWITCHOVER, BACKUP, RESTORE, HIBERNATE_ON, HIBERNATE_OFF, REPORT],
+  commands: [STATUS, LOGS, CLI, SWITCHOVER, REPLACE, BACKUP, RESTORE, HIBERNATE_ON, HIBERNATE_OFF, REPORT],
   commonOptions: [
     { name: 'output', short: 'o', value: 'FORMAT', help: 'text or json', fallback: 'text' },
     ...KUBECTL_OPTIONS,

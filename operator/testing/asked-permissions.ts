@@ -37,7 +37,7 @@ export class AskedPermissions {
   #note(request: ApiRequest): void {
     const { method, path, query = {}, contentType = 'application/json', body } = request;
     // API discovery is open to every authenticated user.
-    if (method === 'GET' && /^\/apis?\/[^/]+(?:\/[^/]+)?$/.test(path)) return;
+    if (method === 'GET' && /^\/(?:api|apis\/[^/]+)\/[^/]+$/.test(path)) return;
     const { kind, name, isStatus, isEviction } = targetOf(this.#kinds, {
       method,
       path,

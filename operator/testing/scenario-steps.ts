@@ -14,7 +14,16 @@ export type ScenarioStep =
   | { readonly kind: 'pause'; readonly paused: boolean }
   | { readonly kind: 'hibernate'; readonly hibernated: boolean }
   | {
-      readonly kind: 'killPod' | 'crash' | 'hide' | 'stall' | 'freeze' | 'thaw' | 'loseVolume' | 'wipe';
+      readonly kind:
+        | 'killPod'
+        | 'crash'
+        | 'hide'
+        | 'stall'
+        | 'freeze'
+        | 'thaw'
+        | 'loseVolume'
+        | 'wipe'
+        | 'replace';
       readonly ordinal: number;
     }
   | { readonly kind: 'recreate' };
@@ -66,6 +75,9 @@ function strike(world: World, pod: WorldPod, kind: Extract<ScenarioStep, { ordin
   switch (kind) {
     case 'killPod':
       pod.deleting = true;
+      return;
+    case 'replace':
+      world.replaceRequest = volume?.directory?.replica;
       return;
     case 'crash':
       pod.running = false;
@@ -140,6 +152,8 @@ export function calmDown(world: World): void {
     pod.stalled = false;
     pod.frozen = false;
   }
+  // The only replica of a cluster cannot be replaced.
+  if (world.spec.replicas === 1) world.replaceRequest = undefined;
   runStep(world, { kind: 'pause', paused: false });
   runStep(world, { kind: 'hibernate', hibernated: false });
   runStep(world, { kind: 'image', image: 'good-last' });

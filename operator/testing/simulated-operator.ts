@@ -31,7 +31,15 @@ export class Conflict extends Error {
 /** A snapshot of the API server's objects. */
 type Picture = Pick<
   Observed,
-  'generation' | 'spec' | 'recover' | 'status' | 'statefulSet' | 'pods' | 'volumes' | 'orders'
+  | 'generation'
+  | 'spec'
+  | 'recover'
+  | 'replaceRequest'
+  | 'status'
+  | 'statefulSet'
+  | 'pods'
+  | 'volumes'
+  | 'orders'
 > & {
   readonly exists: boolean;
   readonly statusVersion: number;
@@ -53,6 +61,7 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
   readonly #pictures: Picture[] = [];
   readonly events: PlannedEvent[] = [];
   writes = 0;
+  watchedSinceMs = 0;
   #options: ReconcileOptions = CALM;
   #writesLeft = Number.POSITIVE_INFINITY;
   #seen: Picture | undefined;
@@ -74,8 +83,10 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
         paused: world.spec.paused,
         hibernated: world.spec.hibernated,
         rolls: true,
+        replacement: world.spec.replacement,
       },
       recover: world.recover,
+      replaceRequest: world.replaceRequest,
       status: world.status,
       statusVersion: world.statusVersion,
       statefulSetVersion: statefulSet?.resourceVersion ?? 0,
@@ -155,6 +166,8 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
       faults: [],
       memory: {},
       awaitRestore: undefined,
+      infrastructure: this.#world.nodes.observe(picture.status.replacement?.volume),
+      watchedSinceMs: this.watchedSinceMs,
       reports,
       missingSecrets: [],
       missingMonitoring: undefined,
@@ -239,6 +252,7 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
     switch (action.kind) {
       case 'recordBootstrap':
       case 'recordRecovery':
+      case 'recordReplacement':
         throw new Error('an intent is a matter of the status');
       case 'startRestore':
         throw new Error('the simulated world has no archive');
@@ -247,6 +261,10 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
       case 'deleteStatefulSet':
       case 'deletePendingClaim':
         throw new Error('the simulated world has only one StorageClass');
+      case 'setReclaimPolicy':
+        return this.#setReclaimPolicy(action);
+      case 'deleteClaim':
+        return this.#deleteClaim(action);
       case 'deletePod':
         return this.#deletePod(action);
       case 'labelServing':
@@ -281,13 +299,40 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
     }
   }
 
-  #deletePod({ pod: { name, uid }, why }: Extract<Action, { kind: 'deletePod' }>): void {
+  #setReclaimPolicy({ volume }: Extract<Action, { kind: 'setReclaimPolicy' }>): void {
+    const { nodes, volumes, clusters, spec, status, violations } = this.#world;
+    nodes.setVolume(volume);
+    const isClaimed = [...volumes.values()].some(({ uid, deleting }) => uid === volume.name && !deleting);
+    if (volume.policy === 'Retain' || isClaimed) return;
+    const { pod = '', replicaId = '' } = status.replacement ?? {};
+    const ordinal = Number(pod.slice(NAME.length + 1));
+    const hasVoter =
+      [...clusters.values()].at(-1)?.voters.some((voter) => voter.ordinal === ordinal) === true;
+    if (this.#world.needs(replicaId) || (ordinal < spec.replicas && !hasVoter))
+      violations.push(`the old volume of ${pod} is released before its successor votes`);
+  }
+
+  #deleteClaim({ claim: { name, uid } }: Extract<Action, { kind: 'deleteClaim' }>): void {
+    const { nodes, volumes, clusters, violations } = this.#world;
+    const volume = volumes.get(name);
+    if (volume?.uid !== uid) throw new Conflict('another volume');
+    const voters = [...clusters.values()].at(-1)?.electorates.flat() ?? [];
+    if (voters.some(({ id }) => id === volume.directory?.replica) && !nodes.retained.includes(uid))
+      violations.push(`${name} belongs to a voter, and is deleted without retaining its volume`);
+    volume.deleting = true;
+  }
+
+  #deletePod({ pod: { name, uid }, why, forces }: Extract<Action, { kind: 'deletePod' }>): void {
     const world = this.#world;
     const pod = world.pods.get(name);
     if (pod?.uid !== uid) throw new Conflict('another pod');
     const fault = faultOfDeletion(world, pod);
     if (fault !== undefined && why !== 'Recovery') world.violations.push(fault);
     pod.deleting = true;
+    if (forces !== true) return;
+    if (world.volumeOf(pod)?.deleting === false)
+      world.violations.push(`${name} is deleted by force, and its volume will be reused`);
+    world.pods.delete(name);
   }
 }
 

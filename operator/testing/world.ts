@@ -7,10 +7,12 @@ import type {
   ObservedPod,
   ObservedVolume,
   Orders,
+  PlannedSpec,
   RecordedStatus,
   ReplicaReport,
 } from '../src/plan/observed.ts';
 import { type Directory, ModelCluster } from './membership-model.ts';
+import { WorldNodes } from './world-nodes.ts';
 
 export interface WorldPod {
   readonly name: string;
@@ -19,6 +21,7 @@ export interface WorldPod {
   readonly revision: string;
   readonly image: string;
   readonly createdMs: number;
+  node?: string | undefined;
   /** The orders that the pod read at startup, if any. */
   readonly orders: Orders | undefined;
   deleting: boolean;
@@ -49,6 +52,8 @@ export interface WorldVolume {
   replicaId: string | undefined;
   removedReplicaId: string | undefined;
   directory: Directory | undefined;
+  /** The node of its first pod. */
+  node?: string | undefined;
   /** Directories that were set aside. */
   readonly aside: Directory[];
 }
@@ -57,6 +62,7 @@ export interface WorldSpec {
   replicas: number;
   paused: boolean;
   hibernated?: boolean;
+  replacement?: PlannedSpec['replacement'];
   /** An image whose name starts with `bad` cannot be pulled. */
   image: string;
   retainsWhenScaled: boolean;
@@ -100,6 +106,8 @@ export class World {
   status: RecordedStatus = NO_STATUS;
   statusVersion = 1;
   recover: string | undefined;
+  replaceRequest: string | undefined;
+  readonly nodes = new WorldNodes();
   statefulSet: WorldStatefulSet | undefined;
   orders: Orders | undefined;
   readonly pods = new Map<string, WorldPod>();
@@ -225,6 +233,7 @@ export class World {
   }
 
   #stepPod(pod: WorldPod): void {
+    if (this.nodes.isDown(pod.node)) return;
     if (pod.deleting) {
       // A terminating pod keeps running for a while, and still looks healthy.
       pod.stepsLeft -= 1;
@@ -232,7 +241,7 @@ export class World {
       return;
     }
     const volume = this.volumeOf(pod);
-    if (pod.running || volume === undefined || volume.deleting) return;
+    if (pod.running || volume === undefined || volume.deleting || !this.#schedule(pod, volume)) return;
     if (pod.image.startsWith('bad')) {
       pod.waitingReason = 'ImagePullBackOff';
       return;
@@ -248,6 +257,18 @@ export class World {
     }
     pod.running = true;
     pod.waitingReason = undefined;
+  }
+
+  /** Returns whether the pod already has a node. Finding one takes a step. */
+  #schedule(pod: WorldPod, volume: WorldVolume): boolean {
+    if (this.nodes.byName.size === 0 || pod.node !== undefined) return true;
+    pod.node = this.nodes.schedule(
+      volume.node,
+      [...this.pods.values()].map(({ node }) => node),
+    );
+    volume.node ??= pod.node;
+    pod.waitingReason = pod.node === undefined ? 'Unschedulable' : 'ContainerCreating';
+    return false;
   }
 
   /** Simulates the init container executing the orders. Returns false while the init container is waiting. */
@@ -349,6 +370,7 @@ export function seenPod(pod: WorldPod, ready: boolean): ObservedPod {
     deleting,
     running,
     ready,
+    ...(pod.node === undefined ? {} : { node: pod.node }),
     waitingReason,
     exitCode,
     createdMs,
@@ -367,6 +389,9 @@ export function seenVolume(volume: WorldVolume): ObservedVolume {
     resourceVersion,
     deleting,
     bound: true,
+    // The PersistentVolume is named after the UID of its claim.
+    volumeName: uid,
+    provisioned: true,
     tooSmall: undefined,
     clusterId,
     replicaId,

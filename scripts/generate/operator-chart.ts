@@ -4,6 +4,7 @@ import {
   CLUSTER_PERMISSIONS,
   LEASE_PERMISSIONS,
   type Permission,
+  REPLACEMENT_PERMISSIONS,
   type Verb,
 } from '../../operator/src/controller/permissions.ts';
 import { customResourceDefinition } from '../../operator/src/resource/custom-resource-definition.ts';
@@ -47,6 +48,7 @@ export function permissionsTemplate(): string {
   return [
     MADE,
     rulesTemplate('clusterRules', rulesOf(CLUSTER_PERMISSIONS)),
+    rulesTemplate('replacementRules', rulesOf(REPLACEMENT_PERMISSIONS)),
     rulesTemplate('leaseRules', leaseRules(LEASE_NAME)),
   ].join('\n');
 }

@@ -29,6 +29,8 @@ export const STORIES: readonly Story[] = [
   { name: 'deleted', labels: [] },
   { name: 'drained', labels: [] },
   { name: 'node-failures', labels: [] },
+  { name: 'spread', labels: [] },
+  { name: 'node-replaced', labels: [] },
   { name: 'customized', labels: [] },
   { name: 'encrypted', labels: [] },
   { name: 'tls-turned-on', labels: [] },

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, test } from 'node:test';
 import { load } from 'js-yaml';
-import { CLUSTER_PERMISSIONS } from '../../operator/src/controller/permissions.ts';
+import { CLUSTER_PERMISSIONS, REPLACEMENT_PERMISSIONS } from '../../operator/src/controller/permissions.ts';
 import { parsePaxosCluster } from '../../operator/src/resource/paxos-cluster.ts';
 import { ACCEPTED_SPECS } from '../../operator/src/resource/testing/accepted-specs.ts';
 import { FULL_SPEC } from '../../operator/src/desired/testing/input-example.ts';
@@ -107,10 +107,24 @@ describe('the charts, made by Helm', { skip: helmMissing() ?? false }, () => {
     assert.deepEqual(
       roles.map(({ kind, rules }) => ({ kind, rules })),
       [
-        { kind: 'ClusterRole', rules: rulesOf(CLUSTER_PERMISSIONS) },
+        { kind: 'ClusterRole', rules: rulesOf([...CLUSTER_PERMISSIONS, ...REPLACEMENT_PERMISSIONS]) },
         { kind: 'Role', rules: leaseRules('here-paxoskv-operator') },
       ],
     );
+  });
+
+  it('grants or withholds the rights to replace members on request', () => {
+    for (const [watchNamespaces, replaceMembers, permissions] of [
+      [['shop'], true, REPLACEMENT_PERMISSIONS],
+      [[], false, CLUSTER_PERMISSIONS],
+    ] as const) {
+      const rbac = { aggregateClusterRoles: false, replaceMembers };
+      const roles = rolesOf(rendered('paxoskv-operator', { watchNamespaces, rbac }));
+      assert.deepEqual(
+        roles.filter(({ kind }) => kind === 'ClusterRole').map(({ rules }) => rules),
+        [rulesOf(permissions)],
+      );
+    }
   });
 
   it('gives the operator of some namespaces no rights anywhere else', () => {

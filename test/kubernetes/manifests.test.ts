@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { CLUSTER_PERMISSIONS } from '../../operator/src/controller/permissions.ts';
+import { CLUSTER_PERMISSIONS, REPLACEMENT_PERMISSIONS } from '../../operator/src/controller/permissions.ts';
 import { customResourceDefinition } from '../../operator/src/resource/custom-resource-definition.ts';
 import { Draft } from '../../scripts/generate/draft.ts';
 import { INSTALL_MANIFEST } from '../../scripts/generate/install-manifest.ts';
@@ -32,7 +32,10 @@ test(`${INSTALL_MANIFEST} holds the definition, and the rights that the operator
     objects.find((object) => object.kind === kind && object.metadata.name === name);
   const definition = named('CustomResourceDefinition', 'paxosclusters.paxoskv.dev');
   assert.deepEqual(definition?.['spec'], customResourceDefinition()['spec']);
-  assert.deepEqual(named('ClusterRole', 'paxoskv-operator')?.['rules'], rulesOf(CLUSTER_PERMISSIONS));
+  assert.deepEqual(
+    named('ClusterRole', 'paxoskv-operator')?.['rules'],
+    rulesOf([...CLUSTER_PERMISSIONS, ...REPLACEMENT_PERMISSIONS]),
+  );
   assert.deepEqual(named('Role', 'paxoskv-operator-lease')?.['rules'], leaseRules('paxoskv-operator'));
 });
 

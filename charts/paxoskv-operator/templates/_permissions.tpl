@@ -56,6 +56,15 @@
   verbs: [create, patch]
 {{- end }}
 
+{{- define "paxoskv-operator.replacementRules" -}}
+- apiGroups: ['']
+  resources: [nodes]
+  verbs: [list]
+- apiGroups: ['']
+  resources: [persistentvolumes]
+  verbs: [get, patch]
+{{- end }}
+
 {{- define "paxoskv-operator.leaseRules" -}}
 - apiGroups: [coordination.k8s.io]
   resources: [leases]

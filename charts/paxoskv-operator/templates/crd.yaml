@@ -1464,6 +1464,19 @@ spec:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                   default: {}
+                replacement:
+                  description: When the operator replaces a member with a new one on a new volume.
+                  type: object
+                  properties:
+                    automatic:
+                      description: Whether the operator replaces members that stay unreachable, and moves members off a node that holds a quorum. The default is true, except for clusters that an operator before 0.4.0 created.
+                      type: boolean
+                    afterSeconds:
+                      description: How long a member must be unreachable, or a node must hold a quorum, before the operator acts. The default is 600.
+                      type: integer
+                      format: int32
+                      minimum: 60
+                      maximum: 604800
                 updateStrategy:
                   description: How a new image or other changes are rolled out to the pods.
                   type: object
@@ -3671,6 +3684,61 @@ spec:
                       description: A human-readable message.
                       type: string
                       maxLength: 32768
+                replacement:
+                  description: The current or most recent replacement of a member.
+                  type: object
+                  required:
+                    - phase
+                    - cause
+                    - pod
+                    - clusterId
+                    - replicaId
+                    - claimUid
+                    - volume
+                    - startedAt
+                  properties:
+                    phase:
+                      description: The state of the replacement.
+                      type: string
+                      enum:
+                        - Running
+                        - Completed
+                        - Canceled
+                    cause:
+                      description: Why the member is replaced.
+                      type: string
+                      enum:
+                        - Unreachable
+                        - Requested
+                        - Spreading
+                    pod:
+                      description: The pod of the member.
+                      type: string
+                      maxLength: 253
+                    clusterId:
+                      description: The id of the cluster.
+                      type: string
+                      maxLength: 32
+                    replicaId:
+                      description: The id of the member.
+                      type: string
+                      maxLength: 12
+                    claimUid:
+                      description: The UID of the claim that the operator deletes.
+                      type: string
+                      maxLength: 64
+                    volume:
+                      description: The old PersistentVolume, which is retained until the successor votes.
+                      type: string
+                      maxLength: 253
+                    startedAt:
+                      description: When the replacement started.
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                replacesByDefault:
+                  description: Whether spec.replacement.automatic defaults to true for this cluster.
+                  type: boolean
                 replicas:
                   description: The number of pods.
                   type: integer
@@ -3724,6 +3792,15 @@ spec:
                         description: The pod of the member.
                         type: string
                         maxLength: 253
+                      node:
+                        description: The node on which the member last ran.
+                        type: string
+                        maxLength: 253
+                      unreachableSince:
+                        description: Since when a healthy quorum has been unable to reach the member.
+                        type: string
+                        format: date-time
+                        maxLength: 40
                       role:
                         description: The Leader and Voters vote. A Learner receives all data but does not vote yet.
                         type: string

@@ -9,6 +9,9 @@ metadata:
   {{- include "paxoskv-operator.marks" . | nindent 2 }}
 rules:
   {{- include "paxoskv-operator.clusterRules" . | nindent 2 }}
+  {{- if ne (toString .Values.rbac.replaceMembers) "false" }}
+  {{- include "paxoskv-operator.replacementRules" . | nindent 2 }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -19,6 +22,30 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: {{ include "paxoskv-operator.fullname" . }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ include "paxoskv-operator.serviceAccountName" . }}
+    namespace: {{ .Release.Namespace }}
+{{- else if .Values.rbac.replaceMembers }}
+{{- /* Releases in different namespaces may have the same name. */}}
+{{- $name := printf "%s-%s-replacement" (include "paxoskv-operator.fullname" .) .Release.Namespace }}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $name }}
+  {{- include "paxoskv-operator.marks" . | nindent 2 }}
+rules:
+  {{- include "paxoskv-operator.replacementRules" . | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $name }}
+  {{- include "paxoskv-operator.marks" . | nindent 2 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ $name }}
 subjects:
   - kind: ServiceAccount
     name: {{ include "paxoskv-operator.serviceAccountName" . }}

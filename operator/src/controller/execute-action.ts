@@ -14,6 +14,7 @@ import {
   type ReplicaEndpoint,
   ReplicaFailure,
 } from '../replica-client/replica-client.ts';
+import type { Infrastructure } from './infrastructure.ts';
 import {
   CLUSTER_ID_ANNOTATION,
   REMOVED_REPLICA_ID_ANNOTATION,
@@ -25,6 +26,7 @@ import { unlessGone } from './retained-objects.ts';
 export interface ActionContext {
   readonly api: KubeApi;
   readonly replicas: ReplicaClient;
+  readonly infrastructure: Infrastructure;
   readonly cluster: Required<ObjectName>;
   /** Undefined while the pod has no IP address. */
   endpointOf(pod: string): ReplicaEndpoint | undefined;
@@ -52,6 +54,7 @@ async function perform(action: Action, context: ActionContext): Promise<void> {
   switch (action.kind) {
     case 'recordBootstrap':
     case 'recordRecovery':
+    case 'recordReplacement':
       throw new Error('intents are recorded in the status');
     case 'bootstrap': {
       const members = action.initialMembers.map(({ id, pod }) => newMember(id, pod, cluster));
@@ -71,6 +74,10 @@ async function perform(action: Action, context: ActionContext): Promise<void> {
       return await replicas.takeSnapshot(at(action.pod));
     case 'deletePod':
       return await deletePod(action, context);
+    case 'setReclaimPolicy':
+      return await context.infrastructure.setReclaimPolicy(action.volume);
+    case 'deleteClaim':
+      return await unlessGone(api.delete(PERSISTENT_VOLUME_CLAIM, { ...action.claim, namespace }));
     case 'deleteStatefulSet':
       return await unlessGone(api.delete(STATEFUL_SET, { ...action.statefulSet, namespace }, 'Orphan'));
     case 'deletePendingClaim':
@@ -113,7 +120,8 @@ async function deletePod(
   const { name, uid } = action.pod;
   const identity = { name, namespace: cluster.namespace, uid };
   try {
-    await (action.evicts ? api.evict(identity) : api.delete(POD, identity));
+    if (action.forces === true) await api.forceDelete(identity);
+    else await (action.evicts ? api.evict(identity) : api.delete(POD, identity));
   } catch (error) {
     if (action.evicts && error instanceof Unavailable)
       throw new Refused(action, error.message, { cause: error });

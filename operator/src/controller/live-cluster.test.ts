@@ -9,11 +9,13 @@ import { KubeApi } from '../kube/kube-api.ts';
 import { ReplicaClient } from '../replica-client/replica-client.ts';
 import { parsePaxosCluster } from '../resource/paxos-cluster.ts';
 import { CachedObjects, PAXOS_CLUSTER, ServerObjects } from './cluster-objects.ts';
+import { Infrastructure } from './infrastructure.ts';
 import { LiveCluster } from './live-cluster.ts';
 import { ObjectWriter } from './object-writer.ts';
 import { PodUserResolver } from './pod-user-resolver.ts';
 import { SharedSecrets } from './shared-secrets.ts';
 import { DEFAULT_NETWORK } from '../desired/cluster-network.ts';
+import { WatchPeriods } from './watch-periods.ts';
 
 const NAME = { namespace: 'shop', name: 'demo' };
 
@@ -35,6 +37,8 @@ function liveCluster(server: FakeApiServer): LiveCluster {
       replicas: new ReplicaClient(() => true),
       secrets: new SharedSecrets(api, cached, () => {}),
       network: DEFAULT_NETWORK,
+      infrastructure: new Infrastructure(api, Date.now),
+      watchPeriods: new WatchPeriods(),
       podUsers: new PodUserResolver(api),
       events: new EventRecorder({ api, controller: 'paxoskv.dev/operator', observer: () => {} }),
       operator: undefined,

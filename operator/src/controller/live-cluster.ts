@@ -8,6 +8,7 @@ import { firstSecret } from '../desired/cluster-secret.ts';
 import { podHost } from '../desired/names.ts';
 import { IMAGE_USER } from '../desired/pod-user.ts';
 import { PORTS } from '../desired/ports.ts';
+import { keepsEarlierSpreading } from '../desired/spreading.ts';
 import { statefulSet as desiredStatefulSet } from '../desired/stateful-set.ts';
 import { NO_TLS } from '../desired/tls-settings.ts';
 import type { OperatorPods, ServedKinds, DesiredStateInput } from '../desired/desired-state-input.ts';
@@ -27,7 +28,7 @@ import {
   type ReplicaEndpoint,
   ReplicaFailure,
 } from '../replica-client/replica-client.ts';
-import { AWAIT_RESTORE_ANNOTATION } from '../resource/annotations.ts';
+import { AWAIT_RESTORE_ANNOTATION, REPLACE_MEMBER_ANNOTATION } from '../resource/annotations.ts';
 import { parsePaxosCluster, type PaxosCluster } from '../resource/paxos-cluster.ts';
 import {
   type ClusterObjects,
@@ -38,6 +39,7 @@ import {
 import { dropMisroutedReports } from './drop-misrouted-reports.ts';
 import { executeAction } from './execute-action.ts';
 import { isFollowerKnown } from './follower-labels.ts';
+import type { Infrastructure } from './infrastructure.ts';
 import { LiveArchive } from './live-archive.ts';
 import { authorityFor } from './live-tls.ts';
 import { applySettings } from './managed-settings.ts';
@@ -45,6 +47,7 @@ import { applyUsers } from './managed-users.ts';
 import { readMemorySettings, withTemplateMemory } from './memory-settings.ts';
 import { missingMonitor } from './optional-kinds.ts';
 import type { ObjectWriter } from './object-writer.ts';
+import { liveTemplate } from './pod-specs.ts';
 import type { PodUserResolver } from './pod-user-resolver.ts';
 import {
   podAddress,
@@ -59,6 +62,7 @@ import type { ClusterCredentials, SharedSecrets } from './shared-secrets.ts';
 import { readStatus, writtenStatus } from './status-record.ts';
 import type { ClusterReader, ClusterWriter } from './reconcile.ts';
 import type { ClusterNetwork } from '../desired/cluster-network.ts';
+import type { WatchPeriods } from './watch-periods.ts';
 
 const CLUSTER_ID_BYTES = 16;
 const RECOVER_ANNOTATION = 'paxoskv.dev/recover';
@@ -73,6 +77,8 @@ export interface ClusterDependencies {
   readonly replicas: ReplicaClient;
   readonly secrets: SharedSecrets;
   readonly podUsers: PodUserResolver;
+  readonly infrastructure: Infrastructure;
+  readonly watchPeriods: WatchPeriods;
   readonly events: EventRecorder;
   readonly operator: OperatorPods | undefined;
   readonly optionalKinds: { readonly served: ServedKinds };
@@ -127,12 +133,18 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       ...(await this.#dependencies.secrets.credentialsOf(cluster, objects)),
       podUser: await this.#dependencies.podUsers.userOf(metadata, objects),
     };
+    const status = readStatus(cluster.status);
+    const replaceRequest = metadata.annotations[REPLACE_MEMBER_ANNOTATION];
+    const infrastructure = await this.#dependencies.infrastructure.observe(
+      status,
+      replaceRequest,
+      liveTemplate(objects),
+    );
     // If a dead node ran both the archiver and a replica, their timeouts must not add up.
     const [archive, reports] = await Promise.all([
       new LiveArchive(this.#dependencies, cluster, objects).observe(),
       this.#reportsOf(objects, credentials),
     ]);
-    const status = readStatus(cluster.status);
     const memory = await this.#memoryOf(cluster, objects, credentials, reports);
     this.#holdsMemoryLimit = holdMemoryLimit({ memory, reports, status }) !== undefined;
     const observed: Observed = {
@@ -146,11 +158,15 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
         paused: spec.paused,
         hibernated: spec.hibernated,
         rolls: spec.updateStrategy.type === 'LeaderLast',
+        replacement: spec.replacement,
         restores: spec.bootstrap !== undefined,
         storageClassName: spec.storage.storageClassName,
       },
       recover: metadata.annotations[RECOVER_ANNOTATION],
       awaitRestore: metadata.annotations[AWAIT_RESTORE_ANNOTATION],
+      replaceRequest,
+      infrastructure,
+      watchedSinceMs: this.#dependencies.watchPeriods.extend(metadata, this.#dependencies.clockMs()),
       memory,
       status,
       statefulSet: this.#statefulSet(cluster, objects, credentials),
@@ -422,6 +438,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       spec: this.#holdsMemoryLimit ? withTemplateMemory(spec, objects.statefulSet) : spec,
       surplusVolumesGo: surplusVolumesGo(decided.podCount, { pods, volumes }),
       servingLabel: servingLabelUse(objects.statefulSet, pods),
+      earlierSpreading: keepsEarlierSpreading(spec, liveTemplate(objects)),
       templateStorage: templateStorage(objects.statefulSet),
       operator: this.#dependencies.operator,
       network: this.#dependencies.network,

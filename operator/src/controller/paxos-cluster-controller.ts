@@ -26,6 +26,7 @@ import {
   ServerObjects,
 } from './cluster-objects.ts';
 import { type ClusterSummary, clusterSummary } from './cluster-summary.ts';
+import { Infrastructure } from './infrastructure.ts';
 import { LiveCluster, type ClusterDependencies } from './live-cluster.ts';
 import { OptionalKinds } from './optional-kinds.ts';
 import { ObjectWriter } from './object-writer.ts';
@@ -34,6 +35,7 @@ import { SharedSecrets } from './shared-secrets.ts';
 import { timeText } from './status-record.ts';
 import { reconcileCluster, type ReconcileResult } from './reconcile.ts';
 import { type ClusterNetwork, DEFAULT_NETWORK } from '../desired/cluster-network.ts';
+import { WatchPeriods } from './watch-periods.ts';
 
 const CONTROLLER_NAME = 'paxoscluster';
 const MANAGED_BY = { 'app.kubernetes.io/managed-by': 'paxoskv-operator' };
@@ -116,6 +118,8 @@ export class PaxosClusterController {
         network.domain,
       ),
       podUsers: new PodUserResolver(api),
+      infrastructure: new Infrastructure(api, options.clockMs ?? Date.now),
+      watchPeriods: new WatchPeriods(),
       events: this.#events,
       operator: options.operator,
       network,
@@ -204,6 +208,7 @@ export class PaxosClusterController {
       this.#known.delete(key);
       this.#tools.writer.forget({ namespace, name });
       this.#tools.secrets.forget({ namespace, name });
+      this.#tools.watchPeriods.forget({ namespace, name });
       this.#tools.podUsers.forget({ namespace, name });
       await this.#tools.writer.removeArgoCdLabels({ namespace, name });
       return {};

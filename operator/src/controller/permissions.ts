@@ -8,6 +8,8 @@ import {
   EVENT,
   LEASE,
   NETWORK_POLICY,
+  NODE,
+  PERSISTENT_VOLUME,
   PERSISTENT_VOLUME_CLAIM,
   POD,
   POD_DISRUPTION_BUDGET,
@@ -46,7 +48,8 @@ export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   // Restarts of serving pods respect PodDisruptionBudgets.
   { kind: POD, subresource: 'eviction', verbs: ['create'] },
   // The StatefulSet creates claims. The operator annotates and enlarges them, creates the first one for a
-  // restore, and deletes those that wait for a volume of a wrong class.
+  // restore, and deletes those that wait for a volume of a wrong class or belong to a member that it
+  // replaces.
   { kind: PERSISTENT_VOLUME_CLAIM, verbs: [...WATCHED, 'create', 'patch', 'delete'] },
   { kind: STATEFUL_SET, verbs: ['get', ...WATCHED, ...APPLIED] },
   // The archiver.
@@ -66,6 +69,14 @@ export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   // Reads the user ids that OpenShift allows in the namespace.
   { kind: NAMESPACE, verbs: ['get'] },
   { kind: EVENT, verbs: ['create', 'patch'] },
+];
+
+/** For replacing members. Only a ClusterRole can grant these, and everything else works without them. */
+export const REPLACEMENT_PERMISSIONS: readonly Permission[] = [
+  // Tells whether a node is down, and whether another one could take a replica.
+  { kind: NODE, verbs: ['list'] },
+  // Retains the old volume until the successor votes.
+  { kind: PERSISTENT_VOLUME, verbs: ['get', 'patch'] },
 ];
 
 /** In the namespace of the Lease. */

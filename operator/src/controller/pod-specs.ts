@@ -1,4 +1,5 @@
 /** Reads what the pods of a cluster were started with, which can differ from the current spec. */
+import type { SchedulablePod } from '../desired/node-selection.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 
 export type Workload = Pick<ClusterObjects, 'statefulSet' | 'pods'>;
@@ -19,6 +20,11 @@ export function podSpec(pod: LooseObject): PodSpec {
 
 function templateSpec(statefulSet: LooseObject): PodSpec {
   return (statefulSet['spec'] as { template?: { spec?: PodSpec } } | undefined)?.template?.spec ?? {};
+}
+
+/** The pod spec in the template of the existing StatefulSet. */
+export function liveTemplate({ statefulSet }: Workload): SchedulablePod | undefined {
+  return statefulSet && (templateSpec(statefulSet) as SchedulablePod);
 }
 
 /** The names of the mounted Secrets, by the names of their volumes. */

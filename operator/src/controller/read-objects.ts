@@ -76,6 +76,7 @@ function readPod(
     ordinal,
     revision: effectiveRevision(metadata.labels?.[REVISION_LABEL] ?? '', statefulSet),
     deleting: metadata.deletionTimestamp !== undefined,
+    ...placementOf(pod),
     ready: isReady(pod),
     running,
     ...(running ? { waitingReason: sidecarTrouble(status) } : whyWaiting(status, container)),
@@ -91,6 +92,15 @@ function readPod(
 function servingLabelOf({ metadata }: LooseObject): boolean | undefined {
   const value = metadata.labels?.[SERVING_LABEL];
   return value === undefined ? undefined : value === 'true';
+}
+
+function placementOf(pod: LooseObject): Pick<ObservedPod, 'node' | 'deletionDeadlineMs'> {
+  const { nodeName } = (pod['spec'] ?? {}) as { readonly nodeName?: string };
+  const { deletionTimestamp } = pod.metadata;
+  return {
+    ...(nodeName === undefined ? {} : { node: nodeName }),
+    ...(deletionTimestamp === undefined ? {} : { deletionDeadlineMs: Date.parse(deletionTimestamp) }),
+  };
 }
 
 function whyWaiting(
@@ -218,11 +228,25 @@ function readVolume(cluster: string, claim: LooseObject, wantedSize: string): Ob
     ordinal,
     deleting: metadata.deletionTimestamp !== undefined,
     bound: status?.phase === 'Bound',
+    ...provisioningOf(claim),
     pending: readPendingClaim(claim),
     tooSmall: shortfall(claim, wantedSize),
     clusterId: annotations[CLUSTER_ID_ANNOTATION],
     replicaId: annotations[REPLICA_ID_ANNOTATION],
     removedReplicaId: annotations[REMOVED_REPLICA_ID_ANNOTATION],
+  };
+}
+
+function provisioningOf(
+  claim: LooseObject,
+): Pick<ObservedVolume, 'volumeName' | 'provisioned' | 'selectedNode'> {
+  const { volumeName } = (claim as ClaimFields).spec ?? {};
+  const { annotations = {} } = claim.metadata;
+  const selectedNode = annotations['volume.kubernetes.io/selected-node'];
+  return {
+    ...(volumeName === undefined ? {} : { volumeName }),
+    ...('volume.kubernetes.io/storage-provisioner' in annotations ? { provisioned: true } : {}),
+    ...(selectedNode === undefined ? {} : { selectedNode }),
   };
 }
 

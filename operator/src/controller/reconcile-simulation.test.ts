@@ -122,6 +122,7 @@ const happening: fc.Arbitrary<ScenarioStep> = fc.oneof(
         'thaw',
         'loseVolume',
         'wipe',
+        'replace',
         'loseVolume',
       ),
       ordinal,

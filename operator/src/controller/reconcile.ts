@@ -6,7 +6,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { AlreadyExists, type Forbidden, type Invalid, isRefusal } from '../kube/errors.ts';
 import { withHealth } from '../plan/conditions/health.ts';
 import { decide } from '../plan/decide.ts';
-import { type Action, type Decision, needsUncachedRead, type PlannedEvent } from '../plan/decision.ts';
+import {
+  type Action,
+  type Decision,
+  isIntent,
+  needsUncachedRead,
+  type PlannedEvent,
+} from '../plan/decision.ts';
 import type { Observed, RecordedStatus } from '../plan/observed.ts';
 import { type ApplyRefusal, isHeldBack, Refused, withBudget, withRefusals } from './refusals.ts';
 
@@ -107,10 +113,6 @@ async function recordIntent(reader: ClusterReader, writer: ClusterWriter): Promi
   await writer.writeStatus(withHealth(status, observed), observed.resourceVersion);
   for (const event of events) writer.recordEvent(event);
   return { requeueAfterMs, refused: undefined, done: actions };
-}
-
-function isIntent({ kind }: Action): boolean {
-  return kind === 'recordBootstrap' || kind === 'recordRecovery';
 }
 
 /** Scaling down can delete volumes, so it must not be based on a stale cache. */

@@ -5,10 +5,10 @@
 import { authSecretName } from '../desired/auth-secret.ts';
 import { podSelectorText } from '../desired/labels.ts';
 import { ownAuthSecretName, serviceBindingName } from '../desired/names.ts';
-import type { RecordedStatus, RecordedUsage, RecoveryLatch } from '../plan/observed.ts';
+import type { RecordedStatus, RecordedUsage, RecordedMember } from '../plan/observed.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import { roundedQuantity } from '../resource/quantity.ts';
-import type { PaxosClusterStatus } from '../resource/status/status.ts';
+import type { MemberStatus, PaxosClusterStatus } from '../resource/status/status.ts';
 import type { UsageStatus } from '../resource/status/usage.ts';
 
 /** Times in objects have whole seconds. */
@@ -22,17 +22,12 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
     observedGeneration: status.observedGeneration,
     clusterId: status.clusterId,
     bootstrap: status.bootstrap,
-    recovery: recovery === undefined ? undefined : readRecovery(recovery),
+    recovery: recovery === undefined ? undefined : readLatch(recovery),
+    ...(status.replacement === undefined ? {} : { replacement: readLatch(status.replacement) }),
+    ...(status.replacesByDefault === true ? { replacesByDefault: true } : {}),
     refusedRecovery: status.refusedRecovery,
     leader: status.leader,
-    members: (status.members ?? []).map(({ id, pod, role, ready, lag, version }) => ({
-      id,
-      pod,
-      role,
-      ready,
-      lag,
-      version,
-    })),
+    members: (status.members ?? []).map(readMember),
     replicas: status.replicas ?? 0,
     readyReplicas: status.readyReplicas ?? 0,
     updatedReplicas: status.updatedReplicas ?? 0,
@@ -60,13 +55,40 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
   };
 }
 
-type RecoveryStatus = NonNullable<PaxosClusterStatus['recovery']>;
+function readMember({
+  id,
+  pod,
+  node,
+  unreachableSince,
+  role,
+  ready,
+  lag,
+  version,
+}: MemberStatus): RecordedMember {
+  return {
+    id,
+    pod,
+    ...(node === undefined ? {} : { node }),
+    ...(unreachableSince === undefined ? {} : { unreachableSinceMs: Date.parse(unreachableSince) }),
+    role,
+    ready,
+    lag,
+    version,
+  };
+}
 
-function readRecovery({ startedAt, ...latch }: RecoveryStatus): RecoveryLatch {
+function writtenMember({ unreachableSinceMs: sinceMs, ...member }: RecordedMember): object {
+  return present({ ...member, unreachableSince: sinceMs === undefined ? undefined : timeText(sinceMs) });
+}
+
+function readLatch<Latch extends { readonly startedAt: string }>({
+  startedAt,
+  ...latch
+}: Latch): Omit<Latch, 'startedAt'> & { readonly startedMs: number } {
   return { ...latch, startedMs: Date.parse(startedAt) };
 }
 
-function writtenRecovery({ startedMs, ...latch }: RecoveryLatch): RecoveryStatus {
+function writtenLatch({ startedMs, ...latch }: { readonly startedMs: number }): object {
   return { ...latch, startedAt: timeText(startedMs) };
 }
 
@@ -116,10 +138,12 @@ export function writtenStatus(
     observedGeneration: status.observedGeneration,
     clusterId: status.clusterId,
     bootstrap: status.bootstrap,
-    recovery: recovery === undefined ? undefined : writtenRecovery(recovery),
+    recovery: recovery === undefined ? undefined : writtenLatch(recovery),
+    replacement: status.replacement && writtenLatch(status.replacement),
+    replacesByDefault: status.replacesByDefault,
     refusedRecovery: status.refusedRecovery,
     leader: status.leader,
-    members: status.members.map((member) => present(member)),
+    members: status.members.map(writtenMember),
     replicas: status.replicas,
     readyReplicas: status.readyReplicas,
     updatedReplicas: status.updatedReplicas,

@@ -43,6 +43,8 @@ export interface DesiredStateInput {
       })
     | undefined;
   readonly network: ClusterNetwork;
+  /** The pod template keeps the default spreading of an earlier release: see `spreading.ts`. */
+  readonly earlierSpreading?: boolean;
   readonly podUser: PodUser;
   /** The operator's pods, for the NetworkPolicy; undefined if it runs outside of Kubernetes. */
   readonly operator: OperatorPods | undefined;

@@ -122,10 +122,14 @@ test('podTemplate() spreads pods over zones and nodes by default', () => {
     },
   };
   const rest = { maxSkew: 1, whenUnsatisfiable: 'ScheduleAnyway', labelSelector };
-  assert.deepEqual(podOf().topologySpreadConstraints, [
-    { topologyKey: 'topology.kubernetes.io/zone', ...rest },
-    { topologyKey: 'kubernetes.io/hostname', ...rest },
-  ]);
+  assert.deepEqual(podOf().topologySpreadConstraints, [{ topologyKey: 'kubernetes.io/hostname', ...rest }]);
+  assert.deepEqual(podOf().affinity.podAntiAffinity, {
+    preferredDuringSchedulingIgnoredDuringExecution: [
+      { weight: 100, podAffinityTerm: { labelSelector, topologyKey: 'topology.kubernetes.io/zone' } },
+      { weight: 10, podAffinityTerm: { labelSelector, topologyKey: 'kubernetes.io/hostname' } },
+    ],
+  });
+  assert.equal(podOf({ scheduling: { topologySpreadConstraints: [] } }).affinity, undefined);
   assert.deepEqual(podOf({ scheduling: { topologySpreadConstraints: [] } }).topologySpreadConstraints, []);
   const own = { maxSkew: 2, topologyKey: 'rack', whenUnsatisfiable: 'DoNotSchedule', labelSelector: {} };
   const given = { scheduling: { topologySpreadConstraints: [own] } };
@@ -168,7 +172,7 @@ test("an init container prepares the directory with the replica's volumes and no
 test('podTemplate() does not change: that would restart all pods when the operator is upgraded', () => {
   const file = path.join(import.meta.dirname, 'testing/pod-template.json');
   // The image is stored in each cluster's spec when the cluster is created.
-  const template = podTemplate(inputExample({ image: 'paxoskv/node:0.1.0' }));
+  const template = podTemplate({ ...inputExample({ image: 'paxoskv/node:0.1.0' }), earlierSpreading: true });
   if (process.env['RECORD'] === '1') writeFileSync(file, `${JSON.stringify(template, undefined, 2)}\n`);
   assert.deepEqual(template, JSON.parse(readFileSync(file, 'utf8')), 'if it must be, say so in CHANGELOG.md');
 });

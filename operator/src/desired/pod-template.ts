@@ -2,7 +2,7 @@
 import type { V1Container, V1PodSpec, V1PodTemplateSpec, V1VolumeMount } from '@kubernetes/client-node';
 import { wholeUnits } from '../resource/quantity.ts';
 import { externalAddresses, hostAndPort } from './external-addresses.ts';
-import { objectLabels, podSelector, SERVING } from './labels.ts';
+import { objectLabels, SERVING } from './labels.ts';
 import type { Manifest } from './manifest.ts';
 import { mounts, ORDERS_FILE } from './mounts.ts';
 import { DATA_VOLUME, podHost } from './names.ts';
@@ -11,6 +11,7 @@ import { type ReplicaContainer, UNPRIVILEGED, withAdditions } from './pod-additi
 import { ALL_PORTS, PORTS } from './ports.ts';
 import { probes } from './probes.ts';
 import { sentinelOptions, sentinelPorts } from './sentinel.ts';
+import { withSpreading } from './spreading.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
 const POD_NAME = { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
@@ -46,13 +47,16 @@ export function podTemplate(input: DesiredStateInput): Manifest<Required<V1PodTe
       },
       annotations: { ...inherited.annotations, ...annotations, ...added?.annotations, ...DEFAULT_CONTAINER },
     },
-    spec: withAdditions(spec.podTemplate?.spec ?? {}, {
-      ...podBasics(input),
-      ...scheduling(input),
-      initContainers: [initContainer(input)],
-      containers: [container(input)],
-      volumes: mounts(input).map(({ volume }) => volume),
-    }),
+    spec: withSpreading(
+      input,
+      withAdditions(spec.podTemplate?.spec ?? {}, {
+        ...podBasics(input),
+        ...scheduling(input),
+        initContainers: [initContainer(input)],
+        containers: [container(input)],
+        volumes: mounts(input).map(({ volume }) => volume),
+      }),
+    ),
   };
 }
 
@@ -180,20 +184,13 @@ function options(input: DesiredStateInput): string[] {
   ];
 }
 
-function scheduling({ metadata, spec }: DesiredStateInput): Manifest<Partial<V1PodSpec>> {
+function scheduling({ spec }: DesiredStateInput): Manifest<Partial<V1PodSpec>> {
   const { nodeSelector, affinity, tolerations, priorityClassName } = spec.scheduling;
-  const own = { matchLabels: podSelector(metadata.name) };
-  // Spreads the pods over zones and nodes where possible.
-  const constraints = spec.scheduling.topologySpreadConstraints ?? [
-    { maxSkew: 1, topologyKey: 'topology.kubernetes.io/zone', whenUnsatisfiable: 'ScheduleAnyway' },
-    { maxSkew: 1, topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'ScheduleAnyway' },
-  ];
   return {
     ...ifGiven('nodeSelector', nodeSelector),
     ...ifGiven('affinity', affinity),
     ...ifGiven('tolerations', tolerations),
     ...ifGiven('priorityClassName', priorityClassName),
-    topologySpreadConstraints: constraints.map((constraint) => ({ labelSelector: own, ...constraint })),
   };
 }
 

@@ -19,6 +19,12 @@ export const NAMESPACE: Kind = {
   plural: 'namespaces',
   namespaced: false,
 };
+export const NODE: Kind = { ...NAMESPACE, kind: 'Node', plural: 'nodes' };
+export const PERSISTENT_VOLUME: Kind = {
+  ...NAMESPACE,
+  kind: 'PersistentVolume',
+  plural: 'persistentvolumes',
+};
 export const STATEFUL_SET: Kind = {
   apiVersion: 'apps/v1',
   kind: 'StatefulSet',

@@ -78,12 +78,26 @@ export class KubeApi {
    */
   async list<T extends KubeObject = KubeObject>(
     kind: Kind,
-    { namespace, labels = {} }: Selection = {},
+    selection: Selection = {},
     signal?: AbortSignal,
   ): Promise<Listed<T>> {
+    const items: Live<T>[] = [];
+    let resourceVersion = '';
+    for await (const page of this.pages<T>(kind, selection, signal)) {
+      for (const item of page.items) items.push(item);
+      resourceVersion = page.resourceVersion;
+    }
+    return { items, resourceVersion };
+  }
+
+  /** Like `list`, but yields one page at a time. */
+  async *pages<T extends KubeObject = KubeObject>(
+    kind: Kind,
+    { namespace, labels = {} }: Selection = {},
+    signal?: AbortSignal,
+  ): AsyncGenerator<Listed<T>> {
     const path = collectionPath(kind, namespace);
     const labelQuery = Object.keys(labels).length === 0 ? {} : { labelSelector: labelSelector(labels) };
-    const items: Live<T>[] = [];
     let continuation = '';
     for (;;) {
       const query = {
@@ -93,9 +107,12 @@ export class KubeApi {
       };
       const request: ApiRequest = { method: 'GET', path, query, ...(signal === undefined ? {} : { signal }) };
       const page = listPage(path, await this.#ask(request));
-      for (const item of page.items) items.push(liveObject<T>(kind, item));
+      yield {
+        items: page.items.map((item) => liveObject<T>(kind, item)),
+        resourceVersion: page.resourceVersion,
+      };
       continuation = page.continuation;
-      if (continuation === '') return { items, resourceVersion: page.resourceVersion };
+      if (continuation === '') return;
     }
   }
 
@@ -209,6 +226,16 @@ export class KubeApi {
     const preconditions = resourceVersion === undefined ? { uid } : { uid, resourceVersion };
     const body = { kind: 'DeleteOptions', apiVersion: 'v1', preconditions, propagationPolicy };
     await this.#write({ method: 'DELETE', path, body });
+  }
+
+  /**
+   * Deletes the pod with this uid without waiting for its kubelet. Its processes may keep running.
+   *
+   * @throws {Conflict | NotFound}
+   */
+  async forceDelete({ uid, ...name }: Identity): Promise<void> {
+    const body = { kind: 'DeleteOptions', apiVersion: 'v1', preconditions: { uid }, gracePeriodSeconds: 0 };
+    await this.#write({ method: 'DELETE', path: objectPath(POD, nameOf(name)), body });
   }
 
   /**

@@ -4,11 +4,12 @@
  * update at any time, so they are updated in every reconcile.
  */
 import { conditionsOf } from './conditions/conditions.ts';
-import type { Action, Decision, Step } from './decision.ts';
+import { type Action, type Decision, isIntent, type Step } from './decision.ts';
 import { eventsOf } from './events.ts';
 import { shouldHibernate } from './hibernation.ts';
 import type { Observed } from './observed.ts';
 import { type Plan, type ClusterState, clusterStateOf } from './cluster-state.ts';
+import { replaceMember } from './replacement/replace-member.ts';
 import { statusOf } from './status.ts';
 import { proposeBootstrap } from './steps/bootstrap.ts';
 import { correctStorage } from './steps/correct-storage.ts';
@@ -99,6 +100,7 @@ function planOf(state: ClusterState): Plan {
 function changesOf(observed: Observed, view: ClusterView): (Step | undefined)[] {
   if (!view.settled) return [view.changeUnderWay ? CHANGE_IN_PROGRESS : CHANGE_UNKNOWN];
   return [
+    replaceMember(observed, view),
     setAside(observed, view),
     replaceLostVolume(observed, view),
     removeTopMember(observed, view),
@@ -126,8 +128,7 @@ function updatesOf({ observed, view, quorum }: ClusterState): (Step | undefined)
 function actionsOf({ observed, view, cutOff }: ClusterState, { step }: Plan): Action[] {
   const actions = step?.actions ?? [];
   // The status must hold the intent before the operator acts on it.
-  if (actions.some(({ kind }) => kind === 'recordBootstrap' || kind === 'recordRecovery'))
-    return [...actions];
+  if (actions.some(isIntent)) return [...actions];
   const routing = labelServing(observed, cutOff);
   if (view === undefined) return [...routing, ...actions];
   return [...routing, ...annotateVolumes(observed, view), ...labelLeader(observed, view), ...actions];

@@ -8,15 +8,18 @@ import type {
   ConditionStatus,
   ObjectIdentity,
   Orders,
+  ReclaimableVolume,
   RecordedStatus,
   RecoveryLatch,
   RefusedRecovery,
+  ReplacementLatch,
 } from './observed.ts';
 
 export type Action =
   /** Intents: the reconcile writes them to the status and does nothing else. */
   | { readonly kind: 'recordBootstrap'; readonly latch: BootstrapLatch }
   | { readonly kind: 'recordRecovery'; readonly latch: RecoveryLatch }
+  | { readonly kind: 'recordReplacement'; readonly latch: ReplacementLatch }
   /** Asks the unjoined replica `seed` to bootstrap the cluster with other unjoined replicas. Idempotent. */
   | {
       readonly kind: 'bootstrap';
@@ -47,7 +50,11 @@ export type Action =
       readonly why: DeletionReason;
       /** Evicts the pod instead of deleting it, which respects its PodDisruptionBudget. */
       readonly evicts: boolean;
+      /** Does not wait for the kubelet. This is safe only if no other pod will get the volume. */
+      readonly forces?: boolean;
     }
+  | { readonly kind: 'setReclaimPolicy'; readonly volume: ReclaimableVolume }
+  | { readonly kind: 'deleteClaim'; readonly claim: ObjectIdentity }
   /** Leaves its pods and claims. The next reconcile creates it again. */
   | { readonly kind: 'deleteStatefulSet'; readonly statefulSet: ObjectIdentity }
   /** Deletes a claim that has no volume, and the pod that waits for it. */
@@ -65,6 +72,7 @@ export type DeletionReason =
   | 'RemovedReplica'
   | 'RetiredCluster'
   | 'Recovery'
+  | 'Replacement'
   | 'Restore';
 
 /** A Kubernetes event about the PaxosCluster. */
@@ -115,6 +123,10 @@ export interface Step {
   readonly refusal?: RefusedRecovery;
   /** Recorded in the status. */
   readonly restore?: RestoreStatus;
+}
+
+export function isIntent({ kind }: Action): boolean {
+  return kind === 'recordBootstrap' || kind === 'recordRecovery' || kind === 'recordReplacement';
 }
 
 /**

@@ -5,6 +5,8 @@
 import type { Capacity } from '../../../node/lib/admin-api/capacity.ts';
 import type { Halt } from '../../../node/lib/admin-api/halt.ts';
 import type { ArchiveStatus } from '../../../node/lib/admin-api/archive-status.ts';
+import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
+import type { ReplacementStatus } from '../resource/status/replacement.ts';
 import type { SettingsStatus } from '../resource/status/settings.ts';
 import type { TlsStatus } from '../resource/status/tls.ts';
 import type { UserStatus } from '../resource/status/users.ts';
@@ -20,6 +22,7 @@ export interface PlannedSpec {
   readonly rolls: boolean;
   /** Whether it has `bootstrap.recovery`. */
   readonly restores?: boolean;
+  readonly replacement?: PaxosClusterSpec['replacement'];
   readonly storageClassName?: string | undefined;
 }
 
@@ -43,6 +46,10 @@ export interface ObservedPod extends ObjectIdentity {
   readonly revision: string;
   /** It has a deletion timestamp. */
   readonly deleting: boolean;
+  /** When the grace period of its deletion ends. */
+  readonly deletionDeadlineMs?: number;
+  /** Absent until it is scheduled. */
+  readonly node?: string;
   /** Its condition `Ready`. */
   readonly ready: boolean;
   /** Its container runs. */
@@ -121,6 +128,12 @@ export interface ObservedVolume extends ObjectIdentity {
   readonly resourceVersion: string;
   readonly deleting: boolean;
   readonly bound: boolean;
+  /** The name of its PersistentVolume. */
+  readonly volumeName?: string;
+  /** Its volume was created on demand. */
+  readonly provisioned?: boolean;
+  /** The node for which its volume is or was provisioned. */
+  readonly selectedNode?: string;
   readonly pending?: PendingClaim | undefined;
   /** Undefined if it has the requested size. */
   readonly tooSmall:
@@ -137,6 +150,31 @@ export interface ObservedVolume extends ObjectIdentity {
   /** Annotated instead of `replicaId` when that replica was removed from the cluster. */
   readonly removedReplicaId: string | undefined;
 }
+
+/** A PersistentVolume and its reclaim policy. */
+export interface ReclaimableVolume extends ObjectIdentity {
+  readonly policy: string;
+  /** The policy to restore, if the operator has changed it. */
+  readonly originalPolicy: string | undefined;
+}
+
+export interface ObservedNode {
+  readonly name: string;
+  /** Undefined if it is not ready. */
+  readonly readySinceMs: number | undefined;
+  /** The pod template spreads the pods, and allows them on this node. */
+  readonly eligible: boolean;
+}
+
+/** The objects without a namespace that the replacement of members depends on. */
+export type ObservedInfrastructure =
+  | { readonly forbidden: true }
+  | {
+      readonly forbidden: false;
+      readonly nodes: readonly ObservedNode[];
+      /** The old volume of the running replacement, if it exists. */
+      readonly volume: ReclaimableVolume | undefined;
+    };
 
 export interface ObservedStatefulSet extends ObjectIdentity {
   readonly replicas: number;
@@ -229,6 +267,11 @@ export interface RecoveryLatch {
   readonly startedMs: number;
 }
 
+/** The intent to replace a member. */
+export interface ReplacementLatch extends Omit<ReplacementStatus, 'startedAt'> {
+  readonly startedMs: number;
+}
+
 /** A refused order. The same annotation has no effect later, when the situation may have changed. */
 export interface RefusedRecovery {
   /** The annotation, or its beginning: see `rememberedText`. */
@@ -241,6 +284,8 @@ export interface RecordedMember {
   readonly id: string;
   /** Undefined if its address is not a pod of this cluster. */
   readonly pod: string | undefined;
+  readonly node?: string;
+  readonly unreachableSinceMs?: number;
   readonly role: 'Leader' | 'Voter' | 'Learner';
   readonly ready: boolean;
   readonly lag: number | undefined;
@@ -275,6 +320,8 @@ export interface RecordedStatus {
   readonly bootstrap: BootstrapLatch | undefined;
   readonly recovery: RecoveryLatch | undefined;
   readonly refusedRecovery: RefusedRecovery | undefined;
+  readonly replacement?: ReplacementLatch;
+  readonly replacesByDefault?: boolean;
   readonly leader: string | undefined;
   readonly members: readonly RecordedMember[];
   readonly replicas: number;
@@ -333,6 +380,12 @@ export interface Observed {
   readonly awaitRestore: string | undefined;
   /** The annotation `paxoskv.dev/backup`. */
   readonly backupRequest?: string | undefined;
+  /** The annotation `paxoskv.dev/replace-member`. */
+  readonly replaceRequest?: string | undefined;
+  /** Undefined unless the status or a request suggests that a member may need a replacement. */
+  readonly infrastructure?: ObservedInfrastructure | undefined;
+  /** Since when this process has observed the cluster without interruption. */
+  readonly watchedSinceMs?: number;
   /** Undefined without `spec.backup`. */
   readonly archiver?: ObservedArchiver | undefined;
   readonly status: RecordedStatus;

@@ -31,6 +31,11 @@ export function podTrouble(observed: Observed): Summary | undefined {
   return troubles.find(({ reason }) => reason === OOM_KILLED) ?? troubles[0];
 }
 
+/** Whether the kubelet reports that a container cannot start or has ended. */
+export function hasContainerTrouble({ running, waitingReason = 'Pending' }: ObservedPod): boolean {
+  return !running && !STARTING.has(waitingReason) && !SCHEDULING.has(waitingReason);
+}
+
 /** Undefined if the pod is ready, is still starting, or is about to go. */
 function troubleOf(pod: ObservedPod, observed: Observed): Summary | undefined {
   const { name, waitingReason, waitingMessage } = pod;

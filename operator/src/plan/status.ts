@@ -8,10 +8,12 @@ import type { Observed, RecordedCondition, RecordedMember, RecordedStatus } from
 import { ordinalOf } from './observed.ts';
 import type { Plan, ClusterState } from './cluster-state.ts';
 import { podFailuresOf } from './pod-trouble.ts';
+import { replacesByDefault } from './replacement/policy.ts';
+import { nodeOf, unreachableSinceMs } from './replacement/unreachable.ts';
 import { refusalOf } from './steps/recovery-request.ts';
 import { restoreStatusOf } from './steps/restore.ts';
 import { usageOf } from './usage.ts';
-import type { Member } from './cluster-view.ts';
+import type { ClusterView, Member } from './cluster-view.ts';
 
 /** A smaller lag is normal while clients write, and would change the status all the time. */
 const LAG_REPORTED_MIN = 1_024;
@@ -32,11 +34,12 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
   return {
     observedGeneration: generation,
     ...latchesOf(state, plan),
+    ...replacementOf(observed, plan),
     leader: view?.leaderPod,
     members:
       view === undefined
         ? remembered(observed, clusterId)
-        : view.members.map((member) => recorded(member, cutOff)).toSorted(byPlace(observed.name)),
+        : view.members.map((member) => recorded(member, state, view)).toSorted(byPlace(observed.name)),
     replicas: pods.length,
     readyReplicas: pods.filter(({ name, ready }) => ready && !cutOff.includes(name)).length,
     updatedReplicas: updated.length,
@@ -75,11 +78,27 @@ function latchesOf({ observed, clusterId }: ClusterState, { step, waiting }: Pla
   return { clusterId, bootstrap, recovery, refusedRecovery };
 }
 
-function recorded(member: Member, cutOff: readonly string[]): RecordedMember {
+function replacementOf(
+  observed: Observed,
+  { step }: Plan,
+): Pick<RecordedStatus, 'replacement' | 'replacesByDefault'> {
+  const intent = step?.actions.find((action) => action.kind === 'recordReplacement');
+  const replacement = intent?.latch ?? observed.status.replacement;
+  return {
+    ...(replacement === undefined ? {} : { replacement }),
+    ...(replacesByDefault(observed) ? { replacesByDefault: true } : {}),
+  };
+}
+
+function recorded(member: Member, { observed, cutOff }: ClusterState, view: ClusterView): RecordedMember {
+  const node = nodeOf(member, observed);
+  const sinceMs = unreachableSinceMs(member, observed, view);
   const lag = member.lagSlots;
   return {
     id: member.id,
     pod: member.ordinal === undefined ? undefined : member.pod?.name,
+    ...(node === undefined ? {} : { node }),
+    ...(sinceMs === undefined ? {} : { unreachableSinceMs: sinceMs }),
     role: member.leads ? 'Leader' : member.voter ? 'Voter' : 'Learner',
     ready: member.report?.ready === true && member.pod?.ready === true && !cutOff.includes(member.pod.name),
     // Rounded to powers of two: otherwise the status changes all the time while a replica catches up.
@@ -90,13 +109,14 @@ function recorded(member: Member, cutOff: readonly string[]): RecordedMember {
 
 /** Without a leader, the members are those of the last status, with the current state of their pods. */
 function remembered({ status, reports, pods }: Observed, clusterId: string | undefined): RecordedMember[] {
-  return status.members.map(({ id, pod: name, role, version }) => {
+  return status.members.map(({ id, pod: name, node, role, version }) => {
     const pod = pods.find((each) => each.name === name);
     const answer = name === undefined ? undefined : reports.get(name);
     const report = answer?.id === id && answer.cluster === clusterId ? answer : undefined;
     return {
       id,
       pod: name,
+      ...(node === undefined ? {} : { node }),
       role: role === 'Leader' ? 'Voter' : role,
       ready: report?.ready === true && pod?.ready === true,
       lag: undefined,

@@ -6,3 +6,5 @@ export const AWAIT_RESTORE_ANNOTATION = 'paxoskv.dev/await-restore';
 export const BACKUP_ANNOTATION = 'paxoskv.dev/backup';
 /** Asks for a new key in place of the managed certificate authority with this id. */
 export const REPLACE_AUTHORITY_ANNOTATION = 'paxoskv.dev/replace-authority';
+/** Requests the replacement of the member with this replica id. Ids are never reused, so it applies once. */
+export const REPLACE_MEMBER_ANNOTATION = 'paxoskv.dev/replace-member';

@@ -9,6 +9,7 @@ import { availability } from './available.ts';
 import { backupsReady } from './backups-ready.ts';
 import { degradation } from './degraded.ts';
 import { membersReady, membersUpdated } from './members.ts';
+import { membersSpread } from './members-spread.ts';
 import { memorySufficient } from './memory-sufficient.ts';
 import { bootstrapped, monitoringReady, paused, secretsReady, specValid } from './simple-conditions.ts';
 import { progress } from './progressing.ts';
@@ -39,5 +40,6 @@ export function conditionsOf(state: ClusterState, plan: Plan): Condition[] {
     backupsReady(state),
     writable(state, available),
     memorySufficient(state),
+    membersSpread(state),
   ]);
 }

@@ -4,6 +4,7 @@ import type { Observed } from '../observed.ts';
 import { podTrouble } from '../pod-trouble.ts';
 import type { Plan, ClusterState } from '../cluster-state.ts';
 import { memberName, reportsOf } from '../cluster-view.ts';
+import { unreachableAdvice } from '../replacement/unreachable.ts';
 import { LIMIT_BELOW_DATA } from '../steps/memory-limit.ts';
 import { retiredClusters } from '../steps/orders.ts';
 
@@ -46,13 +47,14 @@ export function degradation(
     return { type, status: 'True', reason: quorum.reason, message: quorum.message + cause };
   }
   const behind = view?.voters.filter(({ caughtUp }) => !caughtUp) ?? [];
-  if (behind.length > 0) {
+  if (view !== undefined && behind.length > 0) {
+    const advice = unreachableAdvice(observed, view).map((text) => `. ${text}`);
     const names = behind.map((voter) => memberName(voter, observed.name));
     return {
       type,
       status: 'True',
       reason: 'VoterMissing',
-      message: `voters that are unavailable or not caught up: ${names.join(', ')}${cause}`,
+      message: `voters that are unavailable or not caught up: ${names.join(', ')}${advice.join('')}${cause}`,
     };
   }
   if (trouble !== undefined) return { type, status: 'True', reason: 'PodFailing', message: trouble };

@@ -40,7 +40,7 @@ export function canJoin(
 }
 
 export function promote(observed: Observed, view: ClusterView): Step | undefined {
-  const learner = view.learners.find(
+  const learners = view.learners.filter(
     ({ id, ordinal, volumeLost }) =>
       ordinal !== undefined &&
       ordinal < observed.spec.replicas &&
@@ -48,6 +48,8 @@ export function promote(observed: Observed, view: ClusterView): Step | undefined
       // If its pod had another member before, that one must be removed first.
       !view.members.some((other) => other.id !== id && other.ordinal === ordinal),
   );
+  // A learner on a dead node must not hold up the others.
+  const learner = learners.find(({ caughtUp }) => caughtUp) ?? learners[0];
   if (learner === undefined) return undefined;
   const name = podName(observed.name, learner.ordinal ?? 0);
   if (!learner.caughtUp) {

@@ -20,6 +20,7 @@ import { MONITORING } from './monitoring.ts';
 import { NETWORK_POLICY } from './network-policy.ts';
 import { POD } from './pod.ts';
 import { POD_TEMPLATE } from './pod-template.ts';
+import { REPLACEMENT } from './replacement.ts';
 import { RESOURCES } from './resources.ts';
 import { SCHEDULING } from './scheduling.ts';
 import { SENTINEL } from './sentinel.ts';
@@ -55,6 +56,7 @@ export const SPEC = record(
     storage: section(STORAGE),
     resources: defaulted(RESOURCES, { requests: { cpu: '100m', memory: '256Mi' } }),
     scheduling: section(SCHEDULING),
+    replacement: optional(REPLACEMENT),
     updateStrategy: section(
       record('How a new image or other changes are rolled out to the pods.', {
         type: defaulted(

@@ -14,6 +14,7 @@ import {
 import { BACKUP_STATUS, RESTORE_STATUS } from './backup.ts';
 import { CONDITION, type Condition } from './conditions.ts';
 import { POD_FAILURES } from './pod-failures.ts';
+import { REPLACEMENT_STATUS } from './replacement.ts';
 import { SETTINGS_STATUS } from './settings.ts';
 import { TLS_STATUS } from './tls.ts';
 import { USAGE_STATUS } from './usage.ts';
@@ -32,6 +33,8 @@ const podName = (meaning: string) => text(meaning, { charactersMax: 253 });
 const MEMBER = record('One member of the cluster.', {
   id: required(replicaId),
   pod: optional(podName('The pod of the member.')),
+  node: optional(text('The node on which the member last ran.', { charactersMax: 253 })),
+  unreachableSince: optional(time('Since when a healthy quorum has been unable to reach the member.')),
   role: required(
     choice('The Leader and Voters vote. A Learner receives all data but does not vote yet.', [
       'Leader',
@@ -106,6 +109,10 @@ export const STATUS = record(
           message: required(text('A human-readable message.', { charactersMax: 32_768 })),
         },
       ),
+    ),
+    replacement: optional(REPLACEMENT_STATUS),
+    replacesByDefault: optional(
+      boolean('Whether spec.replacement.automatic defaults to true for this cluster.'),
     ),
     replicas: optional(integer('The number of pods.', COUNT)),
     readyReplicas: optional(integer('The number of ready pods that are not cut off from the quorum.', COUNT)),

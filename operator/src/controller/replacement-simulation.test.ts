@@ -1,0 +1,241 @@
+/** Replaces members in a simulated world with nodes. The simulated operator checks the safety rules. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { runStep } from '../../testing/scenario-steps.ts';
+import {
+  CALM,
+  Conflict,
+  Died,
+  type ReconcileOptions,
+  SimulatedOperator,
+} from '../../testing/simulated-operator.ts';
+import { World } from '../../testing/world.ts';
+
+const DELAY_MS = 600_000;
+
+class Scene {
+  readonly world: World;
+  readonly operator: SimulatedOperator;
+  options: ReconcileOptions = CALM;
+
+  constructor(replicas: number) {
+    this.world = new World({ replicas, paused: false, image: 'good-1', retainsWhenScaled: false });
+    this.operator = new SimulatedOperator(this.world);
+  }
+
+  /** The nodes are named by the letters of `nodes`. With `abc`, demo-0 leads on a, and demo-2 runs on c. */
+  static async on(nodes: string, replicas = 3): Promise<Scene> {
+    const scene = new Scene(replicas);
+    for (const node of nodes) scene.power(node, true);
+    await scene.run(12);
+    scene.world.write(500);
+    return scene;
+  }
+
+  power(node: string, isOn: boolean): void {
+    const { nodes, pods, nowMs } = this.world;
+    nodes.byName.set(node, { readySinceMs: isOn ? nowMs : undefined });
+    for (const pod of pods.values())
+      if (pod.node === node) Object.assign(pod, { frozen: !isOn, hidden: !isOn });
+  }
+
+  async run(rounds: number, isDone = (): boolean => false): Promise<void> {
+    for (let round = 0; round < rounds && !isDone(); round += 1) {
+      this.world.step();
+      this.operator.takePicture();
+      try {
+        await this.operator.reconcile(this.options);
+      } catch (error) {
+        if (!(error instanceof Died || error instanceof Conflict)) throw error;
+      }
+      assert.deepEqual(this.world.violations, []);
+    }
+  }
+
+  /** Lets the operator notice the current state, skips some time, and lets it act. */
+  async after(ms: number, isDone?: () => boolean): Promise<void> {
+    await this.run(6);
+    this.world.nowMs += ms;
+    await this.run(80, isDone);
+  }
+
+  condition(type: string): string {
+    const found = this.world.status.conditions.find((each) => each.type === type);
+    return `${found?.status} ${found?.reason}: ${found?.message}`;
+  }
+
+  get started(): number {
+    return this.operator.events.filter(({ reason }) => reason === 'ReplacingMember').length;
+  }
+
+  assertHealthyOn(nodes: string): void {
+    assert.match(this.condition('Ready'), /^True Serving/);
+    assert.equal(
+      this.world.status.members
+        .map(({ node = '' }) => node)
+        .toSorted()
+        .join(''),
+      nodes,
+    );
+    assert.deepEqual(this.world.nodes.retained, []);
+  }
+}
+
+for (const volumes of ['local', 'network'])
+  for (const node of ['present', 'deleted'])
+    test(`three voters return with ${volumes} volumes and the Node ${node}, although the operator crashes after every write`, async () => {
+      const scene = await Scene.on('abcd');
+      scene.world.nodes.localVolumes = volumes === 'local';
+      scene.options = { ages: [0, 1, 2, 1], diesAfter: 1 };
+      scene.power('a', false);
+      if (node === 'deleted') {
+        scene.world.nodes.byName.delete('a');
+        scene.world.pods.delete('demo-0');
+      }
+      await scene.run(15);
+      await scene.after(DELAY_MS);
+      scene.assertHealthyOn('bcd');
+      const movesWithVolume = volumes === 'network' && node === 'deleted';
+      assert.equal(scene.world.status.replacement?.phase, movesWithVolume ? undefined : 'Completed');
+    });
+
+test('the delay starts again when the member returns, the quorum is lost, or the operator has not watched', async () => {
+  const scene = await Scene.on('abc');
+  scene.power('c', false);
+  await scene.after(400_000);
+  assert.match(scene.condition('Degraded'), /demo-2 on the node c is unreachable.*after 600 s/);
+  for (const [node, isOn] of [
+    ['c', true],
+    ['b', false],
+  ] as const) {
+    scene.power(node, isOn);
+    await scene.run(2);
+    scene.power(node, !isOn);
+    await scene.after(400_000);
+  }
+  scene.operator.watchedSinceMs = scene.world.nowMs;
+  await scene.after(400_000);
+  assert.equal(scene.started, 0);
+  await scene.after(200_000);
+  scene.assertHealthyOn('aab');
+});
+
+test('a member is not replaced if only the operator cannot reach it, or if its image is bad', async () => {
+  for (const step of [
+    { kind: 'hide', ordinal: 2 },
+    { kind: 'image', image: 'bad-2' },
+  ] as const) {
+    const scene = await Scene.on('abc');
+    runStep(scene.world, step);
+    await scene.run(10);
+    await scene.after(DELAY_MS);
+    assert.equal(scene.started, 0, step.kind);
+  }
+});
+
+test('an existing cluster must opt in, and an operator without permissions reports the remedy', async () => {
+  const scene = await Scene.on('abc');
+  const { world } = scene;
+  world.status = { ...world.status, replacesByDefault: false };
+  scene.power('c', false);
+  await scene.after(DELAY_MS);
+  assert.match(
+    scene.condition('Degraded'),
+    /node c.*"kubectl paxoskv replace demo demo-2".*automatic to true/,
+  );
+  world.spec.replacement = { automatic: true };
+  world.nodes.forbidden = true;
+  await scene.run(5);
+  assert.match(scene.condition('Degraded'), /VoterMissing.*node c.*rbac.replaceMembers/);
+  runStep(world, { kind: 'replace', ordinal: 2 });
+  await scene.run(5);
+  assert.match(scene.condition('Degraded'), /ReplacementForbidden.*rbac.replaceMembers/);
+  assert.equal(scene.started, 0);
+  world.replaceRequest = undefined;
+  world.nodes.forbidden = false;
+  await scene.run(40);
+  scene.assertHealthyOn('aab');
+});
+
+test('a member that returns before its claim is deleted stays', async () => {
+  const scene = await Scene.on('abc');
+  scene.power('c', false);
+  await scene.after(DELAY_MS, () => scene.world.nodes.retained.length > 0);
+  scene.power('c', true);
+  await scene.run(5);
+  assert.equal(scene.world.status.replacement?.phase, 'Canceled');
+  scene.assertHealthyOn('abc');
+});
+
+test('a requested replacement waits while the quorum needs the member, and happens once', async () => {
+  const scene = await Scene.on('abc');
+  scene.power('c', false);
+  runStep(scene.world, { kind: 'replace', ordinal: 0 });
+  await scene.run(10);
+  assert.match(scene.condition('Progressing'), /waiting for a quorum.*before replacing demo-0/);
+  scene.power('c', true);
+  await scene.after(DELAY_MS);
+  assert.equal(scene.started, 1);
+  scene.assertHealthyOn('abc');
+});
+
+test('two dead members of five are replaced one after the other', async () => {
+  const scene = await Scene.on('abcdefg', 5);
+  for (const node of 'de') scene.power(node, false);
+  await scene.after(DELAY_MS, () => scene.world.nodes.retained.length > 1);
+  scene.assertHealthyOn('abcfg');
+});
+
+test('a successor whose node fails at any step is replaced, too', async () => {
+  for (let rounds = 0; rounds < 12; rounds += 1) {
+    const scene = await Scene.on('abcde');
+    scene.power('c', false);
+    await scene.after(DELAY_MS, () => scene.world.pods.get('demo-2')?.node === 'd');
+    await scene.run(rounds);
+    scene.power('d', false);
+    await scene.after(DELAY_MS);
+    scene.assertHealthyOn('abe');
+  }
+});
+
+test('the old volume stays retained after a second failure and a recovery', async () => {
+  const scene = await Scene.on('abcd');
+  const { world } = scene;
+  scene.power('c', false);
+  await scene.after(DELAY_MS, () => !world.pods.has('demo-2'));
+  world.volumes.delete('data-demo-1');
+  world.pods.delete('demo-1');
+  await scene.run(20);
+  world.recover = 'demo=demo-0';
+  await scene.run(80);
+  assert.match(scene.condition('Ready'), /^True/);
+  assert.deepEqual(world.nodes.retained, [world.status.replacement?.volume]);
+});
+
+test('a cluster on one node is ready, reports the risk, and spreads as far as the nodes allow', async () => {
+  const scene = await Scene.on('a');
+  await scene.after(DELAY_MS);
+  scene.assertHealthyOn('aaa');
+  assert.match(scene.condition('MembersSpread'), /^False QuorumOnOneNode: the node a holds/);
+  for (const [node, nodes] of [
+    ['b', 'aab'],
+    ['c', 'abc'],
+  ] as const) {
+    scene.power(node, true);
+    await scene.after(DELAY_MS);
+    await scene.after(DELAY_MS);
+    scene.assertHealthyOn(nodes);
+  }
+  assert.equal(scene.started, 2);
+  assert.match(scene.condition('MembersSpread'), /^True/);
+});
+
+test('a move that did not help is not repeated until another node appears', async () => {
+  const scene = await Scene.on('ab');
+  scene.world.nodes.byName.set('c', { readySinceMs: 0, full: true });
+  for (let count = 0; count < 3; count += 1) await scene.after(DELAY_MS);
+  assert.equal(scene.started, 1);
+  scene.power('d', true);
+  await scene.after(DELAY_MS);
+  scene.assertHealthyOn('abd');
+});

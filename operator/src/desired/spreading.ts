@@ -1,0 +1,64 @@
+/**
+ * Spreads the replicas over nodes and zones, unless the spec has its own constraints.
+ *
+ * The scheduler ignores a node that lacks the key of any spread constraint, so the only constraint is on the
+ * hostname, and zones use anti-affinity. Both are preferences: a requirement would strand pods whose local
+ * volumes share a node. Each outweighs the scheduler's preference for empty nodes.
+ */
+import type { V1PodSpec, V1TopologySpreadConstraint } from '@kubernetes/client-node';
+import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
+import type { DesiredStateInput } from './desired-state-input.ts';
+import { podSelector } from './labels.ts';
+import type { Manifest } from './manifest.ts';
+
+type Pod = Manifest<V1PodSpec>;
+
+const HOSTNAME = 'kubernetes.io/hostname';
+const ZONE = 'topology.kubernetes.io/zone';
+/** The default constraints up to release 0.3.0, which have no effect on nodes without zones. */
+const EARLIER_KEYS = [ZONE, HOSTNAME];
+
+export function withSpreading({ metadata, spec, earlierSpreading }: DesiredStateInput, pod: Pod): Pod {
+  if (pod.topologySpreadConstraints !== undefined) return pod;
+  const labelSelector = { matchLabels: podSelector(metadata.name) };
+  const given =
+    spec.scheduling.topologySpreadConstraints ??
+    (earlierSpreading === true ? EARLIER_KEYS.map(preference) : undefined);
+  const topologySpreadConstraints = (given ?? [preference(HOSTNAME)]).map((constraint) => ({
+    labelSelector,
+    ...constraint,
+  }));
+  if (given !== undefined) return { ...pod, topologySpreadConstraints };
+  const own = pod.affinity?.podAntiAffinity;
+  const podAntiAffinity = {
+    ...own,
+    preferredDuringSchedulingIgnoredDuringExecution: [
+      ...(own?.preferredDuringSchedulingIgnoredDuringExecution ?? []),
+      { weight: 100, podAffinityTerm: { labelSelector, topologyKey: ZONE } },
+      // The scheduler normalizes the weights, so this term counts fully where zones make no difference.
+      { weight: 10, podAffinityTerm: { labelSelector, topologyKey: HOSTNAME } },
+    ],
+  };
+  return { ...pod, topologySpreadConstraints, affinity: { ...pod.affinity, podAntiAffinity } };
+}
+
+function preference(topologyKey: string): Manifest<V1TopologySpreadConstraint> {
+  return { maxSkew: 1, topologyKey, whenUnsatisfiable: 'ScheduleAnyway' };
+}
+
+/**
+ * An upgrade of the operator must not restart pods. An existing template therefore keeps the earlier default
+ * until its image changes, or until the spec allows the operator to move replicas.
+ */
+export function keepsEarlierSpreading(spec: PaxosClusterSpec, template: Pod | undefined): boolean {
+  const constraints = template?.topologySpreadConstraints ?? [];
+  return (
+    spec.replacement?.automatic !== true &&
+    template?.containers[0]?.image === spec.image &&
+    constraints.length === EARLIER_KEYS.length &&
+    constraints.every(
+      ({ topologyKey, whenUnsatisfiable }, index) =>
+        topologyKey === EARLIER_KEYS[index] && whenUnsatisfiable === 'ScheduleAnyway',
+    )
+  );
+}

@@ -1,0 +1,252 @@
+/**
+ * Replaces one member at a time by taking away its volume:
+ *
+ * 1. Record the intent in the status.
+ * 2. Set the reclaim policy of the PersistentVolume to Retain.
+ * 3. Delete the claim. Until this step, the replacement is canceled if its cause disappears.
+ * 4. Delete the pod. Force is safe now, because no other pod can get the volume.
+ * 5. Wait while the StatefulSet creates a claim and a pod, and `replaceLostVolume` changes the members.
+ * 6. When the successor votes, restore the reclaim policy.
+ *
+ * Each step follows from the observed objects, so another operator process can continue at any point.
+ */
+import { NODE_DETECTION_SECONDS } from '../../resource/spec/replacement.ts';
+import { REPLACEMENT_FORBIDDEN } from '../../resource/status/replacement.ts';
+import { type ClusterView, type Member, mayRestart, memberName } from '../cluster-view.ts';
+import type { Action, Step } from '../decision.ts';
+import {
+  type Observed,
+  type ObservedPod,
+  type ObservedVolume,
+  ordinalOf,
+  type ReplacementLatch,
+} from '../observed.ts';
+import { memberToMove } from './crowding.ts';
+import { hasLasted, isAutomatic, permissionRemedy } from './policy.ts';
+import { isNodeDown, nodeOf, unreachableSinceMs } from './unreachable.ts';
+
+const CAUSES = {
+  Unreachable: 'it has been unreachable for too long',
+  Requested: 'a user has requested it',
+  Spreading: 'that node holds a quorum',
+} as const;
+
+/** The objects and members that have the ordinal of one pod. */
+interface Position {
+  readonly pod: ObservedPod | undefined;
+  readonly claim: ObservedVolume | undefined;
+  readonly members: readonly Member[];
+}
+
+export function replaceMember(observed: Observed, view: ClusterView): Step | undefined {
+  const latch = observed.status.replacement;
+  if (latch?.phase === 'Running') return proceed(latch, observed, view);
+  const steps = view.members.flatMap((member) => begin(member, observed, view) ?? []);
+  return steps.find(({ actions }) => actions.length > 0) ?? steps[0];
+}
+
+function causeOf(
+  member: Member,
+  observed: Observed,
+  view: ClusterView,
+): ReplacementLatch['cause'] | undefined {
+  if (member.ordinal === undefined || member.ordinal >= observed.spec.replicas || member.volumeLost)
+    return undefined;
+  if (member.id === observed.replaceRequest) return 'Requested';
+  // If pods cannot be created or started, a successor would not run either.
+  if (!isAutomatic(observed) || member.pod === undefined || observed.missingSecrets.length > 0)
+    return undefined;
+  if (hasLasted(unreachableSinceMs(member, observed, view), observed)) return 'Unreachable';
+  return member === memberToMove(observed, view) ? 'Spreading' : undefined;
+}
+
+function begin(member: Member, observed: Observed, view: ClusterView): Step | undefined {
+  const cause = causeOf(member, observed, view);
+  if (cause === undefined || observed.infrastructure === undefined) return undefined;
+  const pod = memberName(member, observed.name);
+  const { claim } = positionOf(pod, observed, view);
+  // The annotation of a claim may still name a member that lost its volume.
+  if (claim?.volumeName === undefined || (claim.replicaId ?? member.id) !== member.id) return undefined;
+  // For an unreachable member, the condition Degraded already has the remedy.
+  if (observed.infrastructure.forbidden) return cause === 'Requested' ? forbidden(pod, observed) : undefined;
+  if (view.members.some((other) => other !== member && !other.voter && other.connected))
+    return step(`waiting for a new member to become a voter before replacing ${pod}`);
+  if (!isDispensable(member, observed, view)) return waitForQuorum(pod);
+  const latch: ReplacementLatch = {
+    phase: 'Running',
+    cause,
+    pod,
+    clusterId: view.clusterId,
+    replicaId: member.id,
+    claimUid: claim.uid,
+    volume: claim.volumeName,
+    startedMs: observed.nowMs,
+  };
+  const node = nodeOf(member, observed) ?? '(unknown)';
+  return record(
+    latch,
+    `replacing ${pod} (replica ${member.id}) on the node ${node}, because ${CAUSES[cause]}`,
+  );
+}
+
+function proceed(latch: ReplacementLatch, observed: Observed, view: ClusterView): Step {
+  // After a recovery, the old volume may have the only copy of acknowledged writes.
+  if (latch.clusterId !== view.clusterId) {
+    const message = `the cluster was recovered during the replacement of ${latch.pod}. Delete the PersistentVolume ${latch.volume} if it is released and you no longer need it`;
+    return record({ ...latch, phase: 'Canceled' }, message);
+  }
+  const position = positionOf(latch.pod, observed, view);
+  const { claim, pod, members } = position;
+  if (hasVoterAgain(latch, position)) return finish({ ...latch, phase: 'Completed' }, observed);
+  if (claim?.uid === latch.claimUid)
+    return claim.deleting
+      ? removePod(latch, position, observed, view)
+      : removeClaim(latch, claim, observed, view);
+  const isScaledAway = (ordinalOf(observed.name, latch.pod) ?? 0) >= observed.spec.replicas;
+  if (isScaledAway && members.length === 0) return finish({ ...latch, phase: 'Completed' }, observed);
+  // An unscheduled pod does not hold up the deletion of its claim. The new claim comes with a new pod.
+  if (claim === undefined && pod !== undefined && pod.node === undefined && !pod.deleting)
+    return removePod(latch, position, observed, view);
+  return (
+    replaceSuccessor(latch, position, observed, view) ??
+    step(
+      `waiting for the new replica in ${latch.pod} to become a voter. Until then, the old PersistentVolume ${latch.volume} is retained`,
+    )
+  );
+}
+
+/** The voter is the successor, or else the old member, if a user has given its volume a new claim. */
+function hasVoterAgain({ replicaId, claimUid }: ReplacementLatch, { claim, members }: Position): boolean {
+  return (
+    claim?.deleting === false &&
+    members.some(
+      ({ id, voter, caughtUp }) =>
+        voter && id === claim.replicaId && (id !== replicaId || (caughtUp && claim.uid !== claimUid)),
+    )
+  );
+}
+
+function removeClaim(
+  latch: ReplacementLatch,
+  { name, uid, volumeName }: ObservedVolume,
+  observed: Observed,
+  view: ClusterView,
+): Step {
+  const { members } = positionOf(latch.pod, observed, view);
+  // Otherwise, this is the claim of a failed successor.
+  if (volumeName === latch.volume) {
+    const member = members.find(({ id }) => id === latch.replicaId);
+    if (member === undefined || causeOf(member, observed, view) === undefined)
+      return finish({ ...latch, phase: 'Canceled' }, observed);
+  }
+  if (observed.infrastructure?.forbidden !== false) return forbidden(latch.pod, observed);
+  if (!members.every((member) => isDispensable(member, observed, view))) return waitForQuorum(latch.pod);
+  const { volume } = observed.infrastructure;
+  if (volume !== undefined && volume.policy !== 'Retain')
+    return step(`retaining the PersistentVolume ${volume.name} of ${latch.pod}`, {
+      kind: 'setReclaimPolicy',
+      volume: { ...volume, policy: 'Retain', originalPolicy: volume.policy },
+    });
+  return step(`deleting the claim ${name}`, { kind: 'deleteClaim', claim: { name, uid } });
+}
+
+function removePod(
+  latch: ReplacementLatch,
+  { pod, members }: Position,
+  observed: Observed,
+  view: ClusterView,
+): Step {
+  if (pod === undefined) return step(`waiting until the old claim of ${latch.pod} is gone`);
+  if (!members.every((member) => isDispensable(member, observed, view))) return waitForQuorum(latch.pod);
+  // A replica may still reach its peers although its kubelet is gone and never completes the deletion.
+  const isOverdue = observed.nowMs > (pod.deletionDeadlineMs ?? Number.POSITIVE_INFINITY);
+  const evicts = !isOverdue && members.some(({ connected }) => connected);
+  const forces = !evicts && pod.node !== undefined;
+  if (pod.deleting && !forces) return step(`waiting for ${pod.name} to stop`);
+  return step(`deleting ${pod.name}, so that it starts on a new volume`, {
+    kind: 'deletePod',
+    pod: { name: pod.name, uid: pod.uid },
+    why: 'Replacement',
+    evicts,
+    forces,
+  });
+}
+
+/** Starts over if the successor fails before it votes. The volume of the original member stays retained. */
+function replaceSuccessor(
+  latch: ReplacementLatch,
+  { claim, pod, members }: Position,
+  observed: Observed,
+  view: ClusterView,
+): Step | undefined {
+  if (claim === undefined || claim.volumeName === latch.volume) return undefined;
+  const successor = members.findLast(({ id }) => id !== latch.replicaId && id === claim.replicaId);
+  const hasFailed =
+    successor === undefined
+      ? !observed.reports.has(latch.pod) &&
+        isNodeDown(pod?.node ?? claim.selectedNode, observed) &&
+        observed.nowMs - latch.startedMs >= NODE_DETECTION_SECONDS * 1_000
+      : causeOf(successor, observed, view) !== undefined;
+  if (!hasFailed) return undefined;
+  return record(
+    { ...latch, claimUid: claim.uid, startedMs: observed.nowMs },
+    `replacing ${latch.pod} again, because its new replica failed before it became a voter`,
+  );
+}
+
+function finish(latch: ReplacementLatch, observed: Observed): Step {
+  if (observed.infrastructure?.forbidden !== false) return forbidden(latch.pod, observed);
+  const { volume } = observed.infrastructure;
+  if (volume?.originalPolicy !== undefined)
+    return step(`restoring the reclaim policy of the PersistentVolume ${volume.name}`, {
+      kind: 'setReclaimPolicy',
+      volume: { ...volume, policy: volume.originalPolicy, originalPolicy: undefined },
+    });
+  const outcome =
+    latch.phase === 'Completed' ? 'is complete' : 'was canceled, because its cause no longer applies';
+  return record(latch, `the replacement of ${latch.pod} ${outcome}`);
+}
+
+function positionOf(name: string, observed: Observed, view: ClusterView): Position {
+  const isHere = ({ ordinal }: Pick<Member, 'ordinal'>): boolean =>
+    ordinal === ordinalOf(observed.name, name);
+  return {
+    pod: observed.pods.find(isHere),
+    claim: observed.volumes.find(isHere),
+    members: view.members.filter(isHere),
+  };
+}
+
+/** A quorum of the other voters must have caught up, on volumes that nobody is deleting. */
+function isDispensable({ id }: Member, { volumes }: Observed, view: ClusterView): boolean {
+  const voters = view.voters.map((voter) =>
+    volumes.some(({ ordinal, deleting }) => deleting && ordinal === voter.ordinal)
+      ? { ...voter, caughtUp: false }
+      : voter,
+  );
+  return mayRestart({ ...view, voters }, id);
+}
+
+function step(message: string, ...actions: Action[]): Step {
+  return { reason: 'ReplacingMember', message, actions };
+}
+
+function waitForQuorum(pod: string): Step {
+  return step(`waiting for a quorum of the other voters to catch up before replacing ${pod}`);
+}
+
+function record(latch: ReplacementLatch, message: string): Step {
+  const reason = { Running: 'ReplacingMember', Completed: 'MemberReplaced', Canceled: 'ReplacementCanceled' }[
+    latch.phase
+  ];
+  return {
+    ...step(message, { kind: 'recordReplacement', latch }),
+    event: { type: 'Normal', reason, message },
+  };
+}
+
+function forbidden(pod: string, observed: Observed): Step {
+  const reason = REPLACEMENT_FORBIDDEN;
+  const message = permissionRemedy(pod, observed);
+  return { reason, message, actions: [], needsPerson: true, event: { type: 'Warning', reason, message } };
+}

@@ -1,0 +1,56 @@
+/** Tracks how long a healthy quorum has been unable to reach a member. */
+import { type ClusterView, type Member, memberName, quorumOf } from '../cluster-view.ts';
+import type { Observed, RecordedMember } from '../observed.ts';
+import { hasContainerTrouble } from '../pod-trouble.ts';
+import { delaySeconds, manualRemedy, replaceCommand } from './policy.ts';
+
+/** The status keeps this time between reconciles. Any observation without such a quorum resets it. */
+export function unreachableSinceMs(
+  member: Member,
+  observed: Observed,
+  view: ClusterView,
+): number | undefined {
+  if (member.connected || member.volumeLost) return undefined;
+  const witnesses = view.voters.filter(
+    ({ caughtUp, report }) =>
+      caughtUp && report?.members.some(({ id, connected }) => id === member.id && !connected) === true,
+  );
+  if (witnesses.length < quorumOf(view.voters.length)) return undefined;
+  // A new volume does not repair a bad image or a lack of memory. The status of a pod on a dead node is
+  // stale.
+  const { pod } = member;
+  if (pod !== undefined && hasContainerTrouble(pod) && !isNodeDown(pod.node, observed)) return undefined;
+  return lastRecord(member, observed)?.unreachableSinceMs ?? observed.nowMs;
+}
+
+/** Whether the node is known to be deleted or not ready. */
+export function isNodeDown(node: string | undefined, { infrastructure }: Observed): boolean {
+  if (node === undefined || infrastructure?.forbidden !== false) return false;
+  return infrastructure.nodes.find(({ name }) => name === node)?.readySinceMs === undefined;
+}
+
+/** The node on which the member last ran. Its pod may be waiting for a node, or belong to its successor. */
+export function nodeOf(member: Member, observed: Observed): string | undefined {
+  const current = member.pod?.node;
+  return member.report === undefined ? (lastRecord(member, observed)?.node ?? current) : current;
+}
+
+function lastRecord({ id }: Member, { status }: Observed): RecordedMember | undefined {
+  return status.members.find((each) => each.id === id);
+}
+
+/** Names the node and the remedy of each unreachable member. */
+export function unreachableAdvice(observed: Observed, view: ClusterView): string[] {
+  const { replacement } = observed.status;
+  return view.members.flatMap((member) => {
+    const node = nodeOf(member, observed);
+    if (node === undefined || unreachableSinceMs(member, observed, view) === undefined) return [];
+    const pod = memberName(member, observed.name);
+    const remedy =
+      replacement?.phase === 'Running' && replacement.pod === pod
+        ? 'The operator is replacing it'
+        : (manualRemedy(pod, observed) ??
+          `The operator replaces it after ${delaySeconds(observed)} s. To replace it now, run "${replaceCommand(pod, observed)}"`);
+    return [`${pod} on the node ${node} is unreachable. ${remedy}`];
+  });
+}
