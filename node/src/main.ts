@@ -2,6 +2,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { openCredentials } from './process/options/credentials.ts';
 import { RecentEvents } from './admin/console/recent-events.ts';
@@ -451,7 +452,19 @@ function watchCapacity({ clients, memoryUpdates }: AssembledReplica): void {
   }, CAPACITY_REVIEW_MS).unref();
 }
 
-function makeAdminServer(started: Started): AdminServer {
+/**
+ * The drain time lets a load balancer drop this replica first, so that the clients reconnect to another one.
+ */
+async function disconnectClients(clientServers: readonly Closable[]): Promise<number> {
+  await delay(options.drainMs);
+  const servers = clientServers.filter((server) => server instanceof RespServer);
+  const counts = await Promise.all(servers.map((server) => server.disconnectClients()));
+  const closed = counts.reduce((sum, count) => sum + count, 0);
+  notice('clients-closed', `closed connections of Redis clients at the request of the admin port: ${closed}`);
+  return closed;
+}
+
+function makeAdminServer(started: Started, clientServers: readonly Closable[]): AdminServer {
   return new AdminServer({
     replica: { status: () => (identityGuard ?? started.replica.clients).status() },
     admin: started.replica.admin,
@@ -468,6 +481,7 @@ function makeAdminServer(started: Started): AdminServer {
     digests,
     backups: started.replica.backups,
     contentChecks: started.replica.contentChecks,
+    disconnectClients: () => disconnectClients(clientServers),
     takeSnapshot: (done) => started.replica.snapshots.request(done),
     release: PAXOSKV_VERSION,
     capacityOf,
@@ -509,7 +523,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   // A part is removed from its list when it is closed, because a halt closes these long before the shutdown.
   const clientServers = started.failure === undefined ? makeClientServers(served, started) : [];
   const peerLinks = started.failure === undefined && links !== undefined ? [links] : [];
-  const adminServer = makeAdminServer(started);
+  const adminServer = makeAdminServer(started, clientServers);
   for (const each of [...clientServers, adminServer]) each.listen(listening);
   const heart = startTicks(running);
   bootstrap = makeBootstrap(started);

@@ -267,6 +267,9 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
         return this.#deleteClaim(action);
       case 'deletePod':
         return this.#deletePod(action);
+      case 'disconnectClients':
+        // The simulated replicas have no clients.
+        return;
       case 'labelServing':
       case 'labelLeader': {
         const pod = world.pods.get(action.pod.name);

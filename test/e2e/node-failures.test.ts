@@ -41,6 +41,7 @@ story(
     await context.test('a replica is cut off from its peers only', () => cutOffLeader(scene));
     await context.test('a node loses power', () => killFollower(scene));
     await context.test('the node of the leader and the operator loses power', () => killOperator(scene));
+    await context.test('the cluster is scaled down', () => scaleDown(scene));
     world.log(await load.assertNothingLost());
   },
   { workers: 3, operators: 2 },
@@ -62,6 +63,18 @@ async function drainEachNode(scene: Scene): Promise<void> {
     await allServe(scene);
     log(`${nodeOf(pod)} was drained while ${pod.metadata.name} led`);
   }
+  await assertUndisturbed(scene);
+}
+
+async function scaleDown(scene: Scene): Promise<void> {
+  await makeLeader(scene, await scene.namespace.get<Pod>('pod', 'demo-2'));
+  await scene.connector.mark();
+  await scene.cluster.patch({ replicas: 1 });
+  await scene.cluster.healthy(BACK_MS);
+  await assertUndisturbed(scene);
+}
+
+async function assertUndisturbed({ connector, log }: Scene): Promise<void> {
   const { failures, errorReplies, succeeded } = await connector.quiet();
   assert.deepEqual(failures, [], 'no Service is ever empty');
   assert.deepEqual(errorReplies, [], 'a planned restart costs a client a reconnection and nothing else');

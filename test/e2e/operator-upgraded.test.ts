@@ -64,6 +64,9 @@ async function upgradeFrom(world: World, release: Release): Promise<void> {
     assert.equal(status?.clusterId, clusterId);
     await load.progress(300);
     assert.deepEqual(await livesOf(cluster), lives, 'no pod was replaced or restarted');
+    const selector = await world.namespace.must('get', 'service', 'demo', '-o', 'jsonpath={.spec.selector}');
+    assert.equal(selector.includes('paxoskv.dev/serving'), image === OPERATOR_IMAGE, selector);
+    assert.equal(await load.command(['PING']), '+PONG\r\n', 'the Service accepts new connections');
     if (image === OPERATOR_IMAGE) await assertUntracked(world.namespace);
     world.log(`the operator is ${what}: ${leader} is active, and no pod has restarted`);
   }

@@ -38,6 +38,7 @@ export const STORIES: readonly Story[] = [
   { name: 'users', labels: [] },
   { name: 'plugin', labels: [] },
   { name: 'operator-takeover', labels: [] },
+  { name: 'operator-on-one-node', labels: [] },
   { name: 'operator-uninstalled', labels: [] },
   { name: 'operator-upgraded', labels: [] },
   { name: 'rolled-back', labels: [] },

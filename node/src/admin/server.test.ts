@@ -108,6 +108,7 @@ async function runAdmin(
     backups: { openBackup: () => undefined },
     contentChecks: { request: (begun) => begun(7), status: () => ({ applied: 7, checks: [] }) },
     takeSnapshot: (done) => done(undefined, 7),
+    disconnectClients: () => Promise.resolve(0),
     secrets: undefined,
     tls: undefined,
     observer: undefined,

@@ -21,6 +21,7 @@ import { refusedBrowser } from './browser-guard.ts';
 import { BusyProbes } from './busy-probes.ts';
 import { Console, type ConsoleParts } from './console/console.ts';
 import { addContentCheckRoutes, type ContentChecking } from './content-check-routes.ts';
+import { addDisconnectRoute, type Disconnecting } from './disconnect-route.ts';
 import { refuseWhileHalted } from './halt-guard.ts';
 import { type Exposition, MetricsPage } from './metrics-page.ts';
 import { type AdjustableLog, addLogLevelRoute } from './log-level-route.ts';
@@ -43,6 +44,7 @@ export interface AdminServerOptions extends ProcessFacts {
   readonly contentChecks: ContentChecking;
   /** Takes a snapshot and reports its slot. See `SnapshotTaker.request`. */
   readonly takeSnapshot: SnapshotTaking;
+  readonly disconnectClients: Disconnecting;
   /** The host that other replicas use. */
   readonly host: string;
   readonly listenHost: string;
@@ -168,6 +170,7 @@ function addRoutes(routes: Express, options: AdminServerOptions): void {
   addBackupRoute(routes, replica, backups, contentChecks);
   addContentCheckRoutes(routes, contentChecks);
   addSnapshotRoute(routes, takeSnapshot);
+  addDisconnectRoute(routes, options.disconnectClients);
   const page = new MetricsPage(metrics);
   routes
     .route('/metrics')

@@ -1,5 +1,6 @@
 /** The server for Redis clients. It owns one port and schedules the work of its connections. */
 import type { AddressInfo, Server, Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import { ConnectionLimiter } from '../net/connection-limits.ts';
@@ -173,7 +174,10 @@ export class RespServer implements ServerContext {
    */
   close(done: () => void, startTimer = startRealTimer): void {
     const sinceMs = performance.now();
-    const sweep = setInterval(() => this.#sweepClosing(performance.now() - sinceMs), CLOSE_SWEEP_MS);
+    const sweep = setInterval(
+      () => this.#sweepClosing([...this.clients.values()], performance.now() - sinceMs),
+      CLOSE_SWEEP_MS,
+    );
     const cancelTimer = startTimer(() => {
       for (const connection of this.clients.values()) connection.kill();
     }, CLOSE_TIMEOUT_MS);
@@ -182,11 +186,26 @@ export class RespServer implements ServerContext {
       cancelTimer();
       done();
     });
-    this.#sweepClosing(0);
+    this.#sweepClosing([...this.clients.values()], 0);
   }
 
-  #sweepClosing(elapsedMs: number): void {
-    const connections = [...this.clients.values()];
+  /**
+   * Closes the open connections as `close` does, but keeps accepting new ones. Resolves with their number.
+   */
+  async disconnectClients(): Promise<number> {
+    const sinceMs = performance.now();
+    let open = [...this.clients.values()];
+    const count = open.length;
+    while (open.length > 0 && performance.now() - sinceMs < CLOSE_TIMEOUT_MS) {
+      this.#sweepClosing(open, performance.now() - sinceMs);
+      await delay(CLOSE_SWEEP_MS);
+      open = open.filter(({ client }) => this.clients.has(client.id));
+    }
+    for (const connection of open) connection.kill();
+    return count;
+  }
+
+  #sweepClosing(connections: readonly Connection[], elapsedMs: number): void {
     for (const connection of connections) connection.closeGracefully(elapsedMs);
     // Input for a closed socket resets the connection, and the kernel then discards what it has not
     // delivered.

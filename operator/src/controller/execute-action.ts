@@ -70,6 +70,8 @@ async function perform(action: Action, context: ActionContext): Promise<void> {
       return await replicas.remove(at(action.leaderPod), action.id);
     case 'transfer':
       return await replicas.transfer(at(action.leaderPod), action.to);
+    case 'disconnectClients':
+      return await disconnectClients(at(action.pod), context);
     case 'takeSnapshot':
       return await replicas.takeSnapshot(at(action.pod));
     case 'deletePod':
@@ -102,6 +104,16 @@ async function perform(action: Action, context: ActionContext): Promise<void> {
         { metadata: { uid, resourceVersion, annotations } },
       );
     }
+  }
+}
+
+async function disconnectClients(endpoint: ReplicaEndpoint, { replicas }: ActionContext): Promise<void> {
+  try {
+    await replicas.disconnectClients(endpoint);
+  } catch (error) {
+    // The member must be removed even if it has just failed, or if its release (before 0.4.0) lacks the
+    // route.
+    if (!(error instanceof ReplicaFailure)) throw error;
   }
 }
 

@@ -124,8 +124,13 @@ suite('reconcileCluster()', () => {
 
   test('restarts no pod and removes no member while the StatefulSet is refused', async () => {
     const refusal = { kind: 'StatefulSet', name: 'demo', message: 'denied' };
-    for (const observed of [outdated, withReplicas(1, healthy())]) {
-      assert.equal((await reconciled(observed)).acts.length, 1);
+    const out = { labelledServing: false };
+    const shrinking = withPods(withReplicas(1, healthy()), { 1: out, 2: out });
+    for (const [observed, count] of [
+      [outdated, 1],
+      [shrinking, 2],
+    ] as const) {
+      assert.equal((await reconciled(observed)).acts.length, count);
       const { acts, statuses } = await reconciled(observed, observed, undefined, [refusal]);
       assert.deepEqual(acts, []);
       assert.equal(statuses.length, 1);

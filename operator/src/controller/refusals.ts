@@ -47,6 +47,7 @@ export function isHeldBack(
     return isRefused('ConfigMap');
   }
   // The StatefulSet could not remove its pod afterwards.
+  if (action.kind === 'disconnectClients') return isRefused('StatefulSet');
   const pod = action.kind === 'removeMember' && members.find(({ id }) => id === action.id)?.pod;
   const ordinal = typeof pod === 'string' ? ordinalOf(name, pod) : undefined;
   return ordinal !== undefined && ordinal >= spec.replicas && isRefused('StatefulSet');

@@ -3,7 +3,7 @@ import type { Step } from './decision.ts';
 import type { Observed } from './observed.ts';
 import { findQuorum, type QuorumFinding } from './quorum.ts';
 import { type KnownCluster, knownCluster } from './steps/bootstrap.ts';
-import { cutOffPods } from './steps/serving-label.ts';
+import { cutOffPods, excludedPods } from './steps/serving-label.ts';
 import { type ClusterView, viewOf } from './cluster-view.ts';
 
 export interface ClusterState {
@@ -16,6 +16,8 @@ export interface ClusterState {
   readonly quorum: QuorumFinding;
   /** The names of the ready pods that a quorum cannot reach. */
   readonly cutOff: readonly string[];
+  /** The names of the ready pods that must get no clients. */
+  readonly excluded: readonly string[];
 }
 
 /** What the operator does next. */
@@ -30,12 +32,14 @@ export function clusterStateOf(observed: Observed): ClusterState {
   const cluster = knownCluster(observed);
   const clusterId = cluster.kind === 'known' ? cluster.clusterId : undefined;
   const view = viewOf(observed, clusterId);
+  const cutOff = cutOffPods(observed, clusterId);
   return {
     observed,
     cluster,
     clusterId,
     view,
     quorum: findQuorum(observed, clusterId, view),
-    cutOff: cutOffPods(observed, clusterId),
+    cutOff,
+    excluded: excludedPods(observed, view, cutOff),
   };
 }

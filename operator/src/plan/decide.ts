@@ -48,7 +48,7 @@ export function decide(observed: Observed): Decision {
   const podCount =
     restore(observed, state.clusterId) === undefined ? podCountOf(observed, state.clusterId, state.view) : 0;
   const events = observed.deleting ? [] : eventsOf(observed, plan, status);
-  const serving = servingPods(observed, state.cutOff);
+  const serving = servingPods(observed, state.excluded);
   return {
     podCount: isReadOnly ? undefined : podCount,
     orders: {
@@ -125,23 +125,23 @@ function updatesOf({ observed, view, quorum }: ClusterState): (Step | undefined)
   return [observed.spec.rolls ? roll(observed, view, quorum) : undefined, blockedTlsChange(observed, quorum)];
 }
 
-function actionsOf({ observed, view, cutOff }: ClusterState, { step }: Plan): Action[] {
+function actionsOf({ observed, view, excluded }: ClusterState, { step }: Plan): Action[] {
   const actions = step?.actions ?? [];
   // The status must hold the intent before the operator acts on it.
   if (actions.some(isIntent)) return [...actions];
-  const routing = labelServing(observed, cutOff);
+  const routing = labelServing(observed, excluded);
   if (view === undefined) return [...routing, ...actions];
   return [...routing, ...annotateVolumes(observed, view), ...labelLeader(observed, view), ...actions];
 }
 
 function pauseAfter(
-  { observed, view, cutOff }: ClusterState,
+  { observed, view, excluded }: ClusterState,
   actions: readonly Action[],
   { step, waiting }: Plan,
 ): number {
   if (actions.length > 0) return BUSY_MS;
   // If the node of a silent pod has died, a quorum is about to report it.
-  const isSilent = servingPods(observed, cutOff).some(({ name }) => !observed.reports.has(name));
+  const isSilent = servingPods(observed, excluded).some(({ name }) => !observed.reports.has(name));
   if (view !== undefined && isSilent) return BUSY_MS;
   return view === undefined || step !== undefined || waiting.length > 0 ? WAITING_MS : RESTING_MS;
 }

@@ -35,6 +35,7 @@ export type Action =
   | { readonly kind: 'promote'; readonly leaderPod: string; readonly id: string }
   | { readonly kind: 'removeMember'; readonly leaderPod: string; readonly id: string }
   | { readonly kind: 'transfer'; readonly leaderPod: string; readonly to: string }
+  | { readonly kind: 'disconnectClients'; readonly pod: string }
   | { readonly kind: 'takeSnapshot'; readonly pod: string }
   /** Removes annotations that are undefined. */
   | {

@@ -197,8 +197,16 @@ suite('decide() adds and removes members:', () => {
     assert.deepEqual(actions(learning(64)), [{ kind: 'promote', leaderPod: 'demo-0', id: idOf(2) }]);
   });
 
-  test('the highest ordinal is removed first', () => {
+  const takenOut = [1, 2].map((ordinal) => ({
+    kind: 'labelServing',
+    pod: { name: `demo-${ordinal}`, uid: `pod-${ordinal}` },
+    serves: false,
+  }));
+
+  test('the highest ordinal is removed first, after its clients have left', () => {
     assert.deepEqual(actions(withReplicas(1, healthy())), [
+      ...takenOut,
+      { kind: 'disconnectClients', pod: 'demo-2' },
       { kind: 'removeMember', leaderPod: 'demo-0', id: idOf(2) },
     ]);
     assert.equal(decide(withReplicas(1, healthy())).podCount, 3);
@@ -210,18 +218,22 @@ suite('decide() adds and removes members:', () => {
       memberExample(1, { lagSlots: 65 }),
       three[2]!,
     ]);
-    assert.deepEqual(actions(observed), [{ kind: 'removeMember', leaderPod: 'demo-0', id: idOf(1) }]);
+    assert.deepEqual(actions(observed), [
+      ...takenOut,
+      { kind: 'disconnectClients', pod: 'demo-1' },
+      { kind: 'removeMember', leaderPod: 'demo-0', id: idOf(1) },
+    ]);
     const worse = withMembers(withReplicas(1, healthy(2)), [three[0]!, memberExample(1, { lagSlots: 65 })]);
     assert.deepEqual(
       actions(worse).map(({ kind }) => kind),
-      ['removeMember'],
+      ['labelServing', 'disconnectClients', 'removeMember'],
     );
     const zero = withMembers(withReplicas(1, healthy()), [
       memberExample(0, { lagSlots: 65 }),
       three[1]!,
       three[2]!,
     ]);
-    assert.deepEqual(actions(zero), []);
+    assert.deepEqual(actions(zero), takenOut);
   });
 
   test('a surplus leader transfers leadership to a remaining member', () => {
@@ -243,7 +255,7 @@ suite('decide() adds and removes members:', () => {
     });
     assert.deepEqual(
       actions(observed).filter(({ kind }) => kind !== 'labelLeader'),
-      [{ kind: 'transfer', leaderPod: 'demo-2', to: idOf(0) }],
+      [...takenOut, { kind: 'transfer', leaderPod: 'demo-2', to: idOf(0) }],
     );
   });
 

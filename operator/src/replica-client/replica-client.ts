@@ -250,6 +250,14 @@ export class ReplicaClient {
   }
 
   /**
+   * Resolves when the replica has waited for its drain time and closed its Redis connections.
+   * @throws {ReplicaFailure | MayNotAct}
+   */
+  async disconnectClients(endpoint: ReplicaEndpoint): Promise<void> {
+    await this.#change(endpoint, 'POST', '/v1/clients/disconnect', undefined);
+  }
+
+  /**
    * Replaces all managed users. Returns the names of the refused users, with the reason for each.
    * @throws {ReplicaFailure | MayNotAct}
    */

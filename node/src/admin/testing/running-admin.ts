@@ -30,6 +30,7 @@ export async function runningAdmin(
     backups: { openBackup: () => undefined },
     contentChecks: { request: (begun) => begun(7), status: () => ({ applied: 7, checks: [] }) },
     takeSnapshot: (done) => done(undefined, 7),
+    disconnectClients: () => Promise.resolve(0),
     release: '0.1.0',
     capacityOf: () => ({}),
     host: HOST,

@@ -54,6 +54,6 @@ suite('removeTopMember()', () => {
     const after = (transferFailures: number): string[] =>
       kindsOf(removeTopMember({ ...five, transferFailures }, viewExample(five))?.actions);
     assert.deepEqual(after(2), ['transfer']);
-    assert.deepEqual(after(3), ['removeMember']);
+    assert.deepEqual(after(3), ['disconnectClients', 'removeMember']);
   });
 });

@@ -1,7 +1,7 @@
 /**
- * Scales down: the member with the highest ordinal transfers leadership and is removed from the cluster; then
- * its volume is annotated, and the StatefulSet deletes its pod and, depending on its policy, the volume. Each
- * step waits for the previous one.
+ * Scales down: the member with the highest ordinal transfers leadership, disconnects its clients and is
+ * removed from the cluster; then its volume is annotated, and the StatefulSet deletes its pod and, depending
+ * on its policy, the volume. Each step waits for the previous one.
  */
 import type { Step } from '../decision.ts';
 import type { Observed } from '../observed.ts';
@@ -50,7 +50,10 @@ export function removeTopMember(observed: Observed, view: ClusterView): Step | u
   return {
     reason: 'RemovingMember',
     message: `removing ${pod} (replica ${top.id}) from the cluster`,
-    actions: [{ kind: 'removeMember', leaderPod: view.leaderPod, id: top.id }],
+    actions: [
+      ...(top.report === undefined ? [] : [{ kind: 'disconnectClients', pod } as const]),
+      { kind: 'removeMember', leaderPod: view.leaderPod, id: top.id },
+    ],
     event: {
       type: 'Normal',
       reason: 'MemberRemoved',

@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { answering, healthy, ledBy, memberExample, withPods } from '../../../testing/observed-example.ts';
+import {
+  answering,
+  healthy,
+  ledBy,
+  memberExample,
+  withPods,
+  withReplicas,
+} from '../../../testing/observed-example.ts';
 import { decide } from '../decide.ts';
 import type { Observed } from '../observed.ts';
 
@@ -73,6 +80,13 @@ suite('the serving label', () => {
     const { leaderKnown, servingFollowers } = decide(split(ledBy(1, healthy()), [0], [1, 2]));
     assert.equal(leaderKnown, false, 'only the pod that is cut off has the leader label yet');
     assert.deepEqual(servingFollowers, ['demo-2']);
+  });
+
+  test('takes out the pods that a scale-down removes, unless no other pod serves', () => {
+    const shrinking = withReplicas(1, healthy());
+    assert.deepEqual(changes(shrinking), ['demo-1 out', 'demo-2 out']);
+    assert.deepEqual(changes(withPods(shrinking, { 0: { ready: false } })), []);
+    assert.deepEqual(changes(split(ledBy(1, shrinking), [0], [1, 2])), ['demo-0 out']);
   });
 
   test('agrees with the status', () => {

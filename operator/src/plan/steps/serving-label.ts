@@ -3,7 +3,7 @@
  * dead node, and never notices a replica that is cut off from its peers. The other replicas notice both
  * within seconds.
  */
-import { quorumOf, reportsOf } from '../cluster-view.ts';
+import { type ClusterView, quorumOf, reportsOf } from '../cluster-view.ts';
 import type { Action } from '../decision.ts';
 import type { Observed, ObservedPod, ReplicaReport } from '../observed.ts';
 
@@ -36,9 +36,26 @@ function misses({ members }: ReplicaReport, pod: ObservedPod): boolean {
   return atPod.length > 0 && atPod.every(({ connected }) => !connected);
 }
 
+/** The pods that are cut off, and those that a scale-down is about to remove, provided that others serve. */
+export function excludedPods(
+  observed: Observed,
+  view: ClusterView | undefined,
+  cutOff: readonly string[],
+): readonly string[] {
+  const { replicas } = observed.spec;
+  const othersServe = servingPods(observed, cutOff).some(({ ordinal }) => ordinal < replicas);
+  if (view === undefined || !othersServe) return cutOff;
+  // A pod is taken out only when removals can begin, and then stays out while they are in progress.
+  const isDue = (pod: ObservedPod): boolean =>
+    pod.labelledServing === false ||
+    (view.settled && view.members.some(({ ordinal }) => ordinal === pod.ordinal));
+  const leaving = observed.pods.filter((pod) => pod.ready && pod.ordinal >= replicas && isDue(pod));
+  return [...cutOff, ...leaving.map(({ name }) => name)];
+}
+
 /** Puts pods back before it takes others out, so that no Service is empty in between. */
-export function labelServing({ pods }: Observed, cutOff: readonly string[]): Action[] {
-  const serves = (name: string): boolean => !cutOff.includes(name);
+export function labelServing({ pods }: Observed, excluded: readonly string[]): Action[] {
+  const serves = (name: string): boolean => !excluded.includes(name);
   return pods
     .filter((pod) => !pod.deleting && pod.labelledServing !== serves(pod.name))
     .toSorted((left, right) => Number(serves(right.name)) - Number(serves(left.name)))
@@ -46,9 +63,9 @@ export function labelServing({ pods }: Observed, cutOff: readonly string[]): Act
 }
 
 /** The pods that get clients both before and after the labels are updated. */
-export function servingPods({ pods }: Observed, cutOff: readonly string[]): ObservedPod[] {
+export function servingPods({ pods }: Observed, excluded: readonly string[]): ObservedPod[] {
   return pods.filter(
     ({ name, ready, deleting, labelledServing }) =>
-      ready && !deleting && labelledServing !== false && !cutOff.includes(name),
+      ready && !deleting && labelledServing !== false && !excluded.includes(name),
   );
 }
