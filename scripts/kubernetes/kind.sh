@@ -13,6 +13,8 @@ cache=${XDG_CACHE_HOME:-$HOME/.cache}/paxoskv
 tools=$cache/kind-$kind_version-kubectl-$kubectl_version-helm-$helm_version
 state=$cache/kind-clusters/$cluster
 export KUBECONFIG=$state/kubeconfig PATH=$tools:$PATH KIND_EXPERIMENTAL_PROVIDER=docker
+# Many ARM Macs set this to linux/amd64, but the nodes of kind do not start under emulation.
+unset DOCKER_DEFAULT_PLATFORM
 
 usage="Usage: kind.sh COMMAND
 
@@ -75,16 +77,21 @@ move_to_control_plane() {
   kubectl --namespace "$1" rollout status deployment "$2" --timeout=3m
 }
 
-up() {
+require_docker() {
   docker info >/dev/null 2>&1 ||
-    fail 'Cannot create a kind cluster, because "docker info" fails. Install Docker and start its engine.'
+    fail "Cannot $1 the kind cluster, because \"docker info\" fails. Install Docker and start its engine."
+}
+
+up() {
+  require_docker create
   provide_tools
   mkdir -p "$state"
   rm -f "$state/complete"
   # A run that was killed may have left nodes behind.
   kind delete cluster --name "$cluster" --quiet
   configuration "$1" >"$state/kind.yaml"
-  kind create cluster --name "$cluster" --image $node_image --config "$state/kind.yaml"
+  kind create cluster --name "$cluster" --image $node_image --config "$state/kind.yaml" ||
+    fail 'kind could not create the cluster. For the usual causes, see "If kind fails" in test/e2e/README.md.'
   kubectl wait --for=condition=Ready nodes --all --timeout=5m
   move_to_control_plane kube-system coredns
   move_to_control_plane local-path-storage local-path-provisioner
@@ -94,6 +101,7 @@ up() {
 down() {
   local image
   [[ -d $state ]] || return 0
+  require_docker remove
   provide_tools
   kind delete cluster --name "$cluster"
   touch "$state/images"

@@ -122,6 +122,18 @@ test('a node goes silent before it is killed, and only workers can fail', async 
   assert.match(calls(), /--insert POSTROUTING.*DROP.*\ndocker kill paxoskv-e2e-worker2/);
 });
 
+test('nodes and images have the native platform, whatever the default of the user is', async (t) => {
+  const { run } = laptop(t, `'kind create'* | 'docker build'*) test -z "$DOCKER_DEFAULT_PLATFORM" ;;`);
+  for (const command of [['up'], ['build', 'paxoskv/node:e2e', 'Dockerfile.node', '.']])
+    assert.equal((await run('env', 'DOCKER_DEFAULT_PLATFORM=linux/amd64', KIND, ...command)).code, 0);
+});
+
+test('a cluster that cannot be created or removed gets an error with a remedy', async (t) => {
+  const { run } = laptop(t, `'kind create'*) exit 1 ;; 'docker info') test -z "$STOPPED" ;;`);
+  assert.match((await run(KIND, 'up')).stderr, /see "If kind fails"/);
+  assert.match((await run('env', 'STOPPED=1', KIND, 'down')).stderr, /Cannot remove.*start its engine/);
+});
+
 test('a download is installed only if its checksum matches', async (t) => {
   const correct = createHash('sha256').update('exit 0\n').digest('hex');
   for (const [checksum, installed] of [
