@@ -16,10 +16,11 @@ jobs:
       matrix:
         # GitHub ends a job after six hours, so the longest stages get their own jobs.
         stages:
+          - demo
           - e2e
           - soak
           - mutants new-seeds
-          - --without e2e --without soak --without mutants --without new-seeds
+          - --without demo --without e2e --without soak --without mutants --without new-seeds
     steps:
       - uses: actions/checkout@v5
         with:
@@ -34,3 +35,10 @@ jobs:
         run: sudo sysctl fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288
       # Some tests mount file systems and create cgroups, which requires root.
       - run: sudo env "PATH=$PATH" .ci/run check ${{ matrix.stages }}
+      - name: Keep the pictures of the dashboards
+        if: ${{ !cancelled() && matrix.stages == 'demo' }}
+        uses: actions/upload-artifact@v4
+        with:
+          name: dashboards
+          path: .check/dashboards
+          include-hidden-files: true

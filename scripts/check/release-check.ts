@@ -81,6 +81,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
     commands: ['docker buildx bake --load', 'npm run test:containers'],
     needs: ['docker'],
   },
+  script('demo', 'chromium', 'docker'),
   {
     name: 'kubernetes',
     commands: [`${TEST} test/kubernetes/`, 'npm run test:crd'],
