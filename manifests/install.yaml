@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 555ba84a2053304d9cb59385f4b5ebad0fcf08e56836514fcf6f8a140abdc307
+# sha256 of the chart's files: c08427d1cfb35d526326e3a52a7d13ece8dff14a3ef79380d484494c54bf2f08
 ---
 apiVersion: v1
 kind: Namespace
@@ -4565,6 +4565,7 @@ spec:
       port: 8081
       targetPort: metrics
       protocol: TCP
+      appProtocol: http
 ---
 apiVersion: apps/v1
 kind: Deployment

@@ -478,7 +478,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The operator. The resource and the objects that it requires, as pure functions.
   'operator/src/resource': ['node/lib/schedule/'],
-  'operator/src/desired': ['operator/src/resource/', 'type @kubernetes/client-node'],
+  'operator/src/desired': ['node/lib/addresses.ts', 'operator/src/resource/', 'type @kubernetes/client-node'],
   // What to do next.
   'operator/src/plan': [
     'type node/lib/admin-api/archive-status.ts',

@@ -12,3 +12,4 @@ spec:
       port: {{ .Values.metrics.port }}
       targetPort: metrics
       protocol: TCP
+      appProtocol: http

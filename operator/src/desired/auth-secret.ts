@@ -4,7 +4,7 @@
  */
 import type { V1Secret } from '@kubernetes/client-node';
 import { base64, secretsIn } from './cluster-secret.ts';
-import { hostAndPort } from './external-addresses.ts';
+import { hostAndPort } from '../../../node/lib/addresses.ts';
 import { ownAuthSecretName, serviceHost } from './names.ts';
 import { retainedMetadata, type OwnedMetadata, type Owned } from './owned-object.ts';
 import { PORTS } from './ports.ts';

@@ -22,7 +22,3 @@ export function externalAddresses({
 }: PaxosClusterSpec): ExternalAddress[] {
   return [service, writeService, readService].flatMap((each) => externalAddress(each) ?? []);
 }
-
-export function hostAndPort(host: string, port: number): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
-}

@@ -1,7 +1,8 @@
 /** The pods' template. Any change restarts all pods, so it depends only on the spec and the phase of TLS. */
 import type { V1Container, V1PodSpec, V1PodTemplateSpec, V1VolumeMount } from '@kubernetes/client-node';
 import { wholeUnits } from '../resource/quantity.ts';
-import { externalAddresses, hostAndPort } from './external-addresses.ts';
+import { externalAddresses } from './external-addresses.ts';
+import { hostAndPort } from '../../../node/lib/addresses.ts';
 import { objectLabels, SERVING } from './labels.ts';
 import type { Manifest } from './manifest.ts';
 import { mounts, ORDERS_FILE } from './mounts.ts';

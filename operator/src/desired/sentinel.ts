@@ -1,7 +1,8 @@
 /** The Sentinel port of the replicas. Without `spec.sentinel`, no object mentions it. */
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
-import { externalAddress, hostAndPort } from './external-addresses.ts';
+import { externalAddress } from './external-addresses.ts';
+import { hostAndPort } from '../../../node/lib/addresses.ts';
 import { serviceHost } from './names.ts';
 import { PORTS, type PortName, type ServicePort, servicePorts } from './ports.ts';
 
