@@ -353,8 +353,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} has a quorum of its replicas on one node
-          description: 'The condition MembersSpread is False: the cluster stops if that node fails. Run: kubectl --namespace {{ $labels.namespace }} describe paxoscluster {{ $labels.name }}'
+          summary: PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} has a quorum of its replicas on one node or in one zone
+          description: 'The condition MembersSpread is False: the cluster stops if that node or zone fails. Run: kubectl --namespace {{ $labels.namespace }} describe paxoscluster {{ $labels.name }}'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVQuorumOnOneNode.md
       - alert: PaxosKVSpecInvalid
         expr: max by (namespace, name) (paxoskv_operator_cluster_condition{type="SpecValid"}) == 0

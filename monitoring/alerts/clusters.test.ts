@@ -62,8 +62,8 @@ testAlerts('status of clusters', [
     name: 'PaxosKVQuorumOnOneNode',
     series: [condition('MembersSpread', 1, 0, -1)],
     labels,
-    summary: 'PaxosCluster shop/demo has a quorum of its replicas on one node',
-    description: `The condition MembersSpread is False: the cluster stops if that node fails. Run: ${DESCRIBE}`,
+    summary: 'PaxosCluster shop/demo has a quorum of its replicas on one node or in one zone',
+    description: `The condition MembersSpread is False: the cluster stops if that node or zone fails. Run: ${DESCRIBE}`,
   },
   {
     name: 'PaxosKVSpecInvalid',

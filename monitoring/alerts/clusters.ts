@@ -54,8 +54,8 @@ export const CLUSTER_ALERTS: readonly Alert[] = [
     // By default, the operator starts to move a replica after 10 minutes.
     for: '30m',
     expr: `${condition('MembersSpread')} == 0`,
-    summary: `${NAMED} has a quorum of its replicas on one node`,
-    description: `The condition MembersSpread is False: the cluster stops if that node fails. Run: ${DESCRIBE}`,
+    summary: `${NAMED} has a quorum of its replicas on one node or in one zone`,
+    description: `The condition MembersSpread is False: the cluster stops if that node or zone fails. Run: ${DESCRIBE}`,
   },
   {
     name: 'PaxosKVSpecInvalid',

@@ -102,7 +102,10 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
                 statefulSet.image === world.spec.image && statefulSet.observedImage === statefulSet.image,
             },
       pods: [...world.pods.values()].map((pod) => seenPod(pod, reportOf(world, pod)?.ready === true)),
-      volumes: [...world.volumes.values()].map(seenVolume),
+      volumes: [...world.volumes.values()].map((volume) => ({
+        ...seenVolume(volume),
+        provisioned: world.nodes.provisions,
+      })),
       orders: world.orders,
     });
     this.#pictures.splice(PICTURES_MAX);

@@ -8,6 +8,11 @@ interface WorldNode {
   full?: boolean;
 }
 
+/** The nodes `a` and `A` share a zone. */
+function zoneOf(node: string | undefined): string | undefined {
+  return node?.toLowerCase();
+}
+
 export class WorldNodes {
   /** Without any, the pods need no node. */
   readonly byName = new Map<string, WorldNode>();
@@ -15,14 +20,18 @@ export class WorldNodes {
   /** Whether a volume stays on the node of its first pod. */
   localVolumes = true;
   forbidden = false;
+  /** Whether volumes are provisioned dynamically. */
+  provisions = true;
 
   isDown(name: string | undefined): boolean {
     return name !== undefined && this.byName.get(name)?.readySinceMs === undefined;
   }
 
-  /** Chooses the node with the fewest pods among those that can mount the volume. */
+  /** Chooses the node and zone with the fewest pods among those that can mount the volume. */
   schedule(volumeNode: string | undefined, occupied: readonly (string | undefined)[]): string | undefined {
-    const load = (name: string): number => occupied.filter((node) => node === name).length;
+    const load = (name: string): number =>
+      occupied.filter((node) => node === name).length +
+      occupied.filter((node) => zoneOf(node) === zoneOf(name)).length;
     return [...this.byName]
       .flatMap(([name, { full }]) => (full === true || this.isDown(name) ? [] : [name]))
       .filter((name) => !this.localVolumes || name === (volumeNode ?? name))
@@ -45,7 +54,12 @@ export class WorldNodes {
     if (this.forbidden) return { forbidden: true };
     return {
       forbidden: false,
-      nodes: [...this.byName].map(([name, { readySinceMs }]) => ({ name, readySinceMs, eligible: true })),
+      nodes: [...this.byName].map(([name, { readySinceMs }]) => ({
+        name,
+        zone: zoneOf(name),
+        readySinceMs,
+        eligible: true,
+      })),
       volume: volume === undefined ? undefined : this.volume(volume),
     };
   }

@@ -391,7 +391,6 @@ export function seenVolume(volume: WorldVolume): ObservedVolume {
     bound: true,
     // The PersistentVolume is named after the UID of its claim.
     volumeName: uid,
-    provisioned: true,
     tooSmall: undefined,
     clusterId,
     replicaId,

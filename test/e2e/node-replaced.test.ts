@@ -31,7 +31,12 @@ story(
     await mustKubectl(['delete', 'node', node]);
     const remedy = new RegExp(`${old.pod} on the node ${node} is unreachable.*kubectl paxoskv replace`);
     world.log((await cluster.condition('Degraded', ({ message }) => remedy.test(message), 60_000)).message);
+    // The clients that were connected to the dead node must time out first.
+    await cluster.condition('Progressing', ({ reason }) => reason === 'ReplacingMember', REPLACED_MS);
+    world.log(`until the replacement: ${JSON.stringify(await load.measurements())}`);
+    await load.mark();
     await replaced(cluster, old);
+    await load.assertNoOutage();
     world.log(`there are three voters again: ${JSON.stringify(await load.measurements())}`);
 
     await load.mark();

@@ -62,6 +62,10 @@ async function upgradeFrom(world: World, release: Release): Promise<void> {
     await cluster.patch({ service: { annotations: { 'example.com/seen-by': leader } } });
     const { status } = await cluster.healthy(OBSERVED_MS);
     assert.equal(status?.clusterId, clusterId);
+    assert.ok(
+      !Object.hasOwn(status ?? {}, 'replacesByDefault'),
+      'an existing cluster must opt in to replacements',
+    );
     await load.progress(300);
     assert.deepEqual(await livesOf(cluster), lives, 'no pod was replaced or restarted');
     const selector = await world.namespace.must('get', 'service', 'demo', '-o', 'jsonpath={.spec.selector}');

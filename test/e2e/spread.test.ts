@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { mustKubectl } from '../crd/api-server.ts';
 import { NODE_IMAGE } from './images.ts';
+import { Cluster } from './testing/cluster.ts';
 import { ZONE } from './testing/nodes.ts';
 import { installOperator, nodesOf, QUICK_REPLACEMENT, REPLACED_MS } from './testing/placement.ts';
-import { story, type World } from './testing/story.ts';
+import { SMALL_SPEC, story, type World } from './testing/story.ts';
+import { untilTrue } from './testing/waiting.ts';
 
 const OPTIONS = { workers: 3, installed: false };
 
@@ -96,6 +98,40 @@ story(
     world.log(`the replicas are spread: ${JSON.stringify(await load.measurements())}`);
     await load.assertNoOutage();
     world.log(await load.assertNothingLost());
+  },
+  OPTIONS,
+);
+
+// A write to a new claim can make the scheduler retry, and then put two pods on one node.
+story(
+  'every one of several new clusters gets three nodes',
+  async (world) => {
+    await world.nodes.removeZones();
+    for (const node of world.nodes.workers.slice(1)) await occupy(world, node);
+    await installOperator(world, false);
+    const counts: number[] = [];
+    for (let trial = 0; trial < 12; trial += 1) {
+      const cluster = new Cluster(world.namespace, `trial${trial}`);
+      const retentionPolicy = { whenDeleted: trial % 2 === 0 ? 'Retain' : 'Delete' };
+      // The pods only need to be scheduled.
+      await cluster.apply({
+        ...SMALL_SPEC,
+        image: 'absent:1',
+        imagePullPolicy: 'Never',
+        storage: { ...SMALL_SPEC.storage, retentionPolicy },
+      });
+      await untilTrue(
+        'three pods are scheduled',
+        60_000,
+        async () => (await cluster.pods()).filter(({ spec }) => spec.nodeName !== undefined).length === 3,
+      );
+      counts.push((await nodesOf(cluster)).size);
+      await cluster.remove();
+    }
+    assert.ok(
+      counts.every((count) => count === 3),
+      `the clusters have ${counts.join(', ')} nodes`,
+    );
   },
   OPTIONS,
 );

@@ -30,12 +30,13 @@ test('Infrastructure retains and releases a volume with exactly its permissions,
   const server = new FakeApiServer();
   const asked = new AskedPermissions(server, []);
   let nowMs = 0;
+  const failures: string[] = [];
   const infrastructure = new Infrastructure(
     new KubeApi({ transport: asked.transport(), fieldManager: 'test' }),
     () => nowMs,
   );
   const observe = (status = REPLACING): Promise<unknown> =>
-    infrastructure.observe(status, undefined, undefined);
+    infrastructure.observe(status, undefined, undefined, (message) => void failures.push(message));
   server.create(NODE, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'a' } });
   const stored = {
     apiVersion: 'v1',
@@ -45,10 +46,10 @@ test('Infrastructure retains and releases a volume with exactly its permissions,
   };
   const { name, uid } = server.create(PERSISTENT_VOLUME, stored).metadata;
   assert.equal(await observe(NO_STATUS), undefined);
-  assert.equal(asked.names.size, 0, 'a healthy cluster causes no requests');
+  assert.equal(asked.names.size, 0, 'a cluster without members causes no requests');
 
   const retained = { name, uid, policy: 'Retain', originalPolicy: 'Delete' };
-  const nodes = [{ name: 'a', readySinceMs: undefined, eligible: false }];
+  const nodes = [{ name: 'a', zone: undefined, readySinceMs: undefined, eligible: false }];
   for (const volume of [retained, { name, uid, policy: 'Delete', originalPolicy: undefined }]) {
     await infrastructure.setReclaimPolicy(volume);
     assert.deepEqual(await observe(), { forbidden: false, nodes, volume });
@@ -62,4 +63,7 @@ test('Infrastructure retains and releases a volume with exactly its permissions,
     nowMs += 60_000;
     assert.partialDeepStrictEqual(await observe(), { forbidden: false });
   }
+  server.fail(1, new Refused(500, 'InternalError', 'etcd is slow'), ({ method }) => method === 'GET');
+  assert.equal(await observe(), undefined);
+  assert.match(failures.join(), /etcd is slow/);
 });

@@ -1,19 +1,28 @@
 /**
  * Reads Nodes, and reads and changes PersistentVolumes, for the replacement of members. These objects have no
  * namespace, so the operator may lack access to them. They are read on demand instead of being watched, since
- * a large Kubernetes cluster has thousands of them and a healthy PaxosCluster needs none.
+ * a large Kubernetes cluster has thousands of them and a healthy PaxosCluster rarely needs them.
  */
+import { setTimeout as pause } from 'node:timers/promises';
 import { mayRunOn, type SchedulablePod, type SelectableNode } from '../desired/node-selection.ts';
+import { ZONE } from '../desired/spreading.ts';
 import { NODE, PERSISTENT_VOLUME } from '../kube/builtin-kinds.ts';
 import { Forbidden } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { KubeObject } from '../kube/kube-object.ts';
-import type { ObservedInfrastructure, ReclaimableVolume, RecordedStatus } from '../plan/observed.ts';
+import type {
+  ObservedInfrastructure,
+  ObservedNode,
+  ReclaimableVolume,
+  RecordedStatus,
+} from '../plan/observed.ts';
 
 /** The reclaim policy that a volume had before the operator retained it. */
 const ORIGINAL_POLICY_ANNOTATION = 'paxoskv.dev/original-reclaim-policy';
-/** All clusters share a list of nodes, or a denial of access, for this time. */
-const REFRESH_MS = 20_000;
+/** All clusters share a list of nodes, or the failure to get one, for this time. */
+const REFRESH_MS = { urgent: 20_000, healthy: 300_000 };
+/** A slower list continues in the background, and a later reconcile uses it. */
+const READ_MS_MAX = 500;
 
 interface NodeObject extends KubeObject {
   readonly spec?: { readonly taints?: SelectableNode['taints'] };
@@ -37,46 +46,54 @@ interface KnownNode extends SelectableNode {
 export class Infrastructure {
   readonly #api: KubeApi;
   readonly #clockMs: () => number;
-  #listed: { readonly untilMs: number; readonly nodes: Promise<readonly KnownNode[]> } | undefined;
-  #forbiddenUntilMs = 0;
+  #listed: { readonly atMs: number; readonly nodes: Promise<readonly KnownNode[]> } | undefined;
+  #forbiddenAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(api: KubeApi, clockMs: () => number) {
     this.#api = api;
     this.#clockMs = clockMs;
   }
 
-  /** Returns undefined if no member can need a replacement. `request` is the id of a member to replace. */
+  /**
+   * `request` is the id of a member to replace. A slow or failed read yields undefined, because it must not
+   * hold up the rest of the reconcile, which takes dead replicas out of the Services.
+   */
   async observe(
     { replacement, members, conditions }: RecordedStatus,
     request: string | undefined,
     template: SchedulablePod | undefined,
+    onFailure: (message: string) => void,
   ): Promise<ObservedInfrastructure | undefined> {
-    const isRunning = replacement?.phase === 'Running';
-    const isNeeded =
-      isRunning ||
+    const volume = replacement?.phase === 'Running' ? replacement.volume : undefined;
+    if (volume === undefined && members.length === 0) return undefined;
+    const isUrgent =
+      volume !== undefined ||
       members.some(
         ({ id, ready, unreachableSinceMs }) => id === request || !ready || unreachableSinceMs !== undefined,
       ) ||
       conditions.some(({ type, status }) => type === 'MembersSpread' && status === 'False');
-    if (!isNeeded) return undefined;
-    if (this.#clockMs() < this.#forbiddenUntilMs) return { forbidden: true };
-    const spreads = template !== undefined && (template.topologySpreadConstraints ?? []).length > 0;
+    const oldestMs = this.#clockMs() - (isUrgent ? REFRESH_MS.urgent : REFRESH_MS.healthy);
+    if (this.#forbiddenAtMs > oldestMs) return { forbidden: true };
     try {
-      const nodes = (await this.#nodes()).map((node) => ({
-        name: node.name,
-        readySinceMs: node.readySinceMs,
-        eligible: spreads && mayRunOn(template, node),
-      }));
-      return {
-        forbidden: false,
-        nodes,
-        volume: isRunning ? await this.#volume(replacement.volume) : undefined,
-      };
+      const read = Promise.all([
+        this.#nodes(oldestMs),
+        volume === undefined ? undefined : this.#volume(volume),
+      ]);
+      const found = await Promise.race([read, pause(READ_MS_MAX, undefined, { ref: false })]);
+      return (
+        found && {
+          forbidden: false,
+          nodes: found[0].map((node) => observedNode(node, template)),
+          volume: found[1],
+        }
+      );
     } catch (error) {
-      this.#listed = undefined;
-      if (!(error instanceof Forbidden)) throw error;
-      this.#forbiddenUntilMs = this.#clockMs() + REFRESH_MS;
-      return { forbidden: true };
+      if (error instanceof Forbidden) {
+        this.#forbiddenAtMs = this.#clockMs();
+        return { forbidden: true };
+      }
+      onFailure(`cannot read the Nodes or a PersistentVolume, so no member is replaced: ${String(error)}`);
+      return undefined;
     }
   }
 
@@ -90,7 +107,7 @@ export class Infrastructure {
         { metadata, spec: { persistentVolumeReclaimPolicy: policy } },
       );
     } catch (error) {
-      if (error instanceof Forbidden) this.#forbiddenUntilMs = this.#clockMs() + REFRESH_MS;
+      if (error instanceof Forbidden) this.#forbiddenAtMs = this.#clockMs();
       throw error;
     }
   }
@@ -107,11 +124,21 @@ export class Infrastructure {
     );
   }
 
-  #nodes(): Promise<readonly KnownNode[]> {
-    if (this.#listed === undefined || this.#clockMs() >= this.#listed.untilMs)
-      this.#listed = { untilMs: this.#clockMs() + REFRESH_MS, nodes: listNodes(this.#api) };
+  #nodes(oldestMs: number): Promise<readonly KnownNode[]> {
+    if (this.#listed === undefined || this.#listed.atMs <= oldestMs)
+      this.#listed = { atMs: this.#clockMs(), nodes: listNodes(this.#api) };
     return this.#listed.nodes;
   }
+}
+
+function observedNode(node: KnownNode, template: SchedulablePod | undefined): ObservedNode {
+  const spreads = template !== undefined && (template.topologySpreadConstraints ?? []).length > 0;
+  return {
+    name: node.name,
+    zone: node.labels[ZONE],
+    readySinceMs: node.readySinceMs,
+    eligible: spreads && mayRunOn(template, node),
+  };
 }
 
 /** Node objects are large, so only one page of them is in memory at a time. */

@@ -139,6 +139,14 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       status,
       replaceRequest,
       liveTemplate(objects),
+      (note) =>
+        this.#dependencies.events.record({
+          regarding: objects.resource,
+          type: 'Warning',
+          reason: 'InfrastructureUnreadable',
+          action: 'Read',
+          note,
+        }),
     );
     // If a dead node ran both the archiver and a replica, their timeouts must not add up.
     const [archive, reports] = await Promise.all([
@@ -166,6 +174,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       awaitRestore: metadata.annotations[AWAIT_RESTORE_ANNOTATION],
       replaceRequest,
       infrastructure,
+      earlierSpreading: keepsEarlierSpreading(spec, liveTemplate(objects)),
       watchedSinceMs: this.#dependencies.watchPeriods.extend(metadata, this.#dependencies.clockMs()),
       memory,
       status,

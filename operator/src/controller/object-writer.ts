@@ -38,6 +38,7 @@ import { missingKeysOf, withoutImmutableFields } from './existing-secrets.ts';
 import { labelFollower, podsWithoutRole } from './follower-labels.ts';
 import { inheritancePatch } from './inherited-metadata.ts';
 import {
+  awaitsScheduler,
   labelClaim,
   hasArgoCdLabel,
   patchMetadata,
@@ -188,12 +189,13 @@ export class ObjectWriter {
   ): Promise<Written['refusals']> {
     const { api, cached } = this.#tools;
     const refusals: (Written['refusals'][number] | undefined)[] = [];
-    for (const live of cached.retained(metadata).filter(hasArgoCdLabel)) {
+    const retained = cached.retained(metadata).filter((live) => !awaitsScheduler(live, Date.now()));
+    for (const live of retained.filter(hasArgoCdLabel)) {
       const what = { kind: live.kind, name: live.metadata.name };
       const stop = async (): Promise<void> => await removeArgoCdLabel(api, kindOf(live), live);
       refusals.push(await this.#attempt(refused, what, 'not tracked', stop));
     }
-    for (const live of cached.retained(metadata)) {
+    for (const live of retained) {
       const patch = inheritancePatch(live.metadata, inheritedMetadata({ spec }));
       if (patch === undefined) continue;
       const inherit = async (): Promise<void> => await patchMetadata(api, kindOf(live), live, patch);

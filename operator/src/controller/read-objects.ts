@@ -41,6 +41,7 @@ interface PodStatus {
 
 export interface ContainerStatus {
   readonly name: string;
+  readonly started?: boolean;
   readonly restartCount?: number;
   readonly state?: ContainerState;
   readonly lastState?: ContainerState;
@@ -77,6 +78,7 @@ function readPod(
     revision: effectiveRevision(metadata.labels?.[REVISION_LABEL] ?? '', statefulSet),
     deleting: metadata.deletionTimestamp !== undefined,
     ...placementOf(pod),
+    ...(running && container?.started === false ? { loading: true } : {}),
     ready: isReady(pod),
     running,
     ...(running ? { waitingReason: sidecarTrouble(status) } : whyWaiting(status, container)),

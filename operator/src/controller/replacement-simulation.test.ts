@@ -10,6 +10,7 @@ import {
   SimulatedOperator,
 } from '../../testing/simulated-operator.ts';
 import { World } from '../../testing/world.ts';
+import { decide } from '../plan/decide.ts';
 
 const DELAY_MS = 600_000;
 
@@ -238,4 +239,63 @@ test('a move that did not help is not repeated until another node appears', asyn
   scene.power('d', true);
   await scene.after(DELAY_MS);
   scene.assertHealthyOn('abd');
+});
+
+test('a quorum leaves its zone when a third zone is available', async () => {
+  const scene = await Scene.on('abA');
+  assert.match(scene.condition('MembersSpread'), /^True/);
+  scene.power('c', true);
+  await scene.run(2);
+  assert.match(scene.condition('MembersSpread'), /^False QuorumInOneZone: the zone a holds/);
+  await scene.after(DELAY_MS);
+  scene.assertHealthyOn('abc');
+});
+
+test('a member with a static volume is replaced only on request', async () => {
+  const scene = await Scene.on('abc');
+  scene.world.nodes.provisions = false;
+  scene.power('c', false);
+  await scene.after(DELAY_MS);
+  assert.equal(scene.started, 0);
+  assert.match(scene.condition('Degraded'), /create a volume for its successor/);
+});
+
+test('a second member that dies just after a claim was deleted can be replaced by hand', async () => {
+  const scene = await Scene.on('abcd');
+  const { world } = scene;
+  runStep(world, { kind: 'replace', ordinal: 1 });
+  await scene.run(10, () => world.volumeOf({ ordinal: 1 })?.deleting === true);
+  scene.power('c', false);
+  await scene.after(DELAY_MS);
+  assert.match(scene.condition('Degraded'), /Do not delete demo-1. Bring demo-2 back/);
+  world.volumes.delete('data-demo-2');
+  world.pods.delete('demo-2');
+  await scene.run(60);
+  scene.assertHealthyOn('abd');
+});
+
+test('the delay does not run for a pod on a healthy node that is loading or has an untried template', async () => {
+  const scene = await Scene.on('abc');
+  runStep(scene.world, { kind: 'freeze', ordinal: 2 });
+  const observed = await scene.operator.observeUncached();
+  assert.ok(observed);
+  const runs = [{}, { loading: true }, { revision: 'untried' }].map((change) => {
+    const pods = observed.pods.map((pod) => (pod.ordinal === 2 ? { ...pod, ready: false, ...change } : pod));
+    return decide({ ...observed, pods }).status.members[2]?.unreachableSinceMs !== undefined;
+  });
+  assert.deepEqual(runs, [true, false, false]);
+});
+
+test('a resource over retained volumes must opt in, which is the only remedy with the earlier spreading', async () => {
+  const scene = await Scene.on('a');
+  runStep(scene.world, { kind: 'recreate' });
+  await scene.run(12);
+  const observed = await scene.operator.observeUncached();
+  assert.ok(observed);
+  const { replacesByDefault, conditions } = decide({ ...observed, earlierSpreading: true }).status;
+  assert.equal(replacesByDefault, undefined);
+  assert.match(
+    conditions.find(({ type }) => type === 'MembersSpread')?.message ?? '',
+    /another node. Set spec.replacement.automatic/,
+  );
 });

@@ -26,6 +26,18 @@ export function hasArgoCdLabel({ metadata: { labels = {}, annotations = {} } }: 
   );
 }
 
+/** The scheduler normally handles a new pod within this time. */
+const SCHEDULING_MS = 15_000;
+
+/**
+ * The scheduler writes its choice of a node to a new claim. If a patch makes that write fail, the next pod
+ * finds the node free, and both pods can end up on it.
+ */
+export function awaitsScheduler(live: LooseObject, nowMs: number): boolean {
+  const { phase } = (live['status'] ?? {}) as { readonly phase?: string };
+  return phase === 'Pending' && nowMs - Date.parse(live.metadata.creationTimestamp ?? '') < SCHEDULING_MS;
+}
+
 /** Labels a claim that a user created for a pod, since the operator watches only labelled objects. */
 export async function labelClaim(api: KubeApi, cluster: Required<ObjectName>, name: string): Promise<void> {
   const metadata = { labels: retainedLabels(cluster.name) };

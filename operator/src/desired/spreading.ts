@@ -14,7 +14,7 @@ import type { Manifest } from './manifest.ts';
 type Pod = Manifest<V1PodSpec>;
 
 const HOSTNAME = 'kubernetes.io/hostname';
-const ZONE = 'topology.kubernetes.io/zone';
+export const ZONE = 'topology.kubernetes.io/zone';
 /** The default constraints up to release 0.3.0, which have no effect on nodes without zones. */
 const EARLIER_KEYS = [ZONE, HOSTNAME];
 

@@ -31,7 +31,7 @@ export interface Member {
   /** Whether the leader is connected to it. */
   readonly connected: boolean;
   readonly lagSlots: number | undefined;
-  /** It keeps up with the writes on its disk, and its pod is not being deleted or replaced. */
+  /** It keeps up with the writes on its disk, and its pod is not being deleted. */
   readonly caughtUp: boolean;
 }
 
@@ -147,10 +147,6 @@ function memberOf(
   // With few writes, a hung disk lags by only a few slots, so the leader's verdict takes precedence.
   const isNearLeader =
     connected && (caughtUp ?? (lagSlots !== undefined && lagSlots <= CAUGHT_UP_LAG_SLOTS_MAX));
-  const isBeingReplaced = observed.volumes.some(
-    (claim) =>
-      claim.ordinal === ordinal && claim.deleting && claim.uid === observed.status.replacement?.claimUid,
-  );
   return {
     id,
     voter,
@@ -162,10 +158,7 @@ function memberOf(
     connected,
     lagSlots,
     // The operator cannot query a member that is not one of this cluster's pods, so it relies on the leader.
-    caughtUp:
-      isNearLeader &&
-      !isBeingReplaced &&
-      (ordinal === undefined || (report?.ready === true && pod?.deleting === false)),
+    caughtUp: isNearLeader && (ordinal === undefined || (report?.ready === true && pod?.deleting === false)),
   };
 }
 

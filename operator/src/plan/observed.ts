@@ -48,6 +48,8 @@ export interface ObservedPod extends ObjectIdentity {
   readonly deleting: boolean;
   /** When the grace period of its deletion ends. */
   readonly deletionDeadlineMs?: number;
+  /** Its container runs, but has not passed its startup probe. */
+  readonly loading?: boolean;
   /** Absent until it is scheduled. */
   readonly node?: string;
   /** Its condition `Ready`. */
@@ -160,6 +162,7 @@ export interface ReclaimableVolume extends ObjectIdentity {
 
 export interface ObservedNode {
   readonly name: string;
+  readonly zone?: string | undefined;
   /** Undefined if it is not ready. */
   readonly readySinceMs: number | undefined;
   /** The pod template spreads the pods, and allows them on this node. */
@@ -382,8 +385,10 @@ export interface Observed {
   readonly backupRequest?: string | undefined;
   /** The annotation `paxoskv.dev/replace-member`. */
   readonly replaceRequest?: string | undefined;
-  /** Undefined unless the status or a request suggests that a member may need a replacement. */
+  /** Undefined before the cluster has members, and if the API server did not answer in time. */
   readonly infrastructure?: ObservedInfrastructure | undefined;
+  /** The pod template has the default spreading of an earlier release, which needs zone labels. */
+  readonly earlierSpreading?: boolean;
   /** Since when this process has observed the cluster without interruption. */
   readonly watchedSinceMs?: number;
   /** Undefined without `spec.backup`. */

@@ -60,8 +60,9 @@ export async function replaced(cluster: Cluster, old: Replica): Promise<void> {
     async () => {
       const state = await volumeState(old);
       const { members = [], message = '' } = (await cluster.read()).status ?? {};
-      if (members.every(({ id }) => id !== old.id)) return { done: true };
-      assert.match(state, /Bound|Retain/, 'the old volume is kept while its member is needed');
+      if (members.some(({ id, pod, role }) => pod === old.pod && id !== old.id && role !== 'Learner'))
+        return { done: true };
+      assert.match(state, /Bound|Retain/, 'the old volume is kept until the successor votes');
       return { yet: message };
     },
     2_000,

@@ -1,10 +1,10 @@
 import type { ClusterState } from '../cluster-state.ts';
 import { memberName } from '../cluster-view.ts';
 import type { Condition } from '../decision.ts';
-import { crowdOf, isMovable } from '../replacement/crowding.ts';
-import { delaySeconds, manualRemedy, replaceCommand } from '../replacement/policy.ts';
+import { crowdOf } from '../replacement/crowding.ts';
+import { delaySeconds, manualRemedy } from '../replacement/policy.ts';
 
-/** Whether the quorum survives the loss of any one node. */
+/** Whether the quorum survives the loss of any one node or zone. */
 export function membersSpread({ observed, view }: ClusterState): Condition {
   const type = 'MembersSpread';
   if (view === undefined) {
@@ -14,6 +14,9 @@ export function membersSpread({ observed, view }: ClusterState): Condition {
   if (view.voters.length === 1)
     return { type, status: 'True', reason: 'SingleReplica', message: 'a single replica cannot be spread' };
   const crowd = crowdOf(observed, view);
+  const last = observed.status.conditions.find(({ reason }) => reason === 'QuorumInOneZone');
+  // The zones are unknown at the moment.
+  if (crowd === undefined && observed.infrastructure === undefined && last !== undefined) return last;
   if (crowd === undefined)
     return {
       type,
@@ -23,15 +26,17 @@ export function membersSpread({ observed, view }: ClusterState): Condition {
     };
   const names = crowd.voters.map((voter) => memberName(voter, observed.name)).toSorted();
   const pod = memberName(crowd.surplus, observed.name);
+  const { scope, domain } = crowd;
+  // With the earlier spreading, the successor could land on the same node.
   const remedy =
-    manualRemedy(pod, observed) ??
-    (isMovable(crowd, observed)
-      ? `The operator moves it when a suitable node has been ready for ${delaySeconds(observed)} s`
-      : `Create a volume there, then run "${replaceCommand(pod, observed)}"`);
+    observed.earlierSpreading === true
+      ? 'Set spec.replacement.automatic to true, which also updates how the pods are spread'
+      : (manualRemedy(pod, observed) ??
+        `The operator moves it when a suitable node has been ready for ${delaySeconds(observed)} s`);
   return {
     type,
     status: 'False',
-    reason: 'QuorumOnOneNode',
-    message: `the node ${crowd.node} holds a quorum (${names.join(', ')}), so the cluster stops if that node fails. ${pod} needs another node. ${remedy}`,
+    reason: scope === 'node' ? 'QuorumOnOneNode' : 'QuorumInOneZone',
+    message: `the ${scope} ${domain} holds a quorum (${names.join(', ')}), so the cluster stops if that ${scope} fails. ${pod} needs another ${scope}. ${remedy}`,
   };
 }

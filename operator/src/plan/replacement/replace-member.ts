@@ -22,13 +22,13 @@ import {
   type ReplacementLatch,
 } from '../observed.ts';
 import { memberToMove } from './crowding.ts';
-import { hasLasted, isAutomatic, permissionRemedy } from './policy.ts';
+import { hasLasted, isAutomatic, isProvisioned, permissionRemedy } from './policy.ts';
 import { isNodeDown, nodeOf, unreachableSinceMs } from './unreachable.ts';
 
 const CAUSES = {
   Unreachable: 'it has been unreachable for too long',
   Requested: 'a user has requested it',
-  Spreading: 'that node holds a quorum',
+  Spreading: 'that node or its zone holds a quorum',
 } as const;
 
 /** The objects and members that have the ordinal of one pod. */
@@ -56,6 +56,7 @@ function causeOf(
   // If pods cannot be created or started, a successor would not run either.
   if (!isAutomatic(observed) || member.pod === undefined || observed.missingSecrets.length > 0)
     return undefined;
+  if (!isProvisioned(member.pod.name, observed)) return undefined;
   if (hasLasted(unreachableSinceMs(member, observed, view), observed)) return 'Unreachable';
   return member === memberToMove(observed, view) ? 'Spreading' : undefined;
 }
@@ -68,7 +69,8 @@ function begin(member: Member, observed: Observed, view: ClusterView): Step | un
   // The annotation of a claim may still name a member that lost its volume.
   if (claim?.volumeName === undefined || (claim.replicaId ?? member.id) !== member.id) return undefined;
   // For an unreachable member, the condition Degraded already has the remedy.
-  if (observed.infrastructure.forbidden) return cause === 'Requested' ? forbidden(pod, observed) : undefined;
+  if (observed.infrastructure.forbidden)
+    return cause === 'Requested' ? waitForAccess(pod, observed) : undefined;
   if (view.members.some((other) => other !== member && !other.voter && other.connected))
     return step(`waiting for a new member to become a voter before replacing ${pod}`);
   if (!isDispensable(member, observed, view)) return waitForQuorum(pod);
@@ -139,7 +141,7 @@ function removeClaim(
     if (member === undefined || causeOf(member, observed, view) === undefined)
       return finish({ ...latch, phase: 'Canceled' }, observed);
   }
-  if (observed.infrastructure?.forbidden !== false) return forbidden(latch.pod, observed);
+  if (observed.infrastructure?.forbidden !== false) return waitForAccess(latch.pod, observed);
   if (!members.every((member) => isDispensable(member, observed, view))) return waitForQuorum(latch.pod);
   const { volume } = observed.infrastructure;
   if (volume !== undefined && volume.policy !== 'Retain')
@@ -157,7 +159,8 @@ function removePod(
   view: ClusterView,
 ): Step {
   if (pod === undefined) return step(`waiting until the old claim of ${latch.pod} is gone`);
-  if (!members.every((member) => isDispensable(member, observed, view))) return waitForQuorum(latch.pod);
+  if (!members.every((member) => isDispensable(member, observed, view)))
+    return waitForOthers(latch, observed, view);
   // A replica may still reach its peers although its kubelet is gone and never completes the deletion.
   const isOverdue = observed.nowMs > (pod.deletionDeadlineMs ?? Number.POSITIVE_INFINITY);
   const evicts = !isOverdue && members.some(({ connected }) => connected);
@@ -195,7 +198,7 @@ function replaceSuccessor(
 }
 
 function finish(latch: ReplacementLatch, observed: Observed): Step {
-  if (observed.infrastructure?.forbidden !== false) return forbidden(latch.pod, observed);
+  if (observed.infrastructure?.forbidden !== false) return waitForAccess(latch.pod, observed);
   const { volume } = observed.infrastructure;
   if (volume?.originalPolicy !== undefined)
     return step(`restoring the reclaim policy of the PersistentVolume ${volume.name}`, {
@@ -235,6 +238,17 @@ function waitForQuorum(pod: string): Step {
   return step(`waiting for a quorum of the other voters to catch up before replacing ${pod}`);
 }
 
+/** Only one replacement runs at a time, so a person must replace a second member that has failed for good. */
+function waitForOthers({ pod, replicaId }: ReplacementLatch, observed: Observed, view: ClusterView): Step {
+  const failed = view.voters.find(
+    (voter) => voter.id !== replicaId && hasLasted(unreachableSinceMs(voter, observed, view), observed),
+  );
+  if (failed === undefined) return waitForQuorum(pod);
+  const other = memberName(failed, observed.name);
+  const message = `the claim of ${pod} is being deleted, but the quorum needs that pod while ${other} is unreachable. Do not delete ${pod}. Bring ${other} back, or replace it as described in ${observed.documentation}/kubernetes/nodes.md#replacing-a-member-by-hand`;
+  return { ...step(message), needsPerson: true };
+}
+
 function record(latch: ReplacementLatch, message: string): Step {
   const reason = { Running: 'ReplacingMember', Completed: 'MemberReplaced', Canceled: 'ReplacementCanceled' }[
     latch.phase
@@ -245,7 +259,9 @@ function record(latch: ReplacementLatch, message: string): Step {
   };
 }
 
-function forbidden(pod: string, observed: Observed): Step {
+function waitForAccess(pod: string, observed: Observed): Step {
+  if (observed.infrastructure === undefined)
+    return step(`waiting for the API server to report the Nodes and the volume of ${pod}`);
   const reason = REPLACEMENT_FORBIDDEN;
   const message = permissionRemedy(pod, observed);
   return { reason, message, actions: [], needsPerson: true, event: { type: 'Warning', reason, message } };

@@ -1,6 +1,6 @@
 /** Tracks how long a healthy quorum has been unable to reach a member. */
 import { type ClusterView, type Member, memberName, quorumOf } from '../cluster-view.ts';
-import type { Observed, RecordedMember } from '../observed.ts';
+import type { Observed, ObservedPod, RecordedMember } from '../observed.ts';
 import { hasContainerTrouble } from '../pod-trouble.ts';
 import { delaySeconds, manualRemedy, replaceCommand } from './policy.ts';
 
@@ -16,11 +16,25 @@ export function unreachableSinceMs(
       caughtUp && report?.members.some(({ id, connected }) => id === member.id && !connected) === true,
   );
   if (witnesses.length < quorumOf(view.voters.length)) return undefined;
-  // A new volume does not repair a bad image or a lack of memory. The status of a pod on a dead node is
-  // stale.
+  const sinceMs = lastRecord(member, observed)?.unreachableSinceMs;
   const { pod } = member;
-  if (pod !== undefined && hasContainerTrouble(pod) && !isNodeDown(pod.node, observed)) return undefined;
-  return lastRecord(member, observed)?.unreachableSinceMs ?? observed.nowMs;
+  // The status of a pod on a dead node is stale, and explains nothing.
+  if (
+    pod === undefined ||
+    !isExplained(pod, observed) ||
+    isNodeDown(pod.node ?? nodeOf(member, observed), observed)
+  )
+    return sinceMs ?? observed.nowMs;
+  return observed.infrastructure === undefined ? sinceMs : undefined;
+}
+
+/** A new volume does not help a replica that crashes, is loading its data, or may have a faulty template. */
+function isExplained(pod: ObservedPod, { pods }: Observed): boolean {
+  return (
+    hasContainerTrouble(pod) ||
+    pod.loading === true ||
+    !pods.some(({ ready, revision }) => ready && revision === pod.revision)
+  );
 }
 
 /** Whether the node is known to be deleted or not ready. */

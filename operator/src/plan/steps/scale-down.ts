@@ -16,6 +16,9 @@ export function removeTopMember(observed: Observed, view: ClusterView): Step | u
     );
   const [highest] = surplus;
   if (highest === undefined) return undefined;
+  // A member whose claim is being deleted still votes, but the smaller cluster must not depend on it.
+  if (observed.volumes.some(({ uid, deleting }) => deleting && uid === observed.status.replacement?.claimUid))
+    return undefined;
   // A member with a lower ordinal that lost its volume may have to be removed first. The smaller quorum may
   // then allow removing the highest member.
   const top = surplus.find((member) => !member.voter || mayRemove(view, member.id));

@@ -48,7 +48,7 @@ export const CONDITION_TYPES = [
   'Writable',
   /** The data, the quota and the memory limit fit together, and no pod has just run out of memory. */
   'MemorySufficient',
-  /** No node holds a quorum of the voters. No other condition depends on this one. */
+  /** No node or zone holds a quorum of the voters. No other condition depends on this one. */
   'MembersSpread',
 ] as const;
 
