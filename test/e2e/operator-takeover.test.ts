@@ -23,7 +23,8 @@ story(
         const now = await world.operator.holder();
         return now !== before && now !== '' ? { done: now } : { yet: `${now} does` };
       });
-      const replicas = how === 'crashed' ? 1 : 3;
+      // A scale-down would add the drain time of its clients to the measurement.
+      const replicas = how === 'crashed' ? 5 : 3;
       await world.namespace.must('scale', 'pxc', cluster.name, `--replicas=${replicas}`);
       await until('the other one works', TAKEOVER_MS, async () => {
         const { status, metadata } = await cluster.read();
