@@ -11,6 +11,7 @@ import { installCluster } from './testing/cluster-chart.ts';
 import type { Namespace } from './testing/kube.ts';
 import { PRESENT } from './testing/operator.ts';
 import { CREATION_TIMEOUT_MS, SMALL_SPEC, story, type World } from './testing/story.ts';
+import { untilTrue } from './testing/waiting.ts';
 
 const OBSERVED_MS = 60_000;
 const ROLLED_MS = 300_000;
@@ -78,11 +79,34 @@ async function upgradeFrom(world: World, release: Release): Promise<void> {
   installCluster(cluster, {});
   await cluster.healthy(OBSERVED_MS);
   assert.deepEqual(await livesOf(cluster), lives, 'the new chart of the cluster restarts no pod');
+  await assertServedWithoutOperator(world);
   installCluster(cluster, { image: NODE_IMAGE });
   await cluster.healthy(ROLLED_MS);
   for (const { spec } of await cluster.pods()) assert.equal(spec.containers[0]?.image, NODE_IMAGE);
   world.log('the replicas run the current release, too');
   world.log(await load.assertNothingLost());
+}
+
+async function assertServedWithoutOperator({ namespace, operator, log }: World): Promise<void> {
+  await operator.scale(0);
+  const { uid } = (await namespace.get('pod', 'demo-2')).metadata;
+  await namespace.must('delete', 'pod', 'demo-2');
+  await untilTrue('the new pod joins the Service', OBSERVED_MS, async () => {
+    const ready = await namespace.must(
+      'get',
+      'endpointslices',
+      '--selector=kubernetes.io/service-name=demo',
+      '--output=jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].targetRef.uid}',
+    );
+    return (
+      ready
+        .trim()
+        .split(' ')
+        .filter((each) => each !== uid).length === 3
+    );
+  });
+  log('a pod that was recreated while the operator was down has joined the Service');
+  await operator.scale(1);
 }
 
 /** No object that outlives the PaxosCluster has the tracking label of Argo CD. */

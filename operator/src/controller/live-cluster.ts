@@ -310,8 +310,9 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const { podCount, orders, leaderKnown, status } = decision;
     const voters = status.members.filter(({ role }) => role !== 'Learner');
     const lost = voters.filter(({ id, pod }) => {
-      const answer = pod === undefined ? undefined : observed.reports.get(pod);
-      return answer !== undefined && answer.id !== id;
+      if (pod === undefined) return false;
+      const answer = observed.reports.get(pod);
+      return decision.cutOff.includes(pod) || (answer !== undefined && answer.id !== id);
     });
     const input = this.#input(this.#clusterOf(objects), objects, {
       ...credentials,

@@ -4,6 +4,7 @@ import { eventually } from '../../../node/src/testing/eventually.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { Refused } from '../../testing/refused.ts';
 import type { SeenRequest } from '../../testing/requests.ts';
+import { runStep } from '../../testing/scenario-steps.ts';
 import { World } from '../../testing/world.ts';
 import { WorldInApiServer } from '../../testing/world-in-api-server.ts';
 import {
@@ -145,6 +146,25 @@ suite('PaxosClusterController', () => {
         .map(({ metadata }) => metadata.labels?.['paxoskv.dev/role'] ?? '');
       return roles.toSorted().join() === 'follower,follower,leader';
     });
+  });
+
+  test('sends no clients to a ready pod that is cut off, and allows no eviction meanwhile', async () => {
+    const ordinal = status().leader === 'demo-2' ? 1 : 2;
+    const pod = { namespace: NAMESPACE, name: `demo-${ordinal}` };
+    for (const [kind, serving, evictions] of [
+      ['freeze', 'false', 0],
+      ['thaw', 'true', 1],
+    ] as const) {
+      runStep(world, { kind, ordinal });
+      // This causes a reconcile before the next poll.
+      server.patch(POD, pod, { metadata: { annotations: { 'example.com/step': kind } } });
+      await eventually(
+        `the label is ${serving}, and the budget is ${evictions}`,
+        () =>
+          server.get(POD, pod).metadata.labels?.['paxoskv.dev/serving'] === serving && mayGo() === evictions,
+      );
+    }
+    await settled('3/3');
   });
 
   test('gives the leader the settings of the databases, and leaves the pods as they are', async () => {

@@ -17,7 +17,7 @@ export interface DesiredStateInput {
   readonly surplusVolumesGo: boolean;
   /** 0 before the cluster is bootstrapped. */
   readonly voterCount: number;
-  /** Voters that lost their volumes. */
+  /** Voters that lost their volumes or are cut off, although their pods may be ready. */
   readonly lostVoterCount: number;
   /** Whether a ready pod has the leader label. */
   readonly leaderKnown: boolean;

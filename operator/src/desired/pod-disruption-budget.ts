@@ -24,7 +24,7 @@ export function podDisruptionBudget(input: DesiredStateInput): Owned<V1PodDisrup
  * The number of pods that the current voters can lose. The budget uses `maxUnavailable` instead of
  * `minAvailable`, because a learner is a healthy pod but cannot replace a voter.
  *
- * A voter that lost its volume cannot be part of the quorum, although its pod is healthy.
+ * A voter that lost its volume or is cut off cannot be part of the quorum, although its pod is healthy.
  *
  * A single replica may always be evicted, because it would otherwise block every drain.
  */

@@ -57,6 +57,7 @@ export function decide(observed: Observed): Decision {
       volumeClaims: volumeClaims(observed),
     },
     leaderKnown: isLeaderReachable(serving, state.view),
+    cutOff: state.cutOff,
     servingFollowers: serving.map(({ name }) => name).filter((name) => name !== state.view?.leaderPod),
     actions,
     status,

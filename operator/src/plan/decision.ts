@@ -99,6 +99,8 @@ export interface Decision {
   readonly orders: Orders;
   /** Whether the leader's Service selects the pod with the leader label. If false, it selects all pods. */
   readonly leaderKnown: boolean;
+  /** The ready pods that a quorum cannot reach. */
+  readonly cutOff: readonly string[];
   /** The pods that the Service for reads can rely on while the labels change. */
   readonly servingFollowers: readonly string[];
   /** Executed in this order. */
