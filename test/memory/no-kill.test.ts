@@ -82,7 +82,7 @@ test('no replica is killed after its limit has shrunk from 2048 to 512 MiB', { s
   const cluster = await startCluster(t, 2048);
   await agreesOn(cluster, 2048);
   for (const { group } of cluster.replicas) group.resize(512 * MIB);
-  await agreesOn(cluster, 512);
+  await agreesOn(cluster, 512, 2048);
   await new Trial(cluster, (text) => console.log(`shrunk: ${text}`))
     .run(loadMs)
     .finally(() => cluster.assertAlive());

@@ -8,6 +8,8 @@ const MIB = 1024 * 1024;
 const WAIT_MS_MAX = 30_000;
 /** The table in `docs/operate/memory.md`, by limit. All figures are in MiB. */
 const QUOTAS = { 256: 36, 512: 229, 2048: 1232 } as const;
+/** The examples of that page for a replica that started with the next larger of these limits. */
+const SHRUNK_QUOTAS = { ...QUOTAS, 256: 28, 512: 115 } as const;
 const BUDGETS = { 256: 32, 512: 50, 2048: 202 } as const;
 type Limit = keyof typeof QUOTAS;
 
@@ -17,13 +19,15 @@ async function ask({ addresses }: LimitedReplica, ...words: string[]): Promise<s
   return (await connection?.ask(...words).finally(() => connection.close())) ?? '';
 }
 
-/** Waits until all replicas have the safe quota of `limit` and the memory budget of `heapLimit`. */
+/** Waits until all replicas have the safe quota and the memory budget for `limit`. */
 export async function agreesOn(
   cluster: LimitedCluster,
   limit: Limit,
-  heapLimit: Limit = limit,
+  initialLimit: Limit = limit,
 ): Promise<void> {
-  const expected = [`maxmemory:${QUOTAS[limit] * MIB}`, `script_memory_budget:${BUDGETS[heapLimit] * MIB}`];
+  const quota = (limit < initialLimit ? SHRUNK_QUOTAS : QUOTAS)[limit];
+  const budget = Math.min(BUDGETS[limit], BUDGETS[initialLimit]);
+  const expected = [`maxmemory:${quota * MIB}`, `script_memory_budget:${budget * MIB}`];
   for (const replica of cluster.replicas) {
     await eventually(
       `INFO has ${expected.join(' and ')}`,
@@ -44,7 +48,7 @@ export async function followsResizes(cluster: LimitedCluster): Promise<void> {
   for (const replica of cluster.replicas) {
     for (const limit of [256, 512] as const) {
       replica.group.resize(limit * MIB);
-      await agreesOn(cluster, limit);
+      await agreesOn(cluster, limit, 512);
       assert.match(
         await ask(replica, 'CONFIG', 'GET', 'proto-max-bulk-len'),
         new RegExp(`\n${BUDGETS[limit] * MIB}\r`),
