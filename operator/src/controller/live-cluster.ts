@@ -57,6 +57,7 @@ import {
   templateStorage,
 } from './read-objects.ts';
 import type { ApplyRefusal } from './refusals.ts';
+import { isPlacingFirstPods } from './retained-objects.ts';
 import { servingLabelUse } from './serving-label-adoption.ts';
 import type { ClusterCredentials, SharedSecrets } from './shared-secrets.ts';
 import { readStatus, writtenStatus } from './status-record.ts';
@@ -135,19 +136,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     };
     const status = readStatus(cluster.status);
     const replaceRequest = metadata.annotations[REPLACE_MEMBER_ANNOTATION];
-    const infrastructure = await this.#dependencies.infrastructure.observe(
-      status,
-      replaceRequest,
-      liveTemplate(objects),
-      (note) =>
-        this.#dependencies.events.record({
-          regarding: objects.resource,
-          type: 'Warning',
-          reason: 'InfrastructureUnreadable',
-          action: 'Read',
-          note,
-        }),
-    );
+    const infrastructure = await this.#infrastructureOf(objects, status, replaceRequest);
     // If a dead node ran both the archiver and a replica, their timeouts must not add up.
     const [archive, reports] = await Promise.all([
       new LiveArchive(this.#dependencies, cluster, objects).observe(),
@@ -194,6 +183,26 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     };
     this.#observation = { objects, observed, credentials };
     return observed;
+  }
+
+  async #infrastructureOf(
+    objects: ClusterObjects,
+    status: RecordedStatus,
+    replaceRequest: string | undefined,
+  ): Promise<Observed['infrastructure']> {
+    return await this.#dependencies.infrastructure.observe(
+      status,
+      replaceRequest,
+      liveTemplate(objects),
+      (note) =>
+        this.#dependencies.events.record({
+          regarding: objects.resource,
+          type: 'Warning',
+          reason: 'InfrastructureUnreadable',
+          action: 'Read',
+          note,
+        }),
+    );
   }
 
   /** Returns the latest version if its spec is valid. Otherwise, the next reconcile reports the errors. */
@@ -449,6 +458,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       surplusVolumesGo: surplusVolumesGo(decided.podCount, { pods, volumes }),
       servingLabel: servingLabelUse(objects.statefulSet, pods),
       earlierSpreading: keepsEarlierSpreading(spec, liveTemplate(objects)),
+      placingFirstPods: isPlacingFirstPods(objects, this.#dependencies.clockMs()),
       templateStorage: templateStorage(objects.statefulSet),
       operator: this.#dependencies.operator,
       network: this.#dependencies.network,

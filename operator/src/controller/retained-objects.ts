@@ -35,7 +35,19 @@ const SCHEDULING_MS = 15_000;
  */
 export function awaitsScheduler(live: LooseObject, nowMs: number): boolean {
   const { phase } = (live['status'] ?? {}) as { readonly phase?: string };
-  return phase === 'Pending' && nowMs - Date.parse(live.metadata.creationTimestamp ?? '') < SCHEDULING_MS;
+  return phase === 'Pending' && isNew(live, nowMs);
+}
+
+/** Whether the scheduler may still be placing the first pods of a cluster. */
+export function isPlacingFirstPods({ statefulSet, claims }: ClusterObjects, nowMs: number): boolean {
+  return (
+    (statefulSet === undefined || isNew(statefulSet, nowMs)) &&
+    (claims.length === 0 || claims.some((claim) => awaitsScheduler(claim, nowMs)))
+  );
+}
+
+function isNew({ metadata }: LooseObject, nowMs: number): boolean {
+  return nowMs - Date.parse(metadata.creationTimestamp ?? '') < SCHEDULING_MS;
 }
 
 /** Labels a claim that a user created for a pod, since the operator watches only labelled objects. */

@@ -45,6 +45,8 @@ export interface DesiredStateInput {
   readonly network: ClusterNetwork;
   /** The pod template keeps the default spreading of an earlier release: see `spreading.ts`. */
   readonly earlierSpreading?: boolean;
+  /** The scheduler may still be placing the first pods, so nothing else should write to their claims. */
+  readonly placingFirstPods?: boolean;
   readonly podUser: PodUser;
   /** The operator's pods, for the NetworkPolicy; undefined if it runs outside of Kubernetes. */
   readonly operator: OperatorPods | undefined;

@@ -42,7 +42,8 @@ export function statefulSet(input: DesiredStateInput): Owned<V1StatefulSet> {
       updateStrategy: { type: 'OnDelete' },
       revisionHistoryLimit: REVISIONS_KEPT,
       persistentVolumeClaimRetentionPolicy: {
-        whenDeleted: spec.storage.retentionPolicy.whenDeleted,
+        // With Delete, the StatefulSet controller writes an owner to each new claim.
+        whenDeleted: input.placingFirstPods === true ? 'Retain' : spec.storage.retentionPolicy.whenDeleted,
         // Otherwise, scaling the StatefulSet by hand could delete the volumes of members.
         whenScaled: input.surplusVolumesGo ? spec.storage.retentionPolicy.whenScaled : 'Retain',
       },
