@@ -246,3 +246,13 @@ test('a cluster that refuses writes needs attention, and shows how full it is', 
   assert.deepEqual([full?.standing, full?.reason, older?.standing], ['impaired', 'QuotaReached', 'serves']);
   assert.deepEqual(full?.usage, ['data 36Mi', 'quota 36Mi', 'memory 190Mi/256Mi', 'disk 80Mi/1Gi']);
 });
+
+test('a cluster on a single node is healthy, and shows a warning', () => {
+  const [single] = fleetOf([
+    cluster('single', [condition('Available', 'True'), condition('MembersSpread', 'False')]),
+  ]);
+  assert.deepEqual(
+    [single?.standing, single?.conditions.map(({ type }) => type)],
+    ['serves', ['MembersSpread']],
+  );
+});

@@ -46,7 +46,13 @@ const SHOWN_WHEN_TRUE: ReadonlySet<string> = new Set<ConditionType>([
   'Hibernated',
 ]);
 /** These are shown only if they are False. They are Unknown with older replicas, or repeat `Available`. */
-const SHOWN_WHEN_FALSE: ReadonlySet<string> = new Set<ConditionType>(['Writable', 'MemorySufficient']);
+const SHOWN_WHEN_FALSE: ReadonlySet<string> = new Set<ConditionType>([
+  'Writable',
+  'MemorySufficient',
+  'MembersSpread',
+]);
+/** These report a risk. If it comes to affect the cluster, the `reason` of the status says so. */
+const WARNINGS: ReadonlySet<string> = new Set<ConditionType>(['MemorySufficient', 'MembersSpread']);
 const ORDER: readonly Health[] = ['down', 'unknown', 'impaired', 'serves', 'hibernated'];
 
 export function fleetOf(clusters: readonly LooseObject[]): ClusterSummary[] {
@@ -90,9 +96,7 @@ function healthOf(all: readonly ShownCondition[], shown: readonly ShownCondition
   const available = all.find(({ type }) => type === 'Available');
   if (available?.status === 'False') return 'down';
   if (available?.status !== 'True') return 'unknown';
-  // `MemorySufficient` is only a warning. If low memory affects the cluster, `reason` reports it.
-  const isFine =
-    shown.every(({ type }) => type === 'MemorySufficient') && (reason === '' || reason === 'Serving');
+  const isFine = shown.every(({ type }) => WARNINGS.has(type)) && (reason === '' || reason === 'Serving');
   return isFine ? 'serves' : 'impaired';
 }
 
