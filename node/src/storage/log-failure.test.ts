@@ -46,6 +46,29 @@ test('WriteAheadLog is full without space for a spare, keeps what waits, and con
   await closed(again.log);
 });
 
+test('a restart does not give the log the space that is reserved for a snapshot', async () => {
+  const files = new FaultyFiles(new MemoryFiles());
+  const snapshotBytes = 10 * SEGMENT_BYTES;
+  files.freeBytes = (done) => done(undefined, snapshotBytes);
+  const { log } = await opened(files);
+  await turns(100);
+  log.holdBack(snapshotBytes);
+  for (let slot = 1; !log.full; slot += 1) await appended(log, [entry(slot, 'v'.repeat(400))]);
+  await closed(log);
+
+  const { log: restarted } = await opened(files);
+  await turns(100);
+  restarted.holdBack(snapshotBytes);
+  await turns(100);
+  assert.deepEqual([restarted.full, restarted.segments], [true, 2]);
+
+  restarted.holdBack(SEGMENT_BYTES);
+  restarted.retrySpace();
+  await turns(100);
+  assert.deepEqual([restarted.full, restarted.segments], [false, 3]);
+  await closed(restarted);
+});
+
 test('WriteAheadLog is full when there is no space for a long record', async () => {
   const files = new FaultyFiles(new MemoryFiles());
   const { log } = await opened(files);

@@ -170,9 +170,7 @@ export class WriteAheadLog {
       // The process may have exited after installing a snapshot, but before recording that in the log.
       if (recovery.skips) log.skipThrough(options.coveredThrough);
       log.#firstWrite((writeError) => done(writeError, { log, recovered }));
-      if (recovery.replica === undefined) return;
-      log.#pool.refill();
-      log.#trimmer.remove();
+      if (recovery.replica !== undefined) log.#trimmer.remove();
     });
   }
 
@@ -315,9 +313,13 @@ export class WriteAheadLog {
     if (this.#buffer.add({ kind: 'start', number: 1 })) this.#durability.appended();
   }
 
-  /** Sets the disk space that the log leaves free. See `SegmentPool.holdBack`. */
+  /**
+   * Sets the disk space that the log leaves free. See `SegmentPool.holdBack`. After a restart, a missing
+   * spare is prepared only now, because it would otherwise take that space.
+   */
   holdBack(bytes: number): void {
     this.#pool.holdBack(bytes, this.#options.overwritesTakeSpace === true);
+    if (this.#phase === 'open') this.#pool.refill();
   }
 
   /** Retries allocating space if the log is full. */
