@@ -11,7 +11,7 @@ import type { Applier } from './apply/applier.ts';
 import { ApplyLoop } from './apply/apply-loop.ts';
 import { ContentChecks } from './apply/content-checks.ts';
 import { Availability } from './availability.ts';
-import { BoundedWaitingReads } from './reads/bounded-waiting-reads.ts';
+import { WaitingReads } from './blocking/waiting-reads.ts';
 import { ClientService } from './client-service.ts';
 import { UsageExchange } from './eviction/usage-exchange.ts';
 import { FlowMonitor } from './flow-monitor.ts';
@@ -206,7 +206,7 @@ interface RequestPaths {
   readonly memoryAgreement: MemoryAgreement;
   readonly proposer: Proposer;
   readonly pendingReads: PendingReads;
-  readonly waitingReads: BoundedWaitingReads;
+  readonly waitingReads: WaitingReads;
   readonly staleReads: StaleReads;
   readonly relay: MessageRelay;
   readonly flow: FlowControl;
@@ -235,7 +235,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     pendingWrites,
     quorumLossTimeoutMs,
   });
-  const waitingReads = new BoundedWaitingReads({
+  const waitingReads = new WaitingReads({
     store: () => applier.store,
     nowMs: () => clock.nowMs(),
     guard: readGuard,

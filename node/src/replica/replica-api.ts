@@ -142,9 +142,12 @@ export interface PeerQueryApi {
    * Calls `done` once, possibly before returning, and with undefined if the peer has not answered in time.
    */
   ask(peer: ReplicaId, words: readonly string[], done: (answer: readonly string[] | undefined) => void): void;
-  /** The server sets this function, which answers the queries of peers. */
-  answer: (words: readonly string[]) => readonly string[];
+  /** Sets the handler of the queries whose first word is `name`. Unknown queries get an empty answer. */
+  handle(name: string, handler: QueryHandler): void;
 }
+
+/** Takes the words after the name of a query, and returns the answer. */
+export type QueryHandler = (words: readonly string[]) => readonly string[];
 
 export interface Staleness {
   /** Reads see the state after this slot, possibly with some commands of the next slot. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { PeerQueryApi, PeerStatus } from '../replica/replica-api.ts';
+import type { PeerQueryApi, PeerStatus, QueryHandler } from '../replica/replica-api.ts';
 import { StoreReplica } from '../replica/testing/store-replica.ts';
 import { MasterAgreement } from './master-agreement.ts';
 
@@ -12,10 +12,8 @@ class Cluster {
   unready = 0;
   version = 5;
   #nowMs = 0;
-  readonly #nodes = new Map<
-    number,
-    { replica: StoreReplica; queries: PeerQueryApi; agreement: MasterAgreement }
-  >();
+  readonly #nodes = new Map<number, { replica: StoreReplica; agreement: MasterAgreement }>();
+  readonly #handlers = new Map<string, QueryHandler>();
   readonly #answers: (() => void)[] = [];
 
   constructor() {
@@ -26,15 +24,15 @@ class Cluster {
     const replica = new StoreReplica();
     const queries: PeerQueryApi = {
       peers: [],
-      answer: () => [],
+      handle: (name, handler) => this.#handlers.set(`${id} ${name}`, handler),
       ask: (peer, words, done) => {
-        const answer = this.#nodes.get(peer)?.queries.answer(words);
+        const answer = this.#handlers.get(`${peer} ${words[0]}`)?.(words.slice(1));
         this.#answers.push(() => done(answer));
       },
     };
     const sentinel = { masterAddress: undefined };
     const agreement = new MasterAgreement({ replica, queries, sentinel, clock: () => this.#nowMs });
-    this.#nodes.set(id, { replica, queries, agreement });
+    this.#nodes.set(id, { replica, agreement });
   }
 
   /** Lets three seconds pass, and returns the master of each replica, or its topology if it has none. */

@@ -36,12 +36,10 @@ export class MasterAgreement {
     this.#options = options;
     const { queries, sentinel, replica } = options;
     this.#named = sentinel?.masterAddress && fixedMaster(sentinel.masterAddress);
-    const answerOthers = queries.answer;
-    queries.answer = (words) => {
-      if (words[0] !== QUERY) return answerOthers(words);
+    queries.handle(QUERY, () => {
       const id = this.named(replica.status())?.id;
       return id === undefined ? [] : [String(id)];
-    };
+    });
   }
 
   /** Applies the local rules to the current status, and returns the resulting master. */

@@ -31,7 +31,7 @@ async function serve(
     masterName: 'm',
     agreement: new MasterAgreement({
       replica: new StoreReplica(),
-      queries: { peers: [], ask: () => {}, answer: () => [] },
+      queries: { peers: [], ask: () => {}, handle: () => {} },
       sentinel: { masterAddress: options.masterAddress },
       clock: () => performance.now(),
     }),

@@ -1,12 +1,16 @@
 /**
  * The reads of this replica's clients that block until a key changes: `XREAD` with `BLOCK`. They consume
  * nothing, so they need no entries in the log. Each replica retries its own reads after applying a change.
+ *
+ * These reads get the memory that the replicated waits leave, so they never affect how an entry applies.
  */
 import { commandByCode } from '../../kv/execution/registry.ts';
 import type { Context, WatchPlan } from '../../kv/declaration/command.ts';
 import { WRONG_TYPE } from '../../kv/error-replies.ts';
 import { qualifiedKey } from '../../kv/keyspace/qualified-key.ts';
-import { NULL_ARRAY } from '../../redis/reply.ts';
+import { refuseWait } from '../../kv/state/wait-limits.ts';
+import { unsharedWaitBytes } from '../../kv/state/waits.ts';
+import { type ErrorReply, NULL_ARRAY } from '../../redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import { WAIT_RETRY_MS, WAITING_READS_PER_TURN } from '../limits.ts';
 import { isQuorumFailure } from '../quorum-failures.ts';
@@ -53,6 +57,8 @@ export class WaitingReads {
   /** The reads to retry, because one of their keys has changed. */
   readonly #changed = new Set<WaitingRead>();
   #firstDeadlineMs = Number.POSITIVE_INFINITY;
+  /** The memory of all blocked reads. */
+  #bytes = 0;
 
   constructor(options: WaitingReadsOptions) {
     this.#options = options;
@@ -82,19 +88,28 @@ export class WaitingReads {
     const awaitsQuorum = !this.#options.availability.isCutOff;
     let state: 'new' | 'blocked' | 'gone' = 'new';
     let waiting: WaitingRead | undefined;
+    const bytes = unsharedWaitBytes(args, plan.keys);
     const leave = (): void => {
+      if (state === 'blocked') this.#bytes -= bytes;
       state = 'gone';
       if (waiting !== undefined) this.#forget(waiting);
+    };
+    const end = (token: number, outcome: Outcome): void => {
+      leave();
+      sink.settle(token, outcome);
     };
     const wrapped: ReplySink = {
       settle: (token, outcome) => {
         if (state === 'gone') return;
-        if (outcome === NULL_ARRAY) waiting = this.#begin(code, plan, sink, token);
-        else if (awaitsQuorum && isQuorumFailure(outcome))
-          this.#retries.push({ code, args, sink: wrapped, token });
-        else return sink.settle(token, outcome);
+        const blocks = outcome === NULL_ARRAY || (awaitsQuorum && isQuorumFailure(outcome));
+        if (waiting !== undefined || !blocks) return end(token, outcome);
+        const refusal = state === 'new' ? this.#refuseMemory(bytes) : undefined;
+        if (refusal !== undefined) return end(token, refusal);
+        if (outcome === NULL_ARRAY) waiting = this.#begin(code, plan, wrapped, token);
+        else this.#retries.push({ code, args, sink: wrapped, token });
         if (state === 'blocked') return;
         state = 'blocked';
+        this.#bytes += bytes;
         sink.beginWait?.(token, leave);
       },
       takeSteps: (token, read) => state !== 'gone' && sink.takeSteps?.(token, read) === true,
@@ -102,6 +117,11 @@ export class WaitingReads {
       sinceMs: (token) => sink.sinceMs?.(token) ?? Number.POSITIVE_INFINITY,
     };
     return wrapped;
+  }
+
+  #refuseMemory(bytes: number): ErrorReply | undefined {
+    const { state } = this.#store();
+    return refuseWait(state, state.waits.bytes + this.#bytes, bytes);
   }
 
   /** Retries and times out reads. Called in every turn, after applying. Returns true if work remains. */
@@ -152,8 +172,8 @@ export class WaitingReads {
     return read;
   }
 
+  /** The sink from `wrapSink` forgets the read. */
   #answer(read: WaitingRead, outcome: Outcome): void {
-    this.#forget(read);
     read.sink.settle(read.token, outcome);
   }
 

@@ -26,14 +26,12 @@ export class MemoryUpdates {
     const { memory, peerQueries, memoryAgreement } = options;
     this.#options = options;
     this.#initialBytes = memory.limitBytes;
-    const answerOthers = peerQueries.answer;
-    peerQueries.answer = (words) => {
-      if (words[0] !== QUERY) return answerOthers(words);
-      const [peer = 0, scriptMemory = 0, dataMemory = 0] = words.slice(1).map(Number);
+    peerQueries.handle(QUERY, (words) => {
+      const [peer = 0, scriptMemory = 0, dataMemory = 0] = words.map(Number);
       if ([peer, scriptMemory, dataMemory].every((each) => Number.isSafeInteger(each) && each > 0))
         memoryAgreement.note(peer, { scriptMemory, dataMemory });
       return [];
-    };
+    });
   }
 
   /**

@@ -8,7 +8,7 @@ import type { ReplicaId } from '../../paxos/ballot.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { QUERY_MS_MAX } from '../limits.ts';
-import type { PeerQueryApi } from '../replica-api.ts';
+import type { PeerQueryApi, QueryHandler } from '../replica-api.ts';
 import type { Outbox } from './outbox.ts';
 
 type Core = Pick<Paxos, 'patientMs'> & { readonly configurations: { readonly version: number } };
@@ -20,7 +20,7 @@ interface OpenQuery {
 }
 
 export class PeerQueries implements PeerQueryApi {
-  answer: PeerQueryApi['answer'] = () => [];
+  readonly #handlers = new Map<string, QueryHandler>();
   readonly #core: Core;
   readonly #outbox: Pick<Outbox, 'send'>;
   readonly #connected: ReadonlySet<ReplicaId>;
@@ -50,8 +50,16 @@ export class PeerQueries implements PeerQueryApi {
     else done(undefined);
   }
 
+  handle(name: string, handler: QueryHandler): void {
+    this.#handlers.set(name, handler);
+  }
+
+  #answer([name = '', ...words]: readonly string[]): readonly string[] {
+    return this.#handlers.get(name)?.(words) ?? [];
+  }
+
   receive(peer: ReplicaId, { kind, id, words }: QueryMessage): void {
-    if (kind === 'query') this.#outbox.send(peer, { kind: 'answer', id, words: this.answer(words) });
+    if (kind === 'query') this.#outbox.send(peer, { kind: 'answer', id, words: this.#answer(words) });
     else if (this.#open.get(id)?.peer === peer) this.#end(id, words);
   }
 

@@ -32,8 +32,7 @@ export class ClusterClients {
   constructor(clock: () => number, queries: PeerQueryApi = withoutPeers()) {
     this.local = new LocalClients(clock);
     this.#queries = queries;
-    const answerOthers = queries.answer;
-    queries.answer = (words) => this.#answer(words) ?? answerOthers(words);
+    this.#handleQueries();
   }
 
   /**
@@ -74,32 +73,21 @@ export class ClusterClients {
     else this.#count(['unblock', String(id), how], true, done);
   }
 
-  #answer([query, ...words]: readonly string[]): readonly string[] | undefined {
-    switch (query) {
-      case 'list': {
-        const { text, lastId } = this.local.page(
-          filterOfWords(words.slice(1)),
-          Number(words[0]),
-          CLIENT_PAGE_BYTES,
-        );
-        return lastId === undefined ? [text] : [text, String(lastId)];
-      }
-      case 'lines':
-        return [words.map((id) => this.local.line(Number(id))).join('')];
-      case 'kill': {
-        const handles = this.local.matching(filterOfWords(words));
-        for (const handle of handles) handle.kill();
-        return handles.length === 0 ? [] : [String(handles.length)];
-      }
-      case 'unblock': {
-        const id = Number(words[0]);
-        return this.local.has(id)
-          ? [String(this.local.unblock(id, words[1] === 'error' ? 'error' : 'timeout'))]
-          : [];
-      }
-      default:
-        return undefined;
-    }
+  #handleQueries(): void {
+    const { local } = this;
+    this.#queries.handle('list', ([afterId, ...filter]) => {
+      const { text, lastId } = local.page(filterOfWords(filter), Number(afterId), CLIENT_PAGE_BYTES);
+      return lastId === undefined ? [text] : [text, String(lastId)];
+    });
+    this.#queries.handle('lines', (ids) => [ids.map((id) => local.line(Number(id))).join('')]);
+    this.#queries.handle('kill', (filter) => {
+      const handles = local.matching(filterOfWords(filter));
+      for (const handle of handles) handle.kill();
+      return handles.length === 0 ? [] : [String(handles.length)];
+    });
+    this.#queries.handle('unblock', ([id, how]) =>
+      local.has(Number(id)) ? [String(local.unblock(Number(id), how === 'error' ? 'error' : 'timeout'))] : [],
+    );
   }
 
   #collectFor(type: string | undefined, listeners: readonly TextListener[]): void {
@@ -163,5 +151,5 @@ export class ClusterClients {
 }
 
 function withoutPeers(): PeerQueryApi {
-  return { peers: [], ask: (_peer, _words, done) => done(undefined), answer: () => [] };
+  return { peers: [], ask: (_peer, _words, done) => done(undefined), handle: () => undefined };
 }

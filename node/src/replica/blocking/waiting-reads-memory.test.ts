@@ -5,14 +5,14 @@ import { Caller } from '../../kv/testing/caller.ts';
 import { queued } from '../../kv/testing/commands.arbitrary.ts';
 import { ErrorReply, NULL_ARRAY } from '../../redis/reply.ts';
 import type { Outcome } from '../replica-api.ts';
-import { BoundedWaitingReads } from './bounded-waiting-reads.ts';
-import { ReadGuard } from './read-guard.ts';
+import { ReadGuard } from '../reads/read-guard.ts';
+import { WaitingReads } from './waiting-reads.ts';
 
 test('blocked reads are refused at the memory limit, until others leave or are answered', () => {
   const caller = new Caller();
   // Half of this holds two reads of about 1,200 bytes.
   setScriptMemory(caller.store.state, 6_000);
-  const reads = new BoundedWaitingReads({
+  const reads = new WaitingReads({
     store: () => caller.store,
     nowMs: () => 0,
     guard: new ReadGuard(),
