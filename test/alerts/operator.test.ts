@@ -23,8 +23,8 @@ const PROGRAM = path.join(import.meta.dirname, '../../operator/src/main.ts');
 const MANY = 100_000;
 /** A real API server sends a bookmark every minute. */
 const BOOKMARK_MS = 1_000;
-/** More clusters than the operator reconciles at a time, so that the others queue up. */
-const CLUSTERS = 40;
+/** The operator reconciles 32 clusters at a time, and the alert needs more than 10 in its queue. */
+const CLUSTERS = 64;
 const CREATION_INTERVAL_MS = 1_000;
 const SPEC = { replicas: 1, storage: { size: '1Gi' } };
 

@@ -167,15 +167,19 @@ async function whenAClientGoesTooFar(scene: DashboardScene): Promise<void> {
   await once(deaf, 'data');
   deaf.pause();
   const publisher = await RespConnection.open(redisPort);
-  for (let count = 0; count < UNREAD_MESSAGES; count += 1)
-    assert.match((await publisher.ask('PUBLISH', 'news', 'v'.repeat(LARGE_BYTES))) ?? '', /^:/);
-  publisher.close();
-  await scene.showsOf(
+  const publish = async (): Promise<void> => {
+    for (let count = 0; count < UNREAD_MESSAGES; count += 1)
+      assert.match((await publisher.ask('PUBLISH', 'news', 'v'.repeat(LARGE_BYTES))) ?? '', /^:/);
+  };
+  // The panel shows the closure only for one window, which can end before the last message is published.
+  const shown = scene.showsOf(
     CLUSTER,
     'Closed or refused connections',
     { reason: 'slow-subscriber' },
     (count) => count > 0,
   );
+  await Promise.all([publish(), shown]);
+  publisher.close();
   deaf.destroy();
 }
 
