@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import {
+  appendFileSync,
   closeSync,
   fsyncSync,
   mkdirSync,
@@ -12,6 +13,8 @@ import {
   openSync,
   rmdirSync,
   rmSync,
+  statfsSync,
+  symlinkSync,
   truncateSync,
   writeFileSync,
   writeSync,
@@ -21,9 +24,11 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { THOROUGH_ONLY } from '../../node/src/testing/thorough.ts';
+import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { allAccept, allRefuse } from '../testing/refused-writes.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
+import { asSeenByLeader } from '../testing/sick-disks.ts';
 
 /** Three replicas hold two segments of 32 MiB each, which leaves room for a few more. */
 const DISK_MIB = 300;
@@ -147,6 +152,44 @@ test(
     );
     await cluster.assertSameState();
     for (const client of clients) client.close();
+  },
+);
+
+test(
+  'the follower whose disk filled up first votes again when all disks are full',
+  THOROUGH_ONLY,
+  async (t) => {
+    const disks = [0, 1, 2].flatMap(() => smallDisk(t, 600) ?? []);
+    if (disks.length === 0) return t.skip('a file system can not be mounted here');
+    const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-cluster-'));
+    for (const [index, disk] of disks.entries()) {
+      mkdirSync(path.join(disk, 'data'));
+      symlinkSync(path.join(disk, 'data'), path.join(directory, `replica-${index}`));
+    }
+    const cluster = await RealCluster.start(t, 3, { directory });
+    const leader = await cluster.leader();
+    const first = (leader + 1) % 3;
+    const client = await open(cluster, leader);
+    const value = 'v'.repeat(2 ** 20);
+    let keys = 0;
+    // Ballast leaves these disks enough for a segment, but not for a snapshot.
+    const add = (tight: string[]) => {
+      for (const disk of tight) {
+        const { bavail, bsize } = statfsSync(disk);
+        appendFileSync(path.join(disk, 'ballast'), Buffer.alloc(Math.max(0, bavail * bsize - 50 * 2 ** 20)));
+      }
+      return client.ask('SET', `key ${(keys += 1)}`, value);
+    };
+    // One log is full when its fifth segment begins, and the others when their sixth begins.
+    while (keys < 110) assert.equal(await add([]), '+OK\r\n');
+    while (keys < 148) assert.equal(await add(disks.slice(first, first + 1)), '+OK\r\n');
+    await poll('writes are refused', async () => (await add(disks))?.startsWith('-MISCONF '));
+    assert.equal(await client.ask('DEL', 'key 1'), ':1\r\n');
+    await poll('it has caught up', async () => (await asSeenByLeader(cluster, first)).lagSlots === 0);
+    assert.equal(await client.ask('FLUSHALL'), '+OK\r\n');
+    await allAccept(cluster);
+    await cluster.assertSameState();
+    client.close();
   },
 );
 

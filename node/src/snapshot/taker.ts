@@ -208,7 +208,8 @@ export class SnapshotTaker {
     const nextBytes = applier.store.quota.usedBytes + SNAPSHOT_MARGIN_BYTES;
     const missingBytes = this.#current === undefined ? 0 : nextBytes - this.#current.writer.bytes;
     const freedBytes = this.#current === undefined ? 0 : (snapshots.newest?.bytes ?? 0);
-    log.holdBack(nextBytes + Math.max(0, missingBytes - freedBytes));
+    const isIdle = this.#current === undefined && (this.#failuresInRow > 0 || this.#grownBytes === 0);
+    log.holdBack(nextBytes + Math.max(0, missingBytes - freedBytes), isIdle);
   }
 
   /** Returns how much the log must grow before a snapshot is due. */

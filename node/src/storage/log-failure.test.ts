@@ -69,6 +69,34 @@ test('a restart does not give the log the space that is reserved for a snapshot'
   await closed(restarted);
 });
 
+test('waiting records may borrow two segments from the space for a snapshot, while that is idle', async () => {
+  const files = new FaultyFiles(new MemoryFiles());
+  const snapshotBytes = 10 * SEGMENT_BYTES;
+  files.freeBytes = (done) => done(undefined, snapshotBytes);
+  const { log } = await opened(files);
+  await turns(100);
+  const segmentsAfter = async (given: { slots?: number[]; isIdle?: boolean; mayBorrow?: boolean }) => {
+    const { slots = [], isIdle = true, mayBorrow = true } = given;
+    log.holdBack(snapshotBytes, isIdle);
+    for (const slot of slots) log.append(entry(slot, 'v'.repeat(SEGMENT_BYTES * 0.75)));
+    log.flush();
+    await turns(200);
+    log.retrySpace(mayBorrow);
+    await turns(200);
+    assert.equal(log.full, true);
+    return log.segments;
+  };
+  await appended(log, [entry(1, 'v'.repeat(SEGMENT_BYTES * 0.75))]);
+  assert.equal(await segmentsAfter({ slots: [2] }), 2);
+  assert.equal(await segmentsAfter({ slots: [3], isIdle: false }), 2);
+  assert.equal(await segmentsAfter({ mayBorrow: false }), 2);
+  assert.equal(await segmentsAfter({}), 3);
+  await durable(log);
+  assert.equal(await segmentsAfter({ slots: [4] }), 4);
+  assert.equal(await segmentsAfter({ slots: [5] }), 4);
+  await closed(log);
+});
+
 test('WriteAheadLog is full when there is no space for a long record', async () => {
   const files = new FaultyFiles(new MemoryFiles());
   const { log } = await opened(files);

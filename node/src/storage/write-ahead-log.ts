@@ -99,6 +99,7 @@ export class WriteAheadLog {
   #end: number;
   #sequence: number;
   readonly #pool: SegmentPool;
+  #isReserveIdle = false;
   readonly #trimmer: LogTrimmer;
 
   readonly #buffer = new WriteBuffer();
@@ -315,16 +316,22 @@ export class WriteAheadLog {
 
   /**
    * Sets the disk space that the log leaves free. See `SegmentPool.holdBack`. After a restart, a missing
-   * spare is prepared only now, because it would otherwise take that space.
+   * spare is prepared only now, because it would otherwise take that space. `isIdle` is true while no
+   * snapshot could use the space to shorten the log.
    */
-  holdBack(bytes: number): void {
+  holdBack(bytes: number, isIdle = false): void {
+    this.#isReserveIdle = isIdle;
     this.#pool.holdBack(bytes, this.#options.overwritesTakeSpace === true);
     if (this.#phase === 'open') this.#pool.refill();
   }
 
-  /** Retries allocating space if the log is full. */
-  retrySpace(): void {
-    this.#pool.retry();
+  /**
+   * Retries allocating space if the log is full. With `mayBorrow`, records that wait for a segment may get it
+   * from the space that is held back, if that is idle.
+   */
+  retrySpace(mayBorrow = false): void {
+    const isWaiting = this.#writing === undefined && this.exhausted && !this.#buffer.isEmpty;
+    this.#pool.retry(mayBorrow && this.#isReserveIdle && isWaiting);
     if (this.#phase === 'open') this.#writer.retry();
   }
 

@@ -74,7 +74,9 @@ export class DiskMonitor implements LogSpace {
     }
     if (nowMs - this.#retriedAtMs < SPACE_RETRY_MS) return;
     this.#retriedAtMs = nowMs;
-    log.retrySpace();
+    // The disk that filled up first lacks the last entries. Once the data has stopped growing, a little more
+    // space lets this replica vote again, and receive the deletions that free its disk.
+    log.retrySpace(this.#lacksQuorumWithSpace && this.#core.role !== 'leader');
     if (this.#core.configurations.version < SINCE.fullDisks) return;
     for (const id of this.#members) if (id !== self) this.#outbox.send(id, { kind: 'full' });
   }

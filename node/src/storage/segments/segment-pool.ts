@@ -13,6 +13,8 @@ const PREPARED_SEGMENTS = 2;
  * A spare is filled at least this many times as fast as the log grows, because renaming it takes time too.
  */
 const LEAD = 2;
+/** Disks of equal size fill up within about this many segments of each other. */
+const BORROWED_SEGMENTS_MAX = 2;
 
 export class SegmentPool {
   readonly #files: Files;
@@ -58,6 +60,9 @@ export class SegmentPool {
 
   /** The disk space that must stay free when a segment is created. */
   #heldBackBytes = 0;
+  /** The segments that were taken from that space since there was last room for one beside it. */
+  #borrowed = 0;
+  #isBorrowing = false;
 
   /**
    * Sets the disk space that must stay free when a segment is created. It is the room for one snapshot,
@@ -121,20 +126,24 @@ export class SegmentPool {
     this.#bytes -= bytes;
   };
 
-  /** Tries again to prepare a segment after a shortage. */
-  retry(): void {
-    if (this.#shortage !== undefined && !this.#busy) this.#make(this.#wantedBytes);
+  /** Tries again to prepare a segment after a shortage, optionally in the space that is held back. */
+  retry(mayBorrow: boolean): void {
+    if (this.#shortage === undefined || this.#busy) return;
+    this.#make(this.#wantedBytes, mayBorrow && this.#borrowed < BORROWED_SEGMENTS_MAX);
   }
 
   /** Prepares a spare, or extends the existing one to the required size. */
-  #make(bytes: number): void {
+  #make(bytes: number, mayBorrow = false): void {
     this.#busy = true;
     this.#wantedBytes = bytes;
     if (this.#heldBackBytes === 0) return this.#prepare(bytes);
     this.#files.freeBytes((error, free) => {
       if (error !== undefined) return this.#made(error, 0);
       const growth = bytes - (this.#spares[0]?.bytes ?? 0);
-      if (free < growth + this.#heldBackBytes) return this.#made(heldBack(), 0);
+      this.#isBorrowing = free < growth + this.#heldBackBytes;
+      // Some space always remains, for the small snapshot that follows a large deletion.
+      const canBorrow = mayBorrow && free >= growth + this.#segmentBytes / 2;
+      if (this.#isBorrowing && !canBorrow) return this.#made(heldBack(), 0);
       this.#prepare(bytes);
     });
   }
@@ -159,7 +168,10 @@ export class SegmentPool {
 
   #made(error: Error | undefined, bytes: number): void {
     this.#busy = false;
-    if (error === undefined) this.#bytes += bytes;
+    if (error === undefined) {
+      this.#bytes += bytes;
+      this.#borrowed = this.#isBorrowing ? this.#borrowed + 1 : 0;
+    }
     const isShort = error !== undefined && isOutOfSpace(error);
     this.#shortage = isShort ? error : undefined;
     this.#ready(isShort ? undefined : error);
