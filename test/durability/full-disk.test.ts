@@ -93,6 +93,12 @@ function fillWith(ballast: string): void {
   closeSync(descriptor);
 }
 
+/** Adds ballast in small steps, because a replica may be writing to the disk too. */
+function leaveFree(disk: string, mebibytes: number): void {
+  for (let free = statfsSync(disk); free.bavail * free.bsize > mebibytes * 2 ** 20; free = statfsSync(disk))
+    appendFileSync(path.join(disk, 'ballast'), Buffer.alloc(2 ** 20));
+}
+
 async function open(cluster: RealCluster, index: number): Promise<RespConnection> {
   return await RespConnection.open(cluster.address(index).redisPort);
 }
@@ -174,10 +180,7 @@ test(
     let keys = 0;
     // Ballast leaves these disks enough for a segment, but not for a snapshot.
     const add = (tight: string[]) => {
-      for (const disk of tight) {
-        const { bavail, bsize } = statfsSync(disk);
-        appendFileSync(path.join(disk, 'ballast'), Buffer.alloc(Math.max(0, bavail * bsize - 50 * 2 ** 20)));
-      }
+      for (const disk of tight) leaveFree(disk, 50);
       return client.ask('SET', `key ${(keys += 1)}`, value);
     };
     // One log is full when its fifth segment begins, and the others when their sixth begins.

@@ -110,6 +110,11 @@ export class SnapshotTaker {
   #taken = 0;
   #lastDurationMs: number | undefined;
   #failuresInRow = 0;
+  /**
+   * The data size of the last snapshot that began since the log became full. Until the data shrinks, another
+   * snapshot would not help either.
+   */
+  #triedDataBytes = Infinity;
 
   /** `grownBytes` is the size of the log after the newest snapshot, at startup. */
   constructor(parts: SnapshotParts, everyBytes: number, grownBytes: number, onTaken: (slot: Slot) => void) {
@@ -208,7 +213,9 @@ export class SnapshotTaker {
     const nextBytes = applier.store.quota.usedBytes + SNAPSHOT_MARGIN_BYTES;
     const missingBytes = this.#current === undefined ? 0 : nextBytes - this.#current.writer.bytes;
     const freedBytes = this.#current === undefined ? 0 : (snapshots.newest?.bytes ?? 0);
-    const isIdle = this.#current === undefined && (this.#failuresInRow > 0 || this.#grownBytes === 0);
+    if (!log.full) this.#triedDataBytes = Infinity;
+    const wasTried = nextBytes >= this.#triedDataBytes;
+    const isIdle = this.#current === undefined && (wasTried || this.#grownBytes === 0);
     log.holdBack(nextBytes + Math.max(0, missingBytes - freedBytes), isIdle);
   }
 
@@ -265,6 +272,7 @@ export class SnapshotTaker {
       piece,
     };
     this.#current = current;
+    this.#triedDataBytes = current.dataBytes;
     this.#unwritten = undefined;
     snapshots.create(slot, (error, part) => {
       if (error !== undefined) this.#failed(current, undefined, error);

@@ -69,6 +69,23 @@ test('a restart does not give the log the space that is reserved for a snapshot'
   await closed(restarted);
 });
 
+test('a log that has used up its last segment can be opened again without space', async () => {
+  const files = new FaultyFiles(new MemoryFiles());
+  const segmentBytes = 256 * 1024;
+  const { log } = await opened(files, { segmentBytes });
+  await turns(100);
+  files.fail = (operation, name) => (operation === 'write' && name.endsWith('.new') ? 'ENOSPC' : undefined);
+  for (const slot of [1, 2]) await appended(log, [entry(slot, 'v'.repeat(segmentBytes - 2048))]);
+  await turns(100);
+  for (let slot = 3; slot < 100; slot += 1) log.append(entry(slot, ''));
+  log.flush();
+  await turns(100);
+  await closed(log);
+  const again = await opened(files, { segmentBytes });
+  assert.ok(again.recovered.entries.length > 2);
+  await closed(again.log);
+});
+
 test('waiting records may borrow two segments from the space for a snapshot, while that is idle', async () => {
   const files = new FaultyFiles(new MemoryFiles());
   const snapshotBytes = 10 * SEGMENT_BYTES;

@@ -72,6 +72,8 @@ const PREAMBLE_BYTES_MAX = 256;
 
 /** The share of a segment that a leader's proposals must leave unused while the disk is full. */
 const RESERVED_SHARE = 1 / 16;
+/** The share of a segment that a full log leaves unused, so that the replica can still record its starts. */
+const START_RECORDS_SHARE = 1 / 256;
 /**
  * The memory overhead of a record: the decoded entry and its waiters. Measured with values of 60 to 1,000
  * bytes.
@@ -359,7 +361,7 @@ export class WriteAheadLog {
     const current = this.#current;
     const ownBytes = BATCH_RECORD_BYTES + (this.#startDue ? START_RECORD_BYTES : 0);
     const needed = batchStart(this.#end) + ownBytes + this.#buffer.bytes;
-    if (current !== undefined && needed <= current.bytes) {
+    if (current !== undefined && needed <= this.#usableBytes(current)) {
       this.#writeBatch(current, new WriteBatch(current.number, this.#end));
       return;
     }
@@ -368,9 +370,13 @@ export class WriteAheadLog {
     else if (current !== undefined && this.full) this.#writeWhatFits(current);
   }
 
+  #usableBytes({ bytes }: Segment): number {
+    return this.full ? bytes - this.#options.segmentBytes * START_RECORDS_SHARE : bytes;
+  }
+
   /** The next segment is not ready, so the buffered records that fit are written without the rest. */
   #writeWhatFits(current: Segment): void {
-    const room = current.bytes - batchStart(this.#end) - BATCH_RECORD_BYTES;
+    const room = this.#usableBytes(current) - batchStart(this.#end) - BATCH_RECORD_BYTES;
     const { firstBytes } = this.#buffer;
     if (firstBytes > 0 && firstBytes <= room) {
       this.#writeBatch(current, new WriteBatch(current.number, this.#end));
@@ -383,6 +389,8 @@ export class WriteAheadLog {
    */
   #begin(segment: Segment): void {
     const { number } = segment;
+    // See `holdBack`.
+    const isRestarting = this.#current !== undefined && this.#onFirstWrite !== undefined;
     if (this.#current !== undefined) {
       this.#retire(this.#current);
       this.#trimmer.filled(this.#current);
@@ -392,7 +400,7 @@ export class WriteAheadLog {
     this.#startDue = true;
     for (const record of this.#preamble.records()) batch.add(record);
     this.#writeBatch(segment, batch);
-    if (this.#phase === 'open') this.#pool.refill();
+    if (this.#phase === 'open' && !isRestarting) this.#pool.refill();
   }
 
   #writeBatch(segment: Segment, batch: WriteBatch): void {
@@ -400,7 +408,7 @@ export class WriteAheadLog {
     if (start !== undefined) batch.add(start);
     this.#startDue = false;
     const firstOffset = batch.end;
-    const buffered = this.#buffer.take(segment.bytes - batch.end);
+    const buffered = this.#buffer.take(this.#usableBytes(segment) - batch.end);
     for (const record of buffered.records) batch.add(record);
     for (const write of buffered.writes) this.#preamble.note(write);
     // The mark is written only after all earlier records, because it must never be on disk without its
