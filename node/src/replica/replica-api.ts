@@ -53,6 +53,13 @@ export interface ReplySink {
    * no outcome follows. While `isTaking` returns true, an element may be on its way to the client.
    */
   readonly beginWait?: (token: number, leave: () => void, isTaking?: () => boolean) => void;
+  /** Returns how long a blocking command had waited before its connection was resumed. */
+  readonly blockedMs?: (token: number) => number;
+  /**
+   * Called when `XREAD` has found nothing and blocks, with its arguments after `$` has been resolved. They
+   * are wrapped like those of the request, and end with the ids.
+   */
+  readonly noteResolved?: (token: number, args: readonly string[]) => void;
   /**
    * Called for a read that runs in steps. If it returns true, the server runs the steps itself, and replies
    * with their result instead of the outcome that follows.

@@ -1,0 +1,79 @@
+/**
+ * The sessions of resumable connections, as a server sees them. A request is identified by its *position*,
+ * the offset of its end in the input of its connection. Any callback may run before its call returns.
+ */
+import type { Failure, ReplySink } from '../replica-api.ts';
+
+export interface Attachment {
+  /** The id of the gateway, which is a hash of its key. */
+  readonly gateway: string;
+  readonly connection: number;
+  readonly attempt: number;
+  readonly user: string;
+  /** Only a new session uses it. */
+  readonly clientId: number;
+  /** How long the gateway lets a request wait for a quorum. */
+  readonly timeoutMs: number;
+  /**
+   * `open` creates a session, and replaces one of the same or an earlier attempt. `resume` needs a session of
+   * the same user and an earlier attempt.
+   */
+  readonly mode: 'open' | 'resume';
+  /** The gateway has the replies up to this position. */
+  readonly answered: number;
+}
+
+/** Explains why a connection cannot use its session. */
+export class SessionLoss {
+  /**
+   * `moved` means that a later attempt has the session. `ended` is final: the session is gone, it belongs to
+   * another user, the replay does not match it, or there is no room for another session.
+   */
+  readonly kind: 'moved' | 'ended';
+  readonly reason: string;
+  constructor(kind: 'moved' | 'ended', reason: string) {
+    this.kind = kind;
+    this.reason = reason;
+  }
+}
+
+export interface AttachedSession {
+  readonly clientId: number;
+  /** The position of the last request that had been executed at the attachment, or `answered` if higher. */
+  readonly executed: number;
+  /** The positions after `answered` whose replies were kept at the attachment, in ascending order. */
+  readonly keptPositions: readonly number[];
+  /** Called at most once, and never after `end` or `detach`. Unanswered requests fail after the call. */
+  onLost: ((loss: SessionLoss) => void) | undefined;
+  /**
+   * Like `ReplicaApi.write`, for writes and logged reads, whose positions must increase. A position up to
+   * `executed` gets its kept reply; if there is none, the session is lost.
+   *
+   * Requests run and are settled in order. After a `Failure`, every later request fails too, and the
+   * connection must be resumed. After any other outcome that is not kept, later requests wait until `confirm`
+   * has covered it. Nothing may follow a blocking command until that is settled or has left its wait.
+   */
+  write(position: number, code: number, args: readonly string[], sink: ReplySink, token: number): void;
+  /** Whether a resumption would get the same reply. It is valid while the request's sink is being settled. */
+  isKept(position: number): boolean;
+  /** Reports that the gateway has the replies up to `position`. */
+  confirm(position: number): void;
+  /** Ends the session for good, even if it has moved. `done` gets a failure if that is not certain. */
+  end(done?: (failure: Failure | undefined) => void): void;
+  /** Leaves the session for a resumption. As after `end`, unanswered requests fail. */
+  detach(): void;
+}
+
+/** The first and the last number of consecutive connections. */
+export type ConnectionRange = readonly [first: number, last: number];
+
+export interface SessionsApi {
+  attach(attachment: Attachment, done: (outcome: AttachedSession | SessionLoss | Failure) => void): void;
+  /**
+   * Keeps a gateway's sessions alive, and ends those up to `highestConnection` that are not in `liveRanges`,
+   * which must be ascending. Like `endGateway`, it writes nothing to the log for an unknown gateway.
+   */
+  renew(gateway: string, highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
+  /** Ends all sessions of a gateway that has stopped. */
+  endGateway(gateway: string): void;
+}
