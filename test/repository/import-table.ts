@@ -40,6 +40,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/lua': ['node/src/liveness/progress-counter.ts'],
   // What Redis defines, and both servers and clients need: replies, numbers, patterns.
   'node/src/redis': [],
+  'node/src/gateway-protocol': [],
   'node/src/kv': ['node/src/kv/', 'node/src/redis/'],
   // The layers of kv, from the bottom up. The row above applies to the store, which assembles them.
   'node/src/kv/heap': [],
@@ -354,6 +355,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The servers for clients and operators.
   'node/src/resp': [
+    'node/src/gateway-protocol/',
     'node/lib/addresses.ts',
     'type node/src/snapshot/backup.ts',
     'node/src/flow/',

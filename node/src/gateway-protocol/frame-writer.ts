@@ -1,0 +1,176 @@
+/** Encodes frames. A writer collects the frames of one turn, so that they go out in one write. */
+import {
+  type Checkpoint,
+  type ConnectionRange,
+  FRAME_TYPE,
+  type GatewayFrames,
+  type LinkStatus,
+  type Opening,
+  OUTPUT_FLAG,
+  type ReplicaFrames,
+  STATUS_FLAG,
+} from './frames.ts';
+import { PAYLOAD_BYTES_MAX } from './limits.ts';
+
+class FrameWriter {
+  readonly #onFirstFrame: () => void;
+  #pending = '';
+
+  /** `onFirstFrame` is called when the writer stops being empty. It should schedule a call of `take`. */
+  constructor(onFirstFrame: () => void = () => undefined) {
+    this.#onFirstFrame = onFirstFrame;
+  }
+
+  get pendingBytes(): number {
+    return this.#pending.length;
+  }
+
+  /** Returns the frames that were written since the last call, with one character per byte. */
+  take(): string {
+    const pending = this.#pending;
+    this.#pending = '';
+    return pending;
+  }
+
+  credit(stream: number, bytes: number): void {
+    this.frame(FRAME_TYPE.credit, number(stream) + number(bytes));
+  }
+
+  protected frame(type: number, body: string): void {
+    const wasEmpty = this.#pending.length === 0;
+    const { length } = body;
+    this.#pending += String.fromCharCode(type, length & 255, (length >>> 8) & 255, length >>> 16) + body;
+    if (wasEmpty) this.#onFirstFrame();
+  }
+}
+
+/** Writes the frames that a gateway sends. */
+export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
+  open(stream: number, opening: Opening): void {
+    const { connection, attempt, replayFrom, answered, blockedMs, remoteAddress, localAddress, state } =
+      opening;
+    const numbers = [stream, connection, attempt, replayFrom, answered, blockedMs].map(number).join('');
+    this.frame(FRAME_TYPE.open, numbers + text(remoteAddress) + text(localAddress) + text(state));
+  }
+
+  data(stream: number, confirmed: number, bytes: string): void {
+    const fields = number(stream) + number(confirmed);
+    let start = 0;
+    do {
+      this.frame(FRAME_TYPE.data, fields + bytes.slice(start, start + PAYLOAD_BYTES_MAX));
+      start += PAYLOAD_BYTES_MAX;
+    } while (start < bytes.length);
+  }
+
+  confirm(stream: number, confirmed: number): void {
+    this.frame(FRAME_TYPE.confirm, number(stream) + number(confirmed));
+  }
+
+  finish(stream: number): void {
+    this.frame(FRAME_TYPE.finish, number(stream));
+  }
+
+  drain(stream: number): void {
+    this.frame(FRAME_TYPE.drain, number(stream));
+  }
+
+  abandon(stream: number): void {
+    this.frame(FRAME_TYPE.abandon, number(stream));
+  }
+
+  close(stream: number): void {
+    this.frame(FRAME_TYPE.close, number(stream));
+  }
+
+  renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void {
+    const ranges = list(liveRanges, ([first, last]) => number(first) + number(last));
+    this.frame(FRAME_TYPE.renew, number(highestConnection) + ranges);
+  }
+
+  ping(): void {
+    this.frame(FRAME_TYPE.ping, '');
+  }
+
+  goodbye(): void {
+    this.frame(FRAME_TYPE.goodbye, '');
+  }
+}
+
+/** Writes the frames that a replica sends. */
+export class ReplicaFrameWriter extends FrameWriter implements ReplicaFrames {
+  output(stream: number, bytes: string, checkpoint: Checkpoint | undefined): void {
+    let rest = bytes;
+    for (; rest.length > PAYLOAD_BYTES_MAX; rest = rest.slice(PAYLOAD_BYTES_MAX))
+      this.output(stream, rest.slice(0, PAYLOAD_BYTES_MAX), undefined);
+    const fields = checkpoint === undefined ? '\0' : checkpointFields(checkpoint);
+    this.frame(FRAME_TYPE.output, number(stream) + fields + rest);
+  }
+
+  attached(stream: number): void {
+    this.frame(FRAME_TYPE.attached, number(stream));
+  }
+
+  detach(stream: number, reason: string): void {
+    this.frame(FRAME_TYPE.detach, number(stream) + text(reason));
+  }
+
+  end(stream: number, reason: string): void {
+    this.frame(FRAME_TYPE.end, number(stream) + text(reason));
+  }
+
+  status(status: LinkStatus): void {
+    const { leader, ballot, members } = status;
+    const flags =
+      (status.isServing ? STATUS_FLAG.isServing : 0) |
+      (status.hasQuorum ? STATUS_FLAG.hasQuorum : 0) |
+      (leader === undefined ? 0 : STATUS_FLAG.hasLeader) |
+      (members === undefined ? 0 : STATUS_FLAG.hasMembers);
+    const fields = [
+      String.fromCharCode(flags),
+      number(status.id),
+      text(status.cluster),
+      number(status.version),
+      leader === undefined ? '' : number(leader),
+      number(ballot.round),
+      number(ballot.replica),
+      list(status.busyPeers, number),
+      members === undefined
+        ? ''
+        : list(members, ({ id, host, port }) => number(id) + text(host) + number(port)),
+    ];
+    this.frame(FRAME_TYPE.status, fields.join(''));
+  }
+}
+
+function checkpointFields(checkpoint: Checkpoint): string {
+  const { state } = checkpoint;
+  const flags =
+    OUTPUT_FLAG.hasCheckpoint |
+    (state === undefined ? 0 : OUTPUT_FLAG.hasState) |
+    (checkpoint.wantsConfirmation ? OUTPUT_FLAG.wantsConfirmation : 0) |
+    (checkpoint.isBlocked ? OUTPUT_FLAG.isBlocked : 0) |
+    (checkpoint.isPinned ? OUTPUT_FLAG.isPinned : 0) |
+    (checkpoint.isResumable ? OUTPUT_FLAG.isResumable : 0);
+  const fields = String.fromCharCode(flags) + number(checkpoint.replayFrom) + number(checkpoint.answered);
+  return state === undefined ? fields : fields + text(state);
+}
+
+function number(value: number): string {
+  const high = value / 2 ** 32;
+  return String.fromCharCode(
+    value & 255,
+    (value >>> 8) & 255,
+    (value >>> 16) & 255,
+    value >>> 24,
+    high & 255,
+    high >>> 8,
+  );
+}
+
+function text(value: string): string {
+  return number(value.length) + value;
+}
+
+function list<Item>(items: readonly Item[], encode: (item: Item) => string): string {
+  return number(items.length) + items.map(encode).join('');
+}

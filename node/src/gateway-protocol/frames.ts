@@ -1,0 +1,141 @@
+/**
+ * The frames of a link between a gateway and a replica. Each direction is an interface with one method per
+ * frame: a writer implements it, and a reader calls it. All strings have one character per byte, and all
+ * numbers are integers from 0 to 2^48 − 1. See docs/internals/protocol.md for the encoding.
+ */
+
+/** Starts or resumes a connection of an application. */
+export interface Opening {
+  /** Increases with each connection that the gateway accepts. */
+  readonly connection: number;
+  /** 1 for the first stream of a connection, and higher for each later one. */
+  readonly attempt: number;
+  /** The addresses of the application's socket. They are only displayed, and never trusted. */
+  readonly remoteAddress: string;
+  readonly localAddress: string;
+  /** These three come from the last adopted checkpoint. They are 0, 0 and '' if there is none. */
+  readonly replayFrom: number;
+  readonly answered: number;
+  readonly state: string;
+  /** How long the first unanswered request has been blocked. */
+  readonly blockedMs: number;
+}
+
+/** Declares that all output so far consists of complete replies and pushes. */
+export interface Checkpoint {
+  /** The offset in the connection's input of the end of the last answered request. */
+  readonly answered: number;
+  /** The offset from which input is sent again after a move. It stays at the start of an open `MULTI`. */
+  readonly replayFrom: number;
+  /** The state of the connection, which is opaque to the gateway. Undefined if it has not changed. */
+  readonly state: string | undefined;
+  /** The replica waits for the confirmation of this checkpoint. */
+  readonly wantsConfirmation: boolean;
+  /** The first unanswered request is blocked. */
+  readonly isBlocked: boolean;
+  /** A move would be noticeable or costly, so the connection moves only after a failure. */
+  readonly isPinned: boolean;
+  /** If false, a failure closes the application's connection. */
+  readonly isResumable: boolean;
+}
+
+/** The first and the last of consecutive connection numbers. */
+export type ConnectionRange = readonly [first: number, last: number];
+
+export interface MemberAddress {
+  readonly id: number;
+  readonly host: string;
+  /** The Redis port. */
+  readonly port: number;
+}
+
+export interface LinkStatus {
+  readonly id: number;
+  /** The cluster id, or '' while the replica belongs to no cluster. */
+  readonly cluster: string;
+  /** The cluster version, or 0 while it is unknown. */
+  readonly version: number;
+  readonly leader: number | undefined;
+  /** Ballots are ordered by round, and then by replica. */
+  readonly ballot: { readonly round: number; readonly replica: number };
+  /** Whether the replica accepts streams. */
+  readonly isServing: boolean;
+  readonly hasQuorum: boolean;
+  /** The members that are known to be alive although they do not answer. */
+  readonly busyPeers: readonly number[];
+  /** Undefined if the members have not changed, or if the link may not see them yet. */
+  readonly members: readonly MemberAddress[] | undefined;
+}
+
+/** The frames that a gateway sends. `confirmed` counts the checkpoints of the stream that it has adopted. */
+export interface GatewayFrames<Bytes = string> {
+  /** The numbers of the streams of a link must increase. */
+  open(stream: number, opening: Opening): void;
+  data(stream: number, confirmed: number, bytes: Bytes): void;
+  confirm(stream: number, confirmed: number): void;
+  /** Allows the replica to send this many further bytes of output. */
+  credit(stream: number, bytes: number): void;
+  /** The application has ended its input. */
+  finish(stream: number): void;
+  /** The gateway is stopping, so the replica should end the connection between two requests. */
+  drain(stream: number): void;
+  /** The connection moves to another stream, and keeps its session. */
+  abandon(stream: number): void;
+  /** The connection is over, and its session ends. */
+  close(stream: number): void;
+  /** Keeps the listed sessions alive and ends the others up to `highestConnection`. The ranges ascend. */
+  renew(highestConnection: number, liveRanges: readonly ConnectionRange[]): void;
+  ping(): void;
+  /** The gateway stops, and all its sessions end. */
+  goodbye(): void;
+}
+
+/** The frames that a replica sends. */
+export interface ReplicaFrames {
+  /** The checkpoint follows the bytes, which may be empty. Only the bytes use credit. */
+  output(stream: number, bytes: string, checkpoint: Checkpoint | undefined): void;
+  /** Allows the gateway to send this many further bytes of input. */
+  credit(stream: number, bytes: number): void;
+  /** The replica has accepted the stream, and has attached its session if it is resumed. */
+  attached(stream: number): void;
+  /** The stream is over, and the connection should resume elsewhere or later. */
+  detach(stream: number, reason: string): void;
+  /** The connection is over. The gateway delivers the output up to the last checkpoint, and closes it. */
+  end(stream: number, reason: string): void;
+  status(status: LinkStatus): void;
+}
+
+/** A frame begins with its type in one byte and the length of its body in three. */
+export const HEADER_BYTES = 4;
+
+export const NUMBER_BYTES = 6;
+
+export const FRAME_TYPE = {
+  open: 1,
+  data: 2,
+  confirm: 3,
+  credit: 4,
+  finish: 5,
+  abandon: 6,
+  close: 7,
+  renew: 8,
+  ping: 9,
+  goodbye: 10,
+  output: 11,
+  attached: 12,
+  detach: 13,
+  end: 14,
+  status: 15,
+  drain: 16,
+} as const;
+
+export const OUTPUT_FLAG = {
+  hasCheckpoint: 1,
+  hasState: 2,
+  wantsConfirmation: 4,
+  isBlocked: 8,
+  isPinned: 16,
+  isResumable: 32,
+} as const;
+
+export const STATUS_FLAG = { isServing: 1, hasQuorum: 2, hasLeader: 4, hasMembers: 8 } as const;

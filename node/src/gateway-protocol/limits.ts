@@ -1,0 +1,31 @@
+/** The sizes and intervals on which a gateway and a replica agree. */
+
+/** The most input or output in one frame. The writer splits anything longer. */
+export const PAYLOAD_BYTES_MAX = 64 * 1024;
+
+/** The longest state of a connection. A connection with a longer state cannot be resumed. */
+export const STATE_BYTES_MAX = 512 * 1024;
+
+/** The longest body of any frame. */
+export const BODY_BYTES_MAX = 1024 * 1024;
+
+/**
+ * The bytes that each side may send on a new stream before it receives credit. Credit cannot be revoked, so
+ * this is small enough for 10,000 streams. The receiver grants more to the streams that use it up.
+ */
+export const INITIAL_CREDIT_BYTES = 4 * 1024;
+
+/** How often a replica sends its status. */
+export const STATUS_INTERVAL_MS = 100;
+
+/** How often a gateway sends a ping on each link. */
+export const PING_INTERVAL_MS = 1000;
+
+/** A replica closes a link on which it has received nothing for this long. */
+export const GATEWAY_SILENCE_MS_MAX = 5000;
+
+/** How often a gateway renews its sessions. */
+export const RENEW_INTERVAL_MS = 5000;
+
+/** The longest time for which a gateway may wait for a quorum. */
+export const QUORUM_TIMEOUT_MS_MAX = 3_600_000;
