@@ -11,7 +11,7 @@ for (const isInLog of [true, false]) {
     const reader = {
       memoryBytes: 900,
       // Without a blocked socket, it never counts as stopped.
-      socket: null,
+      transport: undefined,
       resume: () => undefined,
       cut() {
         cutAtMs = nowMs;
@@ -32,7 +32,7 @@ test('a fast reader that often holds up the log for a moment is not disconnected
   t.mock.timers.enable({ apis: ['setInterval'] });
   const memory = new ReplyMemory(1_000, { bytes: 0 }, () => undefined);
   const cut = t.mock.fn();
-  const reader = { memoryBytes: 0, socket: null, resume: () => undefined, cut };
+  const reader = { memoryBytes: 0, transport: undefined, resume: () => undefined, cut };
   memory.add(reader);
   for (let nowMs = 0; nowMs < 60_000; nowMs += 10) {
     const change = (nowMs % 100 === 0 ? 900 : 100) - reader.memoryBytes;

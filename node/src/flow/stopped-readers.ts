@@ -1,7 +1,5 @@
 /** Distinguishes clients that have stopped reading their replies from clients that read slowly. */
-import type { Socket } from 'node:net';
-import { sendQueueBytes } from '../net/send-queues.ts';
-import { writeQueueBytes } from '../net/socket-handles.ts';
+import type { TransferProgress } from '../net/transfer-progress.ts';
 import {
   BUFFERING_SAMPLES_MAX,
   PAUSED_READER_MS,
@@ -11,7 +9,7 @@ import {
 } from './limits.ts';
 
 export interface Reader {
-  readonly socket: Socket | null;
+  readonly transport: TransferProgress | undefined;
 }
 
 interface Sample {
@@ -30,12 +28,12 @@ export class StoppedReaders<Client extends Reader> {
    * so that a pause of this process does not count against a client.
    */
   sample(clients: Iterable<Client>): Client[] {
-    const blocked = [...clients].filter(({ socket }) => socket !== null && socket.writableLength > 0);
-    const queues = sendQueueBytes(blocked.map(({ socket }) => socket as Socket));
     const before = this.#samples;
     this.#samples = new Map();
-    return blocked.filter((client, index) => {
-      const position = `${queues[index]} ${positionOf(client.socket as Socket)}`;
+    return [...clients].filter((client) => {
+      const { transport } = client;
+      if (transport === undefined || transport.unsentBytes === 0) return false;
+      const position = positionOf(transport);
       const last = before.get(client);
       const idleMs = last?.position === position ? last.idleMs + READER_SAMPLE_MS : 0;
       const advances = (this.#advances.get(client) ?? 0) + (last !== undefined && idleMs === 0 ? 1 : 0);
@@ -52,7 +50,6 @@ export class StoppedReaders<Client extends Reader> {
 }
 
 /** A client that is still sending a long pipeline counts as active, because it reads only afterwards. */
-function positionOf(socket: Socket): string {
-  const completedBytes = socket.bytesWritten - socket.writableLength;
-  return `${completedBytes} ${writeQueueBytes(socket)} ${Math.floor(socket.bytesRead / SENDING_BYTES_MIN)}`;
+function positionOf(transport: TransferProgress): string {
+  return `${transport.deliveryMark()} ${Math.floor(transport.receivedBytes / SENDING_BYTES_MIN)}`;
 }

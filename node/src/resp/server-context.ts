@@ -4,6 +4,7 @@
  */
 import type { SecretFile } from '../auth/secret-file.ts';
 import type { Observer } from '../events/replica-events.ts';
+import type { EventLoop } from '../flow/event-loop.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { ClientHandle } from './client/client.ts';
 import type { ClientPause } from './client/client-pause.ts';
@@ -37,6 +38,7 @@ export interface ServerContext {
   readonly mode: Mode;
   /** Wall clock in milliseconds. */
   readonly clock: () => number;
+  readonly loop: EventLoop;
   readonly observer: Observer | undefined;
   readonly topology: Topology;
   readonly statistics: Statistics;

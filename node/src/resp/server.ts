@@ -5,7 +5,7 @@ import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import { ConnectionLimiter } from '../net/connection-limits.ts';
 import { startRealTimer } from '../net/patient-timer.ts';
-import { sendQueueBytes } from '../net/send-queues.ts';
+import { type EventLoop, REAL_LOOP } from '../flow/event-loop.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { AvailabilityApi, ReplicaApi } from '../replica/replica-api.ts';
 import type { Tls } from '../tls/tls.ts';
@@ -16,6 +16,7 @@ import { StartingSubscriptions } from './client/starting-subscriptions.ts';
 import { ClusterClients } from './client/cluster-clients.ts';
 import { ClientMemory } from './connection/client-memory.ts';
 import { Connection } from './connection/connection.ts';
+import { SocketTransport } from './connection/socket-transport.ts';
 import { closeIdleClients } from './connection/idle-timeout.ts';
 import { Diagnostics } from './diagnostics/diagnostics.ts';
 import { CLIENTS_MAX, CLOSE_SWEEP_MS, CLOSE_TIMEOUT_MS, UNSENT_BYTES_MIN } from './limits.ts';
@@ -79,6 +80,7 @@ export class RespServer implements ServerContext {
   readonly mode: Mode;
   readonly clock: () => number;
   readonly observer: Observer | undefined;
+  readonly loop: EventLoop = REAL_LOOP;
   readonly topology: Topology;
   readonly memory: ClientMemory;
   readonly diagnostics: Diagnostics;
@@ -131,7 +133,7 @@ export class RespServer implements ServerContext {
     const { limiter = new ConnectionLimiter(), tls } = options;
     this.usesTls = tls !== undefined;
     this.clientsMax = Math.min(CLIENTS_MAX, limiter.max);
-    this.unauthenticated = new UnauthenticatedClients(this.clientsMax);
+    this.unauthenticated = new UnauthenticatedClients(this.clientsMax, this.loop);
     this.#server = createSocketServer(this.#portName, tls, UNSENT_BYTES_MIN, (socket) =>
       this.#accept(socket),
     );
@@ -207,12 +209,7 @@ export class RespServer implements ServerContext {
 
   #sweepClosing(connections: readonly Connection[], elapsedMs: number): void {
     for (const connection of connections) connection.closeGracefully(elapsedMs);
-    // Input for a closed socket resets the connection, and the kernel then discards what it has not
-    // delivered.
-    const sockets = connections.flatMap((connection) => connection.abandonedSocket ?? []);
-    for (const [index, bytes = 0] of sendQueueBytes(sockets).entries()) {
-      if (bytes === 0) sockets[index]?.destroy();
-    }
+    for (const connection of connections) connection.closeIfAbandoned();
   }
 
   /** Clients that have asked for stale reads can still be served. */
@@ -264,7 +261,7 @@ export class RespServer implements ServerContext {
       addressText(socket.localAddress, socket.localPort),
       this.clock(),
     );
-    const connection = new Connection(socket, client, this, this.#schedule);
+    const connection = new Connection(new SocketTransport(socket), client, this, this.#schedule);
     this.clients.set(client.id, connection);
     this.clusterClients.local.add(connection);
     socket.on('close', () => {

@@ -4,7 +4,7 @@
  * (see `ReplyMemory`). If responses exceed it nevertheless, requests are refused.
  */
 import type { ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
+import { SocketProgress } from '../../net/transfer-progress.ts';
 import type { CutReason, Observer } from '../../events/replica-events.ts';
 import { type ReplyHolder, ReplyMemory } from '../../flow/reply-memory.ts';
 import { busy, sendProblem } from './problem.ts';
@@ -34,7 +34,7 @@ export class ResponseMemory {
   /** Represents all future responses. It holds no memory, so it is never disconnected. */
   readonly #coming: ReplyHolder = {
     memoryBytes: 0,
-    socket: null,
+    transport: undefined,
     resume: () => this.#resumeWaiting(),
     cut: () => undefined,
   };
@@ -137,8 +137,9 @@ class UnreadResponse implements ReplyHolder {
     response.once('close', () => this.release());
   }
 
-  get socket(): Socket | null {
-    return this.#response.socket;
+  get transport(): SocketProgress | undefined {
+    const { socket } = this.#response;
+    return socket === null ? undefined : new SocketProgress(socket);
   }
 
   /** Counts what has not been sent, and gives the client time to read it. */

@@ -8,6 +8,7 @@ import { Backpressure } from './backpressure.ts';
 import { QUEUED_COMMAND_BYTES, RESUMED_MS_MAX } from '../limits.ts';
 import { OutputBuffer } from '../wire/output-buffer.ts';
 import { ReplyQueue } from './reply-queue.ts';
+import { SocketTransport } from './socket-transport.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
@@ -18,7 +19,7 @@ test('requests read as soon as a full replica has room count as waiting since it
   let calls = 0;
   const connection = { work: () => void (calls += 1), cut: () => undefined };
   const replies = new ReplyQueue();
-  const output = new OutputBuffer(new Socket(), replies, server, connection);
+  const output = new OutputBuffer(new SocketTransport(new Socket()), replies, server, connection);
   const backpressure = new Backpressure(connection, server, replies, output);
   let nowMs = 1_000;
   t.mock.method(performance, 'now', () => nowMs);

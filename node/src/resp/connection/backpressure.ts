@@ -14,7 +14,6 @@ import type { MemoryHolder } from './client-memory.ts';
 import type { GrowingHolder } from './growing-requests.ts';
 import type { Share } from '../../flow/fair-queue.ts';
 import { CONNECTION_SLICE_MS_MIN } from '../../flow/limits.ts';
-import { sliceEndMs } from '../../flow/time-slice.ts';
 import {
   GROWING_BYTES_MIN,
   LARGE_REQUEST_BYTES,
@@ -74,7 +73,7 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
       // Requests that are taken in this call have waited, however long the call takes.
       this.#resumedAtMs = Number.POSITIVE_INFINITY;
       connection.work();
-      this.#resumedAtMs = performance.now();
+      this.#resumedAtMs = this.#server.loop.nowMs();
     };
     this.#writeShare = server.replica.admission.writes.open(resume);
     this.#readShare = server.replica.admission.reads.open(resume);
@@ -98,7 +97,7 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
     const isWrite = kind === 'write';
     if ((isWrite ? writes : reads).admits(isWrite ? this.#writeShare : this.#readShare, expectedCost))
       return true;
-    this.#throttledAtMs = Math.min(this.waitingSinceMs, performance.now());
+    this.#throttledAtMs = Math.min(this.waitingSinceMs, this.#server.loop.nowMs());
     this.#isThrottled = true;
     return false;
   }
@@ -135,8 +134,9 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
 
   /** Called when the server has answered or queued a request without the replica, which takes time too. */
   repliedLocally(): void {
-    if (this.#localRepliesEndMs === 0) this.#localRepliesEndMs = sliceEndMs(CONNECTION_SLICE_MS_MIN);
-    else if (performance.now() > this.#localRepliesEndMs) this.#yieldToOthers();
+    if (this.#localRepliesEndMs === 0)
+      this.#localRepliesEndMs = this.#server.loop.sliceEndMs(CONNECTION_SLICE_MS_MIN);
+    else if (this.#server.loop.nowMs() > this.#localRepliesEndMs) this.#yieldToOthers();
   }
 
   /**
@@ -175,7 +175,7 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
 
   resume(): void {
     this.#awaitsMemory = false;
-    setImmediate(() => this.#connection.work());
+    this.#server.loop.defer(() => this.#connection.work());
   }
 
   end(): void {
@@ -203,7 +203,7 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
    */
   get waitingSinceMs(): number {
     if (this.#throttledAtMs === Number.POSITIVE_INFINITY || this.#isThrottled) return this.#throttledAtMs;
-    if (performance.now() - this.#resumedAtMs > RESUMED_MS_MAX)
+    if (this.#server.loop.nowMs() - this.#resumedAtMs > RESUMED_MS_MAX)
       this.#throttledAtMs = Number.POSITIVE_INFINITY;
     return this.#throttledAtMs;
   }
@@ -211,7 +211,7 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
   #yieldToOthers(): void {
     if (this.#isYielding) return;
     this.#isYielding = true;
-    setImmediate(() => {
+    this.#server.loop.defer(() => {
       this.#isYielding = false;
       this.#connection.work();
     });

@@ -1,5 +1,5 @@
 /**
- * One client's connection: reads requests from the socket, and sends replies when they are known. A `SET`
+ * One client's connection: reads requests from its transport, and sends replies when they are known. A `SET`
  * goes from top to bottom:
  *
  *     Connection     reads bytes and parses a request; `Backpressure` decides when it may be taken
@@ -7,16 +7,13 @@
  *     (replica)      executes the command and settles it with the dispatcher, which fills the slot
  *     OutputBuffer   encodes the next replies, and writes them to the socket once per turn
  */
-import type { Socket } from 'node:net';
 import type { CutReason } from '../../events/replica-events.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../pubsub/limits.ts';
-import { readWithSharedBuffer } from '../../net/shared-read-buffer.ts';
 import { Backpressure } from './backpressure.ts';
 import type { Client, ConnectionUsage, DispatcherOwner } from '../client/client.ts';
 import { Dispatcher } from '../dispatch/dispatcher.ts';
-import { READING_PAUSE_MS } from '../limits.ts';
-import { endSocket } from './end-socket.ts';
+import type { ClientTransport, TransportListener } from './client-transport.ts';
 import { GracefulClose } from './graceful-close.ts';
 import { ByteQueue } from '../wire/byte-queue.ts';
 import { OutputBuffer } from '../wire/output-buffer.ts';
@@ -28,11 +25,11 @@ import { requestLimitsOf } from '../../replica/request-limits.ts';
 /** How much further input is read from a client while it is blocked. */
 const WAITING_INPUT_BYTES_MAX = 64 * 1024;
 
-export class Connection implements DispatcherOwner {
+export class Connection implements DispatcherOwner, TransportListener {
   readonly client: Client;
   /** The monotonic time at which the client connected. */
-  readonly openedMs = performance.now();
-  readonly #socket: Socket;
+  readonly openedMs: number;
+  readonly #transport: ClientTransport;
   readonly #server: ServerContext;
   /** Calls `work()` once at the end of the turn. */
   readonly #schedule: (connection: Connection) => void;
@@ -57,39 +54,43 @@ export class Connection implements DispatcherOwner {
   /** True once no more requests are taken. The socket closes after the last reply has been sent. */
   #ending = false;
   #closed = false;
-  /** Runs while the client is deadlocked, because other clients may release the memory that it needs. */
-  #retry: NodeJS.Timeout | undefined;
 
   constructor(
-    socket: Socket,
+    transport: ClientTransport,
     client: Client,
     server: ServerContext,
     schedule: (connection: Connection) => void,
   ) {
-    this.#socket = socket;
+    this.openedMs = server.loop.nowMs();
+    this.#transport = transport;
     this.client = client;
     this.#server = server;
     this.#schedule = schedule;
-    this.#output = new OutputBuffer(socket, this.#replies, server, this);
+    this.#output = new OutputBuffer(transport, this.#replies, server, this);
     this.#backpressure = new Backpressure(this, server, this.#replies, this.#output);
     this.#dispatcher = new Dispatcher(this, server, this.#parser, this.#replies, this.#backpressure);
-    readWithSharedBuffer(socket, (chunk) => this.#receive(chunk));
-    socket.on('end', () => {
-      this.#inputEnded = true;
-      this.#dispatcher.leave();
-      this.work();
-    });
-    // A client may disconnect at any time. The 'close' event follows and does the cleanup.
-    socket.on('error', () => undefined);
-    socket.on('close', () => {
-      this.#closed = true;
-      this.#ending = true;
-      this.#dispatcher.whenReleased(() => this.#backpressure.end());
-      this.#parser.close();
-      this.#backlog.clear();
-      client.endPushes();
-      this.#dispatcher.leave();
-    });
+    transport.start(this);
+  }
+
+  inputEnded(): void {
+    this.#inputEnded = true;
+    this.#dispatcher.leave();
+    this.work();
+  }
+
+  drained(): void {
+    this.#output.drained();
+  }
+
+  closed(): void {
+    this.#output.close();
+    this.#closed = true;
+    this.#ending = true;
+    this.#dispatcher.whenReleased(() => this.#backpressure.end());
+    this.#parser.close();
+    this.#backlog.clear();
+    this.client.endPushes();
+    this.#dispatcher.leave();
   }
 
   usage(): ConnectionUsage {
@@ -105,7 +106,7 @@ export class Connection implements DispatcherOwner {
 
   /** The bytes received and sent so far. */
   get transferredBytes(): number {
-    return this.#socket.bytesRead + this.#socket.bytesWritten;
+    return this.#transport.receivedBytes + this.#transport.writtenBytes;
   }
 
   /** Whether the client waits for a reply, or listens as a subscriber or a monitor. */
@@ -123,7 +124,7 @@ export class Connection implements DispatcherOwner {
   kill(): void {
     this.#ending = true;
     this.#closed = true;
-    this.#socket.destroy();
+    this.#transport.destroy();
     this.#output.close();
   }
 
@@ -138,7 +139,7 @@ export class Connection implements DispatcherOwner {
   }
 
   push(encoded: string): void {
-    if (this.#closed || this.#socket.writableEnded) return;
+    if (this.#closed || this.#transport.isOutputEnded) return;
     this.#replies.push(encoded);
     if (this.#replies.pushBytes <= UNREAD_PUSHES_BYTES_MAX) return this.workLater();
     this.cut(
@@ -167,16 +168,17 @@ export class Connection implements DispatcherOwner {
     if (this.#closed) return;
     const closing = (this.#closing ??= new GracefulClose());
     const isIdle = this.#ending
-      ? this.#socket.writableFinished
+      ? this.#transport.isOutputFinished
       : this.#output.isEmpty && this.#isBetweenRequests;
     closing.sweep(elapsedMs, isIdle);
-    if (this.#socket.writableEnded) return;
+    if (this.#transport.isOutputEnded) return;
     if (this.#dispatcher.cancelWait() || closing.endsNow) this.drain();
   }
 
-  /** The socket, if it is half-closed and its client has been silent since. */
-  get abandonedSocket(): Socket | undefined {
-    return !this.#closed && this.#closing?.isAbandoned === true ? this.#socket : undefined;
+  /** Closes the connection if it is half-closed, and its client has all replies and has been silent since. */
+  closeIfAbandoned(): void {
+    if (!this.#closed && this.#closing?.isAbandoned === true && this.#transport.isDelivered())
+      this.#transport.destroy();
   }
 
   /** True unless the client is in the middle of a request, a pipeline or a transaction. */
@@ -210,8 +212,7 @@ export class Connection implements DispatcherOwner {
     } while (this.#canContinue());
     this.#working = false;
     this.#accountMemory();
-    if (this.#socket.isPaused() && (!this.#stalled || this.#ending || this.#mayReadAhead))
-      this.#socket.resume();
+    if (!this.#stalled || this.#ending || this.#mayReadAhead) this.#transport.resumeInput();
   }
 
   get #inputBytes(): number {
@@ -227,11 +228,11 @@ export class Connection implements DispatcherOwner {
     return this.#output.isDeadlocked && memory.bytes - this.#output.memoryBytes < memory.limitBytes;
   }
 
-  #receive(chunk: Buffer): void {
+  received(chunk: Buffer): void {
     this.#closing?.noteInput();
     // Input after QUIT or a protocol error is read and discarded, so that the client's EOF can arrive.
     if (this.#ending) return;
-    this.#dispatcher.arrivedMs = performance.now();
+    this.#dispatcher.arrivedMs = this.#server.loop.nowMs();
     this.client.lastRequestAtMs = this.#server.clock();
     this.#server.diagnostics.input.add(chunk.length);
     const isReadAhead = this.#stalled && this.#mayReadAhead;
@@ -240,7 +241,7 @@ export class Connection implements DispatcherOwner {
     if (this.#stalled) {
       // A blocked client's socket stays readable, so that a disconnect is noticed.
       const isWatched = this.#dispatcher.isWaiting && this.#inputBytes <= WAITING_INPUT_BYTES_MAX;
-      if (!isReadAhead && !isWatched) this.#socket.pause();
+      if (!isReadAhead && !isWatched) this.#transport.pauseInput();
       this.#accountMemory();
     } else this.work();
     this.#parser.release();
@@ -293,7 +294,7 @@ export class Connection implements DispatcherOwner {
     if (this.#inputEnded && this.#backlog.bytes === 0) this.#ending = true;
     else this.#stalled = !this.#backpressure.mayArrive(this.#parser.requestBytes, growingBytes);
     if (this.#stalled || this.#backlog.bytes === 0) return false;
-    this.#dispatcher.arrivedMs = performance.now();
+    this.#dispatcher.arrivedMs = this.#server.loop.nowMs();
     this.#parser.feed(this.#backlog.take() as Buffer);
     return true;
   }
@@ -314,8 +315,8 @@ export class Connection implements DispatcherOwner {
     }
     if (this.#output.send()) return this.workLater();
     if (!this.#ending || !this.#output.isEmpty) return;
-    if (this.#closing === undefined) endSocket(this.#socket, this.#parser.error !== '');
-    else if (this.#replies.pushBytes === 0) this.#socket.end();
+    if (this.#closing === undefined) this.#transport.closeAfterOutput(this.#parser.error !== '');
+    else if (this.#replies.pushBytes === 0) this.#transport.endOutput();
   }
 
   #accountMemory(): void {
@@ -325,14 +326,6 @@ export class Connection implements DispatcherOwner {
     this.#output.account();
     // No event announces that memory has stopped being scarce, and a blocked client causes no further ones.
     if (this.#canContinue()) this.workLater();
-    else if (this.#output.isDeadlocked) this.#retryLater();
-  }
-
-  #retryLater(): void {
-    if (this.#retry !== undefined) return;
-    this.#retry = setTimeout(() => {
-      this.#retry = undefined;
-      this.work();
-    }, READING_PAUSE_MS).unref();
+    else this.#output.retryIfDeadlocked();
   }
 }

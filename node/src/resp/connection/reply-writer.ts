@@ -8,6 +8,7 @@ import type { ClientReply } from '../wire/client-reply.ts';
 import { encodeReply } from '../wire/encoder.ts';
 import { ReplyStream } from '../wire/reply-stream.ts';
 import { STREAMED_BYTES_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
+import type { ServerContext } from '../server-context.ts';
 import type { PendingReply, ReplyQueue } from './reply-queue.ts';
 
 /**
@@ -17,10 +18,10 @@ import type { PendingReply, ReplyQueue } from './reply-queue.ts';
 export function takeReplies(
   replies: ReplyQueue,
   room: number,
-  observer: Observer | undefined,
+  { observer, loop }: Pick<ServerContext, 'observer' | 'loop'>,
   mayStream: (stream: ReplyStream) => boolean,
 ): string {
-  const nowMs = observer === undefined ? 0 : performance.now();
+  const nowMs = observer === undefined ? 0 : loop.nowMs();
   let text = '';
   let reply = replies.ready();
   while (reply !== undefined && text.length < room) {

@@ -2,6 +2,7 @@
  * Tracks the connections of one port that have yet to authenticate. Their number and lifetime are limited, so
  * that they cannot use up the connections that other clients need.
  */
+import type { EventLoop } from '../../flow/event-loop.ts';
 import type { ClientHandle } from '../client/client.ts';
 import { UNAUTHENTICATED_MAX, UNAUTHENTICATED_MS_MAX } from '../limits.ts';
 import type { RequestParser } from '../wire/parser.ts';
@@ -11,11 +12,13 @@ const UNAUTHENTICATED_DIVISOR = 4;
 
 export class UnauthenticatedClients {
   readonly #max: number;
-  /** The authentication timers, oldest connection first. */
-  readonly #timers = new Map<ClientHandle, NodeJS.Timeout>();
+  /** The functions that cancel the authentication timers, oldest connection first. */
+  readonly #timers = new Map<ClientHandle, () => void>();
+  readonly #loop: EventLoop;
 
   /** `clientsMax` is the number of connections that the port accepts. */
-  constructor(clientsMax: number) {
+  constructor(clientsMax: number, loop: EventLoop) {
+    this.#loop = loop;
     this.#max = Math.min(UNAUTHENTICATED_MAX, Math.ceil(clientsMax / UNAUTHENTICATED_DIVISOR));
   }
 
@@ -27,7 +30,7 @@ export class UnauthenticatedClients {
     parser.unauthenticated = true;
     this.#timers.set(
       connection,
-      setTimeout(() => connection.cut('unauthenticated'), UNAUTHENTICATED_MS_MAX),
+      this.#loop.after(UNAUTHENTICATED_MS_MAX, () => connection.cut('unauthenticated')),
     );
   }
 
@@ -40,7 +43,7 @@ export class UnauthenticatedClients {
 
   /** Called when the connection has closed or its client has authenticated. */
   forget(connection: ClientHandle): void {
-    clearTimeout(this.#timers.get(connection));
+    this.#timers.get(connection)?.();
     this.#timers.delete(connection);
   }
 

@@ -9,9 +9,8 @@
  * Its further requests are then read but not executed, so that it can finish writing. At that limit, a client
  * that reads nothing for `UNREAD_MS_MAX` is disconnected.
  */
-import type { Socket } from 'node:net';
 import type { CutReason } from '../../events/replica-events.ts';
-import { DirectWriter } from '../../net/direct-writer.ts';
+import type { ClientTransport } from '../connection/client-transport.ts';
 import {
   OUTSTANDING_REQUESTS_MAX,
   READING_PAUSE_MS,
@@ -39,8 +38,7 @@ const SENT_BYTES_MAX = 1024 * 1024;
 
 export class OutputBuffer implements ReplyHolder, ReplyAccount {
   memoryBytes = 0;
-  readonly socket: Socket;
-  readonly #writer: DirectWriter;
+  readonly transport: ClientTransport;
   readonly #replies: ReplyQueue;
   readonly #server: ServerContext;
   readonly #owner: OutputOwner;
@@ -53,23 +51,17 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   #readsLater = false;
   /** The timeout after which `#onReadingPause` runs if the client reads nothing, or 0 if no timer is set. */
   #readTimeoutMs = 0;
-  #timer: NodeJS.Timeout | undefined;
+  #cancelTimer: (() => void) | undefined;
   /** The read in steps that has been allowed to begin. */
   #stream: ReplyStream | undefined;
   #awaitsRoom = false;
+  #isRetrying = false;
 
-  constructor(socket: Socket, replies: ReplyQueue, server: ServerContext, owner: OutputOwner) {
-    this.socket = socket;
-    this.#writer = new DirectWriter(socket);
+  constructor(transport: ClientTransport, replies: ReplyQueue, server: ServerContext, owner: OutputOwner) {
+    this.transport = transport;
     this.#replies = replies;
     this.#server = server;
     this.#owner = owner;
-    socket.on('drain', () => {
-      this.#readsLater = false;
-      this.#waitForReading(0);
-      owner.work();
-    });
-    socket.on('close', () => this.close());
     server.memory.replies.add(this);
     replies.reportTo(this, server.memory.bounds.aheadBytes);
   }
@@ -81,7 +73,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
 
   /** The memory usage of replies. The socket's own buffer counts only if a 'drain' event will follow. */
   get heldBytes(): number {
-    const unsent = this.socket.writableNeedDrain ? this.socket.writableLength : 0;
+    const unsent = this.transport.needsDrain ? this.transport.unsentBytes : 0;
     return this.#replies.heldBytes + this.#encoded.bytes + unsent;
   }
 
@@ -116,6 +108,23 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
     return isMore && !this.#awaitsRoom;
   }
 
+  /** Called when the transport has sent all that it held. */
+  drained(): void {
+    this.#readsLater = false;
+    this.#waitForReading(0);
+    this.#owner.work();
+  }
+
+  /** Other clients may release the memory that a deadlocked client needs. */
+  retryIfDeadlocked(): void {
+    if (this.#isRetrying || !this.isDeadlocked) return;
+    this.#isRetrying = true;
+    this.#server.loop.after(READING_PAUSE_MS, () => {
+      this.#isRetrying = false;
+      this.#owner.work();
+    });
+  }
+
   /** Reports the current memory usage of replies. */
   account(): void {
     const change = this.heldBytes - this.memoryBytes;
@@ -126,8 +135,8 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
 
   grew(): void {
     // A burst of messages for many subscribers may not fit into memory until the end of the turn.
-    if (this.#replies.isPushNext && this.#isScarce && this.socket.writableLength + this.#encoded.bytes === 0)
-      this.#write(takeReplies(this.#replies, UNSENT_BYTES_MIN, this.#server.observer, () => false));
+    if (this.#replies.isPushNext && this.#isScarce && this.transport.unsentBytes + this.#encoded.bytes === 0)
+      this.#write(takeReplies(this.#replies, UNSENT_BYTES_MIN, this.#server, () => false));
     this.account();
   }
 
@@ -175,7 +184,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   /** The bytes that the socket may still buffer. It is negative if the socket holds more. */
   get #room(): number {
     const unsentBytes = this.#isScarce ? UNSENT_BYTES_MIN : this.#server.memory.bounds.unsentBytes;
-    return unsentBytes - this.socket.writableLength;
+    return unsentBytes - this.transport.unsentBytes;
   }
 
   get #isUnread(): boolean {
@@ -184,7 +193,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
 
   #sendSome(): boolean {
     this.#awaitsRoom = false;
-    while (this.#encoded.bytes > 0 && this.#room > 0) this.socket.write(this.#encoded.take() as Buffer);
+    while (this.#encoded.bytes > 0 && this.#room > 0) this.transport.write(this.#encoded.take() as Buffer);
     if (this.#room <= 0) return this.#encodeAhead();
     const endBytes = this.#server.diagnostics.output.bytes + SENT_BYTES_MAX;
     for (;;) {
@@ -218,13 +227,13 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   }
 
   #take(bytesMax: number): string {
-    return takeReplies(this.#replies, bytesMax, this.#server.observer, this.#mayStream);
+    return takeReplies(this.#replies, bytesMax, this.#server, this.#mayStream);
   }
 
   #write(text: string): void {
     if (text === '') return;
     this.#server.diagnostics.output.add(text.length);
-    this.#writer.write(text);
+    this.transport.write(text);
   }
 
   readonly #mayStream = (stream: ReplyStream): boolean => {
@@ -247,9 +256,9 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
 
   #waitForReading(timeoutMs: number): void {
     if (timeoutMs === this.#readTimeoutMs) return;
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     this.#readTimeoutMs = timeoutMs;
-    if (timeoutMs > 0) this.#timer = setTimeout(() => this.#onReadingPause(), timeoutMs);
+    if (timeoutMs > 0) this.#cancelTimer = this.#server.loop.after(timeoutMs, () => this.#onReadingPause());
   }
 
   #onReadingPause(): void {

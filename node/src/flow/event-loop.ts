@@ -1,0 +1,25 @@
+/** The time and the timers of the code that serves clients. The simulator supplies virtual ones. */
+import { sliceEndMs } from './time-slice.ts';
+
+export interface EventLoop {
+  /** Monotonic time. */
+  nowMs(): number;
+  /**
+   * Runs `callback` after a delay, unless the returned function is called first. It keeps no process alive.
+   */
+  after(delayMs: number, callback: () => void): () => void;
+  /** Runs `callback` when the input and output that are ready have had their turn. */
+  defer(callback: () => void): void;
+  /** Returns the time at which the caller must yield to others, at least `minimumMs` from now. */
+  sliceEndMs(minimumMs: number): number;
+}
+
+export const REAL_LOOP: EventLoop = {
+  nowMs: () => performance.now(),
+  after(delayMs, callback) {
+    const timer = setTimeout(callback, delayMs).unref();
+    return () => clearTimeout(timer);
+  },
+  defer: (callback) => void setImmediate(callback),
+  sliceEndMs,
+};
