@@ -101,6 +101,14 @@ class JudgedSink implements Required<ReplySink> {
     this.#sink.beginWait?.(token, leave, isTaking);
   }
 
+  blockedMs(token: number): number {
+    return this.#sink.blockedMs?.(token) ?? 0;
+  }
+
+  noteResolved(token: number, args: readonly string[]): void {
+    this.#sink.noteResolved?.(token, args);
+  }
+
   /** A long read is checked before the server receives any part of it. */
   takeSteps(token: number, read: PausedRead): boolean {
     return this.#judge(null) === null && this.#sink.takeSteps?.(token, read) === true;

@@ -76,6 +76,8 @@ export const SINCE = {
   topology: 5,
   /** A resized replica tells the peers that support this what it can afford, also at cluster version 4. */
   memoryUpdates: 5,
+  /** The log and snapshots hold the sessions of gateways' connections. */
+  resumableSessions: 5,
 } as const;
 
 /**

@@ -141,6 +141,16 @@ export class Tracing implements ReplySink {
     return request?.sink.lacksRoom?.(request.token) === true;
   };
 
+  readonly blockedMs = (token: number): number => {
+    const request = this.#requests.get(token);
+    return request?.sink.blockedMs?.(request.token) ?? 0;
+  };
+
+  readonly noteResolved = (token: number, args: readonly string[]): void => {
+    const request = this.#requests.get(token);
+    request?.sink.noteResolved?.(request.token, args);
+  };
+
   readonly beginWait = (token: number, leave: () => void, isTaking?: () => boolean): void => {
     const request = this.#requests.get(token);
     request?.sink.beginWait?.(
