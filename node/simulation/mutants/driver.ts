@@ -164,8 +164,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'quota never agreed on',
     file: 'src/replica/writes/space-limit-proposer.ts',
-    replace: 'isDue(applied: Slot, current: GrowthBounds, diskFull: boolean): boolean {',
-    by: 'isDue(applied: Slot, current: GrowthBounds, diskFull: boolean): boolean {\n    return false;',
+    replace: 'isDue(): boolean {',
+    by: 'isDue(): boolean {\n    return false;',
     why: 'without an agreed quota replicas refuse different writes, or none',
   },
   {

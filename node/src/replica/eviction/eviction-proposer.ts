@@ -15,6 +15,7 @@ import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { Applier } from '../apply/applier.ts';
+import type { LeaderCommandSource, NextBatch } from '../writes/leader-commands.ts';
 
 /** This bounds the time that the leader spends on one batch, and the size of the list, at 128 KiB. */
 const CANDIDATES_MAX = 16_384;
@@ -25,10 +26,9 @@ interface UnappliedBatch {
   readonly candidates: readonly Candidate[];
 }
 
-/** Each leadership has its own instance. */
-export class EvictionProposer {
+export class EvictionProposer implements LeaderCommandSource {
   readonly #applier: Pick<Applier, 'store' | 'applied'>;
-  readonly #sweep: ColdKeySweep;
+  #sweep: ColdKeySweep;
   /** Oldest first. The size of the data does not include these batches yet. */
   readonly #unapplied: UnappliedBatch[] = [];
   #unappliedBytes = 0;
@@ -38,24 +38,29 @@ export class EvictionProposer {
     this.#sweep = new ColdKeySweep(new RandomNumbers(applier.applied));
   }
 
-  /** Returns the command for a batch with these bundles of clients, if it needs one. See `workExpected`. */
-  commandFor(
-    slot: Slot,
-    bundles: readonly Uint8Array[],
-    work: number,
-    nowMs: number,
-  ): QueuedCommand | undefined {
+  begin(): void {
+    this.#sweep = new ColdKeySweep(new RandomNumbers(this.#applier.applied));
+    this.#unapplied.length = 0;
+    this.#unappliedBytes = 0;
+  }
+
+  /** A batch that is not applied yet may already delete the same keys. */
+  isDue(isApplied: boolean): boolean {
+    return isApplied && this.#applier.store.evictor.isDue;
+  }
+
+  commandsFor({ slot, bundles, work, stampMs }: NextBatch): QueuedCommand[] {
     const { store } = this.#applier;
     this.#forgetApplied();
-    if (!evictionSettingsOf(store.state.definitions).mayEvict) return undefined;
-    store.usage.review(nowMs);
+    if (!evictionSettingsOf(store.state.definitions).mayEvict) return [];
+    store.usage.review(stampMs);
     // The estimate assumes that every write creates its keys. Unused candidates are not evicted.
     const growthBytes = bundles.reduce((sum, { length }) => sum + length, work * RECORD_BYTES);
     const candidates = store.usage.isActive ? this.#choose(growthBytes, work) : [];
     this.#unapplied.push({ slot, growthBytes, candidates });
     this.#unappliedBytes += growthBytes;
-    if (candidates.length === 0 && (bundles.length > 0 || !store.evictor.isDue)) return undefined;
-    return { code: INTERNAL.evict, args: encodeCandidates(store.state.revision, candidates) };
+    if (candidates.length === 0 && (bundles.length > 0 || !store.evictor.isDue)) return [];
+    return [{ code: INTERNAL.evict, args: encodeCandidates(store.state.revision, candidates) }];
   }
 
   #choose(growthBytes: number, work: number): Candidate[] {

@@ -164,12 +164,12 @@ export class StoreReplica implements ReplicaApi {
     const { store, nowMs } = this;
     store.usage.review(nowMs);
     while (store.evictor.isDue) {
-      const { code, args } = new EvictionProposer({ store, applied: 0 }).commandFor(
-        1,
-        [],
-        0,
-        nowMs,
-      ) as QueuedCommand;
+      const { code, args } = new EvictionProposer({ store, applied: 0 }).commandsFor({
+        slot: 1,
+        bundles: [],
+        work: 0,
+        stampMs: nowMs,
+      })[0] as QueuedCommand;
       store.executor.execute(code, args, { nowMs, random: 0 });
       for (const _ of store.evictor.evictInSteps(code, args, 0)) store.effects.release();
     }

@@ -28,7 +28,7 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
-import { leaderBundle } from './space-limit-proposer.ts';
+import type { LeaderCommandSource } from './leader-commands.ts';
 
 const MIB = 1024 * 1024;
 
@@ -49,7 +49,7 @@ export interface MemoryAgreementOptions {
   readonly observe: Observer;
 }
 
-export class MemoryAgreement {
+export class MemoryAgreement implements LeaderCommandSource {
   readonly #core: Pick<Paxos, 'configurations'>;
   readonly #options: MemoryAgreementOptions;
   readonly #figures = new Map<ReplicaId, MemoryFigures>();
@@ -78,21 +78,16 @@ export class MemoryAgreement {
     return this.#figures.get(peer)?.scriptMemory;
   }
 
-  /** Resets the state for a new leadership. */
   begin(): void {
     this.#proposedBytes = undefined;
     this.#proposedQuota = undefined;
   }
 
-  /**
-   * True if a different limit should be proposed. Valid only on a leader that has applied its first batch.
-   */
-  get isDue(): boolean {
+  isDue(): boolean {
     return this.#dueBudgetBytes() !== undefined || this.#dueQuota() !== undefined;
   }
 
-  /** Returns a bundle with the limits that are due. */
-  bundle(): Uint8Array {
+  commandsFor(): QueuedCommand[] {
     const commands: QueuedCommand[] = [];
     const bytes = this.#dueBudgetBytes();
     if (bytes !== undefined) {
@@ -104,7 +99,7 @@ export class MemoryAgreement {
       this.#proposedQuota = quota;
       commands.push({ code: INTERNAL.safeQuota, args: encodeSafeQuota(quota) });
     }
-    return leaderBundle(commands);
+    return commands;
   }
 
   /** Warns once about each agreed limit that does not protect this replica, or has no effect. */

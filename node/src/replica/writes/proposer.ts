@@ -15,7 +15,8 @@ import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Subscriptions } from '../../pubsub/subscriptions.ts';
 import type { AppliedBatch, Applier } from '../apply/applier.ts';
-import { leaderBundle, SpaceLimitProposer } from './space-limit-proposer.ts';
+import { leaderBundle, type LeaderCommandSource, type NextBatch } from './leader-commands.ts';
+import { SpaceLimitProposer } from './space-limit-proposer.ts';
 import { SubscriberCountProposer } from './subscriber-count-proposer.ts';
 import { ExpiryPace } from '../apply/expiry-pace.ts';
 import { EvictionProposer } from '../eviction/eviction-proposer.ts';
@@ -32,7 +33,6 @@ import {
 import type { Outbox } from '../peers/outbox.ts';
 import type { Clock } from '../time/clock.ts';
 import type { PendingBundle, PendingWrites } from './pending-writes.ts';
-import type { MemoryAgreement } from './memory-agreement.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 
 /**
@@ -44,7 +44,7 @@ export type TraceHook = (core: Pick<Paxos, 'window' | 'durableThrough' | 'chosen
 
 export interface ProposerOptions extends ProposalOptions {
   readonly time: TimeKeeper;
-  readonly memoryAgreement: MemoryAgreement;
+  readonly memoryAgreement: LeaderCommandSource;
   readonly subscriptions: Subscriptions;
   readonly pacer: Pick<Pacer, 'mayPropose'>;
 }
@@ -88,13 +88,14 @@ export class Proposer {
   readonly #options: ProposerOptions;
   readonly #forwardedWrites = new ForwardedWrites();
   readonly #spaceLimits: SpaceLimitProposer;
+  /** In the order in which their commands apply. Eviction follows the limits that it enforces. */
+  readonly #sources: readonly LeaderCommandSource[];
+  /** Unlike the sources, it may need batches of its own while the clients' batch waits. */
   readonly #subscriberCounts: SubscriberCountProposer;
   /** The batch that waits for subscriber counts to be proposed in front of it. */
   #heldBatch: BatchContents | undefined;
   readonly #eagerBytes: number;
   #expiryPace = new ExpiryPace();
-  #eviction: EvictionProposer;
-  #diskFull = false;
   /** The leadership whose first batch has been proposed here. */
   #openedLeadership: Leader | undefined;
   #batchNumber = 0;
@@ -115,8 +116,8 @@ export class Proposer {
     this.#pendingWrites = pendingWrites;
     this.#outbox = outbox;
     this.#options = options;
-    this.#spaceLimits = new SpaceLimitProposer(options.dataQuotaBytes);
-    this.#eviction = new EvictionProposer(applier);
+    this.#spaceLimits = new SpaceLimitProposer(core, applier, options.dataQuotaBytes);
+    this.#sources = [this.#spaceLimits, options.memoryAgreement, new EvictionProposer(applier)];
     this.#subscriberCounts = new SubscriberCountProposer(options.subscriptions);
     this.#eagerBytes = options.batchEagerBytes ?? BATCH_EAGER_BYTES;
   }
@@ -132,7 +133,7 @@ export class Proposer {
   }
 
   submit(space: LogSpace, step: (event: Event) => void): void {
-    this.#diskFull = space.full;
+    this.#spaceLimits.noteDisk(space.full);
     this.#subscriberCounts.noteDisk(space.full);
     const leadership = this.#core.leadership;
     if (leadership === undefined) this.#forward();
@@ -167,11 +168,9 @@ export class Proposer {
       this.#openedLeadership = leadership;
       this.#batchNumber = 0;
       this.#forwardedWrites.begin(leadership.ballot);
-      this.#spaceLimits.begin();
-      this.#options.memoryAgreement.begin();
+      for (const source of this.#sources) source.begin();
       this.#dropHeldBatch();
       this.#expiryPace = new ExpiryPace();
-      this.#eviction = new EvictionProposer(this.#applier);
       this.#proposedAtMs.clear();
       // The first batch of a leadership carries no commands. It opens the ballot for the writes of all
       // replicas, holds reads back until it is chosen, and expires the keys that became due while there was
@@ -242,12 +241,11 @@ export class Proposer {
     const inFlight = leadership.last - this.#core.chosen;
     if (this.#heldBatch !== undefined) return inFlight < BATCHES_IN_FLIGHT_MAX;
     if (inFlight === 0) {
-      if (this.#forwardedWrites.bytes > 0 || this.#pendingWrites.hasUnsubmitted || this.#spaceLimitsAreDue())
-        return true;
-      if (this.#options.memoryAgreement.isDue) return true;
+      if (this.#forwardedWrites.bytes > 0 || this.#pendingWrites.hasUnsubmitted) return true;
+      const isApplied = this.#applier.applied === this.#core.chosen;
+      if (this.#sources.some((source) => source.isDue(isApplied))) return true;
       // Wait for the applier, because a chosen batch may already delete the same keys.
-      if (this.#applier.applied !== this.#core.chosen) return false;
-      return this.#expiryIsDue(leadership) || this.#applier.store.evictor.isDue;
+      return isApplied && this.#expiryIsDue(leadership);
     }
     if (inFlight >= BATCHES_IN_FLIGHT_MAX) return false;
     return this.#forwardedWrites.bytes + this.#pendingWrites.unsubmittedBytes >= this.#eagerBytes;
@@ -262,29 +260,23 @@ export class Proposer {
     this.#stampMs = this.#stamp(leadership);
     this.#batchNumber += 1;
     const header = { tag: leadership.ballot, stampMs: this.#stampMs, number: this.#batchNumber, expire };
-    // Limits never go into a leadership's first batch, because the current ones may not be applied here yet.
-    const changesLimits = this.#batchNumber > 1 && this.#spaceLimitsAreDue();
-    const limits = changesLimits ? [this.#spaceLimitsBundle(leadership)] : [];
-    const { memoryAgreement } = this.#options;
-    if (this.#batchNumber > 1 && memoryAgreement.isDue) limits.push(memoryAgreement.bundle());
-    const eviction =
+    // Before a leadership's first batch, the state that the sources read may not be applied here yet.
+    const own =
       this.#batchNumber > 1
-        ? this.#eviction.commandFor(leadership.last + 1, bundles, work, this.#stampMs)
-        : undefined;
-    if (eviction !== undefined) limits.push(leaderBundle([eviction]));
-    const value = encodeBatch(header, limits.length > 0 ? [...limits, ...bundles] : bundles);
+        ? this.#leaderBundles({ slot: leadership.last + 1, bundles, work, stampMs: this.#stampMs })
+        : [];
+    const value = encodeBatch(header, own.length > 0 ? [...own, ...bundles] : bundles);
     this.#proposedAtMs.set(leadership.last + 1, this.#options.clock.nowMs());
     step({ kind: 'propose', value, urgent });
   }
 
-  #spaceLimitsAreDue(): boolean {
-    const { store, applied } = this.#applier;
-    if (this.#core.configurations.version < SINCE.spaceLimits) return false;
-    return this.#spaceLimits.isDue(applied, store.state.growth, this.#diskFull);
-  }
-
-  #spaceLimitsBundle(leadership: Leader): Uint8Array {
-    return this.#spaceLimits.bundle(leadership.last + 1, this.#applier.store.state.growth, this.#diskFull);
+  #leaderBundles(batch: NextBatch): Uint8Array[] {
+    const bundles: Uint8Array[] = [];
+    for (const source of this.#sources) {
+      const commands = source.commandsFor(batch);
+      if (commands.length > 0) bundles.push(leaderBundle(commands));
+    }
+    return bundles;
   }
 
   #stamp(leadership: Leader): number {

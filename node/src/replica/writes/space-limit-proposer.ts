@@ -3,7 +3,6 @@
  * bundle of its own at the front of a batch, so every later command is checked against them, whichever
  * replica sent it.
  */
-import { BundleWriter } from '../../codec/command-batch.ts';
 import { encodeGrowth, type GrowthBounds } from '../../kv/state/space-limits.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { keyOfOnce } from '../../kv/wrappers/session-command.ts';
@@ -12,47 +11,53 @@ import type { ErrorReply } from '../../redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import { Failure } from '../replica-api.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
+import type { Paxos } from '../../paxos/paxos.ts';
+import type { Applier } from '../apply/applier.ts';
+import type { LeaderCommandSource, NextBatch } from './leader-commands.ts';
 
-/** The process number of the leader's own bundles. No client waits for their replies. */
-const NO_PROCESS = 0;
-
-/** Encodes a bundle with commands that the leader itself issues. */
-export function leaderBundle(commands: readonly QueuedCommand[]): Uint8Array {
-  const writer = new BundleWriter(NO_PROCESS);
-  for (const { code, args } of commands) writer.add(code, args);
-  return writer.seal(0);
-}
-
-export class SpaceLimitProposer {
+export class SpaceLimitProposer implements LeaderCommandSource {
+  readonly #core: Paxos;
+  readonly #applier: Applier;
+  #diskFull = false;
   readonly #quotaBytes: number | undefined;
   /** The slot in which this leadership last proposed limits. */
   #slot: Slot = 0;
 
   /** A `quotaBytes` of 0 means no quota. Undefined keeps the quota that the cluster already has. */
-  constructor(quotaBytes: number | undefined) {
+  constructor(core: Paxos, applier: Applier, quotaBytes: number | undefined) {
+    this.#core = core;
+    this.#applier = applier;
     this.#quotaBytes = quotaBytes;
   }
 
-  /** Resets the state for a new leadership. */
+  noteDisk(isFull: boolean): void {
+    this.#diskFull = isFull;
+  }
+
   begin(): void {
     this.#slot = 0;
   }
 
   /** True if the limits should change, and no earlier proposal is still in flight. */
-  isDue(applied: Slot, current: GrowthBounds, diskFull: boolean): boolean {
-    const wanted = this.#wanted(current, diskFull);
+  isDue(): boolean {
+    if (this.#core.configurations.version < SINCE.spaceLimits) return false;
+    const { store, applied } = this.#applier;
+    const current = store.state.growth;
+    const wanted = this.#wanted();
     const isSame = wanted.quotaBytes === current.quotaBytes && wanted.diskFull === current.diskFull;
     return !isSame && applied >= this.#slot;
   }
 
-  /** Returns the bundle for the batch in `slot`. */
-  bundle(slot: Slot, current: GrowthBounds, diskFull: boolean): Uint8Array {
+  commandsFor({ slot }: NextBatch): QueuedCommand[] {
+    if (!this.isDue()) return [];
     this.#slot = slot;
-    return leaderBundle([{ code: INTERNAL.growth, args: encodeGrowth(this.#wanted(current, diskFull)) }]);
+    return [{ code: INTERNAL.growth, args: encodeGrowth(this.#wanted()) }];
   }
 
-  #wanted(current: GrowthBounds, diskFull: boolean): GrowthBounds {
-    return { quotaBytes: this.#quotaBytes ?? current.quotaBytes, diskFull };
+  #wanted(): GrowthBounds {
+    const quotaBytes = this.#quotaBytes ?? this.#applier.store.state.growth.quotaBytes;
+    return { quotaBytes, diskFull: this.#diskFull };
   }
 }
 

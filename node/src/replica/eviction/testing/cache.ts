@@ -11,7 +11,7 @@ import { restored, snapshotOf } from '../../../snapshot/format/testing/store-sna
 import { Applier } from '../../apply/applier.ts';
 import type { Outcome } from '../../replica-api.ts';
 import { PendingWrites } from '../../writes/pending-writes.ts';
-import { leaderBundle } from '../../writes/space-limit-proposer.ts';
+import { leaderBundle } from '../../writes/leader-commands.ts';
 import { EvictionProposer } from '../eviction-proposer.ts';
 
 const CONFIG_SET = 512;
@@ -71,7 +71,8 @@ export class Cache {
     const bundles = this.#pending.submit(BALLOT, Infinity, this.nowMs, Infinity).map(({ bytes }) => bytes);
     const slot = this.#leader.applied + 1;
     const own =
-      this.proposesEviction && this.#proposer.commandFor(slot, bundles, requests.length, this.nowMs);
+      this.proposesEviction &&
+      this.#proposer.commandsFor({ slot, bundles, work: requests.length, stampMs: this.nowMs })[0];
     const header = { tag: BALLOT, stampMs: this.nowMs, number: slot, expire: false };
     const { bytes } = encodeBatch(header, own ? [leaderBundle([own]), ...bundles] : bundles);
     for (const applier of [this.#leader, this.#follower])
