@@ -52,7 +52,7 @@ import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './flow/background-throttle.ts';
 import { ClientPause } from './resp/client/client-pause.ts';
 import { ClusterClients } from './resp/client/cluster-clients.ts';
-import { ClientMemory } from './resp/connection/client-memory.ts';
+import { ClientMemory } from './flow/memory/client-memory.ts';
 import { CLIENTS_MAX } from './resp/limits.ts';
 import { Diagnostics } from './resp/diagnostics/diagnostics.ts';
 import { RdbTransfers } from './resp/rdb-transfers.ts';
@@ -80,6 +80,7 @@ import type { TracesChoice } from './process/options/traces-options.ts';
 import { WatchHub } from './watch/watch-hub.ts';
 import { watchLimitsFor } from './watch/limits.ts';
 import { heldVersionText } from './process/held-version.ts';
+import { REAL_LOOP } from './flow/event-loop.ts';
 
 /** The size of one log segment, which holds a second or two of writes at full speed. */
 const SEGMENT_BYTES = 32 * 1024 * 1024;
@@ -591,7 +592,7 @@ function makeClientServers(
     rdbTransfers: new RdbTransfers(started.replica.backups, observe),
     saves: new Saves(served, (done) => started.replica.snapshots.request(done), Date.now),
     passwords: access.passwords,
-    memory: new ClientMemory(memory.clientsBytes),
+    memory: new ClientMemory(memory.clientsBytes, REAL_LOOP),
     loadBalancer: options.loadBalancer,
     clock: Date.now,
   };
@@ -618,8 +619,7 @@ function makeClientServers(
   const httpServer = new HttpApiServer({
     ...shared,
     hub,
-    memoryBytes: memory.clientsBytes,
-    replyMemory: redis.memory.replies,
+    memory: redis.memory,
     traced: tracing !== undefined,
     passwords: access.passwords,
     listenPort: listenPorts.httpPort,

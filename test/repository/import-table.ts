@@ -300,9 +300,13 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/wrappers/',
     'type node/src/memory/',
     'type node/lib/memory/',
-    'type node/src/net/transfer-progress.ts',
     'type node/src/paxos/ballot.ts',
     'node:',
+  ],
+  'node/src/flow/memory': [
+    'type node/src/events/',
+    'type node/src/flow/event-loop.ts',
+    'type node/src/net/transfer-progress.ts',
   ],
 
   // The driver: the only loop.
@@ -640,6 +644,7 @@ export const PURE_FOLDERS: readonly string[] = [
   'node/src/lua',
   'node/src/codec',
   'node/src/snapshot/format',
+  'node/src/flow/memory',
   'operator/src/resource',
   'operator/src/desired',
   'operator/src/plan',

@@ -6,14 +6,13 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { BODIES_BYTES_MAX, BODY_BYTES_MAX } from '../../node/src/http/transport/body.ts';
-import { BODY_PART_MS_MAX } from '../../node/src/http/transport/body-deadlines.ts';
+import { BODY_BYTES_MAX } from '../../node/src/http/transport/body.ts';
+import { LARGE_REQUESTS, TIMEOUTS, BODIES_BYTES_MAX } from '../../node/src/flow/memory/limits.ts';
 import { CALLS_WAITING_BYTES_MAX } from '../../node/src/http/request-queue.ts';
 import { KEY_BYTES_MAX } from '../../node/src/http/keys/key.ts';
 import { CONNECTIONS_MAX, HEADER_BYTES_MAX } from '../../node/src/http/transport/listener.ts';
 import { PAGE_KEYS_MAX } from '../../node/src/http/keys/listing.ts';
 import { UNANSWERED_MAX, WAITING_MAX } from '../../node/src/http/transport/request-scheduler.ts';
-import { UNREAD_MS_MAX } from '../../node/src/http/transport/response-memory.ts';
 import * as data from '../../node/src/kv/limits.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../node/src/pubsub/limits.ts';
 import { STALL_MS_MAX } from '../../node/src/flow/limits.ts';
@@ -48,8 +47,8 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     count(data.COMPARED_PAIRS_MAX),
     count(redis.CLIENTS_MAX),
     `${count(redis.OUTSTANDING_REQUESTS_MAX)}, or ${bytes(redis.OUTSTANDING_BYTES_MAX)}`,
-    `${count(redis.LARGE_REQUESTS_MAX)}, each received within ${time(redis.LARGE_REQUEST_MS_MAX)}`,
-    `half of client memory, left unread for ${time(redis.UNREAD_MS_MAX)}`,
+    `${count(LARGE_REQUESTS.countMax)}, each received within ${time(TIMEOUTS.largeRequest.limitMs)}`,
+    `half of client memory, left unread for ${time(TIMEOUTS.unreadReplies.limitMs)}`,
     bytes(UNREAD_PUSHES_BYTES_MAX),
   ],
   'HTTP clients': [
@@ -59,8 +58,8 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     bytes(BODY_BYTES_MAX),
     bytes(HEADER_BYTES_MAX),
     count(PAGE_KEYS_MAX),
-    time(BODY_PART_MS_MAX),
-    time(UNREAD_MS_MAX),
+    time(TIMEOUTS.bodyPart.limitMs),
+    time(TIMEOUTS.unreadResponse.limitMs),
     count(CONNECTIONS_MAX),
     bytes(BODIES_BYTES_MAX),
     bytes(CALLS_WAITING_BYTES_MAX),

@@ -78,27 +78,3 @@ export const CLIENT_SLICE_MS = 8;
 /** When that time is used up, a server or a connection still gets this much, so that none starves. */
 export const SERVER_SLICE_MS_MIN = 2;
 export const CONNECTION_SLICE_MS_MIN = 0.2;
-
-/** The number of keys and scripts whose long replies are remembered. */
-export const KNOWN_LONG_REPLIES_MAX = 256;
-
-/** How often the clients with unread replies are checked while a request waits for their memory. */
-export const READER_SAMPLE_MS = 250;
-
-/** While a request waits for its memory, a client that reads nothing for this long is disconnected. */
-export const STOPPED_READER_MS = 1_000;
-
-/** The same for a client that has been seen reading. TCP reports a slow reader's progress only in bursts. */
-export const PAUSED_READER_MS = 10_000;
-
-/** When unread replies have held up the log for this long, the client with the most is disconnected. */
-export const HELD_LOG_MS_MAX = 10_000;
-
-/** The kernel of a client that reads nothing may still accept more bytes in this many samples. */
-export const BUFFERING_SAMPLES_MAX = 2;
-
-/** A client that sends this many bytes in that time is still writing its pipeline, and has not stopped. */
-export const SENDING_BYTES_MIN = 256 * 1024;
-
-/** This many stepwise reads may run even while memory is scarce, so that no such read waits forever. */
-export const STREAMS_MIN = 2;

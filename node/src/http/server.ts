@@ -24,8 +24,10 @@ import { WATCH_PATH, WatchRoute } from './watch/watch-route.ts';
 import { addSessionRoutes } from './keys/session-routes.ts';
 import { addStatusRoute } from './status-route.ts';
 import { addTxnRoute } from './keys/txn-route.ts';
-import type { ReplyMemory } from '../flow/reply-memory.ts';
+import { ClientMemory } from '../flow/memory/client-memory.ts';
 import { ResponseMemory } from './transport/response-memory.ts';
+import { CLIENTS_BYTES_DEFAULT } from '../flow/memory/limits.ts';
+import { REAL_LOOP } from '../flow/event-loop.ts';
 
 export interface HttpApiServerOptions {
   readonly replica: ReplicaApi;
@@ -47,10 +49,8 @@ export interface HttpApiServerOptions {
   readonly tls: Tls | undefined;
   /** Shared with the other client ports. Without it, only this port's own limit applies. */
   readonly limiter?: ConnectionLimiter;
-  /** The memory that the replica has for its clients. It bounds the bodies of requests. */
-  readonly memoryBytes?: number;
   /** Shared with the Redis ports. By default this port has its own. */
-  readonly replyMemory?: ReplyMemory;
+  readonly memory?: ClientMemory;
   /** Whether the origin of each request is recorded for tracing. */
   readonly traced?: boolean;
 }
@@ -64,27 +64,25 @@ const SHORTENED = new Set(['/v1/', '/store/', '/store/get/', '/store/set/']);
 export class HttpApiServer {
   readonly #options: HttpApiServerOptions;
   readonly #listener: HttpListener;
-  readonly #bodies: BodyReader;
   readonly #watch: WatchRoute;
   readonly #calls: RequestQueue;
 
   constructor(options: HttpApiServerOptions) {
     this.#options = options;
-    const { passwords, tls, observer } = options;
-    const responses = new ResponseMemory(observer, options.replyMemory);
+    const { passwords, tls, observer, memory = new ClientMemory(CLIENTS_BYTES_DEFAULT, REAL_LOOP) } = options;
+    const responses = new ResponseMemory(observer, memory);
     const calls = new RequestQueue(options.replica, observer, responses);
     this.#calls = calls;
     const origins = options.traced === true ? new TraceContexts(calls) : undefined;
     const bytesMax = (kind: BodyKind): number =>
       requestLimitsOf(options.replica)[kind === 'json' ? 'jsonBytes' : 'argumentBytes'].max;
-    const limits = { bytesMax, memoryBytes: options.memoryBytes };
+    const limits = { bytesMax, memory };
     const bodies =
       origins === undefined
         ? new BodyReader(observer, limits)
         : new TracedBodyReader(observer, limits, origins);
-    this.#bodies = bodies;
     const kv = new KvRoutes(calls, responses, bodies);
-    this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords, options.memoryBytes);
+    this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords, memory.limitBytes);
     options.availability?.onCutOff((beforeMs) => this.#watch.closeCutOff(beforeMs));
     this.#listener = new HttpListener(
       application((routes) => {
@@ -118,9 +116,8 @@ export class HttpApiServer {
     );
   }
 
-  /** Changes `memoryBytes` of the options. */
+  /** Adapts the watches to a new size of client memory. */
   resize(memoryBytes: number): void {
-    this.#bodies.resize(memoryBytes);
     this.#watch.resize(memoryBytes);
   }
 

@@ -26,71 +26,11 @@ export const OUTSTANDING_REQUESTS_MAX = 1024;
 /** The bytes of one connection's requests in flight. The replica's queue holds several times this amount. */
 export const OUTSTANDING_BYTES_MAX = 4 * MIB;
 
-/**
- * The memory of all Redis clients if the server is given no other figure: unfinished requests, queued
- * transactions and unread replies. See `ClientMemory`.
- */
-export const CLIENTS_BYTES_DEFAULT = 512 * MIB;
-
-/** The bounds of one connection. They are shares of the memory of all clients. */
-export interface ConnectionBounds {
-  /**
-   * The reply bytes that the socket may buffer. Beyond this, no more replies are encoded, and no requests are
-   * read from a client that reads while it writes.
-   */
-  readonly unsentBytes: number;
-  /** The known and expected reply bytes. Later requests of the pipeline wait. */
-  readonly aheadBytes: number;
-  /**
-   * The replies that are kept for a client that writes its whole pipeline first. Beyond this, its further
-   * requests wait. Redis has no limit (`client-output-buffer-limit normal`) and may run out of memory.
-   */
-  readonly unreadBytes: number;
-}
-
-export function connectionBounds(clientsBytes: number): ConnectionBounds {
-  return {
-    unsentBytes: Math.min(Math.max(Math.floor(clientsBytes / 256), UNSENT_BYTES_MIN), MIB),
-    aheadBytes: Math.min(clientsBytes / 8, 64 * MIB),
-    unreadBytes: clientsBytes / 2,
-  };
-}
-
-/** The reply bytes that a socket may buffer while memory is scarce. It is also its high-water mark. */
-export const UNSENT_BYTES_MIN = 16 * KIB;
-
 /** The limit for concurrent reads of a new connection, until the server knows how long its replies are. */
 export const FIRST_READS_MAX = 8;
 
-/**
- * A client that reads nothing for this long may be writing its whole pipeline first, so its requests are
- * served and the replies are buffered. In this time a 100 Mbit/s network transfers 1 MiB.
- */
-export const READING_PAUSE_MS = 100;
-
-/** A client that reads nothing for this long is disconnected if its replies are at a limit. */
-export const UNREAD_MS_MAX = 30_000;
-
-/** An unfinished request or transaction with more bytes may have to wait for memory. */
-export const GROWING_BYTES_MIN = 64 * KIB;
-
-/** While such requests wait, the one ahead of them must grow by `GROWING_BYTES_MIN` in this time. */
-export const GROWTH_INTERVAL_MS = 1_000;
-
-/**
- * A request above this size is large. At most `LARGE_REQUESTS_MAX` large requests are received or executed at
- * a time.
- */
+/** A request above this size reserves its memory before it is read. */
 export const LARGE_REQUEST_BYTES = MIB;
-
-/** The number of concurrent large requests. The others wait unread, so that these are answered in time. */
-export const LARGE_REQUESTS_MAX = 4;
-
-/**
- * While other large requests wait, a client whose large request takes longer than this to arrive is
- * disconnected. For the longest value this requires 8.5 MiB/s.
- */
-export const LARGE_REQUEST_MS_MAX = 30_000;
 
 /** The memory overhead of a queued command: the headers of its arguments, their array, and its queue slot. */
 export const QUEUED_COMMAND_BYTES = 256;

@@ -9,7 +9,7 @@ import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { ClientHandle } from './client/client.ts';
 import type { ClientPause } from './client/client-pause.ts';
 import type { ClusterClients } from './client/cluster-clients.ts';
-import type { ClientMemory } from './connection/client-memory.ts';
+import type { ClientMemory } from '../flow/memory/client-memory.ts';
 import type { Diagnostics } from './diagnostics/diagnostics.ts';
 import type { RdbTransfers } from './rdb-transfers.ts';
 import type { Saves } from './saves.ts';

@@ -14,12 +14,12 @@ import { ClientIds } from './client/client-ids.ts';
 import { ClientPause } from './client/client-pause.ts';
 import { StartingSubscriptions } from './client/starting-subscriptions.ts';
 import { ClusterClients } from './client/cluster-clients.ts';
-import { ClientMemory } from './connection/client-memory.ts';
+import { ClientMemory } from '../flow/memory/client-memory.ts';
 import { Connection } from './connection/connection.ts';
 import { SocketTransport } from './connection/socket-transport.ts';
 import { closeIdleClients } from './connection/idle-timeout.ts';
 import { Diagnostics } from './diagnostics/diagnostics.ts';
-import { CLIENTS_MAX, CLOSE_SWEEP_MS, CLOSE_TIMEOUT_MS, UNSENT_BYTES_MIN } from './limits.ts';
+import { CLIENTS_MAX, CLOSE_SWEEP_MS, CLOSE_TIMEOUT_MS } from './limits.ts';
 import { SERVER_SLICE_MS_MIN } from '../flow/limits.ts';
 import { sliceEndMs } from '../flow/time-slice.ts';
 import type { RdbTransfers } from './rdb-transfers.ts';
@@ -29,6 +29,7 @@ import { createSocketServer } from './socket-server.ts';
 import { Topology, type TopologyOptions } from './topology.ts';
 import { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
 import { hostAndPort, hostToBind, unmappedAddress } from '../../lib/addresses.ts';
+import { UNSENT_BYTES_MIN, CLIENTS_BYTES_DEFAULT } from '../flow/memory/limits.ts';
 
 /**
  * The number of connections that the kernel accepts while the process is busy. This is Redis's default for
@@ -113,7 +114,7 @@ export class RespServer implements ServerContext {
     this.replica = options.replica;
     this.mode = options.mode;
     this.clock = options.clock;
-    this.memory = options.memory ?? new ClientMemory();
+    this.memory = options.memory ?? new ClientMemory(CLIENTS_BYTES_DEFAULT, REAL_LOOP);
     this.diagnostics = options.diagnostics ?? new Diagnostics(options.replica, options.clock);
     this.saves = options.saves;
     this.rdbTransfers = options.rdbTransfers;

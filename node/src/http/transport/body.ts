@@ -5,20 +5,17 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Observer } from '../../events/replica-events.ts';
 import { GrowingBytes } from '../../kv/growing-bytes.ts';
 import { WHOLE_REQUEST_BYTES_MAX } from '../../kv/limits.ts';
-import { BodyMemory, type LargeBody } from './body-memory.ts';
+import { ClientMemory } from '../../flow/memory/client-memory.ts';
+import { BODIES_BYTES_MAX } from '../../flow/memory/limits.ts';
+import type { LargeRequest, Reservations } from '../../flow/memory/reservations.ts';
 import { codingOf, ContentDecoder } from './content-coding.ts';
 import { busy, type Problem, tooLarge } from './problem.ts';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
 
 const MIB = 1024 * 1024;
 
 /** Every replica accepts a body this long. It is the limit for forms and for the admin port. */
 export const BODY_BYTES_MAX = 8 * MIB;
-
-/**
- * The limit for all small bodies that are arriving, and the same again for all large ones that are arriving
- * or being executed. A replica with little memory has a lower one.
- */
-export const BODIES_BYTES_MAX = 256 * MIB;
 
 /** A larger body waits for memory before it is read, if its size is announced. */
 export const IMMEDIATE_BYTES_MAX = 64 * 1024;
@@ -32,8 +29,8 @@ export type BodyKind = 'value' | 'json';
 export interface BodyLimits {
   /** Returns the longest body that the replica accepts now. */
   readonly bytesMax?: (kind: BodyKind) => number;
-  /** The memory that the replica has for its clients. */
-  readonly memoryBytes?: number | undefined;
+  /** By default the reader has its own. */
+  readonly memory?: ClientMemory;
 }
 
 /**
@@ -56,13 +53,13 @@ const TOO_SLOW: Problem = {
   headers: { Connection: 'close' },
 };
 
-/** A body and its place in `BodyMemory`, which it keeps until the replica has answered. */
-class IncomingBody implements LargeBody {
+/** A body and its place in `Reservations`, which it keeps until the replica has answered. */
+class IncomingBody implements LargeRequest {
   readonly request: BodyRequest;
   readonly bytesMax: number;
   receivedBytes = 0;
   isArriving = true;
-  /** True once it has asked `BodyMemory` for room. */
+  /** True once it has asked `Reservations` for room. */
   isLarge = false;
   timeOut = (): void => undefined;
   #isAbandoned = false;
@@ -77,12 +74,12 @@ class IncomingBody implements LargeBody {
     return this.#isAbandoned && this.request.res?.writableEnded !== false;
   }
 
-  resume(): void {
+  admitted(): void {
     this.request.resume();
   }
 
   /** Starts counting the body against `memory`. A complete body still counts after its client disconnects. */
-  becomeLarge(memory: BodyMemory): void {
+  becomeLarge(memory: Reservations): void {
     if (this.isLarge) return;
     this.isLarge = true;
     const { res: response, socket } = this.request;
@@ -101,21 +98,13 @@ class IncomingBody implements LargeBody {
 export class BodyReader {
   readonly #observer: Observer | undefined;
   readonly #bytesMax: (kind: BodyKind) => number;
-  #totalBytesMax: number;
   readonly #decoder = new ContentDecoder();
-  readonly #memory: BodyMemory;
-  #smallBytes = 0;
+  readonly #memory: ClientMemory;
 
-  constructor(observer: Observer | undefined, { bytesMax, memoryBytes = Infinity }: BodyLimits = {}) {
+  constructor(observer: Observer | undefined, { bytesMax, memory }: BodyLimits = {}) {
     this.#observer = observer;
     this.#bytesMax = bytesMax ?? (() => BODY_BYTES_MAX);
-    this.#totalBytesMax = Math.min(BODIES_BYTES_MAX, memoryBytes);
-    this.#memory = new BodyMemory(this.#totalBytesMax);
-  }
-
-  resize(memoryBytes: number): void {
-    this.#totalBytesMax = Math.min(BODIES_BYTES_MAX, memoryBytes);
-    this.#memory.resize(this.#totalBytesMax);
+    this.#memory = memory ?? new ClientMemory(BODIES_BYTES_MAX, REAL_LOOP);
   }
 
   /**
@@ -143,8 +132,8 @@ export class BodyReader {
 
   /** Without room, the rest of the body waits unread in its socket. */
   #reserve(incoming: IncomingBody, bytes: number): boolean {
-    incoming.becomeLarge(this.#memory);
-    if (this.#memory.reserve(incoming, bytes)) return true;
+    incoming.becomeLarge(this.#memory.largeBodies);
+    if (this.#memory.largeBodies.reserve(incoming, bytes)) return true;
     incoming.request.pause();
     return false;
   }
@@ -156,7 +145,7 @@ export class BodyReader {
     let long: GrowingBytes | undefined;
     let isOver = false;
     const dropChunks = (): void => {
-      this.#smallBytes -= smallBytes;
+      this.#memory.smallBodiesBytes -= smallBytes;
       chunks.length = smallBytes = 0;
     };
     const release = (): void => {
@@ -167,7 +156,7 @@ export class BodyReader {
     };
     const refuse = (problem: Problem): void => {
       release();
-      if (incoming.isLarge) this.#memory.release(incoming);
+      if (incoming.isLarge) this.#memory.largeBodies.release(incoming);
       request.resume();
       done(problem, EMPTY);
     };
@@ -185,15 +174,15 @@ export class BodyReader {
       }
       chunks.push(chunk);
       smallBytes = bytes;
-      this.#smallBytes += chunk.length;
-      if (this.#smallBytes > this.#totalBytesMax) refuse(this.#busy());
+      this.#memory.smallBodiesBytes += chunk.length;
+      if (this.#memory.smallBodiesBytes > this.#memory.bodiesBytesMax) refuse(this.#busy());
     });
     request.on('end', () => {
       if (isOver) return;
       const body = long?.bytes ?? (chunks.length === 1 ? (chunks[0] ?? EMPTY) : Buffer.concat(chunks));
       dropChunks();
       incoming.isArriving = false;
-      if (incoming.isLarge) this.#memory.complete(incoming);
+      if (incoming.isLarge) this.#memory.largeBodies.complete(incoming);
       done(undefined, body);
       release();
     });
@@ -205,12 +194,12 @@ export class BodyReader {
   /** A body that waits for decompression still counts as held. */
   #decode(incoming: IncomingBody, coding: string, content: Buffer, bytesMax: number, done: BodyRead): void {
     const heldBytes = incoming.isLarge ? 0 : content.length;
-    this.#smallBytes += heldBytes;
+    this.#memory.smallBodiesBytes += heldBytes;
     this.#decoder.decode(coding, content, bytesMax, (problem, body) => {
-      this.#smallBytes -= heldBytes;
+      this.#memory.smallBodiesBytes -= heldBytes;
       if (body.length <= SMALL_BYTES_MAX) return done(problem, body);
-      incoming.becomeLarge(this.#memory);
-      if (this.#memory.tryReserve(incoming, body.length)) done(problem, body);
+      incoming.becomeLarge(this.#memory.largeBodies);
+      if (this.#memory.largeBodies.tryReserve(incoming, body.length)) done(problem, body);
       else done(this.#busy(), EMPTY);
     });
   }

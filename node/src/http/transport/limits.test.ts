@@ -11,7 +11,8 @@ import { httpServerFor, listeningDuring, runHttpServer } from '../testing/runnin
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 import { ScriptedReplica } from '../../resp/testing/scripted-replica.ts';
 import { eventually } from '../../testing/eventually.ts';
-import { ReplyMemory } from '../../flow/reply-memory.ts';
+import { ClientMemory } from '../../flow/memory/client-memory.ts';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
 
 /** Sends raw bytes and collects what comes back until the server closes. */
 async function exchange(port: number, request: string): Promise<string> {
@@ -55,7 +56,10 @@ test('content of unannounced length is bounded too', async (t) => {
 test('large values that do not fit the memory together take turns, and a slow sender delays nobody for long', async (t) => {
   const replica = new StoreReplica('later');
   const affordableBytes = 2 * BODY_BYTES_MAX;
-  const port = await listeningDuring(t, httpServerFor(replica, { memoryBytes: affordableBytes }));
+  const port = await listeningDuring(
+    t,
+    httpServerFor(replica, { memory: new ClientMemory(affordableBytes, REAL_LOOP) }),
+  );
   const url = (path: string): string => `http://127.0.0.1:${port}${path}`;
   replica.statusChanges = { scriptMemory: { budgetBytes: affordableBytes, affordableBytes } };
   const value = randomBytes(BODY_BYTES_MAX + 1_000);
@@ -77,7 +81,10 @@ test('large values that do not fit the memory together take turns, and a slow se
 
 test('a large value keeps its memory until it is executed, even if its client has disconnected', async (t) => {
   const replica = new ScriptedReplica();
-  const port = await listeningDuring(t, httpServerFor(replica, { memoryBytes: 300_000 }));
+  const port = await listeningDuring(
+    t,
+    httpServerFor(replica, { memory: new ClientMemory(300_000, REAL_LOOP) }),
+  );
   const put = (signal: AbortSignal | null): Promise<Response> =>
     fetch(`http://127.0.0.1:${port}/v1/kv/k`, { method: 'PUT', body: Buffer.alloc(200_000), signal });
   const leaving = new AbortController();
@@ -195,8 +202,8 @@ test('while too many responses are unread, requests get 503, but an EventSource 
   const clients: Socket[] = [];
   // Destroy the clients before the port closes, or closing would wait for them.
   t.after(() => clients.forEach((socket) => socket.destroy()));
-  const replyMemory = new ReplyMemory(1024 * 1024, { bytes: 0 }, () => undefined);
-  const port = await listeningDuring(t, httpServerFor(new StoreReplica('later'), { replyMemory }));
+  const memory = new ClientMemory(1024 * 1024, REAL_LOOP);
+  const port = await listeningDuring(t, httpServerFor(new StoreReplica('later'), { memory }));
   const url = (path: string): string => `http://127.0.0.1:${port}${path}`;
   await fetch(url('/v1/kv/k'), { method: 'PUT', body: Buffer.alloc(8 * 1024 * 1024, 'v') });
   // This route does not stream its response.

@@ -11,7 +11,7 @@ import { startRealTimer } from '../../net/patient-timer.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { descriptorOf } from '../../net/socket-handles.ts';
 import type { Tls } from '../../tls/tls.ts';
-import { BodyDeadlines } from './body-deadlines.ts';
+import { TIMEOUTS } from '../../flow/memory/limits.ts';
 import { problemBody } from './problem.ts';
 import { splitTarget } from './query.ts';
 import { type InputGate, type RequestHandler, RequestScheduler } from './request-scheduler.ts';
@@ -51,7 +51,7 @@ const CLOSE_GRACE_MS = 5_000;
 const SERVER_OPTIONS = {
   maxHeaderSize: HEADER_BYTES_MAX,
   connectionsCheckingInterval: TIMEOUT_CHECK_MS,
-  // `BodyDeadlines` replaces it.
+  // `#watchBody` replaces it.
   requestTimeout: 0,
   keepAliveTimeout: KEEP_ALIVE_TIMEOUT_MS,
   noDelay: true,
@@ -76,7 +76,6 @@ export interface ListenerOptions {
   /** By default the port has a limit of its own. */
   readonly responses?: ResponseMemory;
   readonly headersTimeoutMs?: number;
-  readonly bodyPartTimeoutMs?: number;
 }
 
 export class HttpListener {
@@ -103,7 +102,6 @@ export class HttpListener {
       first,
       options.gate,
     );
-    const deadlines = new BodyDeadlines(({ socket }) => socket.destroy(), options.bodyPartTimeoutMs);
     this.#server = makeServer(options);
     this.#unread = options.responses ?? new ResponseMemory(observer);
     this.#server.on('connection', (socket) => {
@@ -119,7 +117,7 @@ export class HttpListener {
         if (this.#isPortClosed) this.#server.closeIdleConnections();
       });
       if (this.#closing) response.shouldKeepAlive = false;
-      deadlines.watch(request);
+      this.#watchBody(request);
       scheduler.take(request, response);
     });
     this.#server.on('clientError', (error, socket) => this.#onClientError(error, socket as Socket));
@@ -133,6 +131,23 @@ export class HttpListener {
     this.#server.on('upgrade', (request, socket, head) =>
       answerUpgrade(handle, request, socket as Socket, head),
     );
+  }
+
+  /**
+   * Disconnects a client that stops sending its body. The request timeout of Node.js would also count the
+   * time in which the server is busy, or lets the body wait for memory.
+   */
+  #watchBody(request: IncomingMessage): void {
+    const { headers, socket } = request;
+    if (headers['content-length'] === undefined && headers['transfer-encoding'] === undefined) return;
+    const timeout = this.#unread.timeouts.start(TIMEOUTS.bodyPart, {
+      position: () => socket.bytesRead,
+      // A request that is answered before it is complete may never emit 'close'.
+      isOver: () => request.complete || socket.destroyed,
+      isExcused: () => request.readableFlowing !== true,
+      overdue: () => socket.destroy(),
+    });
+    request.on('close', () => timeout.stop());
   }
 
   /** After a long command, timeouts fire before the sockets are read, where the request may be waiting. */

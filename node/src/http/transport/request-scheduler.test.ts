@@ -6,6 +6,9 @@ import { type TestContext, test } from 'node:test';
 import { HttpListener, type ListenerOptions } from './listener.ts';
 import { listening } from '../testing/running-server.ts';
 import { CLIENT_SLICE_MS } from '../../flow/limits.ts';
+import { ClientMemory } from '../../flow/memory/client-memory.ts';
+import { VirtualLoop } from '../../flow/testing/virtual-loop.ts';
+import { ResponseMemory } from './response-memory.ts';
 import { UNANSWERED_MAX } from './request-scheduler.ts';
 
 type Handle = ConstructorParameters<typeof HttpListener>[0];
@@ -137,10 +140,12 @@ test('a client that does not finish its headers is cut soon after the time for t
 test('a client that stops sending its body is cut, but not while the server lets the body wait', async (t) => {
   const waiting: ServerResponse[] = [];
   const handle: Handle = (request, response) => {
-    if (request.url === '/waits') waiting.push(response);
-    else request.resume();
+    waiting.push(response);
+    if (request.url !== '/waits') request.resume();
   };
-  const connection = await run(t, handle, { bodyPartTimeoutMs: 60 });
+  const loop = new VirtualLoop();
+  const responses = new ResponseMemory(undefined, new ClientMemory(2 ** 20, loop));
+  const connection = await run(t, handle, { responses });
   const begin = async (path: string): Promise<Socket> => {
     const socket = await connection();
     socket.write(`PUT ${path} HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\n\r\nha`);
@@ -148,7 +153,12 @@ test('a client that stops sending its body is cut, but not while the server lets
   };
   const patient = await begin('/waits');
   while (waiting.length === 0) await new Promise(setImmediate);
-  await once((await begin('/is-read')).resume(), 'close');
+  const stopped = await begin('/is-read');
+  while (waiting.length === 1) await new Promise(setImmediate);
+  loop.advance(59_900);
+  assert.equal(waiting[1]?.socket?.destroyed, false);
+  loop.advance(100);
+  await once(stopped.resume(), 'close');
   waiting[0]?.end('x');
   await answers(patient, 1);
 });

@@ -6,18 +6,16 @@
 import type { ServerResponse } from 'node:http';
 import { SocketProgress } from '../../net/transfer-progress.ts';
 import type { CutReason, Observer } from '../../events/replica-events.ts';
-import { type ReplyHolder, ReplyMemory } from '../../flow/reply-memory.ts';
+import { ClientMemory } from '../../flow/memory/client-memory.ts';
+import { TIMEOUTS } from '../../flow/memory/limits.ts';
+import type { Timeout, Timeouts } from '../../flow/memory/timeouts.ts';
+import type { ReplyHolder, ReplyMemory } from '../../flow/memory/reply-memory.ts';
 import { busy, sendProblem } from './problem.ts';
 import { remoteHostOf } from '../../../lib/addresses.ts';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
 
-/** The limit for a port that does not share its `ReplyMemory` with other ports. */
+/** The limit for a port that does not share its `ClientMemory` with other ports. */
 const UNREAD_BYTES_DEFAULT = 256 * 1024 * 1024;
-
-/**
- * How long a client may take to read one response, or one piece of a streamed one, before it is disconnected:
- * a 4 MiB page at 70 KiB/s.
- */
-export const UNREAD_MS_MAX = 60_000;
 
 /** A response with no more unsent bytes than this is not tracked. */
 const SMALL_BYTES = 4096;
@@ -29,6 +27,7 @@ const TURN_BYTES_MAX = 256 * 1024;
 export type NextPiece = () => string | undefined | { readonly message: string };
 
 export class ResponseMemory {
+  readonly timeouts: Timeouts;
   readonly #memory: ReplyMemory;
   readonly #observer: Observer | undefined;
   /** Represents all future responses. It holds no memory, so it is never disconnected. */
@@ -41,13 +40,11 @@ export class ResponseMemory {
   /** The writes that wait until there is memory for their responses, in order. */
   readonly #waiting: (() => void)[] = [];
 
-  constructor(
-    observer: Observer | undefined,
-    memory = new ReplyMemory(UNREAD_BYTES_DEFAULT, { bytes: 0 }, () => undefined),
-  ) {
+  constructor(observer: Observer | undefined, memory = new ClientMemory(UNREAD_BYTES_DEFAULT, REAL_LOOP)) {
     this.#observer = observer;
-    this.#memory = memory;
-    memory.add(this.#coming);
+    this.#memory = memory.replies;
+    this.timeouts = memory.timeouts;
+    memory.replies.add(this.#coming);
   }
 
   /**
@@ -117,7 +114,7 @@ export class ResponseMemory {
   }
 
   #hold(response: ServerResponse): UnreadResponse {
-    return new UnreadResponse(response, this.#memory, this.#observer);
+    return new UnreadResponse(response, this.#memory, this.timeouts, this.#observer);
   }
 }
 
@@ -127,9 +124,16 @@ class UnreadResponse implements ReplyHolder {
   readonly #response: ServerResponse;
   readonly #memory: ReplyMemory;
   readonly #observer: Observer | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  readonly #timeouts: Timeouts;
+  #timeout: Timeout | undefined;
 
-  constructor(response: ServerResponse, memory: ReplyMemory, observer: Observer | undefined) {
+  constructor(
+    response: ServerResponse,
+    memory: ReplyMemory,
+    timeouts: Timeouts,
+    observer: Observer | undefined,
+  ) {
+    this.#timeouts = timeouts;
     this.#response = response;
     this.#memory = memory;
     this.#observer = observer;
@@ -144,12 +148,11 @@ class UnreadResponse implements ReplyHolder {
 
   /** Counts what has not been sent, and gives the client time to read it. */
   awaitReading(): void {
-    if (this.#timer === undefined)
-      this.#timer = setTimeout(
-        () => this.cut('unread-answers', `it has not read its response within ${UNREAD_MS_MAX} ms`),
-        UNREAD_MS_MAX,
-      );
-    else this.#timer.refresh();
+    this.#timeout?.stop();
+    this.#timeout = this.#timeouts.start(TIMEOUTS.unreadResponse, {
+      overdue: ({ rule }) =>
+        this.cut('unread-answers', `it has not read its response within ${rule.limitMs} ms`),
+    });
     const change = this.#response.writableLength - this.memoryBytes;
     this.memoryBytes += change;
     this.#memory.changed(change);
@@ -164,7 +167,7 @@ class UnreadResponse implements ReplyHolder {
   }
 
   release(): void {
-    clearTimeout(this.#timer);
+    this.#timeout?.stop();
     this.#memory.remove(this);
   }
 }

@@ -10,12 +10,11 @@
  * Waiting requests stay in the socket, so TCP flow control slows the client down.
  */
 import type { CutReason } from '../../events/replica-events.ts';
-import type { MemoryHolder } from './client-memory.ts';
-import type { GrowingHolder } from './growing-requests.ts';
+import type { MemoryHolder } from '../../flow/memory/client-memory.ts';
+import { GROWING_BYTES_MIN, SLOW_SENDER_MS_MAX } from '../../flow/memory/limits.ts';
 import type { Share } from '../../flow/fair-queue.ts';
 import { CONNECTION_SLICE_MS_MIN } from '../../flow/limits.ts';
 import {
-  GROWING_BYTES_MIN,
   LARGE_REQUEST_BYTES,
   OUTSTANDING_BYTES_MAX,
   OUTSTANDING_REQUESTS_MAX,
@@ -32,8 +31,10 @@ export interface Throttled {
   cut(reason: CutReason, why: string): void;
 }
 
-export class Backpressure implements MemoryHolder, GrowingHolder {
+export class Backpressure implements MemoryHolder {
   memoryBytes = 0;
+  /** The size that its large request had announced when it asked for memory. */
+  bytesMax = 0;
   readonly #connection: Throttled;
   readonly #server: ServerContext;
   readonly #replies: ReplyQueue;
@@ -119,7 +120,8 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
     if (requestBytes === 0) this.#endLargeRequest();
     const { memory } = this.#server;
     if (requestBytes > LARGE_REQUEST_BYTES && !this.#hasLargeRequest) {
-      this.#hasLargeRequest = memory.beginLargeRequest(this, requestBytes);
+      this.bytesMax = requestBytes;
+      this.#hasLargeRequest = memory.largeRequests.reserve(this, requestBytes);
       this.#awaitsMemory = !this.#hasLargeRequest;
       // A waiting request gives up its turn to grow, or it would block the requests that it is waiting for.
       if (this.#awaitsMemory) memory.growing.end(this);
@@ -151,7 +153,7 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
   #endLargeRequest(): void {
     if (!this.#hasLargeRequest) return;
     this.#hasLargeRequest = false;
-    this.#server.memory.endLargeRequest(this);
+    this.#server.memory.largeRequests.release(this);
   }
 
   /** Records the connection's current memory usage. */
@@ -180,7 +182,6 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
 
   end(): void {
     this.#server.memory.remove(this);
-    this.#server.memory.growing.end(this);
   }
 
   get waitsForServer(): boolean {
@@ -188,7 +189,23 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
     return this.#awaitsMemory || this.#isThrottled || this.#replies.requestBytes > LARGE_REQUEST_BYTES;
   }
 
-  admitLargeRequest(): void {
+  get receivedBytes(): number {
+    return this.memoryBytes;
+  }
+
+  get isArriving(): boolean {
+    return !this.isInFlight;
+  }
+
+  timeOut(): void {
+    this.cut(
+      'large-request',
+      `its large request has not arrived within ${SLOW_SENDER_MS_MAX} ms, and other clients are waiting to send theirs`,
+    );
+    this.end();
+  }
+
+  admitted(): void {
     this.#hasLargeRequest = true;
     this.resume();
   }

@@ -4,11 +4,12 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { test } from 'node:test';
 import type { ReplySink } from '../../replica/replica-api.ts';
-import { READING_PAUSE_MS } from '../limits.ts';
+import { TIMEOUTS } from '../../flow/memory/limits.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
-import { ClientMemory } from './client-memory.ts';
+import { ClientMemory } from '../../flow/memory/client-memory.ts';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
 
 const LONG = 'v'.repeat(8 * 1024 * 1024);
 
@@ -56,7 +57,9 @@ const PIPELINES: readonly (readonly [string, string, number])[] = [
 
 for (const [name, text, answersBytes] of PIPELINES) {
   test(`a client that pauses gets all replies to its pipeline, however long they are: ${name}`, async (t) => {
-    const { port } = await runServer(t, new LateReplica(), { memory: new ClientMemory(CLIENTS_BYTES) });
+    const { port } = await runServer(t, new LateReplica(), {
+      memory: new ClientMemory(CLIENTS_BYTES, REAL_LOOP),
+    });
     const client = await RawClient.open(port);
     await client.ask(request('SET', 'long', LONG), '+OK\r\n');
     const socket = connect(port, '127.0.0.1');
@@ -64,7 +67,7 @@ for (const [name, text, answersBytes] of PIPELINES) {
     socket.on('data', (chunk: Buffer) => {
       if (bytes === 0) {
         socket.pause();
-        setTimeout(() => socket.resume(), 3 * READING_PAUSE_MS);
+        setTimeout(() => socket.resume(), 3 * TIMEOUTS.readingPause.limitMs);
       }
       bytes += chunk.length;
     });

@@ -12,11 +12,12 @@ import type { ReplicaEvent } from '../../events/replica-events.ts';
 import { eventually, inTime } from '../../testing/eventually.ts';
 import { Authority, withoutOpenssl } from '../../tls/testing/certificates.ts';
 import { Tls } from '../../tls/tls.ts';
-import { READING_PAUSE_MS, UNREAD_MS_MAX } from '../limits.ts';
+import { VirtualLoop } from '../../flow/testing/virtual-loop.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
-import { ClientMemory } from './client-memory.ts';
+import { ClientMemory } from '../../flow/memory/client-memory.ts';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
 
 const KIB = 1024;
 /** More than the socket buffers of both sides hold. */
@@ -110,7 +111,7 @@ test('so does one over TLS', { skip: withoutOpenssl }, async (t) => {
 });
 
 test('so does one whose replies exceed the memory of clients, if its remaining requests fit', async (t) => {
-  const memory = new ClientMemory(CLIENTS_BYTES);
+  const memory = new ClientMemory(CLIENTS_BYTES, REAL_LOOP);
   const { port } = await runServer(t, new StoreReplica(), { memory });
   const value = 'v'.repeat(2 * KIB);
   // The numbers show that the requests keep their order.
@@ -126,7 +127,7 @@ test('so does one whose replies exceed the memory of clients, if its remaining r
 });
 
 test('a pipeline that has waited for memory continues when that memory is free again', async (t) => {
-  const memory = new ClientMemory(CLIENTS_BYTES);
+  const memory = new ClientMemory(CLIENTS_BYTES, REAL_LOOP);
   const { port } = await runServer(t, new StoreReplica(), { memory });
   const socket = await open(t, port);
   socket.pause();
@@ -143,7 +144,7 @@ test('a pipeline that has waited for memory continues when that memory is free a
 });
 
 test('so does one whose socket was paused because other clients held all of the memory', async (t) => {
-  const memory = new ClientMemory(CLIENTS_BYTES);
+  const memory = new ClientMemory(CLIENTS_BYTES, REAL_LOOP);
   const { port } = await runServer(t, new StoreReplica(), { memory });
   const socket = await open(t, port);
   socket.pause();
@@ -163,7 +164,7 @@ test('so does one whose socket was paused because other clients held all of the 
 });
 
 test('the requests of a client that does not read are kept only within the memory of clients', async (t) => {
-  const memory = new ClientMemory(CLIENTS_BYTES / 8);
+  const memory = new ClientMemory(CLIENTS_BYTES / 8, REAL_LOOP);
   const { port } = await runServer(t, new StoreReplica(), { memory });
   const other = await RawClient.open(port);
   const socket = await open(t, port);
@@ -182,7 +183,9 @@ test('the requests of a client that does not read are kept only within the memor
 });
 
 test('a client that reads may get more bytes of replies than are kept for one that does not', async (t) => {
-  const { port } = await runServer(t, new StoreReplica(), { memory: new ClientMemory(CLIENTS_BYTES) });
+  const { port } = await runServer(t, new StoreReplica(), {
+    memory: new ClientMemory(CLIENTS_BYTES, REAL_LOOP),
+  });
   const client = await RawClient.open(port);
   const value = 'v'.repeat(4 * KIB * KIB);
   await client.ask(request('SET', 'long', value), '+OK\r\n');
@@ -198,10 +201,12 @@ test('a client that reads may get more bytes of replies than are kept for one th
 });
 
 test('a client that reads nothing for long is disconnected at the limit, and the log says why', async (t) => {
+  const loop = new VirtualLoop();
+  const [stepMs, limitMs] = [100, 30_000];
   const events: ReplicaEvent[] = [];
   const { port } = await runServer(t, new StoreReplica(), {
     observer: (event) => events.push(event),
-    memory: new ClientMemory(CLIENTS_BYTES),
+    memory: new ClientMemory(CLIENTS_BYTES, loop),
   });
   const client = await RawClient.open(port);
   await client.ask(request('SET', 'long', 'v'.repeat(KIB * KIB)), '+OK\r\n');
@@ -209,21 +214,20 @@ test('a client that reads nothing for long is disconnected at the limit, and the
   const { localPort } = socket;
   socket.pause();
   socket.on('error', () => undefined);
-  t.mock.timers.enable({ apis: ['setTimeout'] });
   // The reply of a write exists as a whole. That of `GET` would be streamed, and reach no limit.
   socket.write(request('GETEX', 'long', 'PERSIST').repeat(300));
   let passedMs = 0;
-  for (; !events.some(({ kind }) => kind === 'clientCut'); passedMs += READING_PAUSE_MS) {
-    assert.ok(passedMs < 2 * UNREAD_MS_MAX, 'it is closed in time');
-    t.mock.timers.tick(READING_PAUSE_MS);
+  for (; !events.some(({ kind }) => kind === 'clientCut'); passedMs += stepMs) {
+    assert.ok(passedMs < 2 * limitMs, 'it is closed in time');
+    loop.advance(stepMs);
     await client.ask('ping\r\n', '+PONG\r\n');
   }
-  assert.ok(passedMs >= UNREAD_MS_MAX, `${passedMs} ms`);
+  assert.ok(passedMs >= limitMs, `${passedMs} ms`);
   const [notice] = events.flatMap((event) => (event.kind === 'notice' ? [event.text] : []));
   assert.match(
     notice ?? '',
     new RegExp(
-      `^closed the connection of Redis client 127.0.0.1:${localPort}: it has read nothing for ${UNREAD_MS_MAX} ms`,
+      `^closed the connection of Redis client 127.0.0.1:${localPort}: it has read nothing for ${limitMs} ms`,
     ),
   );
 });

@@ -8,8 +8,8 @@ import { memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
 import type { ClientReply, CommandResult, Protocol } from '../wire/client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
 import type { ReplyStream } from '../wire/reply-stream.ts';
-import type { LongReplies } from '../../flow/long-replies.ts';
-import type { ReplyNeed } from '../../flow/reply-memory.ts';
+import type { LongReplies } from '../../flow/memory/long-replies.ts';
+import type { ReplyNeed } from '../../flow/memory/reply-memory.ts';
 import { COMMANDS } from '../../kv/commands/client-commands.ts';
 import { Failure } from '../../replica/replica-api.ts';
 

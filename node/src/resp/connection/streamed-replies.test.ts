@@ -10,7 +10,8 @@ import { eventually } from '../../testing/eventually.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { ReplyStream } from '../wire/reply-stream.ts';
-import { ClientMemory } from './client-memory.ts';
+import { ClientMemory } from '../../flow/memory/client-memory.ts';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
 
 const KIB = 1024;
 const MIB = KIB * KIB;
@@ -90,7 +91,7 @@ test('a read for which too much is kept fails, with an error if nothing of its r
 
 async function smallServer(t: TestContext, clientsBytes: number) {
   const replica = new StoreReplica();
-  const memory = new ClientMemory(clientsBytes);
+  const memory = new ClientMemory(clientsBytes, REAL_LOOP);
   const { port } = await runServer(t, replica, { memory });
   const open = (count: number) => Promise.all(numbers(count).map(() => RawClient.open(port)));
   return { replica, memory, open, client: await RawClient.open(port) };

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OK } from '../../redis/reply.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
-import { ClientMemory } from '../connection/client-memory.ts';
+import { ClientMemory } from '../../flow/memory/client-memory.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { ScriptedReplica } from '../testing/scripted-replica.ts';
 import { eventually } from '../../testing/eventually.ts';
 import { requestLimits } from '../../replica/request-limits.ts';
+import { REAL_LOOP } from '../../flow/event-loop.ts';
 
 const MIB = 2 ** 20;
 const LARGE = 'v'.repeat(2 * MIB);
@@ -55,7 +56,7 @@ test('no request of a connection is in flight together with a large one', async 
 
 test('large requests that do not fit the memory of clients together take turns, and none is cut', async (t) => {
   const replica = new ScriptedReplica();
-  const server = await runServer(t, replica, { memory: new ClientMemory(3 * MIB) });
+  const server = await runServer(t, replica, { memory: new ClientMemory(3 * MIB, REAL_LOOP) });
   const clients = await Promise.all([1, 2, 3, 4].map(() => RawClient.open(server.port)));
   for (const client of clients) client.send(request('SET', 'k', LARGE));
   for (const index of clients.keys()) {

@@ -5,22 +5,18 @@
  * While much output is unsent, the server takes no more requests from this client. A client that reads while
  * it writes is slowed down by this and uses little memory. However, some clients write a whole pipeline
  * before they read the first reply, and would deadlock. So when a client has read nothing for
- * `READING_PAUSE_MS`, its requests are served anyway, and its replies are buffered up to `unreadBytes`.
+ * `readingPause`, its requests are served anyway, and its replies are buffered up to `unreadBytes`.
  * Its further requests are then read but not executed, so that it can finish writing. At that limit, a client
- * that reads nothing for `UNREAD_MS_MAX` is disconnected.
+ * that reads nothing for `unreadReplies` is disconnected (see `TIMEOUTS`).
  */
 import type { CutReason } from '../../events/replica-events.ts';
 import type { ClientTransport } from '../connection/client-transport.ts';
-import {
-  OUTSTANDING_REQUESTS_MAX,
-  READING_PAUSE_MS,
-  STREAMED_BYTES_MAX,
-  UNREAD_MS_MAX,
-  UNSENT_BYTES_MIN,
-} from '../limits.ts';
+import { OUTSTANDING_REQUESTS_MAX, STREAMED_BYTES_MAX } from '../limits.ts';
 import type { ReplyAccount, ReplyQueue } from '../connection/reply-queue.ts';
-import type { LongReplies } from '../../flow/long-replies.ts';
-import type { ReplyHolder, ReplyNeed } from '../../flow/reply-memory.ts';
+import { type TimeoutRule, TIMEOUTS, UNSENT_BYTES_MIN } from '../../flow/memory/limits.ts';
+import type { TimedClient, Timeout } from '../../flow/memory/timeouts.ts';
+import type { LongReplies } from '../../flow/memory/long-replies.ts';
+import type { ReplyHolder, ReplyNeed } from '../../flow/memory/reply-memory.ts';
 import { takeReplies } from '../connection/reply-writer.ts';
 import type { ServerContext } from '../server-context.ts';
 import { ByteQueue } from './byte-queue.ts';
@@ -36,7 +32,7 @@ export interface OutputOwner {
 /** The most bytes that one connection sends before it yields to the others. */
 const SENT_BYTES_MAX = 1024 * 1024;
 
-export class OutputBuffer implements ReplyHolder, ReplyAccount {
+export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
   memoryBytes = 0;
   readonly transport: ClientTransport;
   readonly #replies: ReplyQueue;
@@ -45,13 +41,12 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   /** Encoded replies that the socket has no room for. */
   readonly #encoded = new ByteQueue();
   /**
-   * True if the client has read nothing for `READING_PAUSE_MS`. It may be writing its whole pipeline before
+   * True if the client has read nothing for `readingPause`. It may be writing its whole pipeline before
    * it reads.
    */
   #readsLater = false;
-  /** The timeout after which `#onReadingPause` runs if the client reads nothing, or 0 if no timer is set. */
-  #readTimeoutMs = 0;
-  #cancelTimer: (() => void) | undefined;
+  /** Runs while the client has to read. */
+  #readTimeout: Timeout | undefined;
   /** The read in steps that has been allowed to begin. */
   #stream: ReplyStream | undefined;
   #awaitsRoom = false;
@@ -111,7 +106,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   /** Called when the transport has sent all that it held. */
   drained(): void {
     this.#readsLater = false;
-    this.#waitForReading(0);
+    this.#waitForReading(undefined);
     this.#owner.work();
   }
 
@@ -119,9 +114,12 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   retryIfDeadlocked(): void {
     if (this.#isRetrying || !this.isDeadlocked) return;
     this.#isRetrying = true;
-    this.#server.loop.after(READING_PAUSE_MS, () => {
-      this.#isRetrying = false;
-      this.#owner.work();
+    this.#server.memory.timeouts.start(TIMEOUTS.readingPause, {
+      overdue: (timeout) => {
+        timeout.stop();
+        this.#isRetrying = false;
+        this.#owner.work();
+      },
     });
   }
 
@@ -171,7 +169,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   /** Drops all replies. It is called as soon as the connection is known to end, to release their memory. */
   close(): void {
     if (this.#replies.isClosed) return;
-    this.#waitForReading(0);
+    this.#waitForReading(undefined);
     this.#replies.close();
     this.#encoded.clear();
     this.#server.memory.replies.remove(this);
@@ -251,22 +249,22 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   }
 
   #watchReading(): void {
-    this.#waitForReading(this.#isUnread ? (this.#readsLater ? UNREAD_MS_MAX : READING_PAUSE_MS) : 0);
+    const rule = this.#readsLater ? TIMEOUTS.unreadReplies : TIMEOUTS.readingPause;
+    this.#waitForReading(this.#isUnread ? rule : undefined);
   }
 
-  #waitForReading(timeoutMs: number): void {
-    if (timeoutMs === this.#readTimeoutMs) return;
-    this.#cancelTimer?.();
-    this.#readTimeoutMs = timeoutMs;
-    if (timeoutMs > 0) this.#cancelTimer = this.#server.loop.after(timeoutMs, () => this.#onReadingPause());
+  #waitForReading(rule: TimeoutRule | undefined): void {
+    if (rule === this.#readTimeout?.rule) return;
+    this.#readTimeout?.stop();
+    this.#readTimeout = rule && this.#server.memory.timeouts.start(rule, this);
   }
 
-  #onReadingPause(): void {
-    this.#readTimeoutMs = 0;
+  overdue(): void {
+    this.#waitForReading(undefined);
     if (this.isDeadlocked) {
       this.#owner.cut(
         'unread-answers',
-        `it has read nothing for ${UNREAD_MS_MAX} ms, and ${this.heldBytes} bytes of replies are queued for it: ` +
+        `it has read nothing for ${TIMEOUTS.unreadReplies.limitMs} ms, and ${this.heldBytes} bytes of replies are queued for it: ` +
           'read replies while writing requests, or send fewer requests at a time',
       );
       return;

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ReplyMemory } from './reply-memory.ts';
+import { VirtualLoop } from '../testing/virtual-loop.ts';
+import { ClientMemory } from './client-memory.ts';
 
 for (const isInLog of [true, false]) {
   const outcome = isInLog ? 'the log is disconnected after 10 s' : 'only its own reads is never disconnected';
-  test(`a slow reader that holds up ${outcome}`, (t) => {
-    t.mock.timers.enable({ apis: ['setInterval'] });
-    const memory = new ReplyMemory(1_000, { bytes: 0 }, () => undefined);
+  test(`a slow reader that holds up ${outcome}`, () => {
+    const loop = new VirtualLoop();
+    const memory = new ClientMemory(1_000, loop).replies;
     let [nowMs, cutAtMs] = [0, 0];
     const reader = {
       memoryBytes: 900,
@@ -22,15 +23,15 @@ for (const isInLog of [true, false]) {
     memory.changed(reader.memoryBytes);
     while (nowMs < 60_000 && memory.mustWait(reader, isInLog)) {
       nowMs += 10;
-      t.mock.timers.tick(10);
+      loop.advance(10);
     }
     assert.equal(cutAtMs, isInLog ? 10_000 : 0);
   });
 }
 
 test('a fast reader that often holds up the log for a moment is not disconnected', (t) => {
-  t.mock.timers.enable({ apis: ['setInterval'] });
-  const memory = new ReplyMemory(1_000, { bytes: 0 }, () => undefined);
+  const loop = new VirtualLoop();
+  const memory = new ClientMemory(1_000, loop).replies;
   const cut = t.mock.fn();
   const reader = { memoryBytes: 0, transport: undefined, resume: () => undefined, cut };
   memory.add(reader);
@@ -39,7 +40,7 @@ test('a fast reader that often holds up the log for a moment is not disconnected
     reader.memoryBytes += change;
     memory.changed(change);
     memory.mustWait(reader, true);
-    t.mock.timers.tick(10);
+    loop.advance(10);
   }
   assert.equal(cut.mock.callCount(), 0);
 });

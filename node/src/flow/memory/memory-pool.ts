@@ -1,5 +1,6 @@
 /** Adds up the memory that connections use for one purpose, and knows which of them uses the most. */
-import type { CutReason } from '../events/replica-events.ts';
+import type { CutReason } from '../../events/replica-events.ts';
+import type { EventLoop } from '../event-loop.ts';
 
 export interface PoolMember {
   /** The memory usage that the member last reported. */
@@ -16,6 +17,11 @@ export class MemoryPool<Member extends PoolMember> {
   readonly members = new Set<Member>();
   #largest: Member | undefined;
   #searchedAtMs = 0;
+  readonly #loop: EventLoop;
+
+  constructor(loop: EventLoop) {
+    this.#loop = loop;
+  }
 
   /** Returns false if it was not a member. */
   remove(member: Member): boolean {
@@ -27,7 +33,7 @@ export class MemoryPool<Member extends PoolMember> {
 
   /** The member that uses the most, or did so a moment ago. */
   get largest(): Member | undefined {
-    const nowMs = performance.now();
+    const nowMs = this.#loop.nowMs();
     if (this.#largest === undefined || nowMs - this.#searchedAtMs >= SEARCH_INTERVAL_MS) {
       this.#searchedAtMs = nowMs;
       [this.#largest] = this.twoLargest();

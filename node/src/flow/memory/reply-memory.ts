@@ -9,7 +9,8 @@
  * A wait ends when clients have read enough. A client is disconnected for it only if it has stopped reading,
  * or if it has held up the log for long.
  */
-import { HELD_LOG_MS_MAX, READER_SAMPLE_MS, STREAMS_MIN } from './limits.ts';
+import type { EventLoop } from '../event-loop.ts';
+import { READER_SAMPLE_MS, STREAMS_MIN, TIMEOUTS } from './limits.ts';
 import { LongReplies } from './long-replies.ts';
 import { MemoryPool, type PoolMember } from './memory-pool.ts';
 import { type Reader, StoppedReaders } from './stopped-readers.ts';
@@ -27,12 +28,20 @@ export interface ReplyNeed {
   readonly isInLog: boolean;
 }
 
+/** What `ClientMemory` provides. */
+export interface ReplyMemoryOwner {
+  readonly loop: EventLoop;
+  /** The memory of requests, with which replies share the limit. */
+  readonly requests: { readonly bytes: number };
+  enforceLimit(): void;
+  requestTick(): void;
+}
+
 export class ReplyMemory {
-  readonly pool = new MemoryPool<ReplyHolder>();
+  readonly pool: MemoryPool<ReplyHolder>;
   readonly longReplies = new LongReplies();
   #limitBytes: number;
-  readonly #requests: { readonly bytes: number };
-  readonly #onGrowth: () => void;
+  readonly #owner: ReplyMemoryOwner;
   /** The holders with a read in steps that has begun, and those that wait to begin one, in order. */
   readonly #streaming = new Set<ReplyHolder>();
   readonly #waitingStreams = new Set<ReplyHolder>();
@@ -53,14 +62,13 @@ export class ReplyMemory {
    */
   #heldLogMs = 0;
   #isLogWaiting = false;
-  #timer: NodeJS.Timeout | undefined;
+  #sinceSampleMs = 0;
   #lastShared: { readonly text: string; holders: number } | undefined;
 
-  /** `limitBytes` is shared with `requests`. */
-  constructor(limitBytes: number, requests: { readonly bytes: number }, onGrowth: () => void) {
+  constructor(limitBytes: number, owner: ReplyMemoryOwner) {
     this.#limitBytes = limitBytes;
-    this.#requests = requests;
-    this.#onGrowth = onGrowth;
+    this.#owner = owner;
+    this.pool = new MemoryPool(owner.loop);
   }
 
   resize(limitBytes: number): void {
@@ -84,7 +92,7 @@ export class ReplyMemory {
   /** Records that a holder's `memoryBytes` has changed by `bytes`. */
   changed(bytes: number): void {
     this.pool.bytes += bytes;
-    if (bytes > 0) this.#onGrowth();
+    if (bytes > 0) this.#owner.enforceLimit();
     else this.review();
   }
 
@@ -116,7 +124,8 @@ export class ReplyMemory {
   isScarceFor(holder: ReplyHolder): boolean {
     const { pool } = this;
     const leastBytes = this.#limitBytes / 8;
-    if (pool.bytes <= leastBytes || pool.bytes + this.#requests.bytes <= this.#limitBytes / 2) return false;
+    if (pool.bytes <= leastBytes || pool.bytes + this.#owner.requests.bytes <= this.#limitBytes / 2)
+      return false;
     return holder === pool.largest || pool.bytesBesideLargest > leastBytes;
   }
 
@@ -131,7 +140,7 @@ export class ReplyMemory {
       this.#waitingRequests.set(holder, need);
       if (need.bytes > 0) this.#waitingLong += 1;
     }
-    this.#watchReaders();
+    this.#owner.requestTick();
     return false;
   }
 
@@ -154,7 +163,7 @@ export class ReplyMemory {
     if (isInLog) this.#isLogWaiting = mustWait;
     if (!mustWait) return false;
     if (isInLog || !this.#delayed.has(holder)) this.#delayed.set(holder, { isInLog });
-    this.#watchReaders();
+    this.#owner.requestTick();
     return true;
   }
 
@@ -167,8 +176,8 @@ export class ReplyMemory {
     const limitBytes = this.#limitBytes;
     if (pool.bytes <= limitBytes / 2 || pool.bytesBesideLargest <= limitBytes / 2) return false;
     return isInLog
-      ? pool.bytes + this.#requests.bytes > (limitBytes * 3) / 4
-      : pool.bytesBesideLargest + this.#requests.bytes > (limitBytes * 7) / 8;
+      ? pool.bytes + this.#owner.requests.bytes > (limitBytes * 3) / 4
+      : pool.bytesBesideLargest + this.#owner.requests.bytes > (limitBytes * 7) / 8;
   }
 
   #holdsTooMuch(holder: ReplyHolder): boolean {
@@ -193,7 +202,7 @@ export class ReplyMemory {
     const [first = holder] = this.#waitingStreams;
     if (first !== holder || !this.#hasRoomToStream(holder)) {
       this.#waitingStreams.add(holder);
-      this.#watchReaders();
+      this.#owner.requestTick();
       return false;
     }
     this.#waitingStreams.delete(holder);
@@ -211,7 +220,7 @@ export class ReplyMemory {
   review(): void {
     if (this.#waitingStreams.size + this.#waitingRequests.size === 0 || this.#isResuming) return;
     this.#isResuming = true;
-    setImmediate(() => {
+    this.#owner.loop.defer(() => {
       this.#isResuming = false;
       this.#resumeStream();
       this.#resumeRequests();
@@ -243,19 +252,26 @@ export class ReplyMemory {
     return this.#streaming.size < STREAMS_MIN || !this.isScarceFor(holder);
   }
 
-  #watchReaders(): void {
-    this.#timer ??= setInterval(() => this.#cutStoppedReaders(), READER_SAMPLE_MS).unref();
-  }
-
-  /** Disconnects clients that have stopped reading, the largest first, while others need their memory. */
-  #cutStoppedReaders(): void {
+  /** Samples the readers for as long as anything waits for their memory. */
+  tick(elapsedMs: number): void {
+    this.#sinceSampleMs += elapsedMs;
+    if (this.#sinceSampleMs < READER_SAMPLE_MS) return this.#owner.requestTick();
+    const sampledMs = this.#sinceSampleMs;
+    this.#sinceSampleMs = 0;
     if (this.#waitingRequests.size + this.#waitingStreams.size + this.#delayed.size === 0) {
-      clearInterval(this.#timer);
-      this.#timer = undefined;
       this.#heldLogMs = 0;
       return this.#readers.clear();
     }
-    const stopped = this.#readers.sample(this.pool.members);
+    this.#cutStoppedReaders(sampledMs);
+    this.#limitHeldLog(sampledMs);
+    this.#delayed.clear();
+    this.review();
+    this.#owner.requestTick();
+  }
+
+  /** Disconnects clients that have stopped reading, the largest first, while others need their memory. */
+  #cutStoppedReaders(elapsedMs: number): void {
+    const stopped = this.#readers.sample(this.pool.members, elapsedMs);
     for (const holder of stopped.toSorted((a, b) => b.memoryBytes - a.memoryBytes)) {
       if (!this.#delaysOthers(holder)) continue;
       holder.cut(
@@ -264,21 +280,18 @@ export class ReplyMemory {
           `${holder.memoryBytes} bytes of replies: send fewer requests at a time, and read the replies`,
       );
     }
-    this.#limitHeldLog();
-    this.#delayed.clear();
-    this.review();
   }
 
   /** One slow reader must not throttle all writers indefinitely. */
-  #limitHeldLog(): void {
+  #limitHeldLog(elapsedMs: number): void {
     const isHeld = this.#isLogWaiting && [...this.#delayed.values()].some(({ isInLog }) => isInLog);
-    this.#heldLogMs = Math.max(0, this.#heldLogMs + (isHeld ? READER_SAMPLE_MS : -READER_SAMPLE_MS));
+    this.#heldLogMs = Math.max(0, this.#heldLogMs + (isHeld ? elapsedMs : -elapsedMs));
     const { largest } = this.pool;
-    if (this.#heldLogMs < HELD_LOG_MS_MAX || largest === undefined) return;
+    if (this.#heldLogMs < TIMEOUTS.heldLog.limitMs || largest === undefined) return;
     this.#heldLogMs = 0;
     largest.cut(
       'memory',
-      `its ${largest.memoryBytes} bytes of unread replies have blocked all writes for ${HELD_LOG_MS_MAX} ms: ` +
+      `its ${largest.memoryBytes} bytes of unread replies have blocked all writes for ${TIMEOUTS.heldLog.limitMs} ms: ` +
         'read the replies faster, or give the replicas more memory',
     );
   }

@@ -1,12 +1,6 @@
 /** Distinguishes clients that have stopped reading their replies from clients that read slowly. */
-import type { TransferProgress } from '../net/transfer-progress.ts';
-import {
-  BUFFERING_SAMPLES_MAX,
-  PAUSED_READER_MS,
-  READER_SAMPLE_MS,
-  SENDING_BYTES_MIN,
-  STOPPED_READER_MS,
-} from './limits.ts';
+import type { TransferProgress } from '../../net/transfer-progress.ts';
+import { BUFFERING_SAMPLES_MAX, SENDING_BYTES_MIN, TIMEOUTS } from './limits.ts';
 
 export interface Reader {
   readonly transport: TransferProgress | undefined;
@@ -23,11 +17,8 @@ export class StoppedReaders<Client extends Reader> {
   /** The number of samples in which each client has made progress. */
   readonly #advances = new WeakMap<Client, number>();
 
-  /**
-   * Returns the clients that have stopped. Call it every `READER_SAMPLE_MS`. It counts calls instead of time,
-   * so that a pause of this process does not count against a client.
-   */
-  sample(clients: Iterable<Client>): Client[] {
+  /** Returns the clients that have stopped. `elapsedMs` is the time since the previous sample. */
+  sample(clients: Iterable<Client>, elapsedMs: number): Client[] {
     const before = this.#samples;
     this.#samples = new Map();
     return [...clients].filter((client) => {
@@ -35,11 +26,13 @@ export class StoppedReaders<Client extends Reader> {
       if (transport === undefined || transport.unsentBytes === 0) return false;
       const position = positionOf(transport);
       const last = before.get(client);
-      const idleMs = last?.position === position ? last.idleMs + READER_SAMPLE_MS : 0;
+      const idleMs = last?.position === position ? last.idleMs + elapsedMs : 0;
       const advances = (this.#advances.get(client) ?? 0) + (last !== undefined && idleMs === 0 ? 1 : 0);
       this.#advances.set(client, advances);
       this.#samples.set(client, { position, idleMs });
-      return idleMs >= (advances > BUFFERING_SAMPLES_MAX ? PAUSED_READER_MS : STOPPED_READER_MS);
+      return (
+        idleMs >= (advances > BUFFERING_SAMPLES_MAX ? TIMEOUTS.pausedReader : TIMEOUTS.stoppedReader).limitMs
+      );
     });
   }
 

@@ -3,7 +3,8 @@
  * they could fill the memory before any of them is complete. So the oldest may always grow, and the others
  * wait unread while they hold more than their share.
  */
-import { GROWING_BYTES_MIN, GROWTH_INTERVAL_MS } from '../limits.ts';
+import { TIMEOUTS } from './limits.ts';
+import type { Timeout, Timeouts } from './timeouts.ts';
 
 export interface GrowingHolder {
   readonly memoryBytes: number;
@@ -19,12 +20,15 @@ export class GrowingRequests {
   /** The oldest comes first. */
   readonly #growing = new Set<GrowingHolder>();
   readonly #waiting = new Set<GrowingHolder>();
-  #timer: NodeJS.Timeout | undefined;
+  readonly #timeouts: Timeouts;
+  /** Runs for the oldest request while others wait. */
+  #timeout: Timeout | undefined;
 
   /**
    * `all` is the memory of all requests. The requests other than the oldest may together use `shareBytes`.
    */
-  constructor(all: { readonly bytes: number }, shareBytes: number) {
+  constructor(all: { readonly bytes: number }, shareBytes: number, timeouts: Timeouts) {
+    this.#timeouts = timeouts;
     this.#all = all;
     this.#shareBytes = shareBytes;
   }
@@ -44,9 +48,18 @@ export class GrowingRequests {
 
   /** Called when the holder no longer has a large request. */
   end(holder: GrowingHolder): void {
+    if (holder === this.#oldest) this.#timeout?.renew();
     if (!this.#growing.delete(holder)) return;
     this.#waiting.delete(holder);
     this.#resumeSome();
+  }
+
+  /** Smaller requests release memory without notice. */
+  tick(): void {
+    this.#resumeSome();
+    if (this.#waiting.size > 0) return;
+    this.#timeout?.stop();
+    this.#timeout = undefined;
   }
 
   get #oldest(): GrowingHolder | undefined {
@@ -67,17 +80,14 @@ export class GrowingRequests {
 
   /** The oldest request loses its place if its client sends too slowly while others wait. */
   #watchOldest(): void {
-    const oldest = this.#oldest;
-    if (this.#timer !== undefined || oldest === undefined) return;
-    const bytesBefore = oldest.memoryBytes;
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined;
-      const isSlow = !oldest.isInFlight && Math.abs(oldest.memoryBytes - bytesBefore) < GROWING_BYTES_MIN;
-      if (isSlow) this.#skipIdle();
-      this.#resumeSome();
-      if (this.#waiting.size > 0) this.#watchOldest();
-    }, GROWTH_INTERVAL_MS);
-    this.#timer.unref();
+    this.#timeout ??= this.#timeouts.start(TIMEOUTS.growth, {
+      position: () => this.#oldest?.memoryBytes ?? 0,
+      isExcused: () => this.#oldest?.isInFlight === true,
+      overdue: (timeout) => {
+        this.#skipIdle();
+        timeout.renew();
+      },
+    });
   }
 
   /** Idle holders are skipped together, or each would delay the others for an interval. */
