@@ -18,12 +18,19 @@ import { Failure, type Outcome, type ReplicaApi, type ReplySink } from '../repli
 
 export type RequestTarget = Pick<ReplicaApi, 'read' | 'write' | 'readStale'>;
 
+/** A target whose users are known. */
+export type CheckedTarget = RequestTarget & Pick<ReplicaApi, 'definitions'>;
+
 export class ReplicaAsUser implements RequestTarget {
-  readonly #replica: ReplicaApi;
+  readonly #replica: CheckedTarget;
   readonly #login: Login;
   readonly #deniedInScript: (denial: Denial) => void;
 
-  constructor(replica: ReplicaApi, login: Login, deniedInScript: (denial: Denial) => void = () => undefined) {
+  constructor(
+    replica: CheckedTarget,
+    login: Login,
+    deniedInScript: (denial: Denial) => void = () => undefined,
+  ) {
     this.#replica = replica;
     this.#login = login;
     this.#deniedInScript = deniedInScript;

@@ -153,8 +153,11 @@ export interface PeerQueryApi {
   handle(name: string, handler: QueryHandler): void;
 }
 
-/** Takes the words after the name of a query, and returns the answer. */
-export type QueryHandler = (words: readonly string[]) => readonly string[];
+/** Takes the words after the name of a query, and returns the answer or calls `answerLater` once. */
+export type QueryHandler = (
+  words: readonly string[],
+  answerLater: (answer: readonly string[]) => void,
+) => readonly string[] | 'later';
 
 export interface Staleness {
   /** Reads see the state after this slot, possibly with some commands of the next slot. */

@@ -26,7 +26,8 @@ class Cluster {
       peers: [],
       handle: (name, handler) => this.#handlers.set(`${id} ${name}`, handler),
       ask: (peer, words, done) => {
-        const answer = this.#handlers.get(`${peer} ${words[0]}`)?.(words.slice(1));
+        const answer = this.#handlers.get(`${peer} ${words[0]}`)?.(words.slice(1), done);
+        assert(answer !== 'later');
         this.#answers.push(() => done(answer));
       },
     };

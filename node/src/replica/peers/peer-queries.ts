@@ -54,12 +54,15 @@ export class PeerQueries implements PeerQueryApi {
     this.#handlers.set(name, handler);
   }
 
-  #answer([name = '', ...words]: readonly string[]): readonly string[] {
-    return this.#handlers.get(name)?.(words) ?? [];
+  #answer(peer: ReplicaId, id: number, [name = '', ...words]: readonly string[]): void {
+    const send = (answer: readonly string[]): void =>
+      void this.#outbox.send(peer, { kind: 'answer', id, words: answer });
+    const answer = this.#handlers.get(name)?.(words, send) ?? [];
+    if (answer !== 'later') send(answer);
   }
 
   receive(peer: ReplicaId, { kind, id, words }: QueryMessage): void {
-    if (kind === 'query') this.#outbox.send(peer, { kind: 'answer', id, words: this.#answer(words) });
+    if (kind === 'query') this.#answer(peer, id, words);
     else if (this.#open.get(id)?.peer === peer) this.#end(id, words);
   }
 

@@ -4,13 +4,19 @@
  * request that passes is checked again where it takes effect (see `ReplicaAsUser`).
  */
 import { authenticate, type ClientLogin } from '../../auth/passwords.ts';
-import { catchUp, ReplicaAsUser, type RequestTarget } from '../../auth/replica-as-user.ts';
+import {
+  catchUp,
+  type CheckedTarget,
+  ReplicaAsUser,
+  type RequestTarget,
+} from '../../auth/replica-as-user.ts';
 import { fullName } from '../../kv/acl/catalog.ts';
 import { type Denial, type DenialContext, denialError, errorInsteadOf } from '../../kv/acl/denial.ts';
 import type { Request } from '../../kv/acl/selector.ts';
 import { ANONYMOUS, DEFAULT_USER, type User, usersOf } from '../../kv/acl/users.ts';
 import { type ErrorReply, OK } from '../../redis/reply.ts';
 import type { Failure } from '../../replica/replica-api.ts';
+import type { ConnectionParts } from '../dispatch/connection-parts.ts';
 import type { DispatcherOwner } from './client.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import type { CommandEntry } from '../dispatch/command-entry.ts';
@@ -29,8 +35,9 @@ export class ClientAccess {
   needsChecks = false;
   /** Where the requests of this client go. */
   replica: RequestTarget;
-  /** True while the current request waits for the replica to catch up with the cluster. */
-  isCatchingUp = false;
+  /** Where they go after the check of their permissions. */
+  #target: CheckedTarget;
+  readonly #wait: ConnectionParts['wait'];
   readonly #connection: DispatcherOwner;
   readonly #server: ServerContext;
   readonly #parser: RequestParser;
@@ -41,20 +48,29 @@ export class ClientAccess {
   #changesOwnUser = false;
   #wasReady = false;
 
-  constructor(
-    connection: DispatcherOwner,
-    server: ServerContext,
-    parser: RequestParser,
-    replies: ReplyQueue,
-    transaction: Transaction,
-  ) {
+  constructor({ connection, server, parser, replies, transaction, wait }: ConnectionParts) {
+    this.#wait = wait;
     this.#connection = connection;
     this.#server = server;
     this.#parser = parser;
     this.#replies = replies;
     this.#transaction = transaction;
-    this.replica = server.replica;
+    this.replica = this.#target = server.replica;
     this.logOut();
+  }
+
+  /** Replaces the way in which this client's requests enter the log. */
+  writeThrough(write: RequestTarget['write']): void {
+    const { replica } = this.#server;
+    this.#target = {
+      write,
+      read: replica.read.bind(replica),
+      readStale: replica.readStale.bind(replica),
+      get definitions() {
+        return replica.definitions;
+      },
+    };
+    this.#setLogin(this.#connection.client.login);
   }
 
   logIn(login: ClientLogin): void {
@@ -72,7 +88,7 @@ export class ClientAccess {
   }
 
   #setLogin(login: ClientLogin): void {
-    const { replica } = this.#server;
+    const replica = this.#target;
     this.#connection.client.login = login;
     this.needsChecks = usersOf(replica).needsChecks(login);
     this.replica = this.needsChecks
@@ -81,8 +97,8 @@ export class ClientAccess {
   }
 
   /**
-   * Returns undefined if the request may proceed, and `later` if it must be checked again once `isCatchingUp`
-   * is false.
+   * Returns undefined if the request may proceed, and `later` if it must be checked again once the replica
+   * has caught up.
    */
   check(
     entry: CommandEntry,
@@ -136,11 +152,10 @@ export class ClientAccess {
   }
 
   #catchUp(arrivedMs: number): 'later' {
-    this.isCatchingUp = true;
+    this.#wait.begin('users');
     catchUp(this.#server.replica, this.#replies.writes > 0 ? 'write' : 'read', (failure) => {
-      this.isCatchingUp = false;
       this.#caughtUp = { arrivedMs, failure };
-      this.#connection.replied();
+      this.#wait.resume('users');
     });
     return 'later';
   }
@@ -156,13 +171,17 @@ export class ClientAccess {
    * takes the outcome of the change. Only the outcome shows whether a change was the client's own, which must
    * not lock it out, or another client's that was applied first.
    */
-  beginChange(name: string): (outcome: ClientReply) => ClientReply {
-    const { login } = this.#connection.client;
+  beginChange([, name = '', ...rules]: readonly string[]): (outcome: ClientReply) => ClientReply {
+    const { client } = this.#connection;
+    const { login } = client;
     this.#changesOwnUser = name === login.user;
     return (outcome) => {
       const user = usersOf(this.#server.replica).get(name);
-      if (this.#changesOwnUser && outcome === OK && user?.accepts(login.proof) === false)
+      if (this.#changesOwnUser && outcome === OK && user?.accepts(login.proof) === false) {
         this.#setLogin({ ...login, proof: user.proofOfAuthor });
+        if (this.#target !== this.#server.replica)
+          client.password = rules.findLast((rule) => rule.startsWith('>'))?.slice(1) ?? client.password;
+      }
       this.#changesOwnUser = false;
       this.review();
       return outcome;
@@ -182,7 +201,8 @@ export class ClientAccess {
     // Reads that were sent while the user needed no checks would otherwise never be checked.
     const hasUncheckedReads =
       !hadChecks && this.needsChecks && !this.#changesOwnUser && this.#replies.unsettled > 0;
-    if (hasUncheckedReads || !this.#mayKeepListening(user)) this.#connection.kill();
+    if (!this.#mayKeepListening(user)) this.#connection.kill();
+    else if (hasUncheckedReads) this.#connection.interrupt('the permissions of the user have changed');
     else if (user === undefined && !this.#changesOwnUser) {
       this.#connection.endAfterReplies();
       this.#connection.replied();

@@ -1,4 +1,5 @@
 /** The state of CLIENT PAUSE, which all Redis ports of one replica share. */
+import { type EventLoop, REAL_LOOP } from '../../flow/event-loop.ts';
 
 export type PauseMode = 'write' | 'all';
 
@@ -10,22 +11,27 @@ export class ClientPause {
   mode: PauseMode | undefined;
   /** The end of the pause, on the monotonic clock. */
   #endMs = 0;
-  #timer: NodeJS.Timeout | undefined;
+  #cancelTimer: (() => void) | undefined;
+  readonly #loop: EventLoop;
   readonly #held = new Set<() => void>();
 
+  constructor(loop = REAL_LOOP) {
+    this.#loop = loop;
+  }
+
   get remainingMs(): number {
-    return Math.max(0, Math.ceil(this.#endMs - performance.now()));
+    return Math.max(0, Math.ceil(this.#endMs - this.#loop.nowMs()));
   }
 
   /** As in Redis, overlapping pauses have the later end and the stricter mode. */
   begin(mode: PauseMode, durationMs: number): void {
     if (this.mode !== 'all') this.mode = mode;
-    this.#endMs = Math.max(this.#endMs, performance.now() + durationMs);
+    this.#endMs = Math.max(this.#endMs, this.#loop.nowMs() + durationMs);
     this.#endWhenDue();
   }
 
   end(): void {
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     this.mode = undefined;
     this.#endMs = 0;
     for (const resume of this.#held) resume();
@@ -39,9 +45,9 @@ export class ClientPause {
   }
 
   #endWhenDue(): void {
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     const { remainingMs } = this;
     if (remainingMs === 0) this.end();
-    else this.#timer = setTimeout(() => this.#endWhenDue(), Math.min(remainingMs, TIMER_MS_MAX)).unref();
+    else this.#cancelTimer = this.#loop.after(Math.min(remainingMs, TIMER_MS_MAX), () => this.#endWhenDue());
   }
 }

@@ -48,6 +48,7 @@ export class ClientTracking implements Cache, TrackingMode {
     this.isRedirectBroken = false;
     this.isException = false;
     this.#isRedirectRemote = options.redirect !== 0 && !this.#caller.server.clients.has(options.redirect);
+    this.#caller.server.clients.get(options.redirect)?.forbidResumption();
     this.#broker.tracking.open(this, prefixes);
   }
 

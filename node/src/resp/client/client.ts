@@ -19,8 +19,8 @@ export interface TransactionCounts {
 const NO_TRANSACTION: TransactionCounts = { queuedCommands: -1, watchedKeys: 0 };
 
 export class Client {
-  /** Unique in the cluster: see `ClientIds`. */
-  readonly id: number;
+  /** Unique in the cluster: see `ClientIds`. A resumed connection gets its earlier id back. */
+  id: number;
   readonly remoteAddress: string;
   readonly localAddress: string;
   /** Wall clock. */
@@ -37,6 +37,8 @@ export class Client {
   /** False until the client has given a password, if the server requires one. */
   authenticated = true;
   login: ClientLogin = ANONYMOUS;
+  /** Kept only for a resumable connection, which authenticates again after each move. */
+  password: string | undefined;
   lastCommand = '';
   /** Wall clock. */
   lastRequestAtMs: number;
@@ -59,6 +61,7 @@ export class Client {
   /** Resets the state that RESET affects in this object. */
   reset(): void {
     this.name = '';
+    this.password = undefined;
     this.protocol = 2;
     this.database = 0;
     this.replyMode = 'on';
@@ -99,12 +102,20 @@ export interface ClientHandle {
   push(encoded: string): void;
   /** Closes the connection at once. */
   kill(): void;
+  /** Called after `kill`. Calls back when no gateway can resume the connection, or when that has failed. */
+  whenKilled(done: () => void): void;
+  /** Like `kill`, but a gateway resumes the connection and repeats its unanswered requests. */
+  interrupt(reason: string): void;
+  /** Makes a gateway close the connection after a failure, because the client would miss pushes. */
+  forbidResumption(): void;
   /** Closes the connection at once because it exceeded a limit of the server. `why` is logged. */
   cut(reason: CutReason, why?: string): void;
 }
 
 /** The operations that a request may perform on its connection. */
 export interface DispatcherOwner extends ClientHandle {
+  /** Whether the connection takes no more requests. */
+  readonly isEnding: boolean;
   /** Stops accepting requests, and closes the connection once all replies are sent. */
   endAfterReplies(): void;
   /** Called when the replica has answered a request. */

@@ -19,7 +19,7 @@ import {
 } from '../limits.ts';
 import { type ClientFilter, filterOfWords, filterWords } from './client-filter.ts';
 import { idInLine } from './client-line.ts';
-import { LocalClients, type Unblocking } from './local-clients.ts';
+import { killAll, LocalClients, type Unblocking } from './local-clients.ts';
 
 type TextListener = (text: string) => void;
 
@@ -80,10 +80,10 @@ export class ClusterClients {
       return lastId === undefined ? [text] : [text, String(lastId)];
     });
     this.#queries.handle('lines', (ids) => [ids.map((id) => local.line(Number(id))).join('')]);
-    this.#queries.handle('kill', (filter) => {
+    this.#queries.handle('kill', (filter, answer) => {
       const handles = local.matching(filterOfWords(filter));
-      for (const handle of handles) handle.kill();
-      return handles.length === 0 ? [] : [String(handles.length)];
+      killAll(handles, () => answer(handles.length === 0 ? [] : [String(handles.length)]));
+      return 'later';
     });
     this.#queries.handle('unblock', ([id, how]) =>
       local.has(Number(id)) ? [String(local.unblock(Number(id), how === 'error' ? 'error' : 'timeout'))] : [],

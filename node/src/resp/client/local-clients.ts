@@ -16,7 +16,10 @@ export interface ClientPage {
 }
 
 export class LocalClients {
-  readonly #handles = new Map<number, ClientHandle>();
+  #handles = new Map<number, ClientHandle>();
+  #highestId = 0;
+  /** A resumed connection brings its id with it, which breaks the order until the next list is made. */
+  #isSorted = true;
   readonly #clock: () => number;
 
   constructor(clock: () => number) {
@@ -24,7 +27,10 @@ export class LocalClients {
   }
 
   add(handle: ClientHandle): void {
-    this.#handles.set(handle.client.id, handle);
+    const { id } = handle.client;
+    if (id < this.#highestId) this.#isSorted = false;
+    else this.#highestId = id;
+    this.#handles.set(id, handle);
   }
 
   remove(handle: ClientHandle): void {
@@ -49,6 +55,8 @@ export class LocalClients {
 
   /** Returns the lines of the matching clients with an id above `afterId`, until they reach `bytes`. */
   page(filter: ClientFilter, afterId = 0, bytes = Number.POSITIVE_INFINITY): ClientPage {
+    if (!this.#isSorted) this.#handles = new Map([...this.#handles].toSorted(([a], [b]) => a - b));
+    this.#isSorted = true;
     const nowMs = this.#clock();
     const lines: string[] = [];
     let length = 0;
@@ -65,5 +73,19 @@ export class LocalClients {
   /** Returns the number of clients that were unblocked: 0 or 1. */
   unblock(id: number, how: Unblocking): number {
     return this.#handles.get(id)?.unblock(how === 'error' ? UNBLOCKED : NULL_ARRAY) === true ? 1 : 0;
+  }
+}
+
+/** Closes the connections, and calls back when no gateway can resume them. */
+export function killAll(handles: readonly ClientHandle[], done: () => void): void {
+  let missing = handles.length;
+  if (missing === 0) return done();
+  const killed = (): void => {
+    missing -= 1;
+    if (missing === 0) done();
+  };
+  for (const handle of handles) {
+    handle.kill();
+    handle.whenKilled(killed);
   }
 }

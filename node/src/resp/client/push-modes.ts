@@ -38,6 +38,8 @@ export interface TrackingMode {
   configure(options: TrackingOptions, prefixes: readonly string[]): void;
   opened(reply: PendingReply, args: readonly string[], isInTransaction: boolean): void;
   answered(reply: PendingReply, outcome: Outcome): void;
+  /** Null invalidates all keys. */
+  invalidate(keys: readonly string[] | null): void;
   answeredAtOnce(name: string, args: readonly string[], outcome: Outcome): void;
   end(): void;
 }

@@ -10,7 +10,7 @@ import {
   NO_REPLY,
   Verbatim,
 } from '../wire/client-reply.ts';
-import type { ClientHandle } from '../client/client.ts';
+import { killAll } from '../client/local-clients.ts';
 import { type ClientFilter, matches } from '../client/client-filter.ts';
 import { clientLine } from '../client/client-line.ts';
 import type { Caller } from './connection-command.ts';
@@ -179,11 +179,14 @@ function kill(caller: Caller, args: readonly string[]): CommandResult {
   const chosen = candidates.filter(
     ({ client }) => !(skipsCaller && client === caller.client) && matches(filter, client),
   );
-  for (const handle of chosen) killOne(caller, handle);
+  const others = chosen.filter(({ client }) => client !== caller.client);
+  if (others.length < chosen.length) caller.endAfterReplies();
   const asksPeers = namesClient ? candidates.length === 0 : user !== undefined;
-  if (!asksPeers) return replyFor(chosen.length);
   return new LaterReply((resolve) =>
-    clusterClients.killRemote(filter, (count) => resolve(replyFor(chosen.length + count))),
+    killAll(others, () => {
+      if (asksPeers) clusterClients.killRemote(filter, (count) => resolve(replyFor(chosen.length + count)));
+      else resolve(replyFor(chosen.length));
+    }),
   );
 }
 
@@ -231,11 +234,6 @@ function pause({ server }: Caller, args: Arguments<2>): ClientReply {
   if (typeof durationMs !== 'number') return new ErrorReply('ERR timeout is out of range');
   server.pause.begin(given.toUpperCase() === 'ALL' ? 'all' : 'write', durationMs);
   return OK;
-}
-
-function killOne(caller: Caller, handle: ClientHandle): void {
-  if (handle.client === caller.client) caller.endAfterReplies();
-  else handle.kill();
 }
 
 function reply({ client }: Caller, [, mode]: Arguments<2>): ClientReply {

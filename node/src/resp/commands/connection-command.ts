@@ -24,7 +24,7 @@ export interface Caller {
   /** RESET: ends the transaction, and forgets the client's modes and its password. */
   reset(): void;
   /** The client has authenticated. */
-  admit(login: ClientLogin): void;
+  admit(login: ClientLogin, password: string | undefined): void;
 }
 
 /** `args` do not include the command's name, and their number fits the arity. */

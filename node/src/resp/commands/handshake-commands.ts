@@ -92,7 +92,7 @@ function hello(caller: Caller, args: readonly string[]): ClientReply {
   client.protocol = request.protocol ?? client.protocol;
   if (request.name !== undefined) client.name = request.name;
   const { topology, mode } = caller.server;
-  const { master } = topology.roles(topology.recentStatus(performance.now()));
+  const { master } = topology.roles(topology.recentStatus(caller.server.loop.nowMs()));
   const role = master === undefined ? 'master' : 'replica';
   return helloReply(client.protocol, client.id, mode === 'cluster' ? 'cluster' : 'standalone', role);
 }
@@ -116,11 +116,11 @@ export function credentialsIn(name: string, args: readonly string[]): Credential
 }
 
 /** Authenticates the client. After a failed attempt, the client keeps its current permissions. */
-function logIn(caller: Caller, user: string, password: string): boolean {
+export function logIn(caller: Caller, user: string, password: string | undefined): boolean {
   const { replica, passwords, observer } = caller.server;
   const login = authenticate(usersOf(replica), passwords, user, password);
   if (login !== undefined) {
-    caller.admit(login);
+    caller.admit(login, password);
     return true;
   }
   logDenial(caller, user, NOT_AUTHENTICATED, 'toplevel');

@@ -3,13 +3,15 @@
  * goes from top to bottom:
  *
  *     Connection     reads bytes and parses a request; `Backpressure` decides when it may be taken
- *     Dispatcher     finds the command, reserves a slot in the `ReplyQueue`, and calls the replica
- *     (replica)      executes the command and settles it with the dispatcher, which fills the slot
+ *     Dispatcher     finds the command, and checks that it may run now
+ *     RequestRouter  reserves a slot in the `ReplyQueue`, and calls the replica
+ *     (replica)      executes the command and settles it with the `Responder`, which fills the slot
  *     OutputBuffer   encodes the next replies, and writes them to the socket once per turn
  */
 import type { CutReason } from '../../events/replica-events.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../pubsub/limits.ts';
+import type { StreamSetup } from '../resumable/session-holder.ts';
 import { Backpressure } from './backpressure.ts';
 import type { Client, ConnectionUsage, DispatcherOwner } from '../client/client.ts';
 import { Dispatcher } from '../dispatch/dispatcher.ts';
@@ -42,6 +44,7 @@ export class Connection implements DispatcherOwner, TransportListener {
   readonly #output: OutputBuffer;
   readonly #backpressure: Backpressure;
   readonly #dispatcher: Dispatcher;
+  readonly #resumable: Dispatcher['resumable'];
   /** Set once the replica is shutting down. */
   #closing: GracefulClose | undefined;
   /** The parser holds a request that must wait for earlier ones. */
@@ -60,6 +63,7 @@ export class Connection implements DispatcherOwner, TransportListener {
     client: Client,
     server: ServerContext,
     schedule: (connection: Connection) => void,
+    setup?: StreamSetup,
   ) {
     this.openedMs = server.loop.nowMs();
     this.#transport = transport;
@@ -68,8 +72,27 @@ export class Connection implements DispatcherOwner, TransportListener {
     this.#schedule = schedule;
     this.#output = new OutputBuffer(transport, this.#replies, server, this);
     this.#backpressure = new Backpressure(this, server, this.#replies, this.#output);
-    this.#dispatcher = new Dispatcher(this, server, this.#parser, this.#replies, this.#backpressure);
+    this.#dispatcher = new Dispatcher(
+      {
+        connection: this,
+        server,
+        parser: this.#parser,
+        replies: this.#replies,
+        backpressure: this.#backpressure,
+      },
+      setup,
+    );
+    this.#resumable = this.#dispatcher.resumable;
     transport.start(this);
+  }
+
+  /** Accepts or resumes the stream of a gateway. The server must have registered the connection. */
+  start(): void {
+    this.#resumable?.start();
+  }
+
+  write(data: string | Buffer): void {
+    (this.#resumable ?? this.#transport).write(data);
   }
 
   inputEnded(): void {
@@ -86,7 +109,8 @@ export class Connection implements DispatcherOwner, TransportListener {
     this.#output.close();
     this.#closed = true;
     this.#ending = true;
-    this.#dispatcher.whenReleased(() => this.#backpressure.end());
+    this.#resumable?.holder.release();
+    this.#dispatcher.responder.whenReleased(() => this.#backpressure.end());
     this.#parser.close();
     this.#backlog.clear();
     this.client.endPushes();
@@ -118,7 +142,7 @@ export class Connection implements DispatcherOwner, TransportListener {
   }
 
   unblock(reply: Reply): boolean {
-    return this.#dispatcher.unblock(reply);
+    return this.#dispatcher.responder.unblock(reply);
   }
 
   kill(): void {
@@ -126,6 +150,21 @@ export class Connection implements DispatcherOwner, TransportListener {
     this.#closed = true;
     this.#transport.destroy();
     this.#output.close();
+  }
+
+  whenKilled(done: () => void): void {
+    if (this.#resumable === undefined) done();
+    else this.#resumable.holder.endForKill(done);
+  }
+
+  interrupt(reason: string): void {
+    this.#resumable?.holder.detach(reason);
+    this.kill();
+  }
+
+  forbidResumption(): void {
+    this.#resumable?.forbidResumption();
+    this.workLater();
   }
 
   cut(reason: CutReason, why?: string): void {
@@ -153,6 +192,10 @@ export class Connection implements DispatcherOwner, TransportListener {
     return !this.#closed && this.#dispatcher.access.review();
   }
 
+  get isEnding(): boolean {
+    return this.#ending;
+  }
+
   endAfterReplies(): void {
     this.#ending = true;
   }
@@ -165,7 +208,8 @@ export class Connection implements DispatcherOwner, TransportListener {
 
   /** Called every `CLOSE_SWEEP_MS` while the server closes. See `GracefulClose`. */
   closeGracefully(elapsedMs: number): void {
-    if (this.#closed) return;
+    // The client must get the replies to the requests that ran before its connection moved.
+    if (this.#closed || this.#resumable?.isReplaying === true) return;
     const closing = (this.#closing ??= new GracefulClose());
     const isIdle = this.#ending
       ? this.#transport.isOutputFinished
@@ -232,7 +276,7 @@ export class Connection implements DispatcherOwner, TransportListener {
     this.#closing?.noteInput();
     // Input after QUIT or a protocol error is read and discarded, so that the client's EOF can arrive.
     if (this.#ending) return;
-    this.#dispatcher.arrivedMs = this.#server.loop.nowMs();
+    this.#dispatcher.responder.arrivedMs = this.#server.loop.nowMs();
     this.client.lastRequestAtMs = this.#server.clock();
     this.#server.diagnostics.input.add(chunk.length);
     const isReadAhead = this.#stalled && this.#mayReadAhead;
@@ -258,13 +302,14 @@ export class Connection implements DispatcherOwner, TransportListener {
       if (!this.#hasWaitingRequest) {
         const parsed = this.#parser.next();
         if (parsed === 'more') {
+          this.#dispatcher.skipEmptyInput();
           if (this.#fetchInput()) continue;
           if (this.#closing?.endsAfterPipeline === true && this.#isBetweenRequests) this.#ending = true;
           return;
         }
         if (parsed === 'error') {
-          this.#dispatcher.refuseStream();
           this.#ending = true;
+          this.#dispatcher.refuseStream();
           return;
         }
         if (parsed === 'tooLarge') {
@@ -294,7 +339,7 @@ export class Connection implements DispatcherOwner, TransportListener {
     if (this.#inputEnded && this.#backlog.bytes === 0) this.#ending = true;
     else this.#stalled = !this.#backpressure.mayArrive(this.#parser.requestBytes, growingBytes);
     if (this.#stalled || this.#backlog.bytes === 0) return false;
-    this.#dispatcher.arrivedMs = this.#server.loop.nowMs();
+    this.#dispatcher.responder.arrivedMs = this.#server.loop.nowMs();
     this.#parser.feed(this.#backlog.take() as Buffer);
     return true;
   }
@@ -313,7 +358,9 @@ export class Connection implements DispatcherOwner, TransportListener {
       if (this.#replies.unsettled > 0) return;
       this.#replies.silenceLastRefusals();
     }
-    if (this.#output.send()) return this.workLater();
+    const hasMore = this.#output.send();
+    this.#resumable?.flush();
+    if (hasMore) return this.workLater();
     if (!this.#ending || !this.#output.isEmpty) return;
     if (this.#closing === undefined) this.#transport.closeAfterOutput(this.#parser.error !== '');
     else if (this.#replies.pushBytes === 0) this.#transport.endOutput();

@@ -30,6 +30,19 @@ const TOKEN_MASK = 0x3fff_ffff;
  */
 export type Route = 'server' | 'read' | 'write' | 'readInLog' | 'message' | 'messageInLog';
 
+export function isLogged(route: Route): boolean {
+  return route === 'write' || route === 'readInLog' || route === 'messageInLog';
+}
+
+/** Learns where replies end in the output of a resumable connection. */
+export interface EncodingListener {
+  /**
+   * Called when `bytes` of output have been encoded. The last complete reply or push in them ends after
+   * `completeBytes`, which is −1 if there is none. `position` is that of the last complete reply, or 0.
+   */
+  encoded(bytes: number, completeBytes: number, position: number): void;
+}
+
 /** Writes whose reply holds values, whatever their arguments. */
 const WRITES_WITH_VALUES: ReadonlySet<string> = new Set([
   'exec',
@@ -69,6 +82,8 @@ export interface ReplyAccount {
 /** One request and its reply. Only the queue makes and reuses these records. */
 export class PendingReply {
   token = 0;
+  /** The offset of the request's end in the input of a resumable connection, and otherwise 0. */
+  position = 0;
   name = '';
   /** These three fields make the request a `Call`. The arguments are dropped when the request is settled. */
   command = '';
@@ -100,6 +115,7 @@ export class PendingReply {
 
 export class ReplyQueue {
   isClosed = false;
+  encodingListener: EncodingListener | undefined;
   #ring: PendingReply[] = Array.from({ length: RING_START }, () => new PendingReply());
   #first = 0;
   #length = 0;

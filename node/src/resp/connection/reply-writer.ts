@@ -23,6 +23,8 @@ export function takeReplies(
 ): string {
   const nowMs = observer === undefined ? 0 : loop.nowMs();
   let text = '';
+  let completeBytes = -1;
+  let position = 0;
   let reply = replies.ready();
   while (reply !== undefined && text.length < room) {
     if (!reply.silent) {
@@ -31,13 +33,16 @@ export function takeReplies(
       } else {
         const stream = (reply.stream ??= new ReplyStream(reply.value, reply.protocol));
         if (mayStream(stream)) text += stream.take(Math.min(room - text.length, STREAMED_BYTES_MAX));
-        if (!stream.isDone || stream.failure !== undefined) return text;
+        if (!stream.isDone || stream.failure !== undefined) break;
       }
     }
     if (observer !== undefined && reply.name !== '') observeDone(observer, reply, nowMs);
+    completeBytes = text.length;
+    position = Math.max(position, reply.position);
     replies.shift();
     reply = replies.ready();
   }
+  replies.encodingListener?.encoded(text.length, completeBytes, position);
   return text;
 }
 

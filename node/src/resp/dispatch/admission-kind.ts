@@ -11,13 +11,24 @@ export function admissionKind(
   replies: Pick<ReplyQueue, 'writes'>,
   transaction: Pick<Transaction, 'open'>,
   readsStale: boolean,
+  isResumable: boolean,
 ): 'read' | 'write' | undefined {
-  if (entry.submit !== undefined || entry.transaction === 'exec') return 'write';
+  if (entry.kind === 'session' || entry.transaction === 'exec') return 'write';
   const { data } = entry;
   if (transaction.open || (data === undefined && entry.transaction !== 'watch')) return undefined;
   // Whatever follows an unanswered write goes through the log too.
-  if (replies.writes > 0 || (data?.access === 'write' && !entry.isPubSub)) return 'write';
+  if (replies.writes > 0 || (entry.isPubSub ? isResumable : data?.access === 'write')) return 'write';
   return readsStale && data?.access === 'read' && data.walk === undefined && !entry.isPubSub
     ? undefined
     : 'read';
+}
+
+/** Whether a request that needs no admission may still enter the log, depending on its arguments. */
+export function mayUseLog(
+  entry: CommandEntry,
+  replies: Pick<ReplyQueue, 'writes'>,
+  transaction: Pick<Transaction, 'open'>,
+): boolean {
+  if (transaction.open) return false;
+  return entry.delegate !== undefined || (entry.transaction === 'select' && replies.writes > 0);
 }

@@ -3,14 +3,47 @@ import type { Command } from '../../kv/declaration/command.ts';
 import type { ErrorReply, Status } from '../../redis/reply.ts';
 import type { ClientReply, CommandResult } from '../wire/client-reply.ts';
 import type { Caller, CommandFacts, ConnectionCommand, Run } from '../commands/connection-command.ts';
+import type { QueuedCommand } from './command-queue.ts';
 import type { Transaction } from './transaction.ts';
 
 export type TransactionCommand = 'multi' | 'exec' | 'discard' | 'watch' | 'unwatch' | 'select';
 
+interface Handlers {
+  readonly data: Command;
+  readonly run: Run;
+  /** Selects the requests that the replica executes instead of `run`. */
+  readonly delegate?: ConnectionCommand['delegate'];
+  /** The error for a wrong subcommand, so that MULTI can refuse it before it is queued. */
+  readonly refuse: ConnectionCommand['refuse'];
+  readonly transaction: TransactionCommand;
+  readonly submit: Submit;
+}
+
+/** Has these handlers and no others. */
+type Only<Names extends keyof Handlers> = Pick<Handlers, Names> & {
+  readonly [Name in Exclude<keyof Handlers, Names>]?: undefined;
+};
+
+type LocalHandler = 'run' | 'delegate' | 'refuse';
+
+/** A command that starts, ends or guards a transaction, or `SELECT`. */
+export type TransactionEntry = Entry<'transaction'> & Only<'transaction'>;
+
 /**
- * Exactly one of `data`, `run`, `transaction` and `submit` is set, and determines how the command is handled.
+ * The replica executes a `data` command, and the connection answers a `local` one. The connection converts a
+ * `session` command into a command of the log.
  */
-export interface CommandEntry {
+export type CommandEntry =
+  | (Entry<'data'> & Only<'data'>)
+  | (Entry<'local'> & Only<LocalHandler>)
+  | (Entry<'session'> & Only<'submit'>)
+  | TransactionEntry;
+
+/** What a transaction queues. Its handler may depend on the arguments. */
+export type QueuedEntry = QueuedCommand & { readonly refuse?: Handlers['refuse'] | undefined };
+
+interface Entry<Kind> {
+  readonly kind: Kind;
   /** Lower case, as in errors, lists and metrics. */
   readonly name: string;
   /** Redis's convention: the name counts; −n means at least n. */
@@ -19,18 +52,6 @@ export interface CommandEntry {
   readonly keys: Command['keys'];
   /** The names in lower case. Empty for a state machine command, whose subcommands share its statistics. */
   readonly subcommands: readonly string[];
-  /** Set for a data command, which the replica executes. */
-  readonly data: Command | undefined;
-  /** Set for a command that the connection answers immediately. */
-  readonly run: Run | undefined;
-  /** Selects the requests that the replica executes instead of `run`. */
-  readonly delegate: ConnectionCommand['delegate'];
-  /** The error for a wrong subcommand, so that MULTI can refuse it before it is queued. */
-  readonly refuse: ConnectionCommand['refuse'] | undefined;
-  /** Set for a command that starts, ends or guards a transaction, and for `SELECT`. */
-  readonly transaction: TransactionCommand | undefined;
-  /** Set for a session command, which the connection converts into a log command. */
-  readonly submit: Submit | undefined;
   /** The description that the reference and `COMMAND` show. */
   readonly facts: CommandFacts;
   /** See the declaration in `connection-command.ts`. */
@@ -45,9 +66,13 @@ export interface CommandEntry {
   readonly guarded: boolean;
 }
 
-/** The facts of a command, and the fields of `CommandEntry` that say how it is answered. */
-export type TableCommand = CommandFacts &
-  Partial<Pick<CommandEntry, 'keys' | 'data' | 'run' | 'delegate' | 'refuse' | 'transaction' | 'submit'>>;
+/** The facts of a command, and the handlers of one kind of entry. */
+export type TableCommand = CommandFacts & { readonly keys?: Command['keys'] } & (
+    | Only<'data'>
+    | Only<LocalHandler>
+    | Only<'submit'>
+    | Only<'transaction'>
+  );
 
 /** Returns a submission for the log, an error that refuses the request, or the lines of the reply. */
 export type Submit = (args: readonly string[], context: SubmitContext) => Submission | ErrorReply | Status[];
@@ -64,6 +89,8 @@ export interface Submission {
 
 export interface SubmitContext {
   readonly caller: Caller;
+  /** The id for a new session, if it was drawn in advance. */
+  readonly sessionId: string | undefined;
   readonly transaction: Transaction;
   readonly find: (name: string) => CommandEntry | undefined;
 }

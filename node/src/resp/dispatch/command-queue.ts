@@ -15,8 +15,8 @@ export interface QueuedCommand {
   readonly name: string;
   readonly open: boolean;
   readonly subcommands: readonly string[];
-  readonly data: Command | undefined;
-  readonly run: Run | undefined;
+  readonly data?: Command | undefined;
+  readonly run?: Run | undefined;
 }
 
 export interface Queued {

@@ -77,6 +77,7 @@ function fromStateMachine(command: Command): TableCommand {
 function entryOf(command: TableCommand): CommandEntry {
   const { flags, data } = command;
   return {
+    kind: kindOf(command),
     name: command.name.toLowerCase(),
     arity: command.arity,
     flags,
@@ -94,5 +95,11 @@ function entryOf(command: TableCommand): CommandEntry {
     isPubSub: flags.includes('pubsub'),
     open: flags.includes('no_auth'),
     guarded: command.isGuarded === true,
-  };
+  } as CommandEntry;
+}
+
+function kindOf({ data, run, submit }: TableCommand): CommandEntry['kind'] {
+  if (data !== undefined) return 'data';
+  if (run !== undefined) return 'local';
+  return submit === undefined ? 'transaction' : 'session';
 }

@@ -8,7 +8,7 @@ import { parseInteger } from '../../redis/integer.ts';
 import { ErrorReply, OK } from '../../redis/reply.ts';
 import { type Caller, commandFacts } from '../commands/connection-command.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
-import type { CommandEntry, TableCommand } from './command-entry.ts';
+import type { CommandEntry, QueuedEntry, TableCommand } from './command-entry.ts';
 import type { Transaction } from './transaction.ts';
 
 export const SELECT_COMMAND: TableCommand = {
@@ -45,7 +45,7 @@ export function queuedSelect(
   transaction: Transaction,
   entry: CommandEntry,
   text: string,
-): CommandEntry {
+): QueuedEntry {
   const refusal = refuseSelect(caller, text);
   if (refusal !== undefined) return { ...entry, run: () => refusal };
   const isSame = transaction.selected === undefined && text === String(caller.client.database);

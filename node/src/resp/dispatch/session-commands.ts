@@ -68,7 +68,14 @@ const WATCHED = new ErrorReply(
   'ERR PXKV.ONCE cannot execute a transaction with watched keys: use EXEC without PXKV.ONCE, or do not use WATCH',
 );
 
-function submitSession(args: readonly string[], { transaction }: SubmitContext): ReturnType<Submit> {
+export function drawSessionId(): string {
+  return randomBytes(SESSION_BYTES).toString('hex');
+}
+
+function submitSession(
+  args: readonly string[],
+  { transaction, sessionId }: SubmitContext,
+): ReturnType<Submit> {
   if (transaction.open) return IN_MULTI;
   const [given = '', id = ''] = args;
   const found = SESSION.subcommands.find(({ name }) => name === given.toUpperCase());
@@ -78,7 +85,7 @@ function submitSession(args: readonly string[], { transaction }: SubmitContext):
   if (found.name === 'END') {
     return refuseSession(id) ?? { code: INTERNAL.endSession, args: [id], local: false, finish: unchanged };
   }
-  const drawn = randomBytes(SESSION_BYTES).toString('hex');
+  const drawn = sessionId ?? drawSessionId();
   const finish = (outcome: ClientReply): ClientReply => (outcome === OK ? drawn : outcome);
   return { code: INTERNAL.openSession, args: [drawn], local: false, finish };
 }
@@ -118,7 +125,7 @@ function submitExec(
   { caller, transaction }: SubmitContext,
 ): Submission | ErrorReply {
   if (own.length > 0) return transaction.abort(wrongArity('exec'));
-  if (transaction.watchedKeys > 0) return transaction.abort(WATCHED);
+  if (transaction.watchedKeys > 0 || transaction.hasLostWatches) return transaction.abort(WATCHED);
   const execution = transaction.take(caller);
   if (execution instanceof ErrorReply) return execution;
   const args = execution.args ?? encodeTransaction([], 0, []);

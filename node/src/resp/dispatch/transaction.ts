@@ -36,6 +36,8 @@ export interface Execution {
    * the outcome.
    */
   readonly local: boolean;
+  /** See `Transaction.hasLostWatches`. */
+  readonly hasLostWatches: boolean;
   /** Makes the client's reply from the outcome. */
   readonly finish: (outcome: ClientReply) => CommandResult;
 }
@@ -43,6 +45,8 @@ export interface Execution {
 export class Transaction {
   /** True between MULTI and EXEC. */
   open = false;
+  /** The connection has moved since WATCH, so the next EXEC must act as if a key had changed. */
+  hasLostWatches = false;
   readonly #replica: ReplicaApi;
   #spoiled = false;
   #queue = new CommandQueue();
@@ -91,6 +95,15 @@ export class Transaction {
   /** The replica has not answered a WATCH yet. */
   get awaitsWatch(): boolean {
     return this.#unansweredWatches > 0;
+  }
+
+  /** Whether a WATCH affects the next EXEC. */
+  get isWatching(): boolean {
+    return this.#watches.size > 0 || this.awaitsWatch || this.#watchFailed || this.hasLostWatches;
+  }
+
+  get isSpoiled(): boolean {
+    return this.#spoiled;
   }
 
   begin(): ClientReply {
@@ -178,6 +191,7 @@ export class Transaction {
     this.#watchBytes = 0;
     this.#storeRevision = Number.MAX_SAFE_INTEGER;
     this.#watchFailed = false;
+    this.hasLostWatches = false;
   }
 
   discard(): ClientReply {
@@ -206,15 +220,17 @@ export class Transaction {
     const queue = this.#queue;
     const refused = this.#spoiled || this.#watchFailed;
     const watches = [...this.#watches.values()];
+    const { hasLostWatches } = this;
     const storeRevision = this.#storeRevision;
     this.reset();
     if (refused) return EXEC_ABORT;
     const commands = queue.logEntries();
     const { database } = caller.client;
-    const nothing = commands.length === 0 && watches.length === 0;
+    const nothing = commands.length === 0 && watches.length === 0 && !hasLostWatches;
     return {
       args: nothing ? undefined : encodeTransaction(watches, storeRevision, commands),
       local: queue.hasLocal || queue.selected !== undefined,
+      hasLostWatches,
       finish: (outcome) => combine(queue, outcome, caller, database),
     };
   }

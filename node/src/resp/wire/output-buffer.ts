@@ -26,6 +26,8 @@ import type { ReplyStream } from './reply-stream.ts';
 export interface OutputOwner {
   /** Called when more requests may be taken or more replies sent. */
   work(): void;
+  /** Passes encoded output to the transport. */
+  write(data: string | Buffer): void;
   cut(reason: CutReason, why: string): void;
 }
 
@@ -191,7 +193,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
 
   #sendSome(): boolean {
     this.#awaitsRoom = false;
-    while (this.#encoded.bytes > 0 && this.#room > 0) this.transport.write(this.#encoded.take() as Buffer);
+    while (this.#encoded.bytes > 0 && this.#room > 0) this.#owner.write(this.#encoded.take() as Buffer);
     if (this.#room <= 0) return this.#encodeAhead();
     const endBytes = this.#server.diagnostics.output.bytes + SENT_BYTES_MAX;
     for (;;) {
@@ -231,7 +233,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
   #write(text: string): void {
     if (text === '') return;
     this.#server.diagnostics.output.add(text.length);
-    this.transport.write(text);
+    this.#owner.write(text);
   }
 
   readonly #mayStream = (stream: ReplyStream): boolean => {

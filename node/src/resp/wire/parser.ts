@@ -80,6 +80,7 @@ export class RequestParser {
 
   #chunk: Buffer = EMPTY;
   #at = 0;
+  #fedBytes = 0;
   /** The memory of `#chunk` belongs to the parser. */
   #ownsChunk = true;
   /** Arguments still to come, the name included; 0 between requests. */
@@ -112,6 +113,7 @@ export class RequestParser {
 
   /** Adds the next bytes of the stream. The chunk must not change before `release`. */
   feed(chunk: Buffer): void {
+    this.#fedBytes += chunk.length;
     this.#ownsChunk = this.#at < this.#chunk.length;
     this.#chunk = this.#ownsChunk ? join([this.#chunk.subarray(this.#at), chunk]) : chunk;
     this.#at = 0;
@@ -133,6 +135,15 @@ export class RequestParser {
    */
   get requestBytes(): number {
     return this.#missing === 0 || this.excess !== '' ? 0 : this.bytes;
+  }
+
+  /** The number of bytes that have been consumed. After a request, it is the offset of that request's end. */
+  get offset(): number {
+    return this.#fedBytes - (this.#chunk.length - this.#at);
+  }
+
+  get isBetweenRequests(): boolean {
+    return this.#missing === 0;
   }
 
   /** The memory used by incomplete requests. */

@@ -1,0 +1,301 @@
+/**
+ * Makes a connection through a gateway resumable. A request is identified by its *position*, the offset of
+ * its end in the input. After a move, the gateway sends all unanswered input again, so one rule must hold
+ * (ReplayIsFaithful): a request enters the log only when each earlier one is in the session, is confirmed by
+ * the gateway, or is harmless to repeat. See docs/internals/gateway.md.
+ */
+import assert from 'node:assert/strict';
+import { SESSION_PATTERN } from '../../kv/wrappers/session-command.ts';
+import { Failure, type ReplySink } from '../../replica/replica-api.ts';
+import { type Caller, fullName } from '../commands/connection-command.ts';
+import { type EncodingListener, isLogged, type PendingReply, type Route } from '../connection/reply-queue.ts';
+import type { CommandEntry } from '../dispatch/command-entry.ts';
+import type { ConnectionParts } from '../dispatch/connection-parts.ts';
+import { drawSessionId } from '../dispatch/session-commands.ts';
+import type { GatewayStream } from '../gateway/gateway-stream.ts';
+import { type CheckpointSource, CheckpointWriter, type StateChange } from './checkpoint-writer.ts';
+import { captureState, decodeState, restoreState, type SavedState } from './connection-state.ts';
+import { HARMLESS_COMMANDS, UNREPEATABLE_COMMANDS } from './repetition.ts';
+import { SessionHolder, type StreamSetup } from './session-holder.ts';
+
+/** What became of a request. One that is `skipped` has no reply, like an empty line or `CLIENT REPLY OFF`. */
+export type Handling = 'executed' | 'queued' | 'refused' | 'skipped';
+
+const MISMATCH = 'the repeated requests do not match those that were executed before the connection moved';
+
+export class ResumableConnection implements CheckpointSource, EncodingListener {
+  readonly holder: SessionHolder;
+  readonly #stream: GatewayStream;
+  readonly #caller: Caller;
+  readonly #parts: ConnectionParts;
+  readonly #writer: CheckpointWriter;
+  /** The position of the current request, and that of the one before it. */
+  #position: number;
+  #previous: number;
+  /** The position of the last request that has an entry in the reply queue. */
+  #opened: number;
+  /** Nothing enters the log until the gateway has confirmed this position. */
+  #barrier = 0;
+  /** The last state that was captured. */
+  #latest: StateChange;
+  /** Whether the current request may change the state, and whether that change has yet to be captured. */
+  #mayChangeState = false;
+  #hasUncapturedState = false;
+  /** The last position that an earlier stream executed, and the index of the next kept reply. */
+  #executed = 0;
+  #nextKept = 0;
+  /** The position of the last request that must not be repeated. */
+  #unrepeatable = 0;
+  /** The position of the request before the last one that blocked. */
+  #blockedAfter = -1;
+
+  constructor(setup: StreamSetup, caller: Caller, parts: ConnectionParts) {
+    const { stream } = setup;
+    const { replayFrom, answered } = stream.opening;
+    this.#stream = stream;
+    this.#caller = caller;
+    this.#parts = parts;
+    this.holder = new SessionHolder(setup, caller);
+    this.#position = this.#previous = this.#opened = replayFrom;
+    this.#latest = {
+      position: answered,
+      state: captureState(caller.client, parts.transaction),
+      transactionStart: replayFrom < answered ? replayFrom : undefined,
+    };
+    this.#writer = new CheckpointWriter(stream, this, this.#latest);
+    parts.replies.encodingListener = this;
+    parts.wait.begin('resumption');
+  }
+
+  // --- Called by the connection -----------------------------------------------------------------
+
+  start(): void {
+    const { attempt, state } = this.#stream.opening;
+    this.#stream.onConfirmed((number) => this.#confirmed(number));
+    const saved =
+      state === '' ? { ...this.#latest.state, hasSession: false, choices: [] } : decodeState(state);
+    if (typeof saved === 'string') this.holder.end(saved);
+    else if (attempt === 1) this.#accept();
+    else this.holder.resume(saved, () => this.#restore(saved));
+  }
+
+  /** True while requests that an earlier stream may have executed have not been dispatched again. */
+  get isReplaying(): boolean {
+    return this.#parts.wait.reason === 'resumption' || this.#opened < this.#executed;
+  }
+
+  encoded(bytes: number, completeBytes: number, position: number): void {
+    if (this.#hasUncapturedState && position === this.#position) this.#capture();
+    this.#writer.encoded(bytes, completeBytes, position);
+  }
+
+  write(data: string | Buffer): void {
+    this.#writer.write(data);
+  }
+
+  /** Called after the connection has sent its replies. */
+  flush(): void {
+    if (this.#parts.wait.reason === 'resumption') return;
+    if (this.#latest.state.user !== this.holder.user) this.#openSession();
+    this.#writer.flush();
+  }
+
+  /** Makes every later failure close the connection. */
+  forbidResumption(): void {
+    this.#unrepeatable = Number.POSITIVE_INFINITY;
+    this.#writer.announce();
+  }
+
+  // --- Called by the dispatcher -----------------------------------------------------------------
+
+  /** Whether the parser has consumed input after the last request without beginning another one. */
+  get hasEmptyInput(): boolean {
+    const { isBetweenRequests, offset } = this.#parts.parser;
+    const { replayFrom, answered } = this.#stream.opening;
+    return isBetweenRequests && replayFrom + offset > Math.max(this.#position, answered);
+  }
+
+  /** Called before the parser's request has any effect, and again each time it has waited. */
+  beginRequest(): void {
+    const position = this.#stream.opening.replayFrom + this.#parts.parser.offset;
+    if (position === this.#position) return;
+    if (this.#hasUncapturedState) this.#capture();
+    this.#previous = this.#position;
+    this.#position = position;
+  }
+
+  /** Whether an earlier stream has executed the current request, so that the session has its reply. */
+  get isKept(): boolean {
+    return (
+      this.#position <= this.#executed &&
+      this.holder.session?.keptPositions[this.#nextKept] === this.#position
+    );
+  }
+
+  /** Whether the current request may proceed. If not, the connection is resumed later. */
+  admits(entry: CommandEntry, args: readonly string[], mayUseLog: boolean): boolean {
+    const { replyMode, tracking } = this.#caller.client;
+    const isData = entry.kind === 'data';
+    this.#mayChangeState = !isData || replyMode === 'skipNext' || tracking?.isException === true;
+    if (this.#position <= this.#executed) return true;
+    const mustAnnounce = !isData && this.#announce(fullName(entry, args));
+    if (!mayUseLog && !mustAnnounce) return true;
+    const hasSession = this.#latest.state.user === this.holder.user;
+    if (hasSession && this.#writer.isAnnounced && this.#writer.confirmedPosition >= this.#barrier)
+      return true;
+    this.#parts.wait.begin('checkpoint');
+    return false;
+  }
+
+  /** Called when the current request gets its entry in the reply queue. */
+  opened(reply: PendingReply, handling: Handling): void {
+    const position = (reply.position = this.#opened = this.#position);
+    if (position <= this.#stream.opening.answered) return this.#rebuildTransaction(reply);
+    this.#hasUncapturedState = this.#mayChangeState || handling === 'refused';
+    if (isLogged(reply.route)) {
+      if (this.isKept) this.#nextKept += 1;
+      return;
+    }
+    const isHarmless =
+      handling === 'executed'
+        ? reply.route === 'server' && HARMLESS_COMMANDS.has(reply.command)
+        : handling !== 'refused';
+    if (!isHarmless) this.#barrier = position;
+    if (position <= this.#executed && (!isHarmless || this.isKept)) this.holder.end(MISMATCH);
+  }
+
+  /** Sends the current request through the session. See `ReplicaApi.write`. */
+  submit(code: number, args: readonly string[], sink: ReplySink, token: number): void {
+    const { session } = this.holder;
+    if (this.holder.isOver) return sink.settle(token, new Failure('notDone', 'the connection is closed'));
+    assert(session !== undefined, 'ReplayIsFaithful: a request enters the log only in a session');
+    session.write(this.#position, code, args, sink, token);
+  }
+
+  /** Called when the replica's outcome of a request has been queued. */
+  answered(route: Route, position: number): void {
+    if (!isLogged(route)) return;
+    // A kept reply may hold values that were changed before this replica began to track them.
+    if (position <= this.#executed) this.#caller.client.tracking?.invalidate(null);
+    else if (this.holder.session?.isKept(position) !== true)
+      this.#barrier = Math.max(this.#barrier, position);
+  }
+
+  /** Called when the current request blocks. */
+  blocked(): void {
+    this.#blockedAfter = this.#previous;
+    this.#writer.refresh();
+    this.#parts.connection.replied();
+  }
+
+  /** How long the current request was blocked on earlier streams. */
+  get blockedMs(): number {
+    const { answered, blockedMs } = this.#stream.opening;
+    return this.#previous === answered ? blockedMs : 0;
+  }
+
+  /** Saves the ids after which the current `XREAD` waits. `resolved` ends with them. */
+  noteResolved(args: readonly string[], resolved: readonly string[]): void {
+    const first = args.indexOf('$');
+    if (first < 0 || this.#writer.choiceAt(this.#position) !== undefined) return;
+    this.#writer.addChoices([[this.#position, resolved.slice(first - args.length)]]);
+    this.#parts.connection.replied();
+  }
+
+  /** Replaces the last `count` arguments of a repeated `XREAD` with the ids that were saved for it. */
+  withResolvedIds(args: readonly string[], count: number): readonly string[] {
+    const ids = this.#writer.choiceAt(this.#position)?.slice(-count) ?? [];
+    return [...args.slice(0, args.length - ids.length), ...ids];
+  }
+
+  /** The id that the current `PXKV.SESSION OPEN` returns, however often it is repeated. */
+  get drawnSessionId(): string | undefined {
+    return this.#writer.choiceAt(this.#position)?.find((id) => SESSION_PATTERN.test(id));
+  }
+
+  // --- Called by the checkpoint writer ----------------------------------------------------------
+
+  get sessionUser(): string | undefined {
+    return this.holder.user;
+  }
+
+  isBlockedAfter(answered: number): boolean {
+    return answered === this.#blockedAfter;
+  }
+
+  /** The input after the last request of a connection that is ending, as after `QUIT`, must never run. */
+  isResumableAt(answered: number, replayFrom: number): boolean {
+    return replayFrom >= this.#unrepeatable && !(this.#parts.connection.isEnding && answered >= this.#opened);
+  }
+
+  #restore(saved: SavedState): void {
+    this.#executed = this.holder.session?.executed ?? 0;
+    // The default user may have stopped requiring a password.
+    this.#latest = { ...this.#latest, state: { ...saved, user: saved.user ?? this.#latest.state.user } };
+    this.#writer.addChange(this.#latest);
+    this.#writer.addChoices(saved.choices);
+    if (!saved.hasSession) this.#writer.announce();
+    if (this.#stream.opening.blockedMs > 0) this.#blockedAfter = this.#stream.opening.answered;
+    const problem = restoreState(this.#caller, this.#parts.transaction, saved);
+    if (problem === undefined) this.#accept();
+    else this.holder.end(problem);
+  }
+
+  #accept(): void {
+    this.#stream.attached();
+    this.#parts.wait.resume('resumption');
+  }
+
+  /** The application already has the replies to the open transaction's commands. */
+  #rebuildTransaction(reply: PendingReply): void {
+    const { transaction } = this.#parts;
+    reply.silent = true;
+    if (!transaction.open) this.holder.end(MISMATCH);
+    else if (this.#latest.state.isTransactionFailed) transaction.spoil();
+  }
+
+  /** Announces what the gateway must know before this command runs. Returns false if there is nothing. */
+  #announce(command: string): boolean {
+    if (command === 'pxkv.session' && this.#writer.choiceAt(this.#position) === undefined) {
+      this.#writer.addChoices([[this.#position, [drawSessionId()]]]);
+      this.#writer.announce();
+    }
+    // The id of a client survives a move only in its session.
+    if (!UNREPEATABLE_COMMANDS.has(command)) return command === 'client|id';
+    if (this.#unrepeatable < this.#position) {
+      this.#unrepeatable = this.#position;
+      this.#writer.announce();
+    }
+    return true;
+  }
+
+  /** Runs as late as possible, because the commands in a transaction change the state when it is answered. */
+  #capture(): void {
+    const { transaction } = this.#parts;
+    const state = captureState(this.#caller.client, transaction);
+    if (state.user !== this.#latest.state.user) this.#barrier = this.#position;
+    const transactionStart = transaction.open ? (this.#latest.transactionStart ?? this.#previous) : undefined;
+    this.#latest = { position: this.#position, state, transactionStart };
+    this.#hasUncapturedState = false;
+    this.#writer.addChange(this.#latest);
+  }
+
+  /** The session of an earlier user is replaced only when no resumption can ask for it any more. */
+  #openSession(): void {
+    const { user } = this.#latest.state;
+    const { confirmedPosition } = this.#writer;
+    if (user === null || this.#position === 0) return;
+    if (this.holder.session !== undefined && confirmedPosition < this.#barrier) return;
+    this.holder.attach('open', user, confirmedPosition, () => {
+      this.#writer.announce();
+      this.#parts.connection.replied();
+    });
+  }
+
+  #confirmed(number: number): void {
+    this.#writer.noteConfirmed(number);
+    this.holder.session?.confirm(this.#writer.confirmedPosition);
+    if (this.#latest.state.user !== this.holder.user) this.#parts.connection.replied();
+    else this.#parts.wait.resume('checkpoint');
+  }
+}

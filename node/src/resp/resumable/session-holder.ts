@@ -1,0 +1,156 @@
+/** Attaches the session of a resumable connection, and leaves or ends it when the stream is over. */
+import { authenticate } from '../../auth/passwords.ts';
+import { catchUp } from '../../auth/replica-as-user.ts';
+import { usersOf } from '../../kv/acl/users.ts';
+import { Failure } from '../../replica/replica-api.ts';
+import {
+  type AttachedSession,
+  type Attachment,
+  SessionLoss,
+  type SessionsApi,
+} from '../../replica/resumable/sessions-api.ts';
+import type { ClientHandle } from '../client/client.ts';
+import type { Caller } from '../commands/connection-command.ts';
+import { logIn } from '../commands/handshake-commands.ts';
+import type { GatewayStream } from '../gateway/gateway-stream.ts';
+import type { SavedState } from './connection-state.ts';
+
+/** `CLIENT KILL` also works without a quorum, and a peer that passes it on waits only for a second. */
+const KILL_WAIT_MS = 800;
+
+/** What a connection through a gateway needs beyond a direct one. */
+export interface StreamSetup {
+  readonly stream: GatewayStream;
+  readonly sessions: Pick<SessionsApi, 'attach'>;
+  /** Gives a resumed connection its earlier id. */
+  renumber(connection: ClientHandle, id: number): void;
+}
+
+export class SessionHolder {
+  /** Both are undefined while no session is attached. */
+  session: AttachedSession | undefined;
+  user: string | undefined;
+  readonly #setup: StreamSetup;
+  readonly #stream: GatewayStream;
+  readonly #caller: Caller;
+  #isAttaching = false;
+  #isKilled = false;
+  /** Set once the stream is over, and called when its session has been left or ended. */
+  #released: (() => void) | undefined;
+
+  constructor(setup: StreamSetup, caller: Caller) {
+    this.#setup = setup;
+    this.#stream = setup.stream;
+    this.#caller = caller;
+  }
+
+  get isOver(): boolean {
+    return this.#stream.ending !== undefined;
+  }
+
+  /**
+   * Authenticates a connection that has moved here, and attaches its session if it has one. `done` is called
+   * only on success, and only once this replica has caught up with the cluster.
+   */
+  resume({ user, password, hasSession }: SavedState, done: () => void): void {
+    if (user === null) return this.#catchUp(done);
+    const { replica, passwords } = this.#caller.server;
+    const given = password ?? undefined;
+    const attach = (): void => {
+      if (!logIn(this.#caller, user, given))
+        return this.end('the credentials of the connection are no longer valid');
+      this.attach(hasSession ? 'resume' : 'open', user, this.#stream.opening.answered, ({ clientId }) => {
+        this.#setup.renumber(this.#caller.connection, clientId);
+        done();
+      });
+    };
+    if (authenticate(usersOf(replica), passwords, user, given) === undefined) this.#catchUp(attach);
+    else attach();
+  }
+
+  /** Replaces the session, unless an attachment is under way. `done` is called only on success. */
+  attach(
+    mode: Attachment['mode'],
+    user: string,
+    answered: number,
+    done: (session: AttachedSession) => void,
+  ): void {
+    if (this.#isAttaching || this.isOver) return;
+    this.#isAttaching = true;
+    this.session?.detach();
+    this.session = this.user = undefined;
+    const { gateway, connection, attempt, timeoutMs } = this.#stream.opening;
+    const { client } = this.#caller;
+    const attachment = { gateway, connection, attempt, timeoutMs, user, clientId: client.id, mode, answered };
+    this.#setup.sessions.attach(attachment, (outcome) => {
+      this.#isAttaching = false;
+      if (outcome instanceof Failure || outcome instanceof SessionLoss) this.#lose(outcome);
+      else {
+        this.session = outcome;
+        this.user = user;
+        outcome.onLost = (loss) => this.#lose(loss);
+      }
+      if (this.#released !== undefined) this.#letGo(this.#released);
+      else if (this.session !== undefined && !this.isOver) done(this.session);
+    });
+  }
+
+  /** Lets the gateway resume the connection elsewhere or later. */
+  detach(reason: string): void {
+    if (this.isOver) return;
+    this.#stream.detach(reason);
+    this.#caller.connection.kill();
+  }
+
+  /** Closes the application's connection. */
+  end(reason: string): void {
+    if (this.isOver) return;
+    const { server, client, connection } = this.#caller;
+    const text = `closed the connection of Redis client ${client.remoteAddress} at its gateway: ${reason}`;
+    server.observer?.({ kind: 'notice', name: 'closing-client', text });
+    this.#stream.end(reason);
+    connection.kill();
+  }
+
+  /** Called when the stream is over. Ends the session, unless the connection may resume. */
+  release(done: () => void = () => undefined): void {
+    if (this.#released !== undefined) return done();
+    this.#released = done;
+    if (!this.#isAttaching) this.#letGo(done);
+  }
+
+  /** Ends the session of a killed connection. `done` is called after `KILL_WAIT_MS` at the latest. */
+  endForKill(done: () => void): void {
+    let isDone = false;
+    const finish = (): void => {
+      if (isDone) return;
+      isDone = true;
+      cancel();
+      done();
+    };
+    const cancel = this.#caller.server.loop.after(KILL_WAIT_MS, finish);
+    this.#isKilled = true;
+    this.release(finish);
+  }
+
+  #letGo(done: () => void): void {
+    const { ending } = this.#stream;
+    // If the end fails, the gateway's next renewal or its expiry removes the session.
+    if (this.session !== undefined && (this.#isKilled || ending === 'closed' || ending === 'ended'))
+      return this.session.end(done);
+    this.session?.detach();
+    done();
+  }
+
+  #lose({ kind, reason }: Failure | SessionLoss): void {
+    if (kind === 'ended') this.end(reason);
+    else this.detach(reason);
+  }
+
+  #catchUp(done: () => void): void {
+    catchUp(this.#caller.server.replica, 'read', (failure) => {
+      if (failure !== undefined) this.detach(failure.reason);
+      else if (!this.isOver) done();
+    });
+  }
+}
