@@ -3,6 +3,7 @@ import { FrameBody, MalformedFrame, NO_BYTES } from './frame-body.ts';
 import {
   type Checkpoint,
   type ConnectionRange,
+  type CreditFrames,
   FRAME_TYPE,
   type GatewayFrames,
   HEADER_BYTES,
@@ -95,8 +96,6 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
         return handler.data(body.number(), body.number(), body.payload());
       case FRAME_TYPE.confirm:
         return handler.confirm(body.number(), body.last(body.number()));
-      case FRAME_TYPE.credit:
-        return handler.credit(body.number(), body.last(body.number()));
       case FRAME_TYPE.open:
         return handler.open(body.number(), body.last(readOpening(body)));
       case FRAME_TYPE.finish:
@@ -118,7 +117,7 @@ export class GatewayFrameReader extends FrameReader<GatewayFrames<Buffer>> {
         body.expectEnd();
         return handler.goodbye();
       default:
-        throw new MalformedFrame(`a gateway must not send a frame of type ${type}`);
+        return decodeCredit(type, body, handler);
     }
   }
 }
@@ -133,8 +132,6 @@ export class ReplicaFrameReader extends FrameReader<ReplicaFrames> {
         const checkpoint = readCheckpoint(body);
         return handler.output(stream, body.payloadText(), checkpoint);
       }
-      case FRAME_TYPE.credit:
-        return handler.credit(body.number(), body.last(body.number()));
       case FRAME_TYPE.attached:
         return handler.attached(body.last(body.number()));
       case FRAME_TYPE.detach:
@@ -144,8 +141,21 @@ export class ReplicaFrameReader extends FrameReader<ReplicaFrames> {
       case FRAME_TYPE.status:
         return handler.status(body.last(readStatus(body)));
       default:
-        throw new MalformedFrame(`a replica must not send a frame of type ${type}`);
+        return decodeCredit(type, body, handler);
     }
+  }
+}
+
+function decodeCredit(type: number, body: FrameBody, handler: CreditFrames): void {
+  switch (type) {
+    case FRAME_TYPE.credit:
+      return handler.credit(body.number(), body.last(body.number()));
+    case FRAME_TYPE.reclaim:
+      return handler.reclaim(body.last(body.number()));
+    case FRAME_TYPE.release:
+      return handler.release(body.number(), body.last(body.number()));
+    default:
+      throw new MalformedFrame(`a frame has the type ${type}, which is not defined for its direction`);
   }
 }
 

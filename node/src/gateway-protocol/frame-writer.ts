@@ -36,6 +36,14 @@ class FrameWriter {
     this.frame(FRAME_TYPE.credit, number(stream) + number(bytes));
   }
 
+  reclaim(stream: number): void {
+    this.frame(FRAME_TYPE.reclaim, number(stream));
+  }
+
+  release(stream: number, bytes: number): void {
+    this.frame(FRAME_TYPE.release, number(stream) + number(bytes));
+  }
+
   protected frame(type: number, body: string): void {
     const wasEmpty = this.#pending.length === 0;
     const { length } = body;

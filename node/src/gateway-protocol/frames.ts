@@ -67,14 +67,22 @@ export interface LinkStatus {
   readonly members: readonly MemberAddress[] | undefined;
 }
 
+/** The frames that both sides send. Credit is the payload that a side may still send on a stream. */
+export interface CreditFrames {
+  /** Adds to the credit of the other side. */
+  credit(stream: number, bytes: number): void;
+  /** Asks the other side to release its credit beyond `INITIAL_CREDIT_BYTES`. */
+  reclaim(stream: number): void;
+  /** Gives up credit. It answers each `reclaim`, possibly with 0 bytes. */
+  release(stream: number, bytes: number): void;
+}
+
 /** The frames that a gateway sends. `confirmed` counts the checkpoints of the stream that it has adopted. */
-export interface GatewayFrames<Bytes = string> {
+export interface GatewayFrames<Bytes = string> extends CreditFrames {
   /** The numbers of the streams of a link must increase. */
   open(stream: number, opening: Opening): void;
   data(stream: number, confirmed: number, bytes: Bytes): void;
   confirm(stream: number, confirmed: number): void;
-  /** Allows the replica to send this many further bytes of output. */
-  credit(stream: number, bytes: number): void;
   /** The application has ended its input. */
   finish(stream: number): void;
   /** The gateway is stopping, so the replica should end the connection between two requests. */
@@ -91,11 +99,9 @@ export interface GatewayFrames<Bytes = string> {
 }
 
 /** The frames that a replica sends. */
-export interface ReplicaFrames {
+export interface ReplicaFrames extends CreditFrames {
   /** The checkpoint follows the bytes, which may be empty. Only the bytes use credit. */
   output(stream: number, bytes: string, checkpoint: Checkpoint | undefined): void;
-  /** Allows the gateway to send this many further bytes of input. */
-  credit(stream: number, bytes: number): void;
   /** The replica has accepted the stream, and has attached its session if it is resumed. */
   attached(stream: number): void;
   /** The stream is over, and the connection should resume elsewhere or later. */
@@ -127,6 +133,8 @@ export const FRAME_TYPE = {
   end: 14,
   status: 15,
   drain: 16,
+  reclaim: 17,
+  release: 18,
 } as const;
 
 export const OUTPUT_FLAG = {

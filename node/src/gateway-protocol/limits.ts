@@ -10,8 +10,8 @@ export const STATE_BYTES_MAX = 512 * 1024;
 export const BODY_BYTES_MAX = 1024 * 1024;
 
 /**
- * The bytes that each side may send on a new stream before it receives credit. Credit cannot be revoked, so
- * this is small enough for 10,000 streams. The receiver grants more to the streams that use it up.
+ * The bytes that each side may send on a new stream before it receives credit. This is
+ * small enough for 10,000 streams. The receiver grants more to the streams that use it up.
  */
 export const INITIAL_CREDIT_BYTES = 4 * 1024;
 

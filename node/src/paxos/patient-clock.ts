@@ -1,9 +1,12 @@
+import type { ReplicaId } from './ballot.ts';
+
 /**
  * A clock for timeouts that wait for another replica. It stops while this replica is busy or paused, and
  * while a peer reports that it is busy, because no answer can be expected then. Leases must never use it.
  */
 export class PatientClock {
   readonly #gapMsMax: number;
+  readonly #pulsesAtMs = new Map<ReplicaId, number>();
   #nowMs = 0;
   #realMs = 0;
   #pulseAtMs = Number.NEGATIVE_INFINITY;
@@ -29,7 +32,13 @@ export class PatientClock {
     this.#realMs = realMs;
   }
 
-  notePulse(): void {
+  /** The peers whose last pulse is more recent than `durationMs` of real time. */
+  pulsedWithin(durationMs: number): ReplicaId[] {
+    return [...this.#pulsesAtMs].filter(([, atMs]) => this.#realMs - atMs < durationMs).map(([peer]) => peer);
+  }
+
+  notePulse(peer: ReplicaId): void {
+    this.#pulsesAtMs.set(peer, this.#realMs);
     this.#pulseAtMs = this.#realMs;
   }
 }

@@ -187,6 +187,11 @@ export class Paxos {
     return this.#patientClock.sincePulseMs < this.#timing.electionMinMs;
   }
 
+  /** The peers that have recently reported being busy. */
+  get busyPeers(): ReplicaId[] {
+    return this.#patientClock.pulsedWithin(this.#timing.electionMinMs);
+  }
+
   /** The time of the `PatientClock` at the last event. */
   get patientMs(): number {
     return this.#patientClock.nowMs;
@@ -304,7 +309,7 @@ export class Paxos {
   /** For elections, a pulse counts only between a leader and a replica that has promised its ballot. */
   #onPulse(from: ReplicaId, leader: ReplicaId | undefined, out: StepBuilder): void {
     if (!this.#linked.has(from)) return;
-    this.#patientClock.notePulse();
+    this.#patientClock.notePulse(from);
     if (leader === this.#self && this.#role.kind === 'leading') return this.#role.onPulse(from, this.#nowMs);
     // A new ballot would outdate the promise that a busy voter is about to make.
     if (this.#role.kind === 'preparing' && this.#acceptor.configurations.isVoterFrom(this.chosen + 1, from))

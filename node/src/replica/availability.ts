@@ -3,14 +3,20 @@
  * its start, and they are disconnected when it has had no quorum for too long.
  */
 import type { StallDetector } from '../flow/stall-detector.ts';
+import type { ReplicaId } from '../paxos/ballot.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
 import type { Paxos } from '../paxos/paxos.ts';
+import type { Drain } from './health/drain.ts';
+import type { ReadonlyLifecycle } from './health/lifecycle.ts';
 import type { Readiness } from './health/readiness.ts';
 import { CUT_OFF_REPEAT_MS, QUORUM_LOSS_TIMEOUT_MS, START_GRACE_MS } from './limits.ts';
-import type { AvailabilityApi } from './replica-api.ts';
+import type { AvailabilityApi, RoutingApi } from './replica-api.ts';
 import type { PendingWrites } from './writes/pending-writes.ts';
 
 export interface AvailabilityOptions {
-  readonly core: Pick<Paxos, 'role' | 'leader'>;
+  readonly core: Pick<Paxos, 'role' | 'leader' | 'busyPeers' | 'configurations'>;
+  readonly drain: Pick<Drain, 'reasons'>;
+  readonly lifecycle: Pick<ReadonlyLifecycle, 'isClosed'>;
   readonly readiness: Pick<Readiness, 'wasCaughtUp'>;
   readonly stalls: Pick<StallDetector, 'lateBeforeMs'>;
   readonly pendingWrites: Pick<PendingWrites, 'hasExpired'>;
@@ -18,19 +24,42 @@ export interface AvailabilityOptions {
   readonly quorumLossTimeoutMs: number | undefined;
 }
 
-export class Availability implements AvailabilityApi {
+export class Availability implements AvailabilityApi, RoutingApi {
   isStarting = true;
   /** True while the replica has had no quorum for at least the timeout. */
   isCutOff = false;
   readonly #options: AvailabilityOptions;
   readonly #startListeners: (() => void)[] = [];
   readonly #cutOffListeners: ((beforeMs: number) => void)[] = [];
+  readonly #changeListeners: (() => void)[] = [];
+  #lastLeader: ReplicaId | undefined;
+  #servedGateways = false;
   #firstTickMs: number | undefined;
   #quorumLostAtMs: number | undefined;
   #reportedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: AvailabilityOptions) {
     this.#options = options;
+  }
+
+  get servesGateways(): boolean {
+    const { core, readiness, drain, lifecycle } = this.#options;
+    const isStopping = lifecycle.isClosed || drain.reasons.length > 0;
+    return readiness.wasCaughtUp && !isStopping && core.configurations.version >= SINCE.resumableSessions;
+  }
+
+  get hasQuorum(): boolean {
+    const { core, pendingWrites } = this.#options;
+    // A leader may still be known although no write reaches a quorum, for example if most disks hang.
+    return core.leader !== undefined && !(pendingWrites.hasExpired && this.#isStalled);
+  }
+
+  get busyPeers(): readonly ReplicaId[] {
+    return this.#options.core.busyPeers;
+  }
+
+  onChange(listener: () => void): void {
+    this.#changeListeners.push(listener);
   }
 
   onStarted(listener: () => void): void {
@@ -44,10 +73,9 @@ export class Availability implements AvailabilityApi {
   /** Called after the turn of every tick. */
   review(nowMs: number): void {
     if (this.isStarting) this.#reviewStart(nowMs);
-    const { core, pendingWrites, quorumLossTimeoutMs = QUORUM_LOSS_TIMEOUT_MS } = this.#options;
-    // A leader may still be known although no write reaches a quorum, for example if most disks hang.
-    const hasQuorum = core.leader !== undefined && !(pendingWrites.hasExpired && this.#isStalled);
-    this.#quorumLostAtMs = hasQuorum ? undefined : (this.#quorumLostAtMs ?? nowMs);
+    this.#reviewRouting();
+    const { quorumLossTimeoutMs = QUORUM_LOSS_TIMEOUT_MS } = this.#options;
+    this.#quorumLostAtMs = this.hasQuorum ? undefined : (this.#quorumLostAtMs ?? nowMs);
     const beforeMs = nowMs - quorumLossTimeoutMs;
     this.isCutOff = quorumLossTimeoutMs > 0 && (this.#quorumLostAtMs ?? nowMs) <= beforeMs;
     if (!this.isCutOff || nowMs - this.#reportedAtMs < CUT_OFF_REPEAT_MS) return;
@@ -57,6 +85,14 @@ export class Availability implements AvailabilityApi {
 
   get #isStalled(): boolean {
     return Number.isFinite(this.#options.stalls.lateBeforeMs);
+  }
+
+  #reviewRouting(): void {
+    const { leader } = this.#options.core;
+    if (leader === this.#lastLeader && this.servesGateways === this.#servedGateways) return;
+    this.#lastLeader = leader;
+    this.#servedGateways = this.servesGateways;
+    for (const listener of this.#changeListeners) listener();
   }
 
   #reviewStart(nowMs: number): void {

@@ -141,6 +141,17 @@ export interface AvailabilityApi {
   onCutOff(listener: (beforeMs: number) => void): void;
 }
 
+/** What gateways need to know to choose a replica. */
+export interface RoutingApi {
+  /** False until the replica has caught up, while it stops, and while the cluster version is too low. */
+  readonly servesGateways: boolean;
+  readonly hasQuorum: boolean;
+  /** The peers that currently report being busy. */
+  readonly busyPeers: readonly ReplicaId[];
+  /** Calls `listener` within a tick after the leader or `servesGateways` has changed. */
+  onChange(listener: () => void): void;
+}
+
 /** Queries between the servers of different replicas. They need neither a leader nor a quorum. */
 export interface PeerQueryApi {
   /** The peers that are connected. Empty while a member runs a release that does not know queries. */

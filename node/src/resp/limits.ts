@@ -45,6 +45,12 @@ export const STREAMED_BYTES_MAX = 256 * KIB;
 export const CLIENTS_MAX = 10_000;
 
 /**
+ * Redis's error for a client beyond the limit. A TLS port closes such a connection without it, as Redis does,
+ * before the handshake.
+ */
+export const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
+
+/**
  * A replica sends its part of CLIENT LIST in pages of about this size, because heartbeats share the
  * connection. Formatting a page takes a few milliseconds.
  */

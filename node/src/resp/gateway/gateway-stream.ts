@@ -21,6 +21,7 @@ export type StreamEnding = 'closed' | 'ended' | 'abandoned' | 'detached' | 'link
  * the connection, but discards the output that waits for credit.
  */
 export interface GatewayStream extends ClientTransport {
+  /** Its `state` is released, and is empty, once the stream is attached or closed. */
   readonly opening: StreamOpening;
   /** Undefined while the stream is open. It is set before the listener's `closed` is called. */
   readonly ending: StreamEnding | undefined;
@@ -34,6 +35,6 @@ export interface GatewayStream extends ClientTransport {
   attached(): void;
   /** Lets the connection resume elsewhere. Output and checkpoints that wait for credit are discarded. */
   detach(reason: string): void;
-  /** Ends the connection once all output has been sent. Later output and checkpoints are ignored. */
+  /** Ends the connection once all checkpoints are confirmed. Later output and checkpoints are ignored. */
   end(reason: string): void;
 }

@@ -1,0 +1,123 @@
+/** The links of all gateways to one port. It sends them the replica's status, and enforces their limits. */
+import { isDeepStrictEqual } from 'node:util';
+import type { LinkStatus, MemberAddress } from '../../gateway-protocol/frames.ts';
+import { LINK_ACCEPTED, type LinkRequest } from '../../gateway-protocol/handshake.ts';
+import { STATUS_INTERVAL_MS } from '../../gateway-protocol/limits.ts';
+import type { RoutingApi } from '../../replica/replica-api.ts';
+import type { ClientTransport, TransportListener } from '../connection/client-transport.ts';
+import { GatewayLink, type LinkOwner } from './gateway-link.ts';
+import type { LinkHost } from './link-host.ts';
+import { LinkMemory } from './link-memory.ts';
+
+const STOPPING = 'this replica is shutting down';
+
+export class GatewayLinks implements LinkOwner {
+  readonly host: LinkHost;
+  readonly memory: LinkMemory;
+  readonly sessions: LinkOwner['sessions'];
+  readonly #routing: RoutingApi;
+  /** The oldest link comes first. */
+  readonly #links = new Set<GatewayLink>();
+  #members: readonly MemberAddress[] = [];
+  #isTicking = false;
+  #isClosed = false;
+
+  constructor(host: LinkHost, sessions: LinkOwner['sessions'], routing: RoutingApi) {
+    this.host = host;
+    this.memory = new LinkMemory(host.memory);
+    this.sessions = sessions;
+    this.#routing = routing;
+    routing.onChange(() => this.#sendStatus(this.#links));
+  }
+
+  get isServing(): boolean {
+    return !this.#isClosed && this.#routing.servesGateways;
+  }
+
+  /** Answers `PXKV.LINK`. The caller passes all further events of the transport to the result. */
+  accept(transport: ClientTransport, request: LinkRequest, address: string): TransportListener {
+    this.#limitUnauthenticated();
+    const link = new GatewayLink(transport, request, address, this);
+    this.#links.add(link);
+    transport.write(LINK_ACCEPTED);
+    this.#sendStatus(new Set([link]));
+    if (this.#isClosed) link.leave(STOPPING);
+    else if (!this.#isTicking) this.#tickLater();
+    return link;
+  }
+
+  remove(link: GatewayLink): void {
+    this.#links.delete(link);
+  }
+
+  freeMemory(): void {
+    const largest = this.#links
+      .values()
+      .reduce((one, other) => (other.bufferedBytes > one.bufferedBytes ? other : one));
+    largest.cut(
+      `all links together buffer more than ${this.memory.limitBytes} bytes, and this one buffers the most, ${largest.bufferedBytes} bytes`,
+    );
+  }
+
+  /** Closes all links. Their gateways may reconnect. */
+  disconnect(reason: string): void {
+    for (const link of this.#links) link.leave(reason);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#sendStatus(this.#links);
+    this.disconnect(STOPPING);
+  }
+
+  /**
+   * A link to a follower may never carry a stream, so it has no deadline for authentication. Instead, such
+   * links may use only half of the port's connections.
+   */
+  #limitUnauthenticated(): void {
+    const max = Math.ceil(this.host.clientsMax / 2);
+    if (this.#links.size < max || !this.host.needsPassword) return;
+    const links = [...this.#links].filter((link) => !link.isAuthenticated);
+    if (links.length >= max)
+      links[0]?.cut(`it is the oldest of ${max} links on which no client has authenticated`);
+  }
+
+  #tickLater(): void {
+    this.#isTicking = this.#links.size > 0;
+    if (!this.#isTicking) return;
+    this.host.loop.after(STATUS_INTERVAL_MS, () => {
+      for (const link of this.#links) link.tick();
+      this.#sendStatus(this.#links);
+      this.#tickLater();
+    });
+  }
+
+  #sendStatus(links: ReadonlySet<GatewayLink>): void {
+    if (links.size === 0) return;
+    const status = this.#status();
+    // A replica that is not serving may not know the users yet.
+    const areMembersPublic = status.isServing && !this.host.needsPassword;
+    for (const link of links) link.sendStatus(status, areMembersPublic);
+  }
+
+  #status(): LinkStatus {
+    const status = this.host.replica.status();
+    const members = status.members.map(({ id, addresses }) => ({
+      id,
+      host: addresses.host,
+      port: addresses.redisPort,
+    }));
+    if (!isDeepStrictEqual(members, this.#members)) this.#members = members;
+    return {
+      id: status.id,
+      cluster: status.cluster ?? '',
+      version: status.version ?? 0,
+      leader: status.leader,
+      ballot: status.ballot,
+      isServing: this.isServing,
+      hasQuorum: this.#routing.hasQuorum,
+      busyPeers: this.#routing.busyPeers,
+      members: this.#members,
+    };
+  }
+}

@@ -1,0 +1,19 @@
+/** The limits of the replica's end of the links of gateways. */
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+
+/** The most input credit of one stream. With a round trip of 1 ms, it allows 1 GiB/s. */
+export const WINDOW_BYTES_MAX = MIB;
+
+/** A stream that has not needed its additional credit for this long is asked to release it. */
+export const RECLAIM_INTERVAL_MS = 1_000;
+
+/** A link takes no output from its streams while this much is unsent. */
+export const LINK_UNSENT_BYTES_MAX = 256 * KIB;
+
+/** However little memory clients have, the links may buffer a few of the longest frames. */
+export const LINK_BUFFERS_BYTES_MIN = 8 * MIB;
+
+/** No valid `PXKV.LINK` request is longer. */
+export const LINK_REQUEST_BYTES_MAX = 512;
