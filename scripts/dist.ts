@@ -13,7 +13,7 @@ const FOR_TESTS = /[.-](?:test|arbitrary|contract|fixture|d)\.ts$|\/testing\//;
 
 /** The text of each source that goes into the package, by its path below `node`. */
 export function shippedSources(): Map<string, string> {
-  const files = globSync('{src,lib,ctl,local,client}/**/*.ts', { cwd: SOURCES }).filter(
+  const files = globSync('{src,lib,ctl,gateway,local,client}/**/*.ts', { cwd: SOURCES }).filter(
     (file) => !FOR_TESTS.test(file),
   );
   return new Map(files.map((file) => [file, readFileSync(path.join(SOURCES, file), 'utf8')]));

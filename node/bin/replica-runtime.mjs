@@ -7,8 +7,12 @@ import { createRequire } from 'node:module';
 
 const MIB = 1024 * 1024;
 
-/** Replaces the process if a setting is missing. It keeps its id, so signals need no forwarding. */
-export function applyRuntimeSettings() {
+/**
+ * Replaces the process if a setting is missing. It keeps its id, so signals need no forwarding.
+ *
+ * @param {number} [semiSpace] in MiB, instead of the size that suits a replica
+ */
+export function applyRuntimeSettings(semiSpace) {
   const systemBytes = systemLimitBytes();
   const limitBytes = Math.min(systemBytes, optionBytes());
   const allocator = allocatorSettings(limitBytes);
@@ -16,15 +20,15 @@ export function applyRuntimeSettings() {
   const flags = [];
   if (!/--max.old.space.size/.test(given)) flags.push(heapFlag(systemBytes));
   if (!/--max.semi.space.size/.test(given))
-    flags.push(`--max-semi-space-size=${semiSpaceMebibytes(limitBytes)}`);
+    flags.push(`--max-semi-space-size=${semiSpace ?? semiSpaceMebibytes(limitBytes)}`);
   if (flags.length === 0 && Object.keys(allocator).every((name) => name in process.env)) return;
   const args = [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)];
   process.execve(process.execPath, args, { ...allocator, ...process.env });
 }
 
 /**
- * The module is loaded late, because this file is also imported by a Node.js that is too old for it. Checkouts
- * have the sources, while images and installed packages have `dist`.
+ * The module is loaded late, because this file is also imported by a Node.js that is too old for it.
+ * Checkouts have the sources, while images and installed packages have `dist`.
  *
  * @returns {number}
  */

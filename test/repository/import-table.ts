@@ -536,6 +536,23 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/simulation': ['node/src/', 'node/lib/', 'node:'],
   // Programs of their own, shipped with the replica.
   'node/local': ['node/src/', 'node/lib/', 'node:'],
+  // The gateway loads little of the replica and no package, so that it stays small.
+  'node/gateway': [
+    'node/gateway/core/',
+    'node/lib/',
+    'node/src/config-files/',
+    'node/src/gateway-protocol/',
+    'node/src/net/',
+    'node/src/paxos/cluster-version.ts',
+    'node/src/process/options/address-options.ts',
+    'node/src/resp/connection/socket-transport.ts',
+    'node/src/resp/limits.ts',
+    'node/src/resp/socket-server.ts',
+    'type node/src/sentinel/named-master.ts',
+    'node/src/tls/',
+    'node:',
+  ],
+  'node/gateway/core': ['node/lib/retry/', 'node/src/gateway-protocol/', 'node/src/paxos/ballot.ts'],
   'node/ctl': [
     'node/src/',
     'node/lib/',
@@ -645,6 +662,7 @@ export const PURE_FOLDERS: readonly string[] = [
   'node/src/lua',
   'node/src/codec',
   'node/src/snapshot/format',
+  'node/gateway/core',
   'node/src/flow/memory',
   'operator/src/resource',
   'operator/src/desired',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { descriptorsMax, DESCRIPTORS_MIN, shareDescriptors } from './descriptors.ts';
+import { descriptorsMax } from '../net/descriptor-limit.ts';
+import { DESCRIPTORS_MIN, shareDescriptors } from './descriptors.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 
 test('clients get what the log, the other replicas and the admin port leave', () => {

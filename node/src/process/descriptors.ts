@@ -46,20 +46,3 @@ export function shareDescriptors(limit: number): DescriptorShares {
   const text = `at most ${clients} client connections, because of the limit of ${limit} open files (ulimit -n, LimitNOFILE=)`;
   return { clients, admin, unauthenticated, text };
 }
-
-/** The limit of open files; infinite if the system has or reports none. */
-export function descriptorsMax(): number {
-  const report = process.report as typeof process.report & { excludeNetwork: boolean };
-  report.excludeNetwork = true;
-  const { userLimits } = report.getReport() as Report;
-  const limit = userLimits?.open_files?.soft;
-  return typeof limit === 'number' ? limit : Number.POSITIVE_INFINITY;
-}
-
-/**
- * The part of Node.js's diagnostic report that has the limit: a number, or `unlimited`. Node.js raises the
- * soft limit at its start.
- */
-interface Report {
-  readonly userLimits?: { readonly open_files?: { readonly soft: number | string } };
-}

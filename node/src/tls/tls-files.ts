@@ -19,11 +19,18 @@ export interface TlsFileNames {
   readonly clientAuthority: string | undefined;
 }
 
-export interface TlsMaterial {
+/** A gateway has no peers, so its listener needs no CA for them. */
+export type ListenerFileNames = Omit<TlsFileNames, 'authority'> & { readonly authority?: string };
+
+export interface TlsMaterial extends Identity {
+  readonly authority: Buffer | undefined;
+  readonly clientAuthority: Buffer | undefined;
+}
+
+/** A certificate with its key. */
+export interface Identity {
   readonly certificate: Buffer;
   readonly key: Buffer;
-  readonly authority: Buffer;
-  readonly clientAuthority: Buffer | undefined;
   /** Names and validity, for messages. */
   readonly text: string;
   /** The expiry time of the first certificate, in milliseconds since 1970. */
@@ -36,38 +43,38 @@ export const TLS_VERSION_MIN = 'TLSv1.2';
 const FILE_BYTES_MAX = 1024 * 1024;
 
 /** Throws `InvalidInput` when a file is invalid, or the files do not belong together. */
-export function readTlsFiles(names: TlsFileNames): TlsMaterial {
-  const { certificates, pem: certificate } = certificatesOf(read('--tls-cert-file', names.certificate));
+export function readTlsFiles(names: ListenerFileNames): TlsMaterial {
+  const { authority, clientAuthority } = names;
+  return {
+    ...readIdentity('--tls', names),
+    authority: authority === undefined ? undefined : readAuthority('--tls-ca-file', authority),
+    clientAuthority:
+      clientAuthority === undefined ? undefined : readAuthority('--tls-client-ca-file', clientAuthority),
+  };
+}
+
+/** Reads the files of the options `PREFIX-cert-file` and `PREFIX-key-file`. Throws `InvalidInput`. */
+export function readIdentity(prefix: string, names: Pick<TlsFileNames, 'certificate' | 'key'>): Identity {
+  const option = `${prefix}-cert-file`;
+  const { certificates, pem: certificate } = certificatesOf(read(option, names.certificate));
   const leaf = certificates[0] as X509Certificate;
-  const keyFile = read('--tls-key-file', names.key);
+  const keyFile = read(`${prefix}-key-file`, names.key);
   const { key: ownKey, pem: key } = keyOf(keyFile);
-  requirePair(keyFile, ownKey, leaf, '--tls-cert-file');
-  const authority = readAuthority('--tls-ca-file', names.authority);
-  const clientAuthority =
-    names.clientAuthority === undefined
-      ? undefined
-      : readAuthority('--tls-client-ca-file', names.clientAuthority);
+  requirePair(keyFile, ownKey, leaf, option);
   try {
-    createSecureContext({ cert: certificate, key, ca: authority, minVersion: TLS_VERSION_MIN });
+    createSecureContext({ cert: certificate, key, ca: [], minVersion: TLS_VERSION_MIN });
   } catch (cause) {
     const rule = `must be a certificate and key that TLS accepts (${reasonOf(cause)})`;
-    throw new InvalidInput('--tls-cert-file', names.certificate, rule, { cause });
+    throw new InvalidInput(option, names.certificate, rule, { cause });
   }
-  return {
-    certificate,
-    key,
-    authority,
-    clientAuthority,
-    text: describe(leaf),
-    endMs: Date.parse(leaf.validTo),
-  };
+  return { certificate, key, text: describe(leaf), endMs: Date.parse(leaf.validTo) };
 }
 
 function read(field: string, name: string): NamedBytes {
   return { field, name, bytes: readSmallFile(field, name, FILE_BYTES_MAX) };
 }
 
-function readAuthority(option: string, name: string): Buffer {
+export function readAuthority(option: string, name: string): Buffer {
   const { certificates, pem } = certificatesOf(read(option, name));
   for (const certificate of certificates) {
     if (!certificate.ca) {

@@ -11,12 +11,20 @@ import { isIP } from 'node:net';
 import { FileReloader, type Report } from '../config-files/file-reloader.ts';
 import { guardPort, HANDSHAKE_RECORD, type PlaintextPolicy } from './guarded-port.ts';
 import { PlaintextConnections, type PortName } from './plaintext-connections.ts';
-import { readTlsFiles, TLS_VERSION_MIN, type TlsFileNames, type TlsMaterial } from './tls-files.ts';
+import {
+  type ListenerFileNames,
+  readTlsFiles,
+  TLS_VERSION_MIN,
+  type TlsFileNames,
+  type TlsMaterial,
+} from './tls-files.ts';
 
 export interface TlsSettings extends TlsFileNames {
   /** Whether ports also accept plaintext, and this replica uses it for peers that do not speak TLS. */
   readonly allowsPlaintext?: boolean;
 }
+
+export type ListenerTlsSettings = ListenerFileNames & Pick<TlsSettings, 'allowsPlaintext'>;
 
 /** Allows for two round trips on a busy machine. */
 const HANDSHAKE_MS_MAX = 10_000;
@@ -27,11 +35,11 @@ export class Tls {
   readonly #files: FileReloader<TlsMaterial>;
 
   /** Throws `InvalidInput`. */
-  constructor(settings: TlsSettings, report: Report, pollIntervalMs?: number) {
+  constructor(settings: ListenerTlsSettings, report: Report, pollIntervalMs?: number) {
     const { certificate, key, authority, clientAuthority, allowsPlaintext = false } = settings;
     this.plaintext = allowsPlaintext ? new PlaintextConnections() : undefined;
     this.#files = new FileReloader({
-      names: [certificate, key, authority, ...(clientAuthority === undefined ? [] : [clientAuthority])],
+      names: [certificate, key, authority, clientAuthority].filter((name) => name !== undefined),
       read: () => readTlsFiles(settings),
       describe: ({ text }) => text,
       report: (text, isValid) => report(`TLS files ${text}`, isValid),

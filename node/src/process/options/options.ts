@@ -1,4 +1,5 @@
 /** The options of one replica, parsed and checked once. */
+import { endpointOf, HOST_AND_PORT, requireHost } from './address-options.ts';
 import { CREDENTIAL_SPECS, type CredentialFiles, parseCredentialFiles } from './credential-options.ts';
 import { HELP_OPTIONS, CommandLine, type OptionSpec, parseInteger } from '../../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../../lib/errors.ts';
@@ -87,10 +88,6 @@ const DATA_QUOTA_BYTES_MAX = 2 ** 50;
 const MEMORY_LIMIT_BYTES_MIN = 128 * 1024 * 1024;
 /** This is longer than any load balancer needs to notice that a replica is unready. */
 const DRAIN_MS_MAX = 600_000;
-/** The maximum length of a DNS name. */
-const HOST_CHARACTERS_MAX = 253;
-/** An IPv6 address is in brackets, to separate it from the port. */
-const HOST_AND_PORT = /^(?:\[([^\]\s]+)\]|([^:[\]\s]+))(?::(.*))?$/;
 
 /**
  * A version that this release does not know is accepted, so that the option can be set ahead of an upgrade.
@@ -330,16 +327,6 @@ function parseEndpoint(line: CommandLine, name: string, defaultPort: number): En
   return text === undefined ? undefined : endpointOf(`--${name}`, text, defaultPort);
 }
 
-function endpointOf(option: string, text: string, defaultPort: number): Endpoint {
-  const [, bracketed, plain, port] = HOST_AND_PORT.exec(text) ?? [];
-  const host = bracketed ?? plain;
-  if (host === undefined) throw new InvalidInput(option, text, 'must be HOST or HOST:PORT');
-  return {
-    host: requireReachable(option, requireHost(option, host), 'the one that clients connect to'),
-    port: port === undefined ? defaultPort : parseInteger(`${option} (port)`, port, 1, 65_535),
-  };
-}
-
 function parseSentinel(
   line: CommandLine,
   redisPort: number,
@@ -429,15 +416,4 @@ function parsePeer(option: string, text: string, defaultPort: number): PeerAddre
     ),
     peerPort: port === undefined ? defaultPort : parseInteger(`${option} (port of ${host})`, port, 1, 65_535),
   });
-}
-
-function requireHost(option: string, host: string | undefined): string {
-  if (host === undefined || !/^[^\s,/[\]]+$/.test(host) || host.length > HOST_CHARACTERS_MAX) {
-    throw new InvalidInput(
-      option,
-      host,
-      `must be a host name or address of at most ${HOST_CHARACTERS_MAX} characters`,
-    );
-  }
-  return host;
 }

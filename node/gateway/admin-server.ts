@@ -1,0 +1,40 @@
+/** The admin port of the gateway: probes and metrics. It changes nothing, so it needs no secret. */
+import type { Server } from 'node:http';
+
+/** An `import` would also load the HTTP client behind `fetch`, which takes several megabytes. */
+const { createServer } = process.getBuiltinModule('node:http');
+
+/** This is enough for probes and scrapers, and leaves the file descriptors to applications. */
+const CONNECTIONS_MAX = 64;
+/** A silent connection gives up its place after this time. */
+const IDLE_MS_MAX = 5_000;
+
+export interface AdminPages {
+  /** The list is empty if the gateway is ready. */
+  unreadyReasons(): readonly string[];
+  metrics(): string;
+}
+
+export function createAdminServer(pages: AdminPages): Server {
+  const server = createServer(({ method, url = '' }, response) => {
+    const [code, text] =
+      method === 'GET' || method === 'HEAD'
+        ? answer(url.split('?')[0], pages)
+        : [405, 'The method must be GET or HEAD.\n'];
+    response.writeHead(code, {
+      'content-type': 'text/plain; version=0.0.4; charset=utf-8',
+      allow: 'GET, HEAD',
+    });
+    response.end(text);
+  });
+  server.maxConnections = CONNECTIONS_MAX;
+  return server.setTimeout(IDLE_MS_MAX);
+}
+
+function answer(route: string | undefined, pages: AdminPages): [code: number, text: string] {
+  if (route === '/livez') return [200, 'ok\n'];
+  if (route === '/metrics') return [200, pages.metrics()];
+  if (route !== '/readyz') return [404, 'The path must be /livez, /readyz or /metrics.\n'];
+  const reasons = pages.unreadyReasons();
+  return reasons.length === 0 ? [200, 'ok\n'] : [503, `${reasons.join('\n')}\n`];
+}

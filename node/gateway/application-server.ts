@@ -1,0 +1,83 @@
+/** The Redis port of the gateway. It connects the sockets of applications to the core. */
+import type { Server, Socket } from 'node:net';
+import { hostAndPort, unmappedAddress } from '../lib/addresses.ts';
+import type { ConnectionLimiter } from '../src/net/connection-limits.ts';
+import { SocketTransport } from '../src/resp/connection/socket-transport.ts';
+import { createSocketServer } from '../src/resp/socket-server.ts';
+import type { Tls } from '../src/tls/tls.ts';
+import type { ApplicationSocket } from './core/gateway-io.ts';
+import type { Gateway } from './core/gateway.ts';
+import { ALLOWANCE_BYTES } from './core/limits.ts';
+import type { Counters } from './metrics.ts';
+
+const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
+
+export interface ApplicationServerOptions {
+  readonly gateway: Gateway;
+  readonly counters: Counters;
+  readonly tls: Tls | undefined;
+  readonly limiter: ConnectionLimiter;
+  readonly connectionsMax: number;
+}
+
+export function createApplicationServer(options: ApplicationServerOptions): Server {
+  const { gateway, counters, tls } = options;
+  const server = createSocketServer('redis', tls, ALLOWANCE_BYTES, (socket) => {
+    counters.connections += 1;
+    const accepted = new AcceptedSocket(socket, counters);
+    const connection = gateway.accept(accepted);
+    accepted.transport.start({
+      received: (chunk) => {
+        counters.receivedBytes += chunk.length;
+        connection.receive(chunk.latin1Slice());
+      },
+      inputEnded: () => connection.finish(),
+      drained: () => connection.writable(),
+      closed: () => connection.closed(),
+    });
+  });
+  options.limiter.guard(server, {
+    callers: 'applications',
+    max: options.connectionsMax,
+    refusal: tls === undefined ? TOO_MANY_CLIENTS : tls.limitRefusal(() => TOO_MANY_CLIENTS),
+    refused: () => (counters.refusedConnections += 1),
+  });
+  return server;
+}
+
+class AcceptedSocket implements ApplicationSocket {
+  readonly remoteAddress: string;
+  readonly localAddress: string;
+  readonly transport: SocketTransport;
+  readonly #counters: Counters;
+
+  constructor(socket: Socket, counters: Counters) {
+    this.remoteAddress = hostAndPort(unmappedAddress(socket.remoteAddress ?? '?'), socket.remotePort ?? 0);
+    this.localAddress = hostAndPort(unmappedAddress(socket.localAddress ?? '?'), socket.localPort ?? 0);
+    this.transport = new SocketTransport(socket);
+    this.#counters = counters;
+  }
+
+  write(bytes: string): boolean {
+    this.#counters.sentBytes += bytes.length;
+    this.transport.write(bytes);
+    return !this.transport.needsDrain;
+  }
+
+  pause(): void {
+    this.transport.pauseInput();
+  }
+
+  resume(): void {
+    this.transport.resumeInput();
+  }
+
+  end(): void {
+    this.transport.resumeInput();
+    this.transport.closeAfterOutput(true);
+  }
+
+  destroy(): void {
+    this.transport.destroy();
+  }
+}

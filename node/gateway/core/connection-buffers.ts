@@ -1,0 +1,110 @@
+/** The bytes that one connection holds. It takes more from either side only as the budget allows. */
+import type { BufferBudget, Holder } from './buffer-budget.ts';
+import type { ApplicationSocket } from './gateway-io.ts';
+import { HeldOutput } from './held-output.ts';
+import { KeptInput } from './kept-input.ts';
+import { ALLOWANCE_BYTES, UNSENT_BYTES_MAX, UNUSED_WINDOW_MS_MAX } from './limits.ts';
+import type { Stream } from './stream.ts';
+
+export interface BufferUser {
+  readonly stream: Stream | undefined;
+  readonly hasUnanswered: boolean;
+  readonly stateBytes: number;
+}
+
+export class ConnectionBuffers implements Holder {
+  readonly input = new KeptInput();
+  readonly output: HeldOutput;
+  readonly #user: BufferUser;
+  readonly #socket: ApplicationSocket;
+  readonly #budget: BufferBudget;
+  #heldBytes = 0;
+  #sinceGrantMs = 0;
+  #isReading = true;
+  /** The end of the input when reading was last allowed. A permission lasts until it has been used. */
+  #permittedAt = 0;
+
+  constructor(user: BufferUser, socket: ApplicationSocket, budget: BufferBudget) {
+    this.output = new HeldOutput(socket);
+    this.#user = user;
+    this.#socket = socket;
+    this.#budget = budget;
+    budget.add(this);
+  }
+
+  get heldBytes(): number {
+    return this.#heldBytes;
+  }
+
+  /** Call this after every change. */
+  regulate(): void {
+    const budget = this.#budget;
+    this.#charge();
+    if (budget.isScarce) this.#shed();
+    else budget.endTurn(this);
+
+    const mayRead = this.#mayRead();
+    if (mayRead) this.#permittedAt = this.input.end;
+    if (mayRead !== this.#isReading) {
+      this.#isReading = mayRead;
+      if (mayRead) this.#socket.resume();
+      else this.#socket.pause();
+    }
+
+    const { stream } = this.#user;
+    if (stream?.needsCredit === true && this.#mayTakeOutput()) {
+      if (stream.isOutOfCredit) budget.noteLongReply(this);
+      stream.grant(budget.windowBytes(this));
+      this.#sinceGrantMs = 0;
+    }
+    budget.notify();
+  }
+
+  tick(elapsedMs: number): void {
+    this.#sinceGrantMs += elapsedMs;
+    if (this.#sinceGrantMs >= UNUSED_WINDOW_MS_MAX && this.#budget.forgetLongReplies(this))
+      this.#user.stream?.reclaimOutputCredit();
+    this.regulate();
+  }
+
+  release(): void {
+    this.input.clear();
+    this.output.clear();
+    this.#budget.charge(this, -this.#heldBytes);
+    this.#heldBytes = 0;
+    this.#budget.remove(this);
+  }
+
+  #charge(): void {
+    const { input, output } = this;
+    const bytes = input.memoryBytes + output.incompleteBytes + output.unreadBytes + this.#user.stateBytes;
+    this.#budget.charge(this, bytes - this.#heldBytes);
+    this.#heldBytes = bytes;
+  }
+
+  /** Gives up what does not fit. The connection cannot be resumed until a checkpoint lies beyond it. */
+  #shed(): void {
+    const { input, output } = this;
+    if (!this.#budget.mayKeep(input.memoryBytes)) input.forget(input.end);
+    if (!this.#budget.mayKeep(output.incompleteBytes)) output.passThrough();
+    this.#charge();
+  }
+
+  #mayRead(): boolean {
+    const { input } = this;
+    const budget = this.#budget;
+    if (!budget.isScarce) return input.unsentBytes < UNSENT_BYTES_MAX;
+    if (input.memoryBytes <= ALLOWANCE_BYTES) return !budget.isExhausted;
+    if (input.unsentBytes > 0) return false;
+    return (this.#permittedAt === input.end && !budget.isExhausted) || budget.requestTurn(this);
+  }
+
+  #mayTakeOutput(): boolean {
+    const { output } = this;
+    const budget = this.#budget;
+    // A client that writes a long pipeline before it reads needs its replies to be confirmed. A subscriber
+    // that does not read is left to the limits of the replica.
+    if (output.unreadBytes > 0) return !budget.isScarce && this.#user.hasUnanswered;
+    return !budget.isScarce || output.incompleteBytes <= ALLOWANCE_BYTES || budget.requestTurn(this);
+  }
+}

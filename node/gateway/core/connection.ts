@@ -1,0 +1,307 @@
+/**
+ * The connection of an application, which outlives its streams. It keeps the last checkpoint and the input
+ * after it, from which any replica can continue.
+ */
+import assert from 'node:assert/strict';
+import { backoffMs } from '../../lib/retry/backoff.ts';
+import type { Checkpoint } from '../../src/gateway-protocol/frames.ts';
+import type { BufferBudget } from './buffer-budget.ts';
+import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
+import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
+import { EXHAUSTED_UNREAD_MS_MAX, RESUME_BACKOFF, SETTLE_MS, UNREAD_MS_MAX } from './limits.ts';
+import type { Link } from './link.ts';
+import type { Replicas } from './replicas.ts';
+import type { Stream, StreamOwner } from './stream.ts';
+
+/** What the connections of a gateway share. */
+export interface ConnectionContext {
+  readonly options: GatewayOptions;
+  readonly replicas: Replicas;
+  readonly budget: BufferBudget;
+  /** The connections in the order of their numbers. Each removes itself when its socket closes. */
+  readonly connections: Set<Connection>;
+  /** How long memory has been exhausted without any request being answered. */
+  stuckMs: number;
+}
+
+const START: Checkpoint = {
+  answered: 0,
+  replayFrom: 0,
+  state: undefined,
+  wantsConfirmation: false,
+  isBlocked: false,
+  isPinned: false,
+  isResumable: true,
+};
+
+export class Connection implements StreamOwner, BufferUser {
+  readonly number: number;
+  readonly #socket: ApplicationSocket;
+  readonly #context: ConnectionContext;
+  readonly #buffers: ConnectionBuffers;
+  /** An ending connection only delivers its remaining output. */
+  #phase: 'open' | 'ending' | 'closed' = 'open';
+  #checkpoint = START;
+  #state = '';
+  #stream: Stream | undefined;
+  /** The link of the current stream, or of the last one. */
+  #link: Link | undefined;
+  #attempt = 0;
+  /** The streams in a row that ended before `SETTLE_MS`. */
+  #shortStreams = 0;
+  /** The time since a stream was opened or lost. */
+  #sinceChangeMs = 0;
+  #waitedMs = 0;
+  #unreadMs = 0;
+  /** The first tick at which the first unanswered request was blocked, and the real time since then. */
+  #blockedAtMs: number | undefined;
+  #blockedMs = 0;
+  #hasInputEnded = false;
+  #isDraining = false;
+
+  constructor(number: number, socket: ApplicationSocket, context: ConnectionContext) {
+    this.number = number;
+    this.#socket = socket;
+    this.#context = context;
+    this.#buffers = new ConnectionBuffers(this, socket, context.budget);
+  }
+
+  get stream(): Stream | undefined {
+    return this.#stream;
+  }
+
+  get isOpen(): boolean {
+    return this.#phase === 'open';
+  }
+
+  get hasReachedCluster(): boolean {
+    return this.#attempt > 0;
+  }
+
+  get hasUnanswered(): boolean {
+    return this.#buffers.input.end > this.#checkpoint.answered;
+  }
+
+  /** True if the application expects replies or pushes, but no replica serves the connection. */
+  get isWaiting(): boolean {
+    const { isPinned, isResumable } = this.#checkpoint;
+    if (!this.isOpen || !(this.hasUnanswered || isPinned || !isResumable)) return false;
+    return this.#stream?.isAttached !== true || !this.#context.replicas.usable.includes(this.#link as Link);
+  }
+
+  get stateBytes(): number {
+    return this.#state.length;
+  }
+
+  get heldBytes(): number {
+    return this.#buffers.heldBytes;
+  }
+
+  // --- Events of the application's socket -------------------------------------------------------
+
+  receive(bytes: string): void {
+    if (!this.isOpen) return;
+    this.#buffers.input.add(bytes);
+    this.sendInput();
+  }
+
+  /** The application has ended its input, but may still read. */
+  finish(): void {
+    if (!this.isOpen) return;
+    this.#hasInputEnded = true;
+    if (this.hasUnanswered) this.sendInput();
+    else this.end('application', 'the application closed it');
+  }
+
+  writable(): void {
+    if (this.#phase === 'closed') return;
+    this.#unreadMs = 0;
+    this.#buffers.output.writable();
+    this.#settle();
+  }
+
+  closed(): void {
+    this.destroy('application', 'the application closed it');
+  }
+
+  // --- Events of the stream ---------------------------------------------------------------------
+
+  sendInput(): void {
+    this.#stream?.send(this.#buffers.input, this.#hasInputEnded);
+    this.#buffers.regulate();
+  }
+
+  receiveOutput(bytes: string, checkpoint: Checkpoint | undefined): void {
+    const { input, output } = this.#buffers;
+    if (output.unreadBytes > 0 && this.#context.budget.isOverdrawn)
+      return this.destroy('memory', 'the buffers are full, and the application reads too slowly');
+    if (checkpoint === undefined) {
+      if (!this.#checkpoint.isResumable) output.passThrough();
+      output.add(bytes);
+    } else if (checkpoint.answered < this.#checkpoint.answered || checkpoint.answered > input.end) {
+      const range = `${this.#checkpoint.answered} to ${input.end}`;
+      return this.end(
+        'not_resumable',
+        `a checkpoint at ${checkpoint.answered} is outside the input from ${range}`,
+      );
+    } else {
+      output.complete(bytes);
+      this.#adopt(checkpoint);
+    }
+    this.#buffers.regulate();
+  }
+
+  move(reason: MoveReason, detail: string): void {
+    // A client that closes a blocked connection has given up, and an element taken for it would be lost.
+    if (this.#hasInputEnded && this.#checkpoint.isBlocked)
+      return this.end('application', 'the application closed it');
+    const obstacle = this.#obstacleToMoving();
+    if (obstacle !== undefined)
+      return this.end('not_resumable', `it lost its replica (${detail}) while ${obstacle}`);
+    this.#leaveStream('abandon');
+    this.#buffers.input.rewind(this.#checkpoint.replayFrom);
+    this.#buffers.output.rewind();
+    this.#shortStreams = this.#sinceChangeMs < SETTLE_MS ? this.#shortStreams + 1 : 0;
+    this.#sinceChangeMs = 0;
+    this.#context.options.observe({ kind: 'moved', client: this.#socket.remoteAddress, reason, detail });
+    this.place();
+  }
+
+  endedByReplica(detail: string): void {
+    if (this.#hasInputEnded) this.end('application', detail);
+    else this.end(this.#isDraining ? 'shutdown' : 'replica', detail);
+  }
+
+  // --- Decisions of the gateway -----------------------------------------------------------------
+
+  /** Opens a stream if the connection has none and a replica is usable. */
+  place(): void {
+    if (!this.isOpen || this.#stream !== undefined) return;
+    if (this.#isDraining && !this.hasUnanswered) return this.end('shutdown', 'the gateway is stopping');
+    const delayMs = this.#shortStreams < 2 ? 0 : backoffMs(this.#shortStreams - 2, RESUME_BACKOFF);
+    const link = this.#context.replicas.choose(this.#link);
+    if (link !== undefined && this.#sinceChangeMs >= delayMs) this.#openStream(link);
+    this.#buffers.regulate();
+  }
+
+  /** Moves to a better replica if the application cannot notice it. Returns whether it has moved. */
+  followLeader(): boolean {
+    if (this.#stream === undefined || !this.#context.replicas.hasBetterThan(this.#link as Link)) return false;
+    if (this.#sinceChangeMs < SETTLE_MS || this.#obstacleToMoving() !== undefined) return false;
+    if (this.#stream.isAttached && (this.#checkpoint.isPinned || this.#isDraining)) return false;
+    this.move('leader', 'another replica is preferred');
+    return true;
+  }
+
+  /** `elapsedMs` leaves out the pauses of the gateway, and `nowMs` does not. */
+  tick(elapsedMs: number, nowMs: number): void {
+    const { budget, options } = this.#context;
+    this.#sinceChangeMs += elapsedMs;
+    if (this.#checkpoint.isBlocked) this.#blockedAtMs ??= nowMs;
+    this.#blockedMs = Math.floor(nowMs - (this.#blockedAtMs ?? nowMs));
+
+    if (this.#buffers.output.unreadBytes > 0 && (budget.isScarce || !this.isOpen)) {
+      this.#unreadMs += elapsedMs;
+      if (this.#unreadMs >= (budget.isExhausted ? EXHAUSTED_UNREAD_MS_MAX : UNREAD_MS_MAX))
+        return this.destroy('memory', 'the buffers are full, and the application does not read its replies');
+    }
+
+    if (this.isWaiting) this.#waitedMs += elapsedMs;
+    else if (this.#sinceChangeMs >= SETTLE_MS) this.#waitedMs = 0;
+    if (this.isOpen && this.#waitedMs >= options.quorumTimeoutMs)
+      return this.end(
+        'quorum_timeout',
+        `no replica with a quorum served it for ${options.quorumTimeoutMs} ms`,
+      );
+
+    this.#stream?.confirm();
+    this.#buffers.tick(elapsedMs);
+    this.place();
+  }
+
+  /** Lets the replica, which knows where requests end, choose the moment to close the connection. */
+  drain(): void {
+    this.#isDraining = true;
+    if (this.#stream?.isAttached === true || this.hasUnanswered) this.#stream?.drain();
+    else this.end('shutdown', 'the gateway is stopping');
+  }
+
+  /** Closes the connection once the application has all complete replies. */
+  end(reason: CloseReason, detail: string): void {
+    if (!this.isOpen) return;
+    this.#stopServing(reason, detail);
+    this.#settle();
+  }
+
+  destroy(reason: CloseReason, detail: string): void {
+    if (this.#phase === 'closed') return;
+    if (this.isOpen) this.#stopServing(reason, detail);
+    this.#release();
+    this.#socket.destroy();
+  }
+
+  #adopt(checkpoint: Checkpoint): void {
+    if (checkpoint.answered > this.#checkpoint.answered) {
+      this.#waitedMs = 0;
+      this.#blockedAtMs = undefined;
+      this.#blockedMs = 0;
+      this.#context.stuckMs = 0;
+    }
+    if (checkpoint.replayFrom === checkpoint.answered) this.#context.budget.endTurn(this.#buffers);
+    this.#checkpoint = checkpoint;
+    this.#state = checkpoint.state ?? this.#state;
+    this.#buffers.input.forget(checkpoint.replayFrom);
+    if (checkpoint.wantsConfirmation || this.hasUnanswered) this.#stream?.confirm();
+  }
+
+  #obstacleToMoving(): string | undefined {
+    const { input, output } = this.#buffers;
+    if (!this.#checkpoint.isResumable) return 'it was in a state that cannot be resumed';
+    if (input.start > this.#checkpoint.replayFrom) return 'a request did not fit in the buffers';
+    return output.isAheadOfCheckpoint ? 'a reply did not fit in the buffers' : undefined;
+  }
+
+  #openStream(link: Link): void {
+    assert(this.#stream === undefined, 'OneStream: a connection leaves its stream before it opens another');
+    this.#attempt += 1;
+    this.#sinceChangeMs = 0;
+    this.#link = link;
+    this.#stream = link.open(this, {
+      connection: this.number,
+      attempt: this.#attempt,
+      remoteAddress: this.#socket.remoteAddress,
+      localAddress: this.#socket.localAddress,
+      replayFrom: this.#checkpoint.replayFrom,
+      answered: this.#checkpoint.answered,
+      state: this.#state,
+      blockedMs: this.#blockedMs,
+    });
+    this.#stream.send(this.#buffers.input, this.#hasInputEnded);
+    if (this.#isDraining) this.#stream.drain();
+  }
+
+  #leaveStream(frame: 'abandon' | 'close'): void {
+    if (this.#stream !== undefined) this.#link?.leave(this.#stream, frame);
+    this.#stream = undefined;
+  }
+
+  #stopServing(reason: CloseReason, detail: string): void {
+    this.#phase = 'ending';
+    this.#leaveStream('close');
+    this.#buffers.input.clear();
+    this.#buffers.output.discardIncomplete();
+    this.#context.options.observe({ kind: 'closed', client: this.#socket.remoteAddress, reason, detail });
+  }
+
+  #settle(): void {
+    if (this.isOpen || this.#buffers.output.unreadBytes > 0) return this.#buffers.regulate();
+    this.#release();
+    this.#socket.end();
+  }
+
+  #release(): void {
+    this.#phase = 'closed';
+    this.#buffers.release();
+    this.#context.connections.delete(this);
+  }
+}

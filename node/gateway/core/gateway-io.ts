@@ -1,0 +1,64 @@
+/**
+ * What the core of the gateway needs from its surroundings, and what it reports. Strings of bytes have one
+ * character per byte. No method may call back into the core before it returns.
+ */
+import type { GatewayFrames } from '../../src/gateway-protocol/frames.ts';
+
+/** The socket of an application. It is being read when the core accepts it. */
+export interface ApplicationSocket {
+  readonly remoteAddress: string;
+  readonly localAddress: string;
+  /** Returns false if the core must wait for `Connection.writable` before it writes more. */
+  write(bytes: string): boolean;
+  pause(): void;
+  resume(): void;
+  /** Closes the socket after everything written has been sent. */
+  end(): void;
+  destroy(): void;
+}
+
+/** A connection to a replica that has accepted `PXKV.LINK`. */
+export interface LinkSocket {
+  readonly address: string;
+  /** Whether a configured endpoint resolves to this address, as opposed to only the name of a member. */
+  readonly isEndpoint: boolean;
+  readonly frames: GatewayFrames;
+  /** While this is true, the core sends no input and waits for `Link.writable`. */
+  readonly isCongested: boolean;
+  /** The core has given up the link. The owner of the socket should connect again. */
+  close(reason: string): void;
+}
+
+export const MOVE_REASONS = ['failure', 'detached', 'leader'] as const;
+export type MoveReason = (typeof MOVE_REASONS)[number];
+
+export const CLOSE_REASONS = [
+  'application',
+  'replica',
+  'not_resumable',
+  'quorum_timeout',
+  'memory',
+  'shutdown',
+] as const;
+export type CloseReason = (typeof CLOSE_REASONS)[number];
+
+export type GatewayEvent =
+  | { readonly kind: 'moved'; readonly client: string; readonly reason: MoveReason; readonly detail: string }
+  | {
+      readonly kind: 'closed';
+      readonly client: string;
+      readonly reason: CloseReason;
+      readonly detail: string;
+    }
+  /** The address is undefined if no replica with a quorum can be reached. */
+  | { readonly kind: 'preferred'; readonly address: string | undefined }
+  | { readonly kind: 'cluster'; readonly cluster: string; readonly previous: string | undefined };
+
+export interface GatewayOptions {
+  readonly quorumTimeoutMs: number;
+  /** The limit for the requests and replies that all connections hold. */
+  readonly bufferBytes: number;
+  /** The only cluster to use. By default, the gateway uses the first one that it reaches. */
+  readonly clusterId?: string | undefined;
+  readonly observe: (event: GatewayEvent) => void;
+}

@@ -1,0 +1,87 @@
+/** The output of a connection, which waits first for its checkpoint and then for the application. */
+import assert from 'node:assert/strict';
+import { ChunkQueue } from './chunk-queue.ts';
+import type { ApplicationSocket } from './gateway-io.ts';
+
+export class HeldOutput {
+  readonly #socket: ApplicationSocket;
+  readonly #incomplete = new ChunkQueue();
+  readonly #deliverable = new ChunkQueue();
+  /** The size of the write that filled the socket, or 0 while the socket takes more. */
+  #socketBytes = 0;
+  #isAheadOfCheckpoint = false;
+
+  constructor(socket: ApplicationSocket) {
+    this.#socket = socket;
+  }
+
+  /** True if the application gets output that another replica would send again. */
+  get isAheadOfCheckpoint(): boolean {
+    return this.#isAheadOfCheckpoint;
+  }
+
+  /** The memory of the output after the last checkpoint. */
+  get incompleteBytes(): number {
+    return this.#incomplete.memoryBytes;
+  }
+
+  /** The memory of the output that the application has yet to read. */
+  get unreadBytes(): number {
+    return this.#deliverable.memoryBytes + this.#socketBytes;
+  }
+
+  /** Adds output that no checkpoint covers yet. */
+  add(bytes: string): void {
+    this.#incomplete.push(bytes);
+    if (this.#isAheadOfCheckpoint) this.#release();
+  }
+
+  /** Adds the last bytes before a checkpoint, and delivers everything. */
+  complete(bytes: string): void {
+    this.#isAheadOfCheckpoint = false;
+    this.#incomplete.push(bytes);
+    this.#release();
+  }
+
+  /** Delivers output as it arrives, until the next checkpoint. */
+  passThrough(): void {
+    this.#isAheadOfCheckpoint = true;
+    this.#release();
+  }
+
+  /** Returns to the last checkpoint, from which the next replica continues. */
+  rewind(): void {
+    assert(
+      !this.#isAheadOfCheckpoint,
+      'OutputOnce: a connection resumes only where its delivered output ends',
+    );
+    this.discardIncomplete();
+  }
+
+  discardIncomplete(): void {
+    this.#incomplete.clear();
+  }
+
+  clear(): void {
+    this.#incomplete.clear();
+    this.#deliverable.clear();
+    this.#socketBytes = 0;
+  }
+
+  writable(): void {
+    this.#socketBytes = 0;
+    this.#deliver();
+  }
+
+  #release(): void {
+    this.#incomplete.moveTo(this.#deliverable);
+    this.#deliver();
+  }
+
+  #deliver(): void {
+    while (this.#socketBytes === 0 && this.#deliverable.bytes > 0) {
+      const bytes = this.#deliverable.take();
+      if (!this.#socket.write(bytes)) this.#socketBytes = bytes.length;
+    }
+  }
+}

@@ -1,0 +1,59 @@
+/** The input of a connection that may have to be sent again. Offsets count from the connection's start. */
+import assert from 'node:assert/strict';
+import { ChunkQueue } from './chunk-queue.ts';
+
+export class KeptInput {
+  readonly #sent = new ChunkQueue();
+  readonly #unsent = new ChunkQueue();
+  #end = 0;
+
+  /** The offset of the oldest byte that is kept. */
+  get start(): number {
+    return this.#end - this.#unsent.bytes - this.#sent.bytes;
+  }
+
+  get end(): number {
+    return this.#end;
+  }
+
+  get unsentBytes(): number {
+    return this.#unsent.bytes;
+  }
+
+  get memoryBytes(): number {
+    return this.#sent.memoryBytes + this.#unsent.memoryBytes;
+  }
+
+  add(bytes: string): void {
+    this.#unsent.push(bytes);
+    this.#end += bytes.length;
+  }
+
+  /** Returns the next bytes to send, and keeps them. */
+  next(bytesMax: number): string {
+    const bytes = this.#unsent.take(bytesMax);
+    this.#sent.push(bytes);
+    return bytes;
+  }
+
+  /** Forgets the bytes before `offset` that have been sent. */
+  forget(offset: number): void {
+    this.#sent.keepLast(Math.max(0, this.#end - this.#unsent.bytes - offset));
+  }
+
+  /** Makes `next` continue at `offset`. */
+  rewind(offset: number): void {
+    assert(
+      this.start <= offset,
+      'InputIsKept: a connection resumes only with all input after its checkpoint',
+    );
+    this.#unsent.moveTo(this.#sent);
+    this.#sent.moveTo(this.#unsent);
+    this.#unsent.keepLast(this.#end - offset);
+  }
+
+  clear(): void {
+    this.#sent.clear();
+    this.#unsent.clear();
+  }
+}

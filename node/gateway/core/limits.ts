@@ -1,0 +1,59 @@
+/** The limits of the gateway, each with its reason. */
+import type { BackoffPolicy } from '../../lib/retry/backoff.ts';
+
+const KIB = 1024;
+
+/** The interval of `Gateway.tick`, and so the longest delay of a confirmation that nothing waits for. */
+export const TICK_MS = 50;
+
+/** A longer gap between ticks is a pause of the gateway, which must not count against anybody else. */
+export const TICK_GAP_MS_MAX = 2 * TICK_MS;
+
+/** A replica that has missed three statuses cannot testify about the others. */
+export const WITNESS_SILENCE_MS_MAX = 300;
+
+/** A replica is dead after this much unexplained silence. An election takes about as long. */
+export const SUSPICION_MS_MAX = 700;
+
+/**
+ * If all replicas are silent, they may all be applying the same long command. After this time, the gateway
+ * reconnects anyway, because TCP retransmits ever more rarely.
+ */
+export const SILENCE_MS_MAX = 10_000;
+
+/** A connection stays at a working replica at least this long, so that it does not chase an election. */
+export const SETTLE_MS = 1_000;
+
+/** Connections follow a new leader gradually, because each move is a write to the log. */
+export const MOVES_PER_TICK_MAX = 100;
+
+/** The delay before a connection is resumed again when its streams keep failing. */
+export const RESUME_BACKOFF: BackoffPolicy = { initialMs: TICK_MS, maxMs: 400, jitter: 'none' };
+
+/** An application is not read while this much of its input waits to be sent. It is one read of a socket. */
+export const UNSENT_BYTES_MAX = 64 * KIB;
+
+/** A connection may hold this much input, and this much of a reply, without waiting for its turn. */
+export const ALLOWANCE_BYTES = 4 * KIB;
+
+/** The credit for output of a connection with short replies. */
+export const WINDOW_BYTES_MIN = 8 * KIB;
+
+/** The credit for output of a connection with long replies: 500 MB/s at a round trip of 1 ms. */
+export const WINDOW_BYTES_MAX = 512 * KIB;
+
+/** A large window that is not used in this time is taken back, so that idle pools do not hoard credit. */
+export const UNUSED_WINDOW_MS_MAX = 1_000;
+
+/** A connection loses its turn unless it grows by `TURN_STEP_BYTES` in `TURN_STEP_MS`. */
+export const TURN_STEP_BYTES = 64 * KIB;
+export const TURN_STEP_MS = 150;
+
+/** How long an application may read nothing while memory is scarce or after its end, as at a replica. */
+export const UNREAD_MS_MAX = 30_000;
+
+/** The same while memory is exhausted, when all other applications wait. */
+export const EXHAUSTED_UNREAD_MS_MAX = 2_000;
+
+/** If memory stays exhausted this long without any reply, the largest connections are closed. */
+export const EXHAUSTED_MS_MAX = 10_000;

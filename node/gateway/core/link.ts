@@ -1,0 +1,128 @@
+/** The gateway's end of a link: it passes the frames of one replica to the streams that they belong to. */
+import type {
+  Checkpoint,
+  LinkStatus,
+  MemberAddress,
+  Opening,
+  ReplicaFrames,
+} from '../../src/gateway-protocol/frames.ts';
+import type { LinkSocket } from './gateway-io.ts';
+import { Stream, type StreamOwner } from './stream.ts';
+
+export interface LinkListener {
+  statusReceived(link: Link, status: LinkStatus): void;
+  linkClosed(link: Link): void;
+}
+
+export class Link implements ReplicaFrames {
+  readonly socket: LinkSocket;
+  /** The time since the last frame. */
+  silentMs = 0;
+  /** The part of that time in which other members talked, and none of them reported this one as busy. */
+  suspicionMs = 0;
+  readonly #listener: LinkListener;
+  readonly #streams = new Map<number, Stream>();
+  readonly #congested = new Set<Stream>();
+  #lastStream = 0;
+  #lastStatus: LinkStatus | undefined;
+  #members: readonly MemberAddress[] = [];
+  #isClosed = false;
+
+  constructor(socket: LinkSocket, listener: LinkListener) {
+    this.socket = socket;
+    this.#listener = listener;
+  }
+
+  get lastStatus(): LinkStatus | undefined {
+    return this.#lastStatus;
+  }
+
+  get members(): readonly MemberAddress[] {
+    return this.#members;
+  }
+
+  open(owner: StreamOwner, opening: Opening): Stream {
+    this.#lastStream += 1;
+    const stream = new Stream(this.#lastStream, owner, this.socket, this.#congested);
+    this.#streams.set(stream.number, stream);
+    this.socket.frames.open(stream.number, opening);
+    return stream;
+  }
+
+  /** Ignores further frames of the stream. Unless the replica has ended it, the replica gets `frame`. */
+  leave(stream: Stream, frame: 'abandon' | 'close'): void {
+    this.#congested.delete(stream);
+    if (this.#streams.delete(stream.number)) this.socket.frames[frame](stream.number);
+  }
+
+  /** Called when the socket is no longer congested. */
+  writable(): void {
+    for (const stream of this.#congested) {
+      if (this.socket.isCongested) return;
+      this.#congested.delete(stream);
+      stream.owner.sendInput();
+    }
+  }
+
+  /** Called when the socket has closed. */
+  closed(reason = 'the link was closed'): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#listener.linkClosed(this);
+    for (const number of this.#streams.keys()) this.#take(number)?.move('failure', reason);
+  }
+
+  close(reason: string): void {
+    this.socket.close(reason);
+    this.closed(reason);
+  }
+
+  output(stream: number, bytes: string, checkpoint: Checkpoint | undefined): void {
+    this.#noteFrame();
+    this.#streams.get(stream)?.output(bytes, checkpoint);
+  }
+
+  credit(stream: number, bytes: number): void {
+    this.#noteFrame();
+    this.#streams.get(stream)?.credit(bytes);
+  }
+
+  reclaim(stream: number): void {
+    this.#streams.get(stream)?.releaseInputCredit();
+  }
+
+  release(stream: number, bytes: number): void {
+    this.#streams.get(stream)?.takeBackOutputCredit(bytes);
+  }
+
+  attached(stream: number): void {
+    this.#streams.get(stream)?.attached();
+  }
+
+  detach(stream: number, reason: string): void {
+    this.#take(stream)?.move('detached', reason);
+  }
+
+  end(stream: number, reason: string): void {
+    this.#take(stream)?.endedByReplica(reason);
+  }
+
+  status(status: LinkStatus): void {
+    if (this.#isClosed) return;
+    this.#noteFrame();
+    this.#lastStatus = status;
+    this.#members = status.members ?? this.#members;
+    this.#listener.statusReceived(this, status);
+  }
+
+  #take(number: number): StreamOwner | undefined {
+    const stream = this.#streams.get(number);
+    this.#streams.delete(number);
+    return stream?.owner;
+  }
+
+  #noteFrame(): void {
+    this.silentMs = 0;
+    this.suspicionMs = 0;
+  }
+}

@@ -1,0 +1,91 @@
+/** Judges the replicas by what their links report: which of them are dead, and which one to use. */
+import type { LinkStatus } from '../../src/gateway-protocol/frames.ts';
+import { BALLOT_NONE, compareBallots } from '../../src/paxos/ballot.ts';
+import { SILENCE_MS_MAX, SUSPICION_MS_MAX, WITNESS_SILENCE_MS_MAX } from './limits.ts';
+import type { Link } from './link.ts';
+
+export class Replicas {
+  readonly links = new Set<Link>();
+  #usable: readonly Link[] = [];
+  #leader: Link | undefined;
+  #preferred: Link | undefined;
+
+  /** The links to serving replicas that have a quorum. */
+  get usable(): readonly Link[] {
+    return this.#usable;
+  }
+
+  /** The leader if it is usable, and otherwise any usable replica. */
+  get preferred(): Link | undefined {
+    return this.#preferred;
+  }
+
+  /** Returns the link for a new stream. It leads to the replica of `avoided` only if there is no other. */
+  choose(avoided: Link | undefined): Link | undefined {
+    if (avoided === undefined || !isSameReplica(avoided, this.#preferred)) return this.#preferred;
+    return this.#usable.find((link) => !isSameReplica(link, avoided)) ?? this.#preferred;
+  }
+
+  hasBetterThan(link: Link): boolean {
+    if (this.#preferred === undefined || isSameReplica(link, this.#preferred)) return false;
+    return this.#leader !== undefined || !this.#usable.includes(link);
+  }
+
+  /** Call this after a link or its status has changed. */
+  review(): void {
+    this.#usable = [...this.links].filter((link) => this.#isUsable(link));
+    this.#leader = undefined;
+    let highest = BALLOT_NONE;
+    for (const link of this.#usable) {
+      const { id, leader, ballot } = link.lastStatus as LinkStatus;
+      const order = compareBallots(ballot, highest);
+      if (order > 0) {
+        highest = ballot;
+        this.#leader = undefined;
+      }
+      if (order >= 0 && id === leader) this.#leader ??= link;
+    }
+    this.#preferred = this.#leader ?? this.#usable.find(isTalking) ?? this.#usable[0];
+  }
+
+  tick(elapsedMs: number): void {
+    for (const link of this.links) link.silentMs += elapsedMs;
+    for (const link of this.links) {
+      const verdict = this.#verdictOn(link);
+      if (verdict === 'busy') link.suspicionMs = 0;
+      else if (verdict === 'suspected') link.suspicionMs += elapsedMs;
+      if (link.suspicionMs >= SUSPICION_MS_MAX || (verdict === 'unknown' && link.silentMs >= SILENCE_MS_MAX))
+        link.close(
+          `it has been silent for ${Math.round(link.silentMs)} ms, and no member reports it as busy`,
+        );
+    }
+  }
+
+  #isUsable(link: Link): boolean {
+    const status = link.lastStatus;
+    if (status === undefined || !status.isServing || !status.hasQuorum) return false;
+    return link.silentMs < SUSPICION_MS_MAX || this.#verdictOn(link) !== 'unknown';
+  }
+
+  /** What the other members suggest about a replica, should it be silent. */
+  #verdictOn({ lastStatus }: Link): 'busy' | 'suspected' | 'unknown' {
+    if (lastStatus === undefined) return 'unknown';
+    let hasWitness = false;
+    for (const witness of this.links) {
+      const status = witness.lastStatus;
+      if (status?.isServing !== true || !isTalking(witness)) continue;
+      if (status.busyPeers.includes(lastStatus.id)) return 'busy';
+      hasWitness ||= status.id !== lastStatus.id;
+    }
+    return hasWitness ? 'suspected' : 'unknown';
+  }
+}
+
+function isTalking(link: Link): boolean {
+  return link.silentMs <= WITNESS_SILENCE_MS_MAX;
+}
+
+/** A replica can have several addresses, and so several links. */
+function isSameReplica(one: Link, other: Link | undefined): boolean {
+  return one.lastStatus?.id === other?.lastStatus?.id;
+}

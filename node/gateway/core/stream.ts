@@ -1,0 +1,116 @@
+/** One attempt to serve a connection at one replica. It counts credit and confirmations. */
+import type { Checkpoint } from '../../src/gateway-protocol/frames.ts';
+import { INITIAL_CREDIT_BYTES } from '../../src/gateway-protocol/limits.ts';
+import type { LinkSocket, MoveReason } from './gateway-io.ts';
+import type { KeptInput } from './kept-input.ts';
+
+export interface StreamOwner {
+  receiveOutput(bytes: string, checkpoint: Checkpoint | undefined): void;
+  /** Called when the stream can take more input. */
+  sendInput(): void;
+  move(reason: MoveReason, detail: string): void;
+  endedByReplica(detail: string): void;
+}
+
+export class Stream {
+  readonly number: number;
+  readonly owner: StreamOwner;
+  readonly #socket: LinkSocket;
+  readonly #congested: Set<Stream>;
+  #inputCredit = INITIAL_CREDIT_BYTES;
+  #outputCredit = INITIAL_CREDIT_BYTES;
+  #windowBytes = INITIAL_CREDIT_BYTES;
+  #adopted = 0;
+  #confirmed = 0;
+  #isAttached = false;
+  #hasFinished = false;
+
+  /** The stream adds itself to `congested` when it has to wait for the socket. */
+  constructor(number: number, owner: StreamOwner, socket: LinkSocket, congested: Set<Stream>) {
+    this.number = number;
+    this.owner = owner;
+    this.#socket = socket;
+    this.#congested = congested;
+  }
+
+  get isAttached(): boolean {
+    return this.#isAttached;
+  }
+
+  get needsCredit(): boolean {
+    return this.#outputCredit <= this.#windowBytes / 2;
+  }
+
+  get isOutOfCredit(): boolean {
+    return this.#outputCredit <= 0;
+  }
+
+  attached(): void {
+    this.#isAttached = true;
+  }
+
+  output(bytes: string, checkpoint: Checkpoint | undefined): void {
+    this.#outputCredit -= bytes.length;
+    if (checkpoint !== undefined) this.#adopted += 1;
+    this.owner.receiveOutput(bytes, checkpoint);
+  }
+
+  credit(bytes: number): void {
+    this.#inputCredit += bytes;
+    this.owner.sendInput();
+  }
+
+  /** Sends as much as possible. `isComplete` means that the application has ended its input. */
+  send(input: KeptInput, isComplete: boolean): void {
+    const { frames } = this.#socket;
+    while (input.unsentBytes > 0) {
+      if (this.#inputCredit === 0) return;
+      if (this.#socket.isCongested) {
+        this.#congested.add(this);
+        return;
+      }
+      const bytes = input.next(this.#inputCredit);
+      this.#inputCredit -= bytes.length;
+      this.#confirmed = this.#adopted;
+      frames.data(this.number, this.#confirmed, bytes);
+    }
+    if (isComplete && !this.#hasFinished) {
+      this.#hasFinished = true;
+      frames.finish(this.number);
+    }
+  }
+
+  confirm(): void {
+    if (this.#confirmed === this.#adopted) return;
+    this.#confirmed = this.#adopted;
+    this.#socket.frames.confirm(this.number, this.#confirmed);
+  }
+
+  /** Raises the replica's credit to `windowBytes`. */
+  grant(windowBytes: number): void {
+    this.#windowBytes = windowBytes;
+    if (!this.needsCredit) return;
+    this.#socket.frames.credit(this.number, windowBytes - this.#outputCredit);
+    this.#outputCredit = windowBytes;
+  }
+
+  /** Asks the replica to return its credit beyond the initial amount. */
+  reclaimOutputCredit(): void {
+    this.#windowBytes = INITIAL_CREDIT_BYTES;
+    this.#socket.frames.reclaim(this.number);
+  }
+
+  takeBackOutputCredit(bytes: number): void {
+    this.#outputCredit -= bytes;
+  }
+
+  releaseInputCredit(): void {
+    const bytes = Math.max(0, this.#inputCredit - INITIAL_CREDIT_BYTES);
+    this.#inputCredit -= bytes;
+    this.#socket.frames.release(this.number, bytes);
+  }
+
+  drain(): void {
+    this.#socket.frames.drain(this.number);
+  }
+}

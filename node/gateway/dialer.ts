@@ -1,0 +1,133 @@
+/** Keeps a link to every known address of a replica, and logs why an address cannot be used. */
+import type { Logger } from '../lib/logging/logger.ts';
+import { backoffMs, type BackoffPolicy } from '../lib/retry/backoff.ts';
+import type { LinkStatus } from '../src/gateway-protocol/frames.ts';
+import type { LinkRequest } from '../src/gateway-protocol/handshake.ts';
+import { SINCE } from '../src/paxos/cluster-version.ts';
+import type { ClusterTls } from './cluster-tls.ts';
+import type { Gateway } from './core/gateway.ts';
+import type { Discovery, Target } from './discovery.ts';
+import { ReplicaSocket } from './replica-socket.ts';
+
+/** A restarted replica is linked again before a rolling restart stops the next one. */
+const REDIAL_BACKOFF: BackoffPolicy = { initialMs: 50, maxMs: 500, jitter: 'equal' };
+/** How often names are resolved. A replica that is down may return with a new address at any time. */
+const RESOLVE_INTERVAL_MS = { healthy: 5_000, degraded: 1_000 };
+
+export interface DialerOptions {
+  readonly gateway: Gateway;
+  readonly discovery: Discovery;
+  readonly request: LinkRequest;
+  readonly tls: ClusterTls | undefined;
+  readonly logger: Logger;
+}
+
+interface Dial {
+  socket: ReplicaSocket | undefined;
+  failures: number;
+  retryAtMs: number;
+  triesPlaintext: boolean;
+  problem: string | undefined;
+}
+
+export class Dialer {
+  readonly #options: DialerOptions;
+  readonly #dials = new Map<string, Dial>();
+  #resolvedAtMs = Number.NEGATIVE_INFINITY;
+  #hasEnded = false;
+
+  constructor(options: DialerOptions) {
+    this.#options = options;
+  }
+
+  /** Why addresses cannot be used. */
+  get problems(): string[] {
+    return [...this.#dials].flatMap(([address, { problem }]) =>
+      problem === undefined ? [] : [`${address}: ${problem}`],
+    );
+  }
+
+  /** The number of addresses without a link. */
+  get unreachable(): number {
+    return [...this.#dials.values()].filter(({ socket }) => socket?.link === undefined).length;
+  }
+
+  tick(nowMs: number): void {
+    const { gateway, discovery } = this.#options;
+    discovery.setMembers(gateway.members);
+    const isHealthy = this.unreachable === 0 && gateway.replicas.preferred !== undefined;
+    if (nowMs - this.#resolvedAtMs >= RESOLVE_INTERVAL_MS[isHealthy ? 'healthy' : 'degraded']) {
+      this.#resolvedAtMs = nowMs;
+      discovery.refresh();
+    }
+    const { targets } = discovery;
+    for (const address of targets.keys()) {
+      if (!this.#dials.has(address))
+        this.#dials.set(address, {
+          socket: undefined,
+          failures: 0,
+          retryAtMs: 0,
+          triesPlaintext: false,
+          problem: undefined,
+        });
+    }
+    for (const [address, dial] of this.#dials) {
+      const target = targets.get(address);
+      // A working link stays even if its address is no longer listed.
+      if (dial.socket !== undefined) this.#noteStatus(address, dial, dial.socket.link?.lastStatus);
+      else if (target === undefined) this.#dials.delete(address);
+      else if (nowMs >= dial.retryAtMs) this.#connect(address, dial, target);
+    }
+  }
+
+  /** Closes all links. `tick` must not be called afterwards. */
+  end(): void {
+    this.#hasEnded = true;
+    for (const { socket } of this.#dials.values()) socket?.end();
+  }
+
+  #connect(address: string, dial: Dial, target: Target): void {
+    const { gateway, request, tls } = this.#options;
+    dial.socket = new ReplicaSocket({
+      gateway,
+      target,
+      request,
+      tls: dial.triesPlaintext ? undefined : tls?.dialOptions(target.hosts),
+      onClosed: (reason, mayLackTls) => {
+        dial.socket = undefined;
+        dial.triesPlaintext = mayLackTls && tls?.allowsPlaintext === true;
+        if (dial.triesPlaintext || this.#hasEnded) return;
+        dial.retryAtMs = performance.now() + backoffMs(dial.failures, REDIAL_BACKOFF);
+        dial.failures += 1;
+        this.#report(
+          address,
+          dial,
+          mayLackTls ? `the TLS handshake failed (${reason}). Check that it uses TLS` : reason,
+        );
+      },
+    });
+  }
+
+  #noteStatus(address: string, dial: Dial, status: LinkStatus | undefined): void {
+    if (status === undefined) return;
+    dial.failures = 0;
+    this.#report(address, dial, problemOf(status));
+  }
+
+  #report(address: string, dial: Dial, problem: string | undefined): void {
+    if (problem === dial.problem) return;
+    dial.problem = problem;
+    const { logger } = this.#options;
+    if (problem === undefined)
+      logger.log('info', 'replica-usable', `the replica at ${address} is usable`, { address });
+    else
+      logger.log('warn', 'replica-unusable', `cannot use the replica at ${address}: ${problem}`, { address });
+  }
+}
+
+function problemOf({ version, isServing, hasQuorum }: LinkStatus): string | undefined {
+  if (version > 0 && version < SINCE.resumableSessions)
+    return `the cluster version is ${version}, but gateways need ${SINCE.resumableSessions}. Finish the upgrade of the cluster`;
+  if (!isServing) return 'it is not serving clients';
+  return hasQuorum ? undefined : 'it has no quorum';
+}

@@ -1,0 +1,163 @@
+/** Connects the core of the gateway to sockets and timers, and starts and stops them in order. */
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import type { Server } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
+import { hostAndPort, hostToBind } from '../lib/addresses.ts';
+import { InvalidInput } from '../lib/errors.ts';
+import type { Logger } from '../lib/logging/logger.ts';
+import { memoryLimitBytes } from '../lib/memory-limit.ts';
+import { PAXOSKV_VERSION } from '../lib/release.ts';
+import { ConnectionLimiter } from '../src/net/connection-limits.ts';
+import { descriptorsMax } from '../src/net/descriptor-limit.ts';
+import { HALF_CLOSED_MS } from '../src/resp/limits.ts';
+import type { Endpoint } from '../src/sentinel/named-master.ts';
+import { Tls } from '../src/tls/tls.ts';
+import { type AdminPages, createAdminServer } from './admin-server.ts';
+import { createApplicationServer } from './application-server.ts';
+import { ClusterTls } from './cluster-tls.ts';
+import { Gateway } from './core/gateway.ts';
+import { TICK_MS } from './core/limits.ts';
+import { Dialer } from './dialer.ts';
+import { Discovery } from './discovery.ts';
+import { logEvent } from './log-lines.ts';
+import { planMemory } from './memory-plan.ts';
+import { Counters, metricsText } from './metrics.ts';
+import type { Options } from './options.ts';
+
+/** The file descriptors of the runtime, the links, name lookups and the admin port. */
+const OWN_DESCRIPTORS = 128;
+/** At a stop, the last replies have this long to be delivered after the longest wait for a quorum. */
+const DELIVERY_MS_MAX = 10_000;
+/** All pools of a machine may connect at once when a gateway replaces another. */
+const BACKLOG = 4_096;
+
+export class GatewayProcess implements AdminPages {
+  readonly #options: Options;
+  readonly #logger: Logger;
+  readonly #counters = new Counters();
+  readonly #tls: Tls | undefined;
+  readonly #clusterTls: ClusterTls | undefined;
+  readonly #gateway: Gateway;
+  readonly #dialer: Dialer;
+  readonly #server: Server;
+  #ticker: NodeJS.Timeout | undefined;
+  #phase: 'running' | 'stopping' | 'stopped' = 'running';
+
+  /** Throws `InvalidInput`. */
+  constructor(options: Options, logger: Logger) {
+    this.#options = options;
+    this.#logger = logger;
+    const reportFiles = (text: string, isValid: boolean): void =>
+      isValid ? logger.log('info', 'files-reloaded', text) : logger.log('warn', 'files-invalid', text);
+    this.#tls = options.tls && new Tls(options.tls, reportFiles);
+    this.#clusterTls = options.clusterTls && new ClusterTls(options.clusterTls, reportFiles);
+    const plan = planMemory(memoryLimitBytes(options.memoryLimitBytes), options.tls !== undefined);
+    this.#gateway = new Gateway({
+      quorumTimeoutMs: options.quorumTimeoutMs,
+      clusterId: options.clusterId,
+      bufferBytes: plan.bufferBytes,
+      observe: (event) => {
+        this.#counters.observe(event);
+        if (this.#phase !== 'stopped') logEvent(logger, event);
+      },
+    });
+    this.#dialer = new Dialer({
+      gateway: this.#gateway,
+      discovery: new Discovery(options.endpoints, (host, error) =>
+        logger.log('warn', 'lookup-failed', `cannot resolve ${host}: ${error.message}`, { host }),
+      ),
+      request: {
+        key: randomBytes(16).toString('hex'),
+        name: options.name,
+        timeoutMs: options.quorumTimeoutMs,
+      },
+      tls: this.#clusterTls,
+      logger,
+    });
+    this.#server = createApplicationServer({
+      gateway: this.#gateway,
+      counters: this.#counters,
+      tls: this.#tls,
+      limiter: new ConnectionLimiter(Math.max(1, descriptorsMax() - OWN_DESCRIPTORS), (text) =>
+        logger.log('warn', 'connections-refused', text),
+      ),
+      connectionsMax: plan.connectionsMax,
+    });
+  }
+
+  /** Rejects with `InvalidInput` if a port is not free. */
+  async start(): Promise<void> {
+    const { listen, admin } = this.#options;
+    await this.#listen(this.#server, '--port', listen);
+    if (admin !== undefined) await this.#listen(createAdminServer(this), '--admin-port', admin);
+    this.#ticker = setInterval(() => {
+      const nowMs = performance.now();
+      this.#gateway.tick(nowMs);
+      this.#dialer.tick(nowMs);
+    }, TICK_MS);
+    const message = `the gateway of PaxosKV ${PAXOSKV_VERSION} listens on ${hostAndPort(listen.host, listen.port)}`;
+    this.#logger.log('info', 'started', message, { release: PAXOSKV_VERSION });
+  }
+
+  async stop(): Promise<void> {
+    const { drainMs, quorumTimeoutMs } = this.#options;
+    const { connections, replicas } = this.#gateway;
+    this.#phase = 'stopping';
+    this.#logger.log('info', 'stopping', 'stopping: each connection closes after its outstanding replies');
+    await pause(drainMs);
+    let hasSockets = true;
+    this.#server.close(() => (hasSockets = false));
+    this.#gateway.drain();
+    await waitUntil(() => connections.size === 0, quorumTimeoutMs + DELIVERY_MS_MAX);
+    if (connections.size > 0)
+      this.#logger.log(
+        'warn',
+        'drain-incomplete',
+        `closing ${connections.size} connections that did not finish in time`,
+      );
+    clearInterval(this.#ticker);
+    this.#gateway.stop();
+    this.#phase = 'stopped';
+    this.#dialer.end();
+    await waitUntil(() => !hasSockets && replicas.links.size === 0, HALF_CLOSED_MS);
+  }
+
+  /**
+   * The gateway stays ready without a quorum. Its applications have no other endpoint, so they would get
+   * errors instead of waiting.
+   */
+  unreadyReasons(): string[] {
+    if (this.#phase !== 'running') return ['The gateway is stopping.'];
+    return this.#gateway.hasServed
+      ? []
+      : ['The gateway has not found a usable replica.', ...this.#dialer.problems];
+  }
+
+  metrics(): string {
+    return metricsText({
+      gateway: this.#gateway,
+      counters: this.#counters,
+      isReady: this.unreadyReasons().length === 0,
+      unreachable: this.#dialer.unreachable,
+      certificateEndsMs: [this.#tls, this.#clusterTls].flatMap((tls) => tls?.certificateEndMs ?? []),
+    });
+  }
+
+  async #listen(server: Server, option: string, { host, port }: Endpoint): Promise<void> {
+    try {
+      await once(server.listen({ host: hostToBind(host), port, backlog: BACKLOG }), 'listening');
+    } catch (cause) {
+      throw new InvalidInput(option, port, `must be a free port of ${host} (${(cause as Error).message})`, {
+        cause,
+      });
+    }
+    server.on('error', (error) =>
+      this.#logger.log('warn', 'connections-refused', `cannot accept a connection: ${error.message}`),
+    );
+  }
+}
+
+async function waitUntil(isDone: () => boolean, timeoutMs: number): Promise<void> {
+  for (let waitedMs = 0; waitedMs < timeoutMs && !isDone(); waitedMs += TICK_MS) await pause(TICK_MS);
+}

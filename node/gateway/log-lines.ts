@@ -1,0 +1,37 @@
+/** Turns the events of the core into log messages. */
+import type { Logger } from '../lib/logging/logger.ts';
+import type { CloseReason, GatewayEvent } from './core/gateway-io.ts';
+
+/** The reasons for which the gateway itself gives up a connection. */
+const FAILURES: ReadonlySet<CloseReason> = new Set(['not_resumable', 'quorum_timeout', 'memory']);
+
+export function logEvent(logger: Logger, event: GatewayEvent): void {
+  switch (event.kind) {
+    case 'moved': {
+      const { client, reason, detail } = event;
+      return logger.log('debug', 'connection-moved', `moving the connection of ${client}: ${detail}`, {
+        client,
+        reason,
+      });
+    }
+    case 'closed': {
+      const { client, reason, detail } = event;
+      const message = `closed the connection of ${client}: ${detail}`;
+      if (FAILURES.has(reason)) return logger.log('warn', 'connection-failed', message, { client, reason });
+      return logger.log('debug', 'connection-closed', message, { client, reason });
+    }
+    case 'preferred': {
+      const { address } = event;
+      if (address === undefined)
+        return logger.log('warn', 'unavailable', 'no replica with a quorum can be reached, so requests wait');
+      return logger.log('info', 'replica-preferred', `using the replica at ${address}`, { address });
+    }
+    case 'cluster': {
+      const { cluster, previous } = event;
+      if (previous === undefined)
+        return logger.log('info', 'cluster-found', `found the cluster ${cluster}`, { cluster });
+      const message = `the cluster ${cluster} has replaced the cluster ${previous}, whose connections are closed`;
+      return logger.log('warn', 'cluster-replaced', message, { cluster });
+    }
+  }
+}

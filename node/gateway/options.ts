@@ -1,0 +1,211 @@
+/** The options of the gateway, parsed and checked once. */
+import { hostname } from 'node:os';
+import { CommandLine, HELP_OPTIONS, type OptionSpec } from '../lib/cli/command-line.ts';
+import { InvalidInput } from '../lib/errors.ts';
+import {
+  LOG_OPTIONS,
+  type LoggingOptions,
+  loggingOptions,
+  type Surroundings,
+} from '../lib/logging/logging-options.ts';
+import { QUORUM_TIMEOUT_MS_MAX } from '../src/gateway-protocol/limits.ts';
+import { endpointOf, requireHost } from '../src/process/options/address-options.ts';
+import type { Endpoint } from '../src/sentinel/named-master.ts';
+import type { ListenerTlsSettings } from '../src/tls/tls.ts';
+import type { ClusterTlsSettings } from './cluster-tls.ts';
+import { MEMORY_LIMIT_BYTES_MIN } from './memory-plan.ts';
+
+export interface Options {
+  readonly endpoints: readonly Endpoint[];
+  readonly listen: Endpoint;
+  /** Undefined if the admin port is off. */
+  readonly admin: Endpoint | undefined;
+  readonly name: string;
+  readonly clusterId: string | undefined;
+  readonly quorumTimeoutMs: number;
+  readonly drainMs: number;
+  readonly memoryLimitBytes: number | undefined;
+  readonly tls: ListenerTlsSettings | undefined;
+  readonly clusterTls: ClusterTlsSettings | undefined;
+  readonly log: LoggingOptions;
+  readonly exitWithParent: boolean;
+}
+
+const REDIS_PORT = 6379;
+/** A shorter timeout would close connections during an ordinary election. */
+const QUORUM_TIMEOUT_MS_MIN = 1_000;
+/** This is longer than any load balancer needs to notice that a gateway is unready. */
+const DRAIN_MS_MAX = 600_000;
+
+export const GATEWAY_SPECS: readonly OptionSpec[] = [
+  {
+    name: 'endpoints',
+    value: 'LIST',
+    help: 'HOST[:REDISPORT],... of the replicas; every address of a name is used (required)',
+  },
+  { name: 'port', value: 'PORT', help: 'Redis port for applications', fallback: String(REDIS_PORT) },
+  { name: 'listen-host', value: 'HOST', help: 'address to bind to', fallback: '127.0.0.1' },
+  {
+    name: 'admin-port',
+    value: 'PORT',
+    help: 'health and metrics, over plain HTTP; 0: none',
+    fallback: '9379',
+  },
+  { name: 'admin-host', value: 'HOST', help: 'address to bind the admin port to (default: --listen-host)' },
+  {
+    name: 'name',
+    value: 'NAME',
+    help: 'name by which the replicas know this gateway (default: the host name)',
+  },
+  { name: 'cluster-id', value: 'ID', help: 'use only this cluster (default: the first one that answers)' },
+  {
+    name: 'quorum-timeout',
+    value: 'TIME',
+    help: 'close a connection that has waited this long for a quorum, from 1s to 60m',
+    fallback: '30s',
+  },
+  {
+    name: 'drain-time',
+    value: 'TIME',
+    help: 'how long to keep serving after SIGTERM while reporting not ready, at most 10m',
+    fallback: '0s',
+  },
+  {
+    name: 'memory-limit',
+    value: 'SIZE',
+    help: 'memory that the gateway may use, at least 128MiB (default: the cgroup limit or machine memory)',
+  },
+  { name: 'tls-cert-file', value: 'FILE', help: 'use TLS for applications, with this certificate (PEM)' },
+  { name: 'tls-key-file', value: 'FILE', help: 'private key of that certificate' },
+  { name: 'tls-client-ca-file', value: 'FILE', help: 'require client certificates from this CA' },
+  { name: 'tls-allow-plaintext', help: 'also accept plaintext connections, while migrating to or from TLS' },
+  { name: 'cluster-ca-file', value: 'FILE', help: 'use TLS to the replicas, and verify them with this CA' },
+  { name: 'cluster-cert-file', value: 'FILE', help: 'client certificate to present to the replicas' },
+  { name: 'cluster-key-file', value: 'FILE', help: 'private key of that certificate' },
+  {
+    name: 'cluster-server-name',
+    value: 'NAME',
+    help: "name to expect in the replicas' certificates (default: the host connected to)",
+  },
+  { name: 'cluster-allow-plaintext', help: 'also use replicas without TLS, while migrating to or from TLS' },
+  { name: 'exit-with-parent', help: 'exit when standard input closes' },
+  LOG_OPTIONS.format,
+  LOG_OPTIONS.level,
+  ...HELP_OPTIONS,
+];
+
+/** Each option on the left needs the one on the right. */
+const REQUIREMENTS = [
+  ['tls-cert-file', 'tls-key-file'],
+  ['tls-key-file', 'tls-cert-file'],
+  ['tls-client-ca-file', 'tls-cert-file'],
+  ['tls-allow-plaintext', 'tls-cert-file'],
+  ['cluster-cert-file', 'cluster-key-file'],
+  ['cluster-key-file', 'cluster-cert-file'],
+  ['cluster-cert-file', 'cluster-ca-file'],
+  ['cluster-server-name', 'cluster-ca-file'],
+  ['cluster-allow-plaintext', 'cluster-ca-file'],
+] as const;
+
+/** Throws `InvalidInput`. Returns the text to print instead of the options if help is requested. */
+export function parseOptions(argv: readonly string[], surroundings: Surroundings): Options | string {
+  const line = new CommandLine(GATEWAY_SPECS, argv);
+  const about = 'Runs a gateway, which keeps the connections of Redis clients alive when replicas fail.';
+  const answer = line.helpOrVersion('paxoskv-gateway', about);
+  if (answer !== undefined) return answer;
+  for (const [given, needed] of REQUIREMENTS) {
+    if (line.has(given) && !line.has(needed))
+      throw new InvalidInput(`--${needed}`, undefined, `must be given with --${given}`);
+  }
+  const listen = {
+    host: requireHost('--listen-host', line.text('listen-host')),
+    port: line.integer('port', 1, 65_535),
+  };
+  return {
+    endpoints: parseEndpoints(line, listen),
+    listen,
+    admin: parseAdmin(line, listen),
+    name:
+      matching(
+        line,
+        'name',
+        /^[!-~]{1,255}$/,
+        'must be 1 to 255 printable ASCII characters without spaces',
+      ) ??
+      (hostname().replaceAll(/[^!-~]/g, '-') || 'gateway'),
+    clusterId: matching(line, 'cluster-id', /^[\da-f]{32}$/, 'must be 32 lower-case hexadecimal digits'),
+    quorumTimeoutMs: parseQuorumTimeout(line),
+    drainMs: line.durationMs('drain-time', 0, DRAIN_MS_MAX) ?? 0,
+    memoryLimitBytes: parseMemoryLimit(line),
+    tls: parseTls(line),
+    clusterTls: parseClusterTls(line),
+    log: loggingOptions({ format: line.text('log-format'), level: line.text('log-level') }, surroundings),
+    exitWithParent: line.has('exit-with-parent'),
+  };
+}
+
+function parseEndpoints(line: CommandLine, listen: Endpoint): Endpoint[] {
+  const list = line.text('endpoints');
+  if (list === undefined) throw new InvalidInput('--endpoints', undefined, 'must be given');
+  const endpoints = list.split(',').map((text) => endpointOf('--endpoints', text.trim(), REDIS_PORT));
+  if (endpoints.some(({ host, port }) => host === listen.host && port === listen.port))
+    throw new InvalidInput(
+      '--endpoints',
+      list,
+      "must not include the gateway's own address; choose another --port",
+    );
+  return endpoints;
+}
+
+function parseAdmin(line: CommandLine, listen: Endpoint): Endpoint | undefined {
+  const port = line.integer('admin-port', 0, 65_535);
+  if (port === listen.port) throw new InvalidInput('--admin-port', port, 'must differ from --port');
+  const host = requireHost('--admin-host', line.text('admin-host') ?? listen.host);
+  return port === 0 ? undefined : { host, port };
+}
+
+function matching(line: CommandLine, name: string, pattern: RegExp, rule: string): string | undefined {
+  const text = line.text(name);
+  if (text !== undefined && !pattern.test(text)) throw new InvalidInput(`--${name}`, text, rule);
+  return text;
+}
+
+function parseQuorumTimeout(line: CommandLine): number {
+  const timeoutMs = line.durationMs('quorum-timeout', 0, QUORUM_TIMEOUT_MS_MAX) ?? 0;
+  if (timeoutMs < QUORUM_TIMEOUT_MS_MIN)
+    throw new InvalidInput('--quorum-timeout', line.text('quorum-timeout'), 'must be at least 1s');
+  return timeoutMs;
+}
+
+function parseMemoryLimit(line: CommandLine): number | undefined {
+  const bytes = line.bytes('memory-limit', Number.MAX_SAFE_INTEGER);
+  if (bytes !== undefined && bytes < MEMORY_LIMIT_BYTES_MIN)
+    throw new InvalidInput('--memory-limit', line.text('memory-limit'), 'must be at least 128MiB');
+  return bytes;
+}
+
+function parseTls(line: CommandLine): ListenerTlsSettings | undefined {
+  const certificate = line.text('tls-cert-file');
+  const key = line.text('tls-key-file');
+  if (certificate === undefined || key === undefined) return undefined;
+  return {
+    certificate,
+    key,
+    clientAuthority: line.text('tls-client-ca-file'),
+    allowsPlaintext: line.has('tls-allow-plaintext'),
+  };
+}
+
+function parseClusterTls(line: CommandLine): ClusterTlsSettings | undefined {
+  const authority = line.text('cluster-ca-file');
+  if (authority === undefined) return undefined;
+  const certificate = line.text('cluster-cert-file');
+  const key = line.text('cluster-key-file');
+  const serverName = line.text('cluster-server-name');
+  return {
+    authority,
+    identity: certificate === undefined || key === undefined ? undefined : { certificate, key },
+    serverName: serverName === undefined ? undefined : requireHost('--cluster-server-name', serverName),
+    allowsPlaintext: line.has('cluster-allow-plaintext'),
+  };
+}
