@@ -3,6 +3,7 @@ import { type Alert, RUNBOOK_URL } from './alert.ts';
 import { BACKUP_ALERTS } from './backups.ts';
 import { CLIENT_ALERTS } from './clients.ts';
 import { CLUSTER_ALERTS } from './clusters.ts';
+import { GATEWAY_ALERTS } from './gateways.ts';
 import { LEADERSHIP_ALERTS } from './leadership.ts';
 import { MEMBER_ALERTS } from './members.ts';
 import { OPERATOR_ALERTS } from './operator.ts';
@@ -24,6 +25,7 @@ export const ALERTS: readonly Alert[] = [
   ...REPLICA_ALERTS,
   ...CLUSTER_ALERTS,
   ...BACKUP_ALERTS,
+  ...GATEWAY_ALERTS,
   ...OPERATOR_ALERTS,
 ];
 
@@ -61,5 +63,6 @@ export function ruleGroups(): RuleGroup[] {
     { name: 'paxoskv-clusters', rules: CLUSTER_ALERTS.map(ruleOf) },
     { name: 'paxoskv-backups', rules: BACKUP_ALERTS.map(ruleOf) },
     { name: 'paxoskv-operator', rules: OPERATOR_ALERTS.map(ruleOf) },
+    { name: 'paxoskv-gateways', rules: GATEWAY_ALERTS.map(ruleOf) },
   ];
 }

@@ -94,8 +94,9 @@ export class Report {
     const kubectl = this.#kubectl;
     const { name } = this.#cluster.metadata;
     this.#add('objects/paxoscluster', this.#cluster);
+    const kinds = this.#cluster.spec.gateway === undefined ? KINDS : [...KINDS, 'daemonsets'];
     await Promise.all(
-      KINDS.map(async (kind) =>
+      kinds.map(async (kind) =>
         this.#add(`objects/${kind}`, await this.#attempt(kind, kubectl.list(kind, clusterSelector(name)))),
       ),
     );
@@ -108,7 +109,9 @@ export class Report {
       kubectl.list<{ involvedObject: { name?: string } }>('events', '--sort-by=.metadata.creationTimestamp'),
     );
     // Match by name, because the labels of a deleted pod are not available.
-    const ours = new RegExp(`^(?:data-)?${name}(?:-(?:\\d+|leader|read|peers|restore|archiver.*))?$`);
+    const ours = new RegExp(
+      `^(?:data-)?${name}(?:-(?:\\d+|leader|read|peers|restore|archiver.*|gateway.*))?$`,
+    );
     this.#add(
       'events',
       events?.filter(({ involvedObject }) => ours.test(involvedObject.name ?? '')),

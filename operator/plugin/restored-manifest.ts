@@ -24,13 +24,17 @@ export interface RestoreRequest {
   readonly tlsSecret: string | undefined;
 }
 
-/** Two clusters must not share an archive or an external address, and the new cluster must start running. */
+/**
+ * Two clusters must not share an archive or an external address, and the new cluster must start running. A
+ * copy does not need a pod on every node.
+ */
 const NOT_COPIED = new Set([
   'backup',
   'bootstrap',
   'service',
   'readService',
   'writeService',
+  'gateway',
   'paused',
   'hibernated',
 ]);

@@ -73,7 +73,7 @@ const controller = new PaxosClusterController({
 });
 metrics = new OperatorMetrics({
   loops: [controller.loop],
-  informers: () => controller.informers,
+  informers: () => controller.monitoredInformers,
   clusters: () => controller.clusters(),
 });
 const health = new HealthServer({

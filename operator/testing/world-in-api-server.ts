@@ -39,6 +39,8 @@ export class WorldInApiServer {
   readonly world: World;
   /** The settings that the operator last sent. The model has no data, so all its replicas share them. */
   managedSettings: Readonly<Record<string, string>> = {};
+  /** The cluster version that the replicas report. */
+  clusterVersion = 1;
   readonly #server: FakeApiServer;
   readonly #namespace: string;
   /** A loopback subnet, so that each pod has its own address and can use the standard ports. */
@@ -263,7 +265,7 @@ export class WorldInApiServer {
         name: key,
         value,
       }));
-      return answer(response, 200, { ...statusOf(report), managedSettings });
+      return answer(response, 200, { ...statusOf(report), version: this.clusterVersion, managedSettings });
     }
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);
@@ -293,7 +295,6 @@ function statusOf({ version: release, members, ...report }: ReplicaReport): obje
   return {
     ...report,
     release,
-    version: 1,
     cluster: report.cluster ?? null,
     leader: report.leader ?? null,
     changeUnderWay: report.changeUnderWay ?? null,

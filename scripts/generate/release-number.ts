@@ -28,6 +28,7 @@ const PLACES: Readonly<Record<string, readonly string[]>> = {
   'docker-bake.hcl': [String.raw`\$\{image\}:`],
   'deploy/compose.yaml': [IMAGE],
   'manifests/samples/production.yaml': [IMAGE],
+  'manifests/samples/applications/gateway-sidecar.yaml': [IMAGE],
   'README.md': [TARBALL],
   'docs/start/containers.md': [IMAGE, 'tagged '],
   'docs/kubernetes/gitops.md': [IMAGE],

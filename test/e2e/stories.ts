@@ -29,6 +29,8 @@ export const STORIES: readonly Story[] = [
   { name: 'deleted', labels: [] },
   { name: 'drained', labels: [] },
   { name: 'node-failures', labels: [] },
+  { name: 'gateways', labels: [] },
+  { name: 'gateways-encrypted', labels: [] },
   { name: 'spread', labels: [] },
   { name: 'node-replaced', labels: [] },
   { name: 'customized', labels: [] },

@@ -2,7 +2,7 @@
 import type { PanelRow } from '../panels/dashboard-layout.ts';
 import { LEADER_IS_KNOWN, LEADER_RESPONDS, POD_KNOWS_LEADER, POD_RESPONDS } from '../panels/evidence.ts';
 import { graph } from '../panels/graph.ts';
-import { NO_ARCHIVER, ofClusters, ofPods } from '../panels/label-selectors.ts';
+import { ONLY_REPLICAS, ofClusters, ofPods } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
 import { increase, max, min, onlyWhile, orZero, quantile, rate, SHOWN_RANGE, sum } from '../panels/promql.ts';
 import { stat } from '../panels/stat.ts';
@@ -187,7 +187,7 @@ export const overview: PanelRow = {
       ifNot:
         'If a pod does not respond, the process is down or Prometheus cannot reach port 9379. Run `kubectl get pods` and `kubectl logs --previous`. If a pod is not ready, `kubectl exec POD -- paxosctl status` shows the reason. A replica that is catching up becomes ready automatically.',
       query: {
-        expression: `1 + ${ofPods('paxoskv_is_ready')} * (1 + ${ofPods('paxoskv_is_leader')}) or on(namespace, pod) 0 * ${ofPods('up', NO_ARCHIVER)}`,
+        expression: `1 + ${ofPods('paxoskv_is_ready')} * (1 + ${ofPods('paxoskv_is_leader')}) or on(namespace, pod) 0 * ${ofPods('up', ONLY_REPLICAS)}`,
         legend: '{{pod}}',
       },
       valueTexts: [

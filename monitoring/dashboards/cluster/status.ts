@@ -1,6 +1,6 @@
 /** Whether a cluster works, according to its replicas. This does not depend on the operator. */
 import { CLUSTER_RESPONDS, LEADER_IS_KNOWN, LEADER_RESPONDS } from '../panels/evidence.ts';
-import { NO_ARCHIVER, ofClusters, PER_CLUSTER } from '../panels/label-selectors.ts';
+import { ONLY_REPLICAS, ofClusters, PER_CLUSTER } from '../panels/label-selectors.ts';
 import { CRITICAL, OK, type ValueText, WARNING } from '../panels/thresholds.ts';
 import { READY_VOTERS, VOTERS } from './shared-queries.ts';
 
@@ -24,7 +24,7 @@ const STATES: readonly State[] = [
   {
     text: 'no response',
     color: CRITICAL,
-    when: `${ofClusters('up', NO_ARCHIVER)} unless on (${PER_CLUSTER}) ${CLUSTER_RESPONDS}`,
+    when: `${ofClusters('up', ONLY_REPLICAS)} unless on (${PER_CLUSTER}) ${CLUSTER_RESPONDS}`,
   },
   {
     text: 'no leader',

@@ -1,6 +1,6 @@
 /** The first row: how many clusters there are, and how many need attention. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
-import { ofClusters, NO_ARCHIVER } from '../panels/label-selectors.ts';
+import { ofClusters, ONLY_REPLICAS } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
 import { orZero } from '../panels/promql.ts';
 import { type Stat, stat } from '../panels/stat.ts';
@@ -71,7 +71,7 @@ export const overview: PanelRow = {
       normal: '0, or one at a time during a rolling restart.',
       ifNot: 'The table below shows the cluster. It serves clients as long as it has a quorum.',
       query: {
-        expression: orZero(`count(${ofClusters('up', NO_ARCHIVER)} == 0)`, ofClusters('up', NO_ARCHIVER)),
+        expression: orZero(`count(${ofClusters('up', ONLY_REPLICAS)} == 0)`, ofClusters('up', ONLY_REPLICAS)),
         legend: 'replicas',
       },
       unit: units.count,

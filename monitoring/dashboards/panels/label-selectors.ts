@@ -9,8 +9,8 @@ export const CLUSTER_LABEL = 'paxoskv_dev_cluster';
 export const PER_CLUSTER = `namespace, ${CLUSTER_LABEL}`;
 export const PER_POD = 'namespace, pod';
 
-/** Needed for `up`, which Prometheus also records for a cluster's archiver. */
-export const NO_ARCHIVER = 'container!="archiver"';
+/** Needed for `up`, which Prometheus also records for a cluster's archiver and gateways. */
+export const ONLY_REPLICAS = 'container!~"archiver|gateway"';
 
 const CLUSTER = `namespace=~"$namespace", ${CLUSTER_LABEL}=~"$cluster"`;
 

@@ -5,7 +5,7 @@ import {
   VariableRefresh,
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard';
-import { CLUSTER_LABEL, NO_ARCHIVER } from './label-selectors.ts';
+import { CLUSTER_LABEL, ONLY_REPLICAS } from './label-selectors.ts';
 import { DATA_SOURCE } from './panel.ts';
 
 export type Variable = DatasourceVariableBuilder | QueryVariableBuilder;
@@ -42,7 +42,7 @@ export function queryVariable({ name, label, values, all }: VariableOptions): Va
 }
 
 /** Selects the replicas among the series of `up`, which exist even if a replica never responds. */
-const ANY_REPLICA = `${CLUSTER_LABEL}!="", ${NO_ARCHIVER}`;
+const ANY_REPLICA = `${CLUSTER_LABEL}!="", ${ONLY_REPLICAS}`;
 
 export function namespaceVariable(): Variable {
   const values = `label_values(up{${ANY_REPLICA}}, namespace)`;

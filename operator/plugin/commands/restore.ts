@@ -27,7 +27,7 @@ export const RESTORE: Command = {
   operands: [CLUSTER_NAME],
   summary: 'Create a cluster from an archive or a backup file',
   notes:
-    'NAME is the name of the new cluster. It copies the settings of --from or --from-manifest, except spec.backup and the Service settings. Its data comes from the archive of the original cluster, or from --file.',
+    'NAME is the name of the new cluster. It copies the settings of --from or --from-manifest, except spec.backup, spec.gateway and the Service settings. Its data comes from the archive of the original cluster, or from --file.',
   examples: [
     'copy --from demo --time 2026-03-01T14:30:00Z',
     'demo --from-manifest demo.yaml',

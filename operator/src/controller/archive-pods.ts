@@ -1,7 +1,7 @@
 /** Converts the pods of the archiver and of a restore to the observed state. */
 import { type ArchiveComponent, COMPONENT_LABEL } from '../desired/labels.ts';
 import { DESTINATION_ANNOTATION } from '../desired/archive/archiver.ts';
-import { GENERATION_ANNOTATION } from '../desired/archive/restore-pod.ts';
+import { GENERATION_ANNOTATION } from '../desired/owned-object.ts';
 import type { RestorePod } from '../plan/observed.ts';
 import type { ArchiveLocation } from '../resource/spec/archive-location.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';

@@ -1,6 +1,7 @@
 /** Reads the objects of one cluster, from the caches or from the API server. */
 import {
   CONFIG_MAP,
+  DAEMON_SET,
   DEPLOYMENT,
   NETWORK_POLICY,
   PERSISTENT_VOLUME_CLAIM,
@@ -51,6 +52,7 @@ export const OWNED_KINDS: readonly Kind[] = [
   PERSISTENT_VOLUME_CLAIM,
   STATEFUL_SET,
   DEPLOYMENT,
+  DAEMON_SET,
   SERVICE,
   SECRET,
   CONFIG_MAP,
@@ -103,6 +105,13 @@ export class CachedObjects implements ObjectSource {
   /** The time since the API server last responded for this kind, taking the maximum over all namespaces. */
   ageMs(kind: Kind): number {
     return Math.max(0, ...(this.#informers.get(kind) ?? []).map((informer) => informer.ageMs()));
+  }
+
+  /** Whether the operator may not list this kind in this namespace. */
+  isForbidden(kind: Kind, namespace: string): boolean {
+    return (this.#informers.get(kind) ?? []).some(
+      (informer) => informer.isForbidden && (informer.namespace ?? namespace) === namespace,
+    );
   }
 
   /** Objects that can outlive their cluster. */

@@ -11,7 +11,12 @@ import { PORTS } from '../desired/ports.ts';
 import { keepsEarlierSpreading } from '../desired/spreading.ts';
 import { statefulSet as desiredStatefulSet } from '../desired/stateful-set.ts';
 import { NO_TLS } from '../desired/tls-settings.ts';
-import type { OperatorPods, ServedKinds, DesiredStateInput } from '../desired/desired-state-input.ts';
+import type {
+  GatewayState,
+  OperatorPods,
+  ServedKinds,
+  DesiredStateInput,
+} from '../desired/desired-state-input.ts';
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
 import { orders as ordersConfigMap } from '../desired/orders.ts';
 import { CONFIG_MAP, PERSISTENT_VOLUME_CLAIM, POD, STATEFUL_SET } from '../kube/builtin-kinds.ts';
@@ -31,6 +36,7 @@ import {
 import { AWAIT_RESTORE_ANNOTATION, REPLACE_MEMBER_ANNOTATION } from '../resource/annotations.ts';
 import { parsePaxosCluster, type PaxosCluster } from '../resource/paxos-cluster.ts';
 import {
+  type CachedObjects,
   type ClusterObjects,
   type LooseObject,
   type ObjectSource,
@@ -41,6 +47,7 @@ import { executeAction } from './execute-action.ts';
 import { isFollowerKnown } from './follower-labels.ts';
 import type { Infrastructure } from './infrastructure.ts';
 import { LiveArchive } from './live-archive.ts';
+import { observeGateways } from './live-gateways.ts';
 import { authorityFor } from './live-tls.ts';
 import { applySettings } from './managed-settings.ts';
 import { applyUsers } from './managed-users.ts';
@@ -73,7 +80,7 @@ export interface ClusterDependencies {
   readonly api: KubeApi;
   readonly applier: ServerSideApplier;
   readonly writer: ObjectWriter;
-  readonly cached: ObjectSource;
+  readonly cached: CachedObjects;
   readonly server: ObjectSource;
   readonly replicas: ReplicaClient;
   readonly secrets: SharedSecrets;
@@ -96,6 +103,7 @@ interface Observation {
   readonly objects: ClusterObjects;
   readonly observed: Observed;
   readonly credentials: Credentials;
+  readonly gateways: GatewayState;
 }
 
 export class LiveCluster implements ClusterReader, ClusterWriter {
@@ -144,6 +152,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     ]);
     const memory = await this.#memoryOf(cluster, objects, credentials, reports);
     this.#holdsMemoryLimit = holdMemoryLimit({ memory, reports, status }) !== undefined;
+    const gateways = observeGateways(this.#dependencies.cached, cluster, reports, credentials.ofGateways);
     const observed: Observed = {
       name,
       resourceVersion: metadata.resourceVersion,
@@ -170,6 +179,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       statefulSet: this.#statefulSet(cluster, objects, credentials),
       ...readPodsAndVolumes(name, objects, spec.storage.size),
       ...archive,
+      gateways: gateways.observed,
       reports,
       orders: readOrders(objects.orders),
       missingSecrets: credentials.missing,
@@ -181,7 +191,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       nowMs: Math.floor(this.#dependencies.clockMs() / 1_000) * 1_000,
       newClusterId: randomBytes(CLUSTER_ID_BYTES).toString('hex'),
     };
-    this.#observation = { objects, observed, credentials };
+    this.#observation = { objects, observed, credentials, gateways: gateways.state };
     return observed;
   }
 
@@ -315,7 +325,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
   }
 
   async applyObjects(decision: Decision & { readonly podCount: number }): Promise<readonly ApplyRefusal[]> {
-    const { objects, credentials, observed } = await this.#lastObservation();
+    const { objects, credentials, observed, gateways } = await this.#lastObservation();
     const { podCount, orders, leaderKnown, status } = decision;
     const voters = status.members.filter(({ role }) => role !== 'Learner');
     const lost = voters.filter(({ id, pod }) => {
@@ -331,6 +341,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       followerKnown: isFollowerKnown(objects.pods, decision.servingFollowers),
       voterCount: voters.length,
       lostVoterCount: lost.length,
+      gateways,
     });
     const { refusals, volumes } = await this.#dependencies.writer.write(input, objects);
     for (const message of volumes)
@@ -482,6 +493,7 @@ type Decided = Pick<
   | 'tls'
   | 'userPasswords'
   | 'podUser'
+  | 'gateways'
 >;
 
 /** Placeholder values for generating objects that do not depend on any of these fields. */

@@ -1,8 +1,9 @@
-/** Keeps the two Secrets of `tls.managed` up to date. `pki/renewal.ts` decides what changes and when. */
-import { managedCertificateHosts } from '../desired/certificate.ts';
+/** Keeps the Secrets of `tls.managed` up to date. `pki/renewal.ts` decides what changes and when. */
+import { managedCertificateHosts, withClusterDomain } from '../desired/certificate.ts';
+import { gatewayHosts } from '../desired/gateway/gateway-tls.ts';
 import { CLUSTER_LABEL } from '../desired/labels.ts';
 import { managedTlsSecret } from '../desired/managed-tls-secrets.ts';
-import { managedAuthorityName, managedCertificateName } from '../desired/names.ts';
+import { gatewayName, managedAuthorityName, managedCertificateName } from '../desired/names.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
 import { isRefusal } from '../kube/errors.ts';
 import type { ObjectName } from '../kube/kube-object.ts';
@@ -21,9 +22,9 @@ const CHANGES_MAX = 4;
 type Secrets = Readonly<Record<'authority' | 'server', LooseObject | undefined>>;
 
 export interface ManagedCertificate {
-  /** The data of the replicas' Secret. */
+  /** The data of the certificate's Secret. */
   readonly files: SecretData | undefined;
-  /** The names of those of the two Secrets that exist and belong to the cluster. */
+  /** The names of those of its Secrets that exist and belong to the cluster. */
   readonly secretNames: readonly string[];
   /** Why the certificate cannot be issued or renewed. */
   readonly problem: string | undefined;
@@ -95,6 +96,42 @@ export class ManagedCertificates {
       recordEvent(cluster, eventOf(step, names[secret]));
     }
     return result();
+  }
+
+  /**
+   * To be called after `maintain`, whose authority it uses. The gateways' certificate is renewed, and moves
+   * to a new authority, by the same rules as that of the replicas.
+   */
+  async maintainForGateways(cluster: PaxosCluster, nowMs: number): Promise<ManagedCertificate> {
+    const { api, cached, recordEvent } = this.#tools;
+    const { namespace, name, deletionTimestamp } = cluster.metadata;
+    const secret = { namespace, name: managedCertificateName(gatewayName(name)) };
+    const hosts = withClusterDomain(gatewayHosts(cluster), this.#clusterDomain);
+    let server = cached.find(SECRET, secret);
+    const nextChange = (): PkiChange | undefined => {
+      const state = this.#stateOf(cluster, { authority: undefined, server }, nowMs);
+      const step = nextStep({ ...state, authority: state.authorityCopy, hosts });
+      return step.kind === 'issue' || step.kind === 'publish' ? step : undefined;
+    };
+    let change = cluster.spec.paused || deletionTimestamp !== undefined ? undefined : nextChange();
+    if (change !== undefined) {
+      server = await api.find<LooseObject>(SECRET, secret);
+      change = nextChange();
+    }
+    let problem = takenName({ authority: undefined, server }, name);
+    if (problem !== undefined) return { files: undefined, secretNames: [], problem };
+    if (change !== undefined) {
+      const { carryOut } = await import('../pki/issuer.ts');
+      const { files } = await carryOut(change, { hosts, nowMs }, 'gateway');
+      try {
+        server = await storeValues(api, managedTlsSecret(cluster, secret.name), files, server);
+        recordEvent(cluster, eventOf(change, secret.name));
+      } catch (error) {
+        if (!isRefusal(error)) throw error;
+        problem = `the Secret ${secret.name} cannot be written: ${error.message}`;
+      }
+    }
+    return { files: dataOf(server), secretNames: server === undefined ? [] : [secret.name], problem };
   }
 
   /** Also remembers the authority, if it is intact. */

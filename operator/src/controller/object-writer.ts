@@ -9,13 +9,15 @@ import {
   surplusUserSecrets,
 } from '../desired/desired-objects.ts';
 import { CLUSTER_LABEL, USER_LABEL } from '../desired/labels.ts';
-import { serviceBindingName } from '../desired/names.ts';
+import { gatewayBindingName, serviceBindingName } from '../desired/names.ts';
 import { inheritedMetadata } from '../desired/owned-object.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
 import { backoffMs, type BackoffPolicy } from '../../../node/lib/retry/backoff.ts';
 import {
+  DAEMON_SET,
   DEPLOYMENT,
+  NETWORK_POLICY,
   PERSISTENT_VOLUME_CLAIM,
   SECRET,
   SERVICE_ACCOUNT,
@@ -141,6 +143,8 @@ export class ObjectWriter {
       const isFirst = kindOf(object) === STATEFUL_SET && objects.statefulSet === undefined;
       if (isFirst && refusals.length > 0) continue;
       const { kind, metadata } = object;
+      // Gateways without their policy would let every pod reach the replicas.
+      if (kind === DAEMON_SET.kind && refusals.some((each) => each.kind === NETWORK_POLICY.kind)) continue;
       const what = { kind, name: metadata.name };
       note(
         await this.#attempt(
@@ -254,7 +258,8 @@ export class ObjectWriter {
     const live = seen ?? (await api.find<LooseObject>(kind, { name, namespace }));
     if (live !== undefined && !belongsTo(live, input.metadata)) {
       // The password must not be written to a Secret that the cluster does not own.
-      const isShared = SHARED_KINDS.includes(kind) && name !== serviceBindingName(input.metadata.name);
+      const bindings = [serviceBindingName(input.metadata.name), gatewayBindingName(input.metadata.name)];
+      const isShared = SHARED_KINDS.includes(kind) && !bindings.includes(name);
       if (!isShared || live.metadata.labels?.[CLUSTER_LABEL] !== undefined) throw new NameTaken(live);
       if (kind === SECRET) await this.#addMissingKeys(live, object);
       const existing = { text: canonicalJson(object), atMs: performance.now() };
@@ -286,7 +291,7 @@ export class ObjectWriter {
 
   async #remove(
     { name, ...reference }: ObjectReference,
-    { metadata }: DesiredStateInput,
+    { metadata, spec }: DesiredStateInput,
     objects: ClusterObjects,
   ): Promise<void> {
     const { api, applier, cached } = this.#tools;
@@ -295,8 +300,10 @@ export class ObjectWriter {
     if (live === undefined || !isOwnedBy(live, metadata) || live.metadata.deletionTimestamp !== undefined)
       return;
     if (kind === SECRET && isMounted(name, objects)) return;
+    // The other objects of the gateways are deleted after the DaemonSet, and must outlast its pods.
+    const propagation = kind === DAEMON_SET && spec.gateway === undefined ? 'Foreground' : 'Background';
     try {
-      await api.delete(kind, { name, namespace: metadata.namespace, uid: live.metadata.uid });
+      await api.delete(kind, { name, namespace: metadata.namespace, uid: live.metadata.uid }, propagation);
     } catch (error) {
       // The object or its kind no longer exists.
       if (!(error instanceof NotFound)) throw error;

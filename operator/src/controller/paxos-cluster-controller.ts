@@ -5,7 +5,7 @@
 import { ARCHIVE_LABEL, CLUSTER_LABEL } from '../desired/labels.ts';
 import type { OperatorPods } from '../desired/desired-state-input.ts';
 import { ServerSideApplier } from '../kube/server-side-apply.ts';
-import { DEPLOYMENT } from '../kube/builtin-kinds.ts';
+import { DAEMON_SET, DEPLOYMENT } from '../kube/builtin-kinds.ts';
 import { EventRecorder } from '../kube/event-recorder.ts';
 import { Conflict, type Forbidden, type Invalid, isRefusal } from '../kube/errors.ts';
 import { Informer } from '../kube/informer.ts';
@@ -50,6 +50,10 @@ const AFTER_BUSY_MS = 1_000;
  * it waits for a timeout.
  */
 const CONCURRENCY = 32;
+/**
+ * Only backups and gateways need these, and roles written for an earlier release do not allow listing them.
+ */
+const DISPENSABLE = new Set([DEPLOYMENT.plural, DAEMON_SET.plural]);
 
 export interface ControllerOptions {
   readonly api: KubeApi;
@@ -91,8 +95,7 @@ export class PaxosClusterController {
     const applier = new ServerSideApplier(api);
     const informersOf = (kind: Kind): readonly Informer[] => this.#informersOf(options, kind, applier);
     this.#informers = new Map([PAXOS_CLUSTER, ...OWNED_KINDS].map((kind) => [kind, informersOf(kind)]));
-    // Only backups need Deployments, and roles written for an earlier release do not allow listing them.
-    this.required = this.informers.filter(({ resource }) => resource !== DEPLOYMENT.plural);
+    this.required = this.informers.filter(({ resource }) => !DISPENSABLE.has(resource));
     this.#optionalKinds = new OptionalKinds({
       api,
       informers: this.#informers,
@@ -138,6 +141,11 @@ export class PaxosClusterController {
   /** Including those of optional kinds. */
   get informers(): readonly Informer[] {
     return [...this.#informers.values()].flat();
+  }
+
+  /** The informers whose silence is a fault of the operator. */
+  get monitoredInformers(): readonly Informer[] {
+    return this.informers.filter(({ resource, isForbidden }) => !(isForbidden && DISPENSABLE.has(resource)));
   }
 
   /** Resolves when the caches have synced. A standby process keeps them current, and changes nothing. */

@@ -5,7 +5,14 @@ import { eventually } from '../../../node/src/testing/eventually.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { World } from '../../testing/world.ts';
 import { WorldInApiServer } from '../../testing/world-in-api-server.ts';
-import { DEPLOYMENT, NETWORK_POLICY, PERSISTENT_VOLUME_CLAIM, POD, SECRET } from '../kube/builtin-kinds.ts';
+import {
+  DAEMON_SET,
+  DEPLOYMENT,
+  NETWORK_POLICY,
+  PERSISTENT_VOLUME_CLAIM,
+  POD,
+  SECRET,
+} from '../kube/builtin-kinds.ts';
 import { EventRecorder } from '../kube/event-recorder.ts';
 import { KubeApi } from '../kube/kube-api.ts';
 import { LeaderElection } from '../kube/leader-election.ts';
@@ -39,6 +46,7 @@ suite('the permissions of the operator', () => {
   test('are complete, and none is unused', async (t) => {
     const world = new World({ replicas: 3, paused: false, image: 'good:1', retainsWhenScaled: false });
     const machine = new WorldInApiServer(world, server, NAMESPACE);
+    machine.clusterVersion = 5;
     await machine.start();
     t.after(() => machine.stop());
     const reporter = 'paxoskv.dev/operator';
@@ -63,7 +71,7 @@ suite('the permissions of the operator', () => {
       ));
 
     // Bootstrap, scale and update a cluster, then lose one volume and expand the others.
-    make(DEMO, { replicas: 3, image: 'good:1', monitoring: { monitor: 'ServiceMonitor' } });
+    make(DEMO, { replicas: 3, image: 'good:1', gateway: {}, monitoring: { monitor: 'ServiceMonitor' } });
     await settled('3/3');
     server.delete(PERSISTENT_VOLUME_CLAIM, { namespace: NAMESPACE, name: 'data-demo-1' });
     server.delete(POD, { namespace: NAMESPACE, name: 'demo-1' });
@@ -119,6 +127,7 @@ suite('the permissions of the operator', () => {
     server.patch(PAXOS_CLUSTER, DEMO, {
       spec: {
         image: 'good:3',
+        gateway: null,
         auth: { secretName: 'given' },
         monitoring: { monitor: 'None' },
         networkPolicy: { enabled: false },
@@ -132,7 +141,7 @@ suite('the permissions of the operator', () => {
       data: { password: Buffer.from('open sesame').toString('base64') },
     } as never);
     await eventually('nothing of it left', () =>
-      [DEPLOYMENT, CERTIFICATE, SERVICE_MONITOR, POD_MONITOR].every(
+      [DAEMON_SET, DEPLOYMENT, CERTIFICATE, SERVICE_MONITOR, POD_MONITOR].every(
         (kind) => server.list(kind, NAMESPACE).length === 0,
       ),
     );

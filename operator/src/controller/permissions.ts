@@ -4,6 +4,7 @@
  */
 import {
   CONFIG_MAP,
+  DAEMON_SET,
   DEPLOYMENT,
   EVENT,
   LEASE,
@@ -54,6 +55,8 @@ export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   { kind: STATEFUL_SET, verbs: ['get', ...WATCHED, ...APPLIED] },
   // The archiver.
   { kind: DEPLOYMENT, verbs: ['get', ...WATCHED, ...APPLIED] },
+  // The gateways.
+  { kind: DAEMON_SET, verbs: ['get', ...WATCHED, ...APPLIED] },
   // `get` checks whether the name is taken before the first apply.
   { kind: SERVICE, verbs: ['get', ...WATCHED, ...APPLIED] },
   { kind: SERVICE_ACCOUNT, verbs: ['get', ...WATCHED, ...APPLIED] },

@@ -21,6 +21,7 @@ import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { ArchiveLocation } from '../resource/spec/archive-location.ts';
 import { boundPassword } from './bound-password.ts';
 import type { CachedObjects, LooseObject } from './cluster-objects.ts';
+import { type GatewayCertificates, gatewayCertificates } from './gateway-certificates.ts';
 import { GeneratedSecrets, type SecretTools, type StoredValue } from './generated-secrets.ts';
 import { LiveTls, type ObservedTls } from './live-tls.ts';
 import { ManagedCertificates } from './managed-certificates.ts';
@@ -36,6 +37,7 @@ export interface ClusterCredentials extends Pick<
   'clusterSecret' | 'password' | 'binding' | 'userPasswords'
 > {
   readonly tls: ObservedTls;
+  readonly ofGateways: GatewayCertificates;
   /** A message for each missing or incomplete Secret. */
   readonly missing: readonly string[];
 }
@@ -90,7 +92,8 @@ export class SharedSecrets {
     for (const user of users)
       userPasswords.set(user.name, await this.#userPassword(served, user.name, user.secretName));
     const password = auth.secretName === undefined ? passwords.value : undefined;
-    return { clusterSecret: shared.value, password, binding, userPasswords, tls, missing };
+    const ofGateways = await gatewayCertificates(tools, served, nowMs);
+    return { clusterSecret: shared.value, password, binding, userPasswords, tls, ofGateways, missing };
   }
 
   /** Only the operator sends this token, so a new one locks nobody out. */

@@ -42,6 +42,7 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
     ...(status.settings === undefined ? {} : { settings: status.settings }),
     ...(status.users === undefined ? {} : { users: status.users }),
     ...(status.tls === undefined ? {} : { tls: status.tls }),
+    ...(status.gateway === undefined ? {} : { gateway: status.gateway }),
     ...(status.backup === undefined ? {} : { backup: status.backup }),
     ...(status.restore === undefined ? {} : { restore: status.restore }),
     conditions: (status.conditions ?? []).map((condition) => ({
@@ -159,6 +160,7 @@ export function writtenStatus(
     settings: status.settings,
     users: status.users,
     tls: status.tls,
+    gateway: status.gateway,
     backup: status.backup,
     restore: status.restore,
     binding: isHeldUp || isBoundToAuth ? last?.binding : { name: serviceBindingName(metadata.name) },

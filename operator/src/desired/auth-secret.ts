@@ -48,8 +48,9 @@ type Entries = Readonly<Record<string, string | undefined>>;
 export function connectionEntries(
   { metadata, tls }: Pick<DesiredStateInput, 'metadata' | 'tls'>,
   login: Login | undefined,
+  service: string = metadata.name,
 ): Entries {
-  const host = serviceHost(metadata.name, metadata.namespace);
+  const host = serviceHost(service, metadata.namespace);
   return {
     type: 'redis',
     provider: 'paxoskv',

@@ -23,14 +23,25 @@ export function certificate(input: DesiredStateInput): OwnedObject | undefined {
     kind: 'Certificate',
     metadata: ownedMetadata(input, certManagerSecretName(metadata.name)),
     spec: {
-      secretName: certManagerSecretName(metadata.name),
-      ...(spec.inheritedMetadata === undefined ? {} : { secretTemplate: inheritedMetadata(input) }),
-      issuerRef: spec.tls.certManager.issuerRef,
+      ...certificateSpec(input, certManagerSecretName(metadata.name), ['server auth', 'client auth']),
       dnsNames: hosts.filter((host) => !IP_ADDRESS.test(host)),
       ipAddresses: hosts.filter((host) => IP_ADDRESS.test(host)),
-      usages: ['digital signature', 'key encipherment', 'server auth', 'client auth'],
-      privateKey: { algorithm: 'ECDSA', size: 256, rotationPolicy: 'Always' },
     },
+  };
+}
+
+/** The spec of a Certificate without its hosts. */
+export function certificateSpec(
+  { spec }: DesiredStateInput,
+  secretName: string,
+  usages: readonly string[],
+): object {
+  return {
+    secretName,
+    ...(spec.inheritedMetadata === undefined ? {} : { secretTemplate: inheritedMetadata({ spec }) }),
+    issuerRef: spec.tls?.certManager?.issuerRef,
+    usages: ['digital signature', 'key encipherment', ...usages],
+    privateKey: { algorithm: 'ECDSA', size: 256, rotationPolicy: 'Always' },
   };
 }
 
@@ -42,7 +53,10 @@ export function managedCertificateHosts(
   cluster: Pick<DesiredStateInput, 'metadata' | 'spec'>,
   clusterDomain: string,
 ): string[] {
-  const hosts = certificateHosts(cluster);
+  return withClusterDomain(certificateHosts(cluster), clusterDomain);
+}
+
+export function withClusterDomain(hosts: readonly string[], clusterDomain: string): string[] {
   // Earlier releases used the default domain everywhere, so clients may verify those names.
   const domains = [DEFAULT_NETWORK.domain, clusterDomain];
   const qualified = hosts
@@ -57,11 +71,15 @@ function certificateHosts({ metadata, spec }: Pick<DesiredStateInput, 'metadata'
   if (spec.readService !== undefined) services.push(readServiceName(cluster));
   const hosts = [
     `*.${serviceHost(peerServiceName(cluster), namespace)}`,
-    ...services.flatMap((service) => [serviceHost(service, namespace), `${service}.${namespace}`, service]),
+    ...services.flatMap((service) => serviceHosts(service, namespace)),
     // For clients in the pod, and for forwarded ports.
     'localhost',
     '127.0.0.1',
     ...externalAddresses(spec).map(({ host }) => host),
   ];
   return [...new Set(hosts)];
+}
+
+export function serviceHosts(service: string, namespace: string): string[] {
+  return [serviceHost(service, namespace), `${service}.${namespace}`, service];
 }

@@ -4,6 +4,7 @@ import { authSecret, authSecretName, PASSWORD_KEY } from './auth-secret.ts';
 import { certificate } from './certificate.ts';
 import { clientService } from './client-service.ts';
 import { CLUSTER_SECRET_KEY, clusterSecret } from './cluster-secret.ts';
+import { gatewayObjects, optionalGatewayObjects } from './gateway/gateway-objects.ts';
 import { leaderService } from './leader-service.ts';
 import { managedTlsSecret } from './managed-tls-secrets.ts';
 import { monitor } from './monitor.ts';
@@ -52,6 +53,7 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
     // For Prometheus.
     monitor(input),
     ...archiverObjects(input),
+    ...gatewayObjects(input),
   ];
   return objects.filter((object) => object !== undefined);
 }
@@ -102,6 +104,11 @@ export function surplusObjects(input: DesiredStateInput): ObjectReference[] {
       : []),
     ...(served.podMonitor ? [{ apiVersion: 'monitoring.coreos.com/v1', kind: 'PodMonitor', name }] : []),
     ...archiverReferences(name),
+    ...optionalGatewayObjects(input).map(({ apiVersion, kind, metadata }) => ({
+      apiVersion,
+      kind,
+      name: metadata.name,
+    })),
   ];
   const desired = desiredObjects(input);
   return optional.filter(

@@ -52,6 +52,24 @@ export interface DesiredStateInput {
   readonly operator: OperatorPods | undefined;
   /** Which optional kinds exist. */
   readonly served: ServedKinds;
+  readonly gateways?: GatewayState;
+}
+
+export interface GatewayState {
+  /** Whether their DaemonSet exists, even if it is being deleted. */
+  readonly exist: boolean;
+  /** Undefined while the gateways cannot get the settings of the spec. The DaemonSet then stays as it is. */
+  readonly rollout?: GatewayRollout | undefined;
+  /** The name of the existing Secret with their managed certificate. */
+  readonly managedSecret?: string | undefined;
+  /** During an update, the protocols that the old gateways are known to accept. */
+  readonly outdated?: { readonly acceptsTls: boolean; readonly acceptsPlaintext: boolean } | undefined;
+}
+
+export interface GatewayRollout {
+  readonly clusterId: string;
+  /** The generation of the spec. */
+  readonly generation: number;
 }
 
 /** The Services select the serving label only after the pod template and all pods have it. */

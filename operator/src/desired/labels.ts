@@ -9,6 +9,8 @@ export const SERVING = { [SERVING_LABEL]: 'true' } as const;
 export const USER_LABEL = 'paxoskv.dev/user';
 /** On the pods of the archiver and of a restore, in place of `CLUSTER_LABEL`. */
 export const ARCHIVE_LABEL = 'paxoskv.dev/archive-of';
+/** On the pods of the gateways, in place of `CLUSTER_LABEL`. */
+const GATEWAY_LABEL = 'paxoskv.dev/gateway-of';
 export const LEADER_ROLE = 'leader';
 export const FOLLOWER_ROLE = 'follower';
 
@@ -60,4 +62,8 @@ export function archivePodSelector(
   component: ArchiveComponent,
 ): Readonly<Record<string, string>> {
   return { [ARCHIVE_LABEL]: cluster, [COMPONENT_LABEL]: component };
+}
+
+export function gatewayPodSelector(cluster: string): Readonly<Record<string, string>> {
+  return { [GATEWAY_LABEL]: cluster, [COMPONENT_LABEL]: 'gateway' };
 }

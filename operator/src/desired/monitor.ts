@@ -15,6 +15,11 @@ const PEER_SERVICE_LABEL = { 'paxoskv.dev/service': 'peers' };
  */
 const SERIES_LABELS = [CLUSTER_LABEL];
 
+/** Adds the same label to the series of the cluster's other pods, which lack `CLUSTER_LABEL`. */
+export function clusterRelabelings(cluster: string): object[] {
+  return [{ action: 'replace', targetLabel: 'paxoskv_dev_cluster', replacement: cluster }];
+}
+
 /** Undefined if the spec asks for none, or if its kind does not exist. */
 export function monitor(input: DesiredStateInput): OwnedObject | undefined {
   const { spec, served } = input;

@@ -70,9 +70,11 @@ function tlsMounts(tls: TlsSettings): Mount[] {
   const files = certificateMount(tls);
   const own = tls.allowPlaintext ? { ...files, options: [...files.options, ALLOW_PLAINTEXT_OPTION] } : files;
   const clients = tls.clientAuthoritySecretName;
-  return clients === undefined
-    ? [own]
-    : [own, secretMount(CLIENT_AUTHORITY_VOLUME, clients, { 'tls-client-ca-file': 'ca.crt' })];
+  return clients === undefined ? [own] : [own, clientAuthorityMount(clients)];
+}
+
+export function clientAuthorityMount(secretName: string): Mount {
+  return secretMount(CLIENT_AUTHORITY_VOLUME, secretName, { 'tls-client-ca-file': 'ca.crt' });
 }
 
 /** `files` maps each option to a key of the Secret. Only these keys are mounted. */

@@ -11,6 +11,9 @@ export const managedAuthorityName = (cluster: string): string => `${cluster}-tls
 export const ordersName = (cluster: string): string => `${cluster}-orders`;
 export const archiverName = (cluster: string): string => `${cluster}-archiver`;
 export const restorePodName = (cluster: string): string => `${cluster}-restore`;
+export const gatewayName = (cluster: string): string => `${cluster}-gateway`;
+export const gatewayBindingName = (cluster: string): string => `${cluster}-gateway-binding`;
+export const gatewayAuthorityName = (cluster: string): string => `${cluster}-gateway-ca`;
 /** Unless the spec names another one. */
 export const ownAuthSecretName = (cluster: string): string => `${cluster}-auth`;
 export const ownUserSecretName = (cluster: string, user: string): string => `${cluster}-user-${user}`;

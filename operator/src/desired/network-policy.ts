@@ -7,7 +7,7 @@ import type {
   V1NetworkPolicyIngressRule,
   V1NetworkPolicyPeer,
 } from '@kubernetes/client-node';
-import { archivePodSelector, podSelector } from './labels.ts';
+import { archivePodSelector, gatewayPodSelector, podSelector } from './labels.ts';
 import type { Manifest } from './manifest.ts';
 import { ownedMetadata, type Owned } from './owned-object.ts';
 import { CLIENT_PORTS, PEER_PORTS, policyPorts, type PortName } from './ports.ts';
@@ -36,6 +36,8 @@ export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> 
   if (!enabled) return undefined;
   const pods = podSelector(metadata.name);
   const archiver = { podSelector: { matchLabels: archivePodSelector(metadata.name, 'archiver') } };
+  const gateways = { podSelector: { matchLabels: gatewayPodSelector(metadata.name) } };
+  const hasGateways = spec.gateway !== undefined || input.gateways?.exist === true;
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -48,6 +50,7 @@ export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> 
         ...allow(clients, [...CLIENT_PORTS, ...sentinelPorts(spec)]),
         ...allow(adminPeers(input), ['admin']),
         ...allow(spec.backup === undefined ? [] : [archiver], ['admin']),
+        ...allow(hasGateways ? [gateways] : [], ['redis']),
       ],
     },
   };
@@ -76,7 +79,7 @@ function operatorPeer({ namespace, labels }: OperatorPods): Manifest<V1NetworkPo
  * If `from` is undefined, all peers are allowed. An empty list produces no rule, because a rule with an empty
  * list would allow all connections.
  */
-function allow(
+export function allow(
   from: readonly Manifest<V1NetworkPolicyPeer>[] | undefined,
   ports: readonly PortName[],
 ): Manifest<V1NetworkPolicyIngressRule>[] {

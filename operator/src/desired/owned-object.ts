@@ -40,6 +40,9 @@ export interface OwnerReference {
   readonly blockOwnerDeletion: false;
 }
 
+/** The generation of the spec that an object was made for, which shows whether the object is outdated. */
+export const GENERATION_ANNOTATION = 'paxoskv.dev/generation';
+
 /** An instruction to Argo CD. */
 export const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
 /**

@@ -23,9 +23,9 @@ const DATA_DIRECTORY = '/data';
 /** A subdirectory, because the mount point may contain `lost+found` and renamed directories. */
 const REPLICA_DIRECTORY = `${DATA_DIRECTORY}/replica`;
 /**
- * A stopping replica serves for this time, until the Services have removed it. This usually takes 1 to 3 s.
+ * A stopping pod serves for this time, until the Services have removed it. This usually takes 1 to 3 s.
  */
-const DRAIN_SECONDS = 5;
+export const DRAIN_SECONDS = 5;
 /**
  * The drain, 2 s to transfer leadership, 5 s to finish requests, and a reserve for slow machines. Killing a
  * replica loses no data.

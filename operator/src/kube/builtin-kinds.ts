@@ -32,6 +32,7 @@ export const STATEFUL_SET: Kind = {
   namespaced: true,
 };
 export const DEPLOYMENT: Kind = { ...STATEFUL_SET, kind: 'Deployment', plural: 'deployments' };
+export const DAEMON_SET: Kind = { ...STATEFUL_SET, kind: 'DaemonSet', plural: 'daemonsets' };
 export const POD_DISRUPTION_BUDGET: Kind = {
   apiVersion: 'policy/v1',
   kind: 'PodDisruptionBudget',

@@ -8,7 +8,7 @@
  * A single loop does this, so there are never two watches.
  */
 import { type BackoffPolicy, backoffMs, jittered } from '../../../node/lib/retry/backoff.ts';
-import { ApiError, KubeError } from './errors.ts';
+import { ApiError, Forbidden, KubeError } from './errors.ts';
 import { LinkedAbortController, pause } from './cancellation.ts';
 import type { Kind } from './kind.ts';
 import type { KubeApi, Selection } from './kube-api.ts';
@@ -73,6 +73,7 @@ export class Informer<T extends KubeObject = KubeObject> {
   #running: Promise<void> | undefined;
   readonly #synced = Promise.withResolvers<void>();
   #hasSynced = false;
+  #wasForbidden = false;
   /** Where the next watch continues; `undefined` if a new list is needed. */
   #resourceVersion: string | undefined;
   #listedMs = -Infinity;
@@ -99,6 +100,16 @@ export class Informer<T extends KubeObject = KubeObject> {
   /** Whether the first list is complete. */
   get hasSynced(): boolean {
     return this.#hasSynced;
+  }
+
+  /** The watched namespace, or undefined for all. */
+  get namespace(): string | undefined {
+    return this.#selection.namespace;
+  }
+
+  /** Whether the first list is still missing for lack of permission. */
+  get isForbidden(): boolean {
+    return this.#wasForbidden && !this.#hasSynced;
   }
 
   /** Resolves after the first list. */
@@ -149,6 +160,7 @@ export class Informer<T extends KubeObject = KubeObject> {
     const asked = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0;
     const retryInMs = Math.max(backoffMs(this.#failures, this.#timing.backoff), asked);
     this.#failures += 1;
+    this.#wasForbidden ||= error instanceof Forbidden;
     this.#observer({ kind: 'informerFailed', resource: this.resource, error, retryInMs });
     await pause(retryInMs, this.#stop.signal);
   }

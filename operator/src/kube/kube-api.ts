@@ -212,7 +212,7 @@ export class KubeApi {
 
   /**
    * Deletes the object with this uid and, if given, this resourceVersion. With `Orphan`, the objects that it
-   * owns stay.
+   * owns stay. With `Foreground`, it exists until they are gone.
    *
    * @throws {Conflict} if it has changed
    * @throws {NotFound}
@@ -220,7 +220,7 @@ export class KubeApi {
   async delete(
     kind: Kind,
     { uid, resourceVersion, ...name }: Identity,
-    propagationPolicy: 'Background' | 'Orphan' = 'Background',
+    propagationPolicy: 'Background' | 'Foreground' | 'Orphan' = 'Background',
   ): Promise<void> {
     const path = objectPath(kind, nameOf(name));
     const preconditions = resourceVersion === undefined ? { uid } : { uid, resourceVersion };

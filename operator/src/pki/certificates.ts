@@ -7,6 +7,9 @@ export type PemFiles = Readonly<Record<string, string>>;
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
 const ID_DIGITS = 16;
+/** The object identifiers of the extended key usages. */
+export const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
+export const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 
 /** Leaves out those that cannot be parsed. */
 export function certificatesIn(pem = ''): X509Certificate[] {
@@ -66,19 +69,46 @@ export function hasExactly(certificate: X509Certificate, hosts: readonly string[
 /** Says why replicas could not connect to `host` with these files. Returns undefined if they can. */
 export function whyUnusable(files: PemFiles, host: string, nowMs: number): string | undefined {
   const leaf = leafOf(files);
-  if (leaf === undefined) return 'tls.crt and tls.key are not a certificate and its key in PEM format';
-  if (!isValidAt(leaf, nowMs))
-    return `the certificate is valid only from ${leaf.validFrom} to ${leaf.validTo}`;
+  if (leaf === undefined || !isValidAt(leaf, nowMs)) return invalidText(leaf);
   if (leaf.checkHost(host) === undefined) return `the certificate is not valid for ${host}`;
-  // Node.js calls the extended key usage `keyUsage`. A certificate without it may be used for anything.
-  const usages = leaf.keyUsage as string[] | undefined;
-  if (usages !== undefined && !REPLICA_USAGES.every((usage) => usages.includes(usage)))
+  if (!allows(leaf, SERVER_AUTH) || !allows(leaf, CLIENT_AUTH))
     return 'the certificate does not allow both server and client authentication';
   return isTrusted(files, files) ? undefined : 'the certificate is not signed by a CA in ca.crt';
 }
 
-/** The object identifiers of `serverAuth` and `clientAuth`. */
-export const REPLICA_USAGES = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
+/**
+ * Says why gateways must not get these files, whose `ca.crt` is that of the replicas. Without `servedHost`,
+ * they are a client certificate.
+ */
+export function whyUnusableForGateway(
+  files: PemFiles,
+  { replicaHost, servedHost }: { readonly replicaHost: string; readonly servedHost: string | undefined },
+  nowMs: number,
+): string | undefined {
+  const leaf = leafOf(files);
+  if (leaf === undefined || !isValidAt(leaf, nowMs)) return invalidText(leaf);
+  if (leaf.checkHost(replicaHost) !== undefined)
+    return `the certificate is valid for ${replicaHost}, so a gateway could pose as a replica: issue one without that name`;
+  if (servedHost === undefined)
+    return allows(leaf, CLIENT_AUTH) ? undefined : 'the certificate does not allow client authentication';
+  if (leaf.checkHost(servedHost) === undefined) return `the certificate is not valid for ${servedHost}`;
+  if (allows(leaf, CLIENT_AUTH) || !allows(leaf, SERVER_AUTH))
+    return 'the extended key usage must include serverAuth but not clientAuth, with which a gateway could pose as a replica';
+  return isTrusted(files, files)
+    ? undefined
+    : "the certificate is not signed by a CA in the cluster's ca.crt";
+}
+
+function invalidText(leaf: X509Certificate | undefined): string {
+  return leaf === undefined
+    ? 'tls.crt and tls.key are not a certificate and its key in PEM format'
+    : `the certificate is valid only from ${leaf.validFrom} to ${leaf.validTo}`;
+}
+
+/** Node.js calls the extended key usage `keyUsage`. A certificate without it may be used for anything. */
+function allows(certificate: X509Certificate, usage: string): boolean {
+  return (certificate.keyUsage as string[] | undefined)?.includes(usage) ?? true;
+}
 
 /** Replicas accept indented lines and a byte order mark, too. */
 function unindented(pem: string): string {

@@ -4,7 +4,7 @@ import 'reflect-metadata';
 import { createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
 import * as x509 from '@peculiar/x509';
-import { authorityId, type PemFiles, REPLICA_USAGES } from './certificates.ts';
+import { authorityId, CLIENT_AUTH, type PemFiles, SERVER_AUTH } from './certificates.ts';
 import {
   AUTHORITY_LIFETIME_MS,
   authorityName,
@@ -18,6 +18,11 @@ const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as con
 /** Certificates are backdated by this much, for machines whose clocks are behind. */
 const BACKDATING_MS = 3_600_000;
 
+/** Replicas are both servers and clients of each other. A gateway must not be able to connect as one. */
+const USAGES = { replica: [SERVER_AUTH, CLIENT_AUTH], gateway: [SERVER_AUTH] };
+
+type Holder = keyof typeof USAGES;
+
 /** Values to set in one of the two Secrets. */
 export interface SecretChange {
   readonly secret: 'authority' | 'server';
@@ -27,6 +32,7 @@ export interface SecretChange {
 export async function carryOut(
   change: PkiChange,
   { hosts, nowMs }: Pick<PkiState, 'hosts' | 'nowMs'>,
+  holder: Holder = 'replica',
 ): Promise<SecretChange> {
   const changedAt = { [CHANGED_AT_KEY]: new Date(nowMs).toISOString() };
   switch (change.kind) {
@@ -38,7 +44,7 @@ export async function carryOut(
     case 'restoreAuthority':
       return { secret: 'authority', files: change.files };
     case 'issue': {
-      const files = await serverFiles(change.key, hosts, nowMs);
+      const files = await serverFiles(change.key, holder, hosts, nowMs);
       return { secret: 'server', files: { ...files, 'ca.crt': change.trusted, ...changedAt } };
     }
     case 'publish':
@@ -59,21 +65,21 @@ async function authorityFiles(key: KeyObject, nowMs: number): Promise<PemFiles> 
   return { 'ca.crt': certificate, 'ca.key': pemOf(key) };
 }
 
-/** Replicas are both servers and clients of each other. */
 async function serverFiles(
   authorityKey: KeyObject,
+  holder: Holder,
   hosts: readonly string[],
   nowMs: number,
 ): Promise<PemFiles> {
   const key = newKey();
   const certificate = await sign(authorityKey, nowMs, {
-    subject: 'CN=PaxosKV replica',
+    subject: `CN=PaxosKV ${holder}`,
     key,
     lifetimeMs: CERTIFICATE_LIFETIME_MS,
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
-      new x509.ExtendedKeyUsageExtension(REPLICA_USAGES),
+      new x509.ExtendedKeyUsageExtension(USAGES[holder]),
       new x509.SubjectAlternativeNameExtension(hosts.map(generalName)),
     ],
   });

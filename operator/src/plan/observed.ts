@@ -6,6 +6,7 @@ import type { Capacity } from '../../../node/lib/admin-api/capacity.ts';
 import type { Halt } from '../../../node/lib/admin-api/halt.ts';
 import type { ArchiveStatus } from '../../../node/lib/admin-api/archive-status.ts';
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
+import type { GatewayStatus } from '../resource/status/gateway.ts';
 import type { ReplacementStatus } from '../resource/status/replacement.ts';
 import type { SettingsStatus } from '../resource/status/settings.ts';
 import type { TlsStatus } from '../resource/status/tls.ts';
@@ -90,6 +91,14 @@ export interface ObservedArchiver {
   readonly predecessor?: ArchiverReport | undefined;
   /** Why `spec.backup.schedule` is invalid, and which schedule applies instead. */
   readonly scheduleFault?: string | undefined;
+}
+
+export interface ObservedGateways {
+  readonly status: GatewayStatus;
+  /** The DaemonSet has the settings of the spec, and its controller has observed them. */
+  readonly isCurrent: boolean;
+  /** Why the DaemonSet is not created or changed. */
+  readonly obstacle: Pick<ResourceCondition, 'status' | 'reason' | 'message'> | undefined;
 }
 
 /** The pod that restores an archive. */
@@ -232,6 +241,7 @@ export interface ReplicaReport extends Capacity {
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
   readonly version: string;
+  readonly clusterVersion?: number | undefined;
 }
 
 export type ConditionStatus = ResourceCondition['status'];
@@ -343,6 +353,7 @@ export interface RecordedStatus {
   /** The plan leaves this to the controller, too. */
   readonly settings?: SettingsStatus;
   readonly tls?: TlsStatus;
+  readonly gateway?: GatewayStatus;
   readonly backup?: BackupStatus;
   readonly restore?: RestoreStatus;
 }
@@ -393,6 +404,8 @@ export interface Observed {
   readonly watchedSinceMs?: number;
   /** Undefined without `spec.backup`. */
   readonly archiver?: ObservedArchiver | undefined;
+  /** Undefined without `spec.gateway`. */
+  readonly gateways?: ObservedGateways | undefined;
   readonly status: RecordedStatus;
   readonly statefulSet: ObservedStatefulSet | undefined;
   readonly pods: readonly ObservedPod[];

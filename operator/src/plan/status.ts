@@ -49,6 +49,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     ...(status.settings === undefined ? {} : { settings: status.settings }),
     ...(status.users === undefined ? {} : { users: status.users }),
     ...(observed.tls?.status === undefined ? {} : { tls: observed.tls.status }),
+    ...(observed.gateways === undefined ? {} : { gateway: observed.gateways.status }),
     ...(backup === undefined ? {} : { backup }),
     ...(restore === undefined ? {} : { restore }),
     conditions: conditions.map((condition) => dated(condition, observed)),

@@ -85,10 +85,13 @@ function activityOf(find: Conditions, conditions: readonly Condition[]): Summary
   return find('Degraded', 'True') ?? progressing;
 }
 
-/** Problems that clients do not notice at present. */
+/** Problems that the replicas' clients do not notice at present. */
 function warningOf(find: Conditions, observed: Observed): Summary | undefined {
   const [failure] = recentFailures(observed);
   return (
-    find('BackupsReady', 'False') ?? (failure && failureSummary(failure)) ?? find('MonitoringReady', 'False')
+    find('GatewaysReady', 'False') ??
+    find('BackupsReady', 'False') ??
+    (failure && failureSummary(failure)) ??
+    find('MonitoringReady', 'False')
   );
 }

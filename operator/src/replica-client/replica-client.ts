@@ -366,5 +366,6 @@ function reportOf(status: ReplicaStatus): ReplicaReport {
     ...rest,
     members: members.map(({ addresses, ...member }) => ({ ...member, host: addresses.host })),
     version: release,
+    clusterVersion: status.version,
   };
 }

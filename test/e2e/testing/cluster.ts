@@ -168,6 +168,22 @@ export class Cluster {
     });
   }
 
+  /**
+   * Waits until the gateways have the current settings, and returns their pods when the old ones are gone.
+   */
+  async gatewaysReady(deadlineMs: number): Promise<Pod[]> {
+    const { generation } = (await this.read()).metadata;
+    await this.condition(
+      'GatewaysReady',
+      ({ status, observedGeneration }) => status === 'True' && observedGeneration === generation,
+      deadlineMs,
+    );
+    return await until('the old gateways are gone', deadlineMs, async () => {
+      const pods = await this.namespace.list<Pod>('pods', `paxoskv.dev/gateway-of=${this.name}`);
+      return pods.every(isReady) ? { done: pods } : { yet: `there are ${pods.length} pods` };
+    });
+  }
+
   /** The status of the replica in this pod. */
   async ownRow(pod: string): Promise<ReplicaRow> {
     const own = (await this.replicas(pod)).find(({ endpoint }) => endpoint.endsWith(OWN_ADMIN_PORT));

@@ -13,6 +13,8 @@ export interface ProgramPod {
   readonly files: readonly [string, ...string[]];
   readonly labels?: Readonly<Record<string, string>>;
   readonly env?: readonly object[];
+  /** Further fields of the pod's spec. */
+  readonly spec?: object;
   /** The readiness probe. */
   readonly readiness: { readonly path: string; readonly port: number };
 }
@@ -28,8 +30,8 @@ export async function startProgramPod(namespace: Namespace, program: ProgramPod)
   });
 }
 
-/** A ConfigMap key cannot contain a slash. */
-const keyOf = (file: string): string => file.replaceAll('/', '_');
+/** A ConfigMap key cannot contain a slash or an at sign. */
+const keyOf = (file: string): string => file.replaceAll(/[/@]/g, '_');
 
 function sourcesOf({ name, files }: ProgramPod): object {
   const root = path.join(import.meta.dirname, '..', '..', '..');
@@ -39,13 +41,14 @@ function sourcesOf({ name, files }: ProgramPod): object {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data };
 }
 
-function podOf({ name, files, labels, env = [], readiness }: ProgramPod, placement: object): object {
+function podOf({ name, files, labels, env = [], spec, readiness }: ProgramPod, placement: object): object {
   return {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name, labels: { 'paxoskv.dev/e2e': 'client', ...labels } },
     spec: {
       ...placement,
+      ...spec,
       restartPolicy: 'Never',
       automountServiceAccountToken: false,
       terminationGracePeriodSeconds: 1,

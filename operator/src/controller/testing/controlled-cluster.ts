@@ -21,7 +21,10 @@ export class ControlledCluster {
   #machine: WorldInApiServer | undefined;
   #controller: PaxosClusterController | undefined;
 
-  async start(spec: { readonly replicas: number; readonly tls?: object }): Promise<void> {
+  async start(
+    spec: { readonly replicas: number; readonly [field: string]: unknown },
+    clusterVersion = 1,
+  ): Promise<void> {
     const world = new World({
       replicas: spec.replicas,
       paused: false,
@@ -29,6 +32,7 @@ export class ControlledCluster {
       retainsWhenScaled: true,
     });
     this.#machine = new WorldInApiServer(world, this.server, namespace);
+    this.setClusterVersion(clusterVersion);
     await this.#machine.start();
     const { apiVersion, kind } = PAXOS_CLUSTER;
     const resource = { apiVersion, kind, metadata: NAME, spec: { ...spec, image: IMAGE } };
@@ -52,6 +56,11 @@ export class ControlledCluster {
   async patch(spec: object): Promise<void> {
     const api = new KubeApi({ transport: this.server.transport(), fieldManager: 'kubectl' });
     await api.patch(PAXOS_CLUSTER, NAME, { spec });
+  }
+
+  setClusterVersion(version: number): void {
+    assert.ok(this.#machine);
+    this.#machine.clusterVersion = version;
   }
 
   deletePods(): void {

@@ -6,6 +6,7 @@ import type { V1Deployment, V1NetworkPolicy, V1Secret, V1Service } from '@kubern
 import type { BackupSpec } from '../../resource/spec/backup.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { archivePodSelector } from '../labels.ts';
+import { clusterRelabelings } from '../monitor.ts';
 import { adminClientMounts, secretMount } from '../mounts.ts';
 import { archiverName, podHost, podName } from '../names.ts';
 import { adminPeers } from '../network-policy.ts';
@@ -160,9 +161,7 @@ function policy(input: DesiredStateInput): Owned<V1NetworkPolicy> {
 function monitoring(input: DesiredStateInput): OwnedObject[] {
   const { monitor, labels, interval } = input.spec.monitoring;
   const selector = selectorOf(input);
-  const relabelings = [
-    { action: 'replace', targetLabel: 'paxoskv_dev_cluster', replacement: input.metadata.name },
-  ];
+  const relabelings = clusterRelabelings(input.metadata.name);
   const endpoints = [{ port: PORT_NAME, path: '/metrics', interval, relabelings }];
   if (monitor === 'PodMonitor' && input.served.podMonitor)
     return [{ ...objectOf(input, monitor, labels), spec: { selector, podMetricsEndpoints: endpoints } }];

@@ -6,16 +6,10 @@ import type { V1PersistentVolumeClaim, V1Pod } from '@kubernetes/client-node';
 import type { PaxosClusterSpec } from '../../resource/spec/spec.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { claimName, DATA_VOLUME, podHost, podName, restorePodName } from '../names.ts';
-import { ownedMetadata, type Owned, retainedMetadata } from '../owned-object.ts';
+import { GENERATION_ANNOTATION, ownedMetadata, type Owned, retainedMetadata } from '../owned-object.ts';
 import { claimSpec } from '../stateful-set.ts';
 import { type ArchiveContainer, archivePodMetadata, archivePodSpec, besideArchiver } from './archive-pod.ts';
 import { archiveAccess, claimMount, givenOptions } from './location.ts';
-
-/**
- * The generation of the spec that the pod was created for. Pods are immutable, so a new generation gets a new
- * pod.
- */
-export const GENERATION_ANNOTATION = 'paxoskv.dev/generation';
 
 /**
  * Each attempt starts from scratch. The directory is renamed to `next` only when it is complete, and

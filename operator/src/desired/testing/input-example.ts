@@ -33,6 +33,7 @@ export function inputExample(spec: object = {}, more: Partial<DesiredStateInput>
     podUser: IMAGE_USER,
     operator: { namespace: 'paxoskv-system', labels: { 'app.kubernetes.io/name': 'paxoskv-operator' } },
     served: { serviceMonitor: true, podMonitor: true, certificate: true },
+    gateways: { exist: false, rollout: { clusterId: 'c'.repeat(32), generation: 1 } },
     ...more,
   };
 }

@@ -8,6 +8,7 @@ import { withHibernation } from '../hibernation.ts';
 import { availability } from './available.ts';
 import { backupsReady } from './backups-ready.ts';
 import { degradation } from './degraded.ts';
+import { gatewaysReady } from './gateways-ready.ts';
 import { membersReady, membersUpdated } from './members.ts';
 import { membersSpread } from './members-spread.ts';
 import { memorySufficient } from './memory-sufficient.ts';
@@ -41,5 +42,6 @@ export function conditionsOf(state: ClusterState, plan: Plan): Condition[] {
     writable(state, available),
     memorySufficient(state),
     membersSpread(state),
+    gatewaysReady(state),
   ]);
 }

@@ -56,6 +56,8 @@ const TOLERATION = record(
   },
 );
 
+export const TOLERATIONS = list('Taints that the pods tolerate.', TOLERATION, { itemsMax: TOLERATIONS_MAX });
+
 const CONSTRAINT = record(
   'A topology over which the pods are spread.',
   {
@@ -96,7 +98,7 @@ const CONSTRAINT = record(
 export const SCHEDULING = record('Controls which nodes the pods run on.', {
   nodeSelector: optional(selectorLabels('Labels that a node must have.')),
   affinity: optional(AFFINITY),
-  tolerations: optional(list('Taints that the pods tolerate.', TOLERATION, { itemsMax: TOLERATIONS_MAX })),
+  tolerations: optional(TOLERATIONS),
   topologySpreadConstraints: optional(
     list(
       'How the pods are spread. Without a labelSelector, a constraint counts the pods of this cluster. ' +

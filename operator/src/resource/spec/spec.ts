@@ -14,6 +14,7 @@ import { AUTH } from './auth.ts';
 import { BACKUP, BOOTSTRAP } from './backup.ts';
 import { DATABASES } from './databases.ts';
 import { ENGINE } from './engine.ts';
+import { GATEWAY, GATEWAY_RULES } from './gateway.ts';
 import { IMAGE_FIELDS } from './image.ts';
 import { INHERITED_METADATA } from './inherited-metadata.ts';
 import { MONITORING } from './monitoring.ts';
@@ -90,6 +91,7 @@ export const SPEC = record(
     writeService: optional(WRITE_SERVICE),
     readService: optional(READ_SERVICE),
     sentinel: optional(SENTINEL),
+    gateway: optional(GATEWAY),
     monitoring: section(MONITORING),
     networkPolicy: section(NETWORK_POLICY),
     auth: section(AUTH),
@@ -123,6 +125,7 @@ export const SPEC = record(
         field: 'users',
       },
       PLAINTEXT_NEEDS_RELEASE,
+      ...GATEWAY_RULES,
     ],
     transitions: [
       {

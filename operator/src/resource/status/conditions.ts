@@ -50,6 +50,8 @@ export const CONDITION_TYPES = [
   'MemorySufficient',
   /** No node or zone holds a quorum of the voters. No other condition depends on this one. */
   'MembersSpread',
+  /** Every selected node has a ready and current gateway. No other condition depends on this one. */
+  'GatewaysReady',
 ] as const;
 
 export type ConditionType = (typeof CONDITION_TYPES)[number];

@@ -13,6 +13,7 @@ import {
 } from '../schema/description.ts';
 import { BACKUP_STATUS, RESTORE_STATUS } from './backup.ts';
 import { CONDITION, type Condition } from './conditions.ts';
+import { GATEWAY_STATUS } from './gateway.ts';
 import { POD_FAILURES } from './pod-failures.ts';
 import { REPLACEMENT_STATUS } from './replacement.ts';
 import { SETTINGS_STATUS } from './settings.ts';
@@ -135,6 +136,7 @@ export const STATUS = record(
     settings: optional(SETTINGS_STATUS),
     users: optional(USER_STATUSES),
     tls: optional(TLS_STATUS),
+    gateway: optional(GATEWAY_STATUS),
     backup: optional(BACKUP_STATUS),
     restore: optional(RESTORE_STATUS),
     binding: optional(

@@ -68,6 +68,20 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
     },
   },
   { what: 'a Sentinel port', spec: { sentinel: { masterName: 'orders_1', secretName: 'sentinel' } } },
+  { what: 'gateways', spec: { gateway: {} } },
+  {
+    what: 'gateways on some nodes, with certificates of the user',
+    spec: {
+      tls: { secretName: 'replicas', clientAuthoritySecretName: 'clients' },
+      gateway: {
+        nodeSelector: { pool: 'workers' },
+        tolerations: [{ operator: 'Exists' }],
+        pod: { labels: { team: 'orders' } },
+        tlsSecretName: 'gateways',
+        clientCertificateSecretName: 'gateway-client',
+      },
+    },
+  },
   { what: 'one replica', spec: { replicas: 1 } },
   {
     what: 'an image by digest',

@@ -1,6 +1,7 @@
 /** Invalid specs, for tests of the parser and of a real API server, which must agree. */
 import { REFUSED_ADDITIONS } from './refused-additions.ts';
 import { REFUSED_BACKUPS } from './refused-backups.ts';
+import { REFUSED_GATEWAYS } from './refused-gateways.ts';
 
 /** An invalid spec, and the expected error. */
 export interface RefusedSpec {
@@ -567,6 +568,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
   },
 
   ...REFUSED_BACKUPS,
+  ...REFUSED_GATEWAYS,
 
   // --- Names ---
   {

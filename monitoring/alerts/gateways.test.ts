@@ -1,0 +1,36 @@
+import { testAlerts, THREE_WELL } from './testing/alert-case.ts';
+
+const available = (pod: string): string =>
+  `paxoskv_gateway_available{namespace="shop",job="demo-gateway",pod="${pod}"}`;
+
+testAlerts('gateways', [
+  {
+    name: 'PaxosKVGatewayUnavailable',
+    series: [
+      ...THREE_WELL,
+      { series: available('a'), well: 1, fault: { is: 0 } },
+      { series: available('b'), well: 1, fault: { is: 0 } },
+      { series: available('c'), well: 1 },
+    ],
+    labels: { namespace: 'shop', job: 'demo-gateway' },
+    summary: 'Gateways of shop/demo-gateway cannot serve their applications',
+    description:
+      'Gateways that reach no replica with a quorum: 2. Requests wait for the quorum timeout, and then their connections close.',
+  },
+  {
+    name: 'PaxosKVGatewaysNotReady',
+    series: [
+      {
+        series: 'paxoskv_operator_cluster_condition{namespace="shop",name="demo",type="GatewaysReady"}',
+        well: 1,
+        fault: { is: 0 },
+        // The cluster is hibernated.
+        below: { is: -1 },
+      },
+    ],
+    labels: { namespace: 'shop', name: 'demo' },
+    summary: 'Gateways of PaxosCluster shop/demo are missing or outdated',
+    description:
+      'The GatewaysReady condition is False and gives the cause. Applications on a node without a ready gateway cannot connect.',
+  },
+]);

@@ -1,0 +1,24 @@
+/** The gateways. Applications depend on the one beside them, even while the replicas are healthy. */
+import { type Alert, CLUSTER } from './alert.ts';
+
+export const GATEWAY_ALERTS: readonly Alert[] = [
+  {
+    name: 'PaxosKVGatewayUnavailable',
+    severity: 'critical',
+    for: '2m',
+    // One alert covers all gateways, since the loss of a quorum affects every node.
+    expr: 'count by (namespace, job, paxoskv_dev_cluster) (paxoskv_gateway_available == 0)',
+    summary: `Gateways of ${CLUSTER} cannot serve their applications`,
+    description:
+      'Gateways that reach no replica with a quorum: {{ $value }}. Requests wait for the quorum timeout, and then their connections close.',
+  },
+  {
+    name: 'PaxosKVGatewaysNotReady',
+    severity: 'warning',
+    for: '15m',
+    expr: 'max by (namespace, name) (paxoskv_operator_cluster_condition{type="GatewaysReady"}) == 0',
+    summary: 'Gateways of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} are missing or outdated',
+    description:
+      'The GatewaysReady condition is False and gives the cause. Applications on a node without a ready gateway cannot connect.',
+  },
+];

@@ -1,0 +1,53 @@
+/** Issues or checks the certificates of the gateways. A fault in them never holds up the replicas. */
+import type { DesiredStateInput } from '../desired/desired-state-input.ts';
+import { gatewayCertificateName } from '../desired/gateway/gateway-tls.ts';
+import { gatewayName, managedCertificateName, podHost, podName, serviceHost } from '../desired/names.ts';
+import { whyUnusableForGateway } from '../pki/certificates.ts';
+import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import type { ManagedCertificates } from './managed-certificates.ts';
+import type { NamedSecrets } from './named-secrets.ts';
+import { lackingText, type SecretData } from './secret-data.ts';
+
+export interface GatewayCertificates {
+  /** Why the gateways must not get these certificates. */
+  readonly fault?: string | undefined;
+  /** The name of the Secret with the certificate that the operator has issued. */
+  readonly managedSecret?: string | undefined;
+}
+
+export async function gatewayCertificates(
+  { named, certificates }: { readonly named: NamedSecrets; readonly certificates: ManagedCertificates },
+  cluster: PaxosCluster & Pick<DesiredStateInput, 'tls'>,
+  nowMs: number,
+): Promise<GatewayCertificates> {
+  const { metadata, spec, tls } = cluster;
+  if (spec.gateway === undefined || tls.pods === undefined) return {};
+  const { name, namespace } = metadata;
+  const replicaHost = podHost(podName(name, 0), name, namespace);
+  const faultOf = (
+    secret: string,
+    files: SecretData | undefined,
+    servedHost?: string,
+  ): string | undefined => {
+    const why = whyUnusableForGateway(
+      { ...files, 'ca.crt': tls.authority ?? '' },
+      { replicaHost, servedHost },
+      nowMs,
+    );
+    return lackingText(secret, ['tls.crt', 'tls.key'], files) ?? (why && `in the Secret ${secret}, ${why}`);
+  };
+  const server = gatewayCertificateName(cluster);
+  const client = spec.gateway.clientCertificateSecretName;
+  const managed =
+    server === managedCertificateName(gatewayName(name))
+      ? await certificates.maintainForGateways(cluster, nowMs)
+      : undefined;
+  const files = managed === undefined ? await named.read(namespace, server) : managed.files;
+  return {
+    managedSecret: managed?.secretNames[0],
+    fault:
+      managed?.problem ??
+      faultOf(server, files, serviceHost(gatewayName(name), namespace)) ??
+      (client === undefined ? undefined : faultOf(client, await named.read(namespace, client))),
+  };
+}

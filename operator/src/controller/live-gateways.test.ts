@@ -1,0 +1,138 @@
+/** The gateways of a cluster that the real controller runs in a simulated world. */
+import assert from 'node:assert/strict';
+import { suite, test, type TestContext } from 'node:test';
+import { eventually } from '../../../node/src/testing/eventually.ts';
+import { Refused } from '../../testing/refused.ts';
+import { DAEMON_SET, NETWORK_POLICY, STATEFUL_SET } from '../kube/builtin-kinds.ts';
+import { OWNED_KINDS } from './cluster-objects.ts';
+import { ControlledCluster } from './testing/controlled-cluster.ts';
+
+const DEMO = { namespace: 'shop', name: 'demo' };
+const GATEWAY = { namespace: 'shop', name: 'demo-gateway' };
+
+async function running(
+  t: TestContext,
+  cluster = new ControlledCluster(),
+  more = {},
+): Promise<ControlledCluster> {
+  t.after(() => cluster.stop());
+  await cluster.start({ replicas: 1, ...more }, 5);
+  await cluster.settled();
+  return cluster;
+}
+
+async function reports(cluster: ControlledCluster, expected: RegExp): Promise<void> {
+  const text = (): string => {
+    const { status, reason, message } = cluster.condition('GatewaysReady') ?? {};
+    return `${status} ${reason}: ${message}`;
+  };
+  await eventually(
+    () => `${expected} matches ${text()}`,
+    () => expected.test(text()),
+  );
+}
+
+/** Does the work of the DaemonSet controller. */
+async function schedule(
+  { server }: ControlledCluster,
+  nodes: number,
+  ready: number,
+  updated: number,
+): Promise<void> {
+  const { metadata } = await eventually('the DaemonSet exists', () => server.find(DAEMON_SET, GATEWAY));
+  server.setStatus(DAEMON_SET, GATEWAY, {
+    observedGeneration: metadata.generation,
+    desiredNumberScheduled: nodes,
+    numberReady: ready,
+    updatedNumberScheduled: updated,
+  });
+}
+
+function objectsOf({ server }: ControlledCluster): string[] {
+  return OWNED_KINDS.flatMap((kind) =>
+    server.list(kind).map(({ metadata }) => `${kind.kind} ${metadata.name}`),
+  );
+}
+
+suite('gateways', { concurrency: true }, () => {
+  test('are added, updated and removed without a change to the replicas', async (t) => {
+    const cluster = await running(t, undefined, { tls: { managed: true } });
+    const ofReplicas = (): unknown => [
+      cluster.server.get(STATEFUL_SET, DEMO).metadata.generation,
+      cluster.secret('demo-tls-server'),
+    ];
+    const [before, count] = [ofReplicas(), objectsOf(cluster).length];
+    await cluster.patch({ gateway: {} });
+    await schedule(cluster, 0, 0, 0);
+    await reports(cluster, /^False NoGatewayNodes/);
+    await schedule(cluster, 3, 2, 3);
+    await reports(cluster, /^False GatewaysMissing: 2 of 3/);
+    assert.equal(cluster.condition('Ready')?.status, 'True');
+    await schedule(cluster, 3, 3, 3);
+    await reports(cluster, /^True Serving/);
+    assert.equal(
+      cluster.secret('demo-gateway-binding')?.['uri'],
+      `rediss://default:${cluster.secret('demo-auth')?.['password']}@demo-gateway.shop.svc:6379`,
+    );
+    await cluster.patch({ gateway: { quorumTimeoutSeconds: 60 } });
+    await reports(cluster, /^False GatewaysUpdating/);
+    await schedule(cluster, 3, 3, 1);
+    await reports(cluster, /^False GatewaysUpdating: 1 of 3/);
+    await cluster.patch({ gateway: null });
+    await eventually(
+      () => `no gateway is in ${objectsOf(cluster).join()}`,
+      () => objectsOf(cluster).length === count,
+    );
+    await reports(cluster, /^True NotAskedFor/);
+    assert.deepEqual(ofReplicas(), before);
+  });
+
+  test('start at cluster version 5, and stop during hibernation', async (t) => {
+    const cluster = await running(t);
+    cluster.setClusterVersion(4);
+    await cluster.patch({ gateway: {} });
+    await reports(cluster, /^False GatewayNeedsUpgrade: .* has version 4: upgrade spec.image/);
+    assert.equal(cluster.server.find(DAEMON_SET, GATEWAY), undefined);
+    await cluster.whileOperatorIsDown(() => cluster.setClusterVersion(5));
+    await schedule(cluster, 1, 1, 1);
+    await cluster.patch({ hibernated: true });
+    await reports(cluster, /^Unknown Hibernated/);
+    await eventually('no pods are left', () => !/^(?:Pod|DaemonSet) /m.test(objectsOf(cluster).join('\n')));
+    assert.ok(cluster.secret('demo-gateway-binding'));
+    await cluster.patch({ hibernated: null });
+    await schedule(cluster, 1, 1, 1);
+    await reports(cluster, /^True Serving/);
+  });
+
+  test('name the permission that the operator lacks, while the replicas are managed', async (t) => {
+    const cluster = new ControlledCluster();
+    let isDenied = true;
+    const forbidden = new Refused(403, 'Forbidden', 'daemonsets.apps is forbidden');
+    cluster.server.fail(1_000, forbidden, ({ path }) => isDenied && path.includes('/daemonsets'));
+    await running(t, cluster);
+    await cluster.patch({ gateway: {} });
+    await reports(cluster, /^False GatewayPermissionMissing: .* delete daemonsets/);
+    assert.equal(cluster.condition('Ready')?.status, 'True');
+    await cluster.whileOperatorIsDown(() => void (isDenied = false));
+    await schedule(cluster, 1, 1, 1);
+  });
+
+  test('do not start without their NetworkPolicy', async (t) => {
+    const cluster = await running(t);
+    cluster.server.create(NETWORK_POLICY, {
+      apiVersion: NETWORK_POLICY.apiVersion,
+      kind: 'NetworkPolicy',
+      metadata: GATEWAY,
+    });
+    await cluster.patch({ gateway: {} });
+    await cluster.event('ApplyRefused', /^NetworkPolicy demo-gateway/);
+    assert.equal(cluster.server.find(DAEMON_SET, GATEWAY), undefined);
+  });
+
+  test("do not start with the replicas' certificate", async (t) => {
+    const gateway = { tlsSecretName: 'demo-tls-server' };
+    const cluster = await running(t, undefined, { tls: { managed: true }, gateway });
+    await reports(cluster, /^False GatewayCertificateUnusable: .* could pose as a replica/);
+    assert.equal(cluster.server.find(DAEMON_SET, GATEWAY), undefined);
+  });
+});

@@ -1,0 +1,111 @@
+/** The DaemonSet of the gateways. */
+import type { V1Container, V1DaemonSet, V1PodTemplateSpec } from '@kubernetes/client-node';
+import type { GatewaySpec } from '../../resource/spec/gateway.ts';
+import type { DesiredStateInput, GatewayRollout } from '../desired-state-input.ts';
+import { gatewayPodSelector } from '../labels.ts';
+import type { Manifest } from '../manifest.ts';
+import { gatewayName, peerServiceName, serviceHost } from '../names.ts';
+import { GENERATION_ANNOTATION, inheritedMetadata, type Owned } from '../owned-object.ts';
+import { DRAIN_SECONDS, ifGiven, podBasics, podTemplate, RESTRICTED } from '../pod-template.ts';
+import { PORTS, type PortName } from '../ports.ts';
+import { probes } from '../probes.ts';
+import { gatewayHeader } from './gateway-header.ts';
+import { gatewayTlsMounts, gatewayTlsOptions } from './gateway-tls.ts';
+
+export const GATEWAY_PORTS: readonly PortName[] = ['redis', 'admin'];
+/** On each node, the old gateway stops only when the new one is ready. */
+const SURGE = { type: 'RollingUpdate', rollingUpdate: { maxSurge: '25%', maxUnavailable: 0 } };
+/** Beyond the quorum timeout, a stopping gateway takes up to 10 s. The rest is for slow machines. */
+const STOP_SECONDS = 15;
+/**
+ * With these fields of the replicas' pods, the gateways can run the same image and resolve the same names.
+ */
+const SHARED_FIELDS = new Set([
+  'imagePullSecrets',
+  'securityContext',
+  'dnsPolicy',
+  'dnsConfig',
+  'hostAliases',
+]);
+
+export function gatewayDaemonSet(
+  input: DesiredStateInput,
+  gateway: GatewaySpec,
+  { clusterId, generation }: GatewayRollout,
+): Owned<V1DaemonSet> {
+  return {
+    ...gatewayHeader(input, 'DaemonSet', { annotations: { [GENERATION_ANNOTATION]: String(generation) } }),
+    spec: {
+      selector: { matchLabels: gatewayPodSelector(input.metadata.name) },
+      updateStrategy: SURGE,
+      revisionHistoryLimit: 1,
+      template: template(input, gateway, clusterId),
+    },
+  };
+}
+
+/**
+ * The pods lack the labels that select replicas. They also lack `app.kubernetes.io/managed-by`, so that the
+ * operator's cache does not grow with the number of nodes.
+ */
+function template(
+  input: DesiredStateInput,
+  gateway: GatewaySpec,
+  clusterId: string,
+): Manifest<V1PodTemplateSpec> {
+  const { name } = input.metadata;
+  const inherited = inheritedMetadata(input);
+  const shared = Object.entries(podTemplate(input).spec).filter(([field]) => SHARED_FIELDS.has(field));
+  return {
+    metadata: {
+      labels: {
+        ...inherited.labels,
+        ...gateway.pod?.labels,
+        'app.kubernetes.io/name': 'paxoskv-gateway',
+        'app.kubernetes.io/part-of': 'paxoskv',
+        ...gatewayPodSelector(name),
+      },
+      annotations: { ...inherited.annotations, ...gateway.pod?.annotations },
+    },
+    spec: {
+      ...podBasics(input),
+      ...Object.fromEntries(shared),
+      serviceAccountName: gatewayName(name),
+      terminationGracePeriodSeconds: DRAIN_SECONDS + gateway.quorumTimeoutSeconds + STOP_SECONDS,
+      nodeSelector: { 'kubernetes.io/os': 'linux', ...gateway.nodeSelector },
+      ...ifGiven('tolerations', gateway.tolerations),
+      ...ifGiven('priorityClassName', gateway.priorityClassName),
+      containers: [container(input, gateway, clusterId)],
+      volumes: gatewayTlsMounts(input).map(({ volume }) => volume),
+    },
+  };
+}
+
+function container(input: DesiredStateInput, gateway: GatewaySpec, clusterId: string): Manifest<V1Container> {
+  const { metadata, spec, network } = input;
+  const mounts = gatewayTlsMounts(input);
+  return {
+    name: 'gateway',
+    image: spec.image,
+    imagePullPolicy: spec.imagePullPolicy,
+    command: ['paxoskv-gateway'],
+    args: [
+      // The headless Service has the addresses of all replicas, so scaling restarts no gateway.
+      `--endpoints=${serviceHost(peerServiceName(metadata.name), metadata.namespace)}:${PORTS.redis}`,
+      // A pod of another cluster can get the address of a replica. A recovery changes the id.
+      `--cluster-id=${clusterId}`,
+      `--listen-host=${network.listenHost}`,
+      `--drain-time=${DRAIN_SECONDS}s`,
+      `--quorum-timeout=${gateway.quorumTimeoutSeconds}s`,
+      ...gatewayTlsOptions(input),
+      ...mounts.flatMap(({ options }) => options),
+    ],
+    ...ifGiven('env', gateway.pod?.env),
+    ports: GATEWAY_PORTS.map((name) => ({ name, containerPort: PORTS[name], protocol: 'TCP' })),
+    resources: gateway.resources,
+    ...probes('HTTP'),
+    securityContext: RESTRICTED,
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    volumeMounts: mounts.map(({ volumeMount }) => volumeMount),
+  };
+}

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { desiredObjects, surplusObjects } from '../desired-objects.ts';
+import type { DesiredStateInput } from '../desired-state-input.ts';
+import type { OwnedObject } from '../owned-object.ts';
+import { FULL_SPEC, inputExample, specOf } from '../testing/input-example.ts';
+
+type Labels = Readonly<Record<string, string>>;
+
+const SPEC = { ...FULL_SPEC, readService: {}, gateway: { clientCertificateSecretName: 'mine' } };
+const INPUT = inputExample(SPEC);
+const REDIS = [{ port: 6379, protocol: 'TCP' }];
+
+function find(kind: string, name = 'demo-gateway', input = INPUT): OwnedObject | undefined {
+  return desiredObjects(input).find((each) => each.kind === kind && each.metadata.name === name);
+}
+
+/** The objects whose selector matches these labels. */
+function selecting(labels: Labels | undefined): string[] {
+  return desiredObjects(INPUT).flatMap((object) => {
+    const { selector, podSelector = selector } = specOf(object) ?? {};
+    if (podSelector === undefined) return [];
+    const wanted = Object.entries((podSelector.matchLabels ?? podSelector) as Labels);
+    return wanted.every(([key, value]) => labels?.[key] === value)
+      ? [`${object.kind} ${object.metadata.name}`]
+      : [];
+  });
+}
+
+test('no selector confuses gateways and replicas', () => {
+  const labels = specOf(find('DaemonSet')).template.metadata.labels as Labels;
+  const own = ['NetworkPolicy', 'Service', 'DaemonSet', 'ServiceMonitor'].map(
+    (kind) => `${kind} demo-gateway`,
+  );
+  assert.deepEqual(selecting(labels), own);
+  assert.deepEqual(selecting(find('Service')?.metadata.labels), own);
+  assert.ok(!('paxoskv.dev/cluster' in labels) && !('app.kubernetes.io/instance' in labels));
+  const ofReplicas = specOf(find('StatefulSet', 'demo')).template.metadata.labels as Labels;
+  assert.doesNotMatch(selecting(ofReplicas).join(), /gateway/);
+});
+
+test('neither adding gateways nor scaling the replicas restarts the other', () => {
+  assert.deepEqual(find('StatefulSet', 'demo'), find('StatefulSet', 'demo', inputExample(FULL_SPEC)));
+  assert.deepEqual(find('DaemonSet'), find('DaemonSet', undefined, inputExample({ ...SPEC, replicas: 3 })));
+});
+
+test('applications use the gateway of their node, which is replaced without a gap', () => {
+  assert.equal(specOf(find('Service')).internalTrafficPolicy, 'Local');
+  assert.equal(specOf(find('DaemonSet')).updateStrategy.rollingUpdate.maxUnavailable, 0);
+});
+
+test('gateways mount no Secret with a key of the replicas, and check client certificates', () => {
+  const pod = JSON.stringify(specOf(find('DaemonSet')).template);
+  assert.deepEqual(pod.match(/(?<="secretName":")[^"]+/g), [
+    'demo-gateway-tls',
+    'demo-gateway-ca',
+    'clients',
+    'mine',
+  ]);
+  assert.match(pod, /--tls-client-ca-file=/);
+  assert.doesNotMatch(pod, /plaintext/);
+  assert.doesNotMatch(JSON.stringify(find('Certificate', 'demo-gateway-tls')), /client auth|peers|localhost/);
+});
+
+test('only the allowed clients reach the gateways, which reach only the Redis port of the replicas', () => {
+  assert.deepEqual(specOf(find('NetworkPolicy')).ingress[0], {
+    from: [{ namespaceSelector: {} }],
+    ports: REDIS,
+  });
+  const closed = inputExample({ gateway: {}, networkPolicy: { clients: [] } });
+  assert.doesNotMatch(JSON.stringify(find('NetworkPolicy', undefined, closed)), /6379/);
+  const matchLabels = { 'paxoskv.dev/gateway-of': 'demo', 'app.kubernetes.io/component': 'gateway' };
+  assert.deepEqual(specOf(find('NetworkPolicy', 'demo', closed)).ingress.at(-1), {
+    from: [{ podSelector: { matchLabels } }],
+    ports: REDIS,
+  });
+});
+
+test('the policies stay until removed gateways have stopped', () => {
+  const stopping = inputExample({}, { gateways: { exist: true } });
+  const surplus = surplusObjects(stopping).filter(({ name }) => name.includes('gateway'));
+  assert.deepEqual(
+    surplus.map(({ kind }) => kind),
+    ['DaemonSet'],
+  );
+  assert.match(JSON.stringify(find('NetworkPolicy', 'demo', stopping)), /gateway-of/);
+});
+
+function offered(gateways: NonNullable<DesiredStateInput['gateways']>): string {
+  const spec = { gateway: {}, tls: { managed: true, allowPlaintext: true } };
+  const input = inputExample(spec, { gateways, binding: { password: undefined } });
+  const data = find('Secret', 'demo-gateway-binding', input)?.['data'] as Labels;
+  return ['uri', 'tls-uri'].map((key) => atob(data[key] ?? '').split(':')[0]).join();
+}
+
+test('the binding offers a protocol only when all gateways accept it', () => {
+  assert.equal(offered({ exist: true }), 'redis,rediss');
+  assert.equal(offered({ exist: true, outdated: { acceptsTls: false, acceptsPlaintext: true } }), 'redis,');
+  assert.equal(
+    offered({ exist: true, outdated: { acceptsTls: true, acceptsPlaintext: false } }),
+    'rediss,rediss',
+  );
+});

@@ -1,0 +1,121 @@
+/** The objects of a cluster with `spec.gateway`. */
+import type { V1NetworkPolicy, V1Secret, V1Service } from '@kubernetes/client-node';
+import { withAppProtocols } from '../app-protocols.ts';
+import { connectionEntries, secretOf } from '../auth-secret.ts';
+import type { DesiredStateInput } from '../desired-state-input.ts';
+import { gatewayPodSelector } from '../labels.ts';
+import { managedTlsSecret } from '../managed-tls-secrets.ts';
+import { clusterRelabelings } from '../monitor.ts';
+import {
+  certManagerSecretName,
+  gatewayAuthorityName,
+  gatewayBindingName,
+  gatewayName,
+  managedCertificateName,
+} from '../names.ts';
+import { adminPeers, allow } from '../network-policy.ts';
+import type { ObjectHeader, Owned, OwnedObject } from '../owned-object.ts';
+import { servicePorts } from '../ports.ts';
+import { GATEWAY_PORTS, gatewayDaemonSet } from './daemon-set.ts';
+import { gatewayHeader } from './gateway-header.ts';
+import { gatewayAuthority, gatewayCertificate } from './gateway-tls.ts';
+
+/** The pods come after the objects that they need and the policy that protects them. */
+export function gatewayObjects(input: DesiredStateInput): OwnedObject[] {
+  const { gateway, networkPolicy } = input.spec;
+  if (gateway === undefined) return [];
+  const { rollout, managedSecret } = input.gateways ?? {};
+  return [
+    // The replicas' account may have a cloud role, or an identity in a service mesh.
+    { ...gatewayHeader(input, 'ServiceAccount'), automountServiceAccountToken: false },
+    gatewayAuthority(input),
+    gatewayCertificate(input),
+    managedSecret === undefined ? undefined : managedTlsSecret(input, managedSecret),
+    networkPolicy.enabled ? policy(input) : undefined,
+    withAppProtocols(service(input), input.tls),
+    rollout !== undefined && input.podCount > 0 ? gatewayDaemonSet(input, gateway, rollout) : undefined,
+    binding(input),
+    monitor(input),
+  ].filter((object) => object !== undefined);
+}
+
+/** The objects that are deleted unless `gatewayObjects` returns them. */
+export function optionalGatewayObjects(input: DesiredStateInput): ObjectHeader[] {
+  const { metadata, spec, gateways, podCount } = input;
+  const daemonSet = gatewayHeader(input, 'DaemonSet');
+  const bySetting = (['NetworkPolicy', 'ServiceMonitor', 'PodMonitor'] as const).map((kind) =>
+    gatewayHeader(input, kind),
+  );
+  if (spec.gateway !== undefined) return podCount === 0 ? [daemonSet, ...bySetting] : bySetting;
+  // Stopping gateways still accept connections, so their policy stays until they are gone.
+  if (gateways?.exist === true) return [daemonSet];
+  const own = gatewayName(metadata.name);
+  return [
+    ...bySetting,
+    gatewayHeader(input, 'Service'),
+    gatewayHeader(input, 'ServiceAccount'),
+    gatewayHeader(input, 'Certificate', { name: certManagerSecretName(own) }),
+    ...[
+      gatewayBindingName(metadata.name),
+      gatewayAuthorityName(metadata.name),
+      managedCertificateName(own),
+    ].map((name) => gatewayHeader(input, 'Secret', { name })),
+  ];
+}
+
+function service(input: DesiredStateInput): Owned<V1Service> {
+  return {
+    ...gatewayHeader(input, 'Service', { labels: { 'paxoskv.dev/service': 'gateway' } }),
+    spec: {
+      type: 'ClusterIP',
+      // A gateway on another node could fail while the application lives.
+      internalTrafficPolicy: 'Local',
+      selector: gatewayPodSelector(input.metadata.name),
+      ports: servicePorts(GATEWAY_PORTS),
+    },
+  };
+}
+
+function policy(input: DesiredStateInput): Owned<V1NetworkPolicy> {
+  return {
+    ...gatewayHeader(input, 'NetworkPolicy'),
+    spec: {
+      podSelector: { matchLabels: gatewayPodSelector(input.metadata.name) },
+      policyTypes: ['Ingress'],
+      ingress: [
+        ...allow(input.spec.networkPolicy.clients, ['redis']),
+        ...allow(adminPeers(input), ['admin']),
+      ],
+    },
+  };
+}
+
+function binding(input: DesiredStateInput): Owned<V1Secret> | undefined {
+  if (input.binding === undefined) return undefined;
+  const { metadata } = input;
+  const { password } = input.binding;
+  const login = password === undefined ? undefined : { username: 'default', password };
+  // A protocol is offered only when all gateways accept it.
+  const { acceptsTls = true, acceptsPlaintext = true } = input.gateways?.outdated ?? {};
+  const isRequired = input.tls.isRequired || (!acceptsPlaintext && input.tls.clients !== undefined);
+  const tls = { ...input.tls, isRequired, clients: acceptsTls || isRequired ? input.tls.clients : undefined };
+  return secretOf(gatewayHeader(input, 'Secret', { name: gatewayBindingName(metadata.name) }).metadata, {
+    ...connectionEntries({ metadata, tls }, login, gatewayName(metadata.name)),
+    ssl: String(isRequired),
+  });
+}
+
+/** A monitor of their own puts the gateways into another job than the replicas, which the alerts rely on. */
+function monitor(input: DesiredStateInput): OwnedObject | undefined {
+  const { metadata, spec, served } = input;
+  const { monitor: kind, labels = {}, interval } = spec.monitoring;
+  const selector = { matchLabels: gatewayPodSelector(metadata.name) };
+  const endpoints = [
+    { port: 'admin', path: '/metrics', interval, relabelings: clusterRelabelings(metadata.name) },
+  ];
+  if (kind === 'PodMonitor' && served.podMonitor)
+    return { ...gatewayHeader(input, kind, { labels }), spec: { selector, podMetricsEndpoints: endpoints } };
+  if (kind === 'ServiceMonitor' && served.serviceMonitor)
+    return { ...gatewayHeader(input, kind, { labels }), spec: { selector, endpoints } };
+  return undefined;
+}

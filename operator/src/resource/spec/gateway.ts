@@ -1,0 +1,67 @@
+/** The gateways, which run on the nodes of applications. */
+import { defaulted, integer, optional, record, type Rule, type ValueOf } from '../schema/description.ts';
+import { objectName, selectorLabels } from '../schema/names.ts';
+import { POD } from './pod.ts';
+import { RESOURCES } from './resources.ts';
+import { TOLERATIONS } from './scheduling.ts';
+import type { TLS } from './tls.ts';
+
+/** A stopping gateway may wait this long too, which delays the shutdown of its node. */
+const QUORUM_TIMEOUT_SECONDS_MAX = 600;
+
+export const GATEWAY = record(
+  'Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Requires release 0.4.0 or later.',
+  {
+    nodeSelector: optional(
+      selectorLabels('Labels that a node must have. Applications on other nodes cannot use the Service.'),
+    ),
+    tolerations: optional(TOLERATIONS),
+    priorityClassName: optional(objectName('The PriorityClass of the gateways.')),
+    resources: defaulted(
+      { ...RESOURCES, meaning: 'Resource requests and limits of each gateway.' },
+      { requests: { cpu: '50m', memory: '128Mi' }, limits: { memory: '256Mi' } },
+    ),
+    quorumTimeoutSeconds: defaulted(
+      integer('How long requests wait for a quorum before the gateway closes their connection.', {
+        min: 1,
+        max: QUORUM_TIMEOUT_SECONDS_MAX,
+      }),
+      30,
+    ),
+    pod: optional({ ...POD, meaning: 'Additions to the pods of the gateways.' }),
+    tlsSecretName: optional(
+      objectName(
+        'A Secret with tls.crt and tls.key for <name>-gateway.<namespace>.svc, signed by the CA of the cluster, for server authentication only. It is required with tls.secretName.',
+      ),
+    ),
+    clientCertificateSecretName: optional(
+      objectName(
+        'A Secret with tls.crt and tls.key, which the gateways present to the replicas. It is required with tls.clientAuthoritySecretName.',
+      ),
+    ),
+  },
+);
+
+export type GatewaySpec = ValueOf<typeof GATEWAY>;
+
+type SpecRule = Rule<{ readonly gateway?: GatewaySpec; readonly tls?: ValueOf<typeof TLS> }>;
+
+function requiredWith(field: keyof GatewaySpec, tlsField: keyof ValueOf<typeof TLS>, why: string): SpecRule {
+  return {
+    cel: `!has(self.gateway) || !has(self.tls) || !has(self.tls.${tlsField}) || has(self.gateway.${field})`,
+    holds: ({ gateway, tls }) =>
+      gateway === undefined || tls?.[tlsField] === undefined || gateway[field] !== undefined,
+    must: `must be set together with tls.${tlsField}, because ${why}`,
+    field: `gateway.${field}`,
+  };
+}
+
+/** Rules of the whole spec. */
+export const GATEWAY_RULES: readonly SpecRule[] = [
+  requiredWith('tlsSecretName', 'secretName', 'gateways do not get the key of the replicas'),
+  requiredWith(
+    'clientCertificateSecretName',
+    'clientAuthoritySecretName',
+    'gateways are clients of the replicas',
+  ),
+];
