@@ -47,9 +47,15 @@ const proxy = access.proxy === undefined ? '' : ` through the proxy ${access.pro
 const message = `starting PaxosKV operator ${VERSION} with the API server ${access.server.origin}${proxy}`;
 logger.log('info', 'started', message, { release: VERSION });
 
-const transport = new HttpTransport({ access, userAgent: `paxoskv-operator/${VERSION}`, observer });
+const newTransport = (): HttpTransport =>
+  new HttpTransport({ access, userAgent: `paxoskv-operator/${VERSION}`, observer });
 const election = new LeaderElection({
-  api: new KubeApi({ transport, fieldManager: FIELD_MANAGER, requestTimeoutMs: LEASE_REQUEST_TIMEOUT_MS }),
+  // The Lease has its own connection, so that a renewal never waits behind the requests of reconciles.
+  api: new KubeApi({
+    transport: newTransport(),
+    fieldManager: FIELD_MANAGER,
+    requestTimeoutMs: LEASE_REQUEST_TIMEOUT_MS,
+  }),
   lease: { namespace: options.leaseNamespace ?? access.namespace, name: options.leaseName },
   identity: `${hostname()}_${randomUUID()}`,
   onLost: (reason) => {
@@ -59,7 +65,7 @@ const election = new LeaderElection({
   observer,
 });
 const leads = (): boolean => election.leads;
-const api = new KubeApi({ transport, fieldManager: FIELD_MANAGER, mayWrite: leads });
+const api = new KubeApi({ transport: newTransport(), fieldManager: FIELD_MANAGER, mayWrite: leads });
 const isInCluster = process.env['KUBERNETES_SERVICE_HOST'] !== undefined;
 const controller = new PaxosClusterController({
   api,

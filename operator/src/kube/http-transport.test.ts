@@ -69,6 +69,15 @@ suite('HttpTransport', () => {
     assert.ok(listener.connections <= 64, `${listener.connections} connections`);
   });
 
+  test('has connections for requests, however many watches are open', async (t) => {
+    const { api } = await tools(t);
+    const { resourceVersion } = await api.list(CONFIG_MAP, {});
+    const options = { resourceVersion, timeoutSeconds: 60 };
+    for (let count = 0; count < 70; count += 1)
+      await api.watch(CONFIG_MAP, {}, { ...options, signal: new AbortController().signal });
+    assert.equal((await api.apply(CONFIG_MAP, OBJECT)).metadata.name, 'a');
+  });
+
   test('repeats a request if the server has closed the idle connection', async (t) => {
     const { api, listener } = await tools(t);
     for (let round = 0; round < 20; round += 1) {

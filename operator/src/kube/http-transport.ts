@@ -15,7 +15,7 @@ import { splitLines } from './line-splitter.ts';
 import type { RuntimeObserver } from './runtime-event.ts';
 import type { ApiRequest, Transport } from './transport.ts';
 
-/** Enough for a dozen watches and the requests of all workers. */
+/** The limit for requests. Further ones wait for a connection. */
 const SOCKETS_MAX = 64;
 const IDLE_SOCKETS_MAX = 8;
 /** Load balancers may drop connections that are idle for a minute. */
@@ -36,26 +36,21 @@ export class HttpTransport implements Transport {
   readonly #userAgent: string;
   readonly #observer: RuntimeObserver;
   readonly #agent: http.Agent;
+  /** Each watched namespace occupies a dozen connections, so these must not count against the limit. */
+  readonly #watchAgent: http.Agent;
 
   constructor({ access, userAgent, observer }: HttpTransportOptions) {
     this.#access = access;
     this.#userAgent = userAgent;
     this.#observer = observer;
-    const secure = access.server.protocol === 'https:';
-    this.#agent = new (secure ? https.Agent : http.Agent)({
-      keepAlive: true,
-      keepAliveMsecs: TCP_KEEP_ALIVE_MS,
-      maxSockets: SOCKETS_MAX,
-      maxFreeSockets: IDLE_SOCKETS_MAX,
-      scheduling: 'lifo',
-      ...(access.proxy && { proxyEnv: proxyFor(access.proxy) }),
-    });
+    this.#agent = agentFor(access, SOCKETS_MAX);
+    this.#watchAgent = agentFor(access, Infinity);
   }
 
   async request(request: ApiRequest): Promise<unknown> {
     const timed = new Timed(request);
     try {
-      const body = await wholeBody(await this.#answered(request, timed));
+      const body = await wholeBody(await this.#answered(request, timed, this.#agent));
       try {
         return JSON.parse(body);
       } catch (error) {
@@ -71,7 +66,7 @@ export class HttpTransport implements Transport {
   async watch(request: ApiRequest): Promise<AsyncIterable<string>> {
     const timed = new Timed(request);
     try {
-      const answer = await this.#answered(request, timed);
+      const answer = await this.#answered(request, timed, this.#watchAgent);
       timed.cancelTimer();
       return linesOf(answer, timed);
     } catch (error) {
@@ -83,14 +78,15 @@ export class HttpTransport implements Transport {
   /** Closes every connection, watches included. */
   close(): void {
     this.#agent.destroy();
+    this.#watchAgent.destroy();
   }
 
   /** Resolves with the headers of a successful answer. */
-  async #answered(request: ApiRequest, timed: Timed): Promise<IncomingMessage> {
+  async #answered(request: ApiRequest, timed: Timed, agent: http.Agent): Promise<IncomingMessage> {
     const startedMs = performance.now();
     let code = '<error>';
     try {
-      const answer = await this.#sent(request, timed);
+      const answer = await this.#sent(request, timed, agent);
       const status = answer.statusCode ?? 0;
       code = String(status);
       if (status >= 400) {
@@ -104,10 +100,10 @@ export class HttpTransport implements Transport {
     }
   }
 
-  async #sent(request: ApiRequest, timed: Timed): Promise<IncomingMessage> {
+  async #sent(request: ApiRequest, timed: Timed, agent: http.Agent): Promise<IncomingMessage> {
     const url = addressOf(this.#access.server, request);
     const body = request.body === undefined ? undefined : Buffer.from(JSON.stringify(request.body));
-    const options = await this.#options(request, body, timed.signal);
+    const options = await this.#options(request, body, timed.signal, agent);
     for (let stale = 0; ; stale += 1) {
       try {
         return await exchange(url, options, body);
@@ -126,6 +122,7 @@ export class HttpTransport implements Transport {
     request: ApiRequest,
     body: Buffer | undefined,
     signal: AbortSignal,
+    agent: http.Agent,
   ): Promise<RequestOptions> {
     let credentials;
     try {
@@ -145,12 +142,23 @@ export class HttpTransport implements Transport {
       ...options,
       method: request.method,
       headers,
-      agent: proxyAgent ?? this.#agent,
+      agent: proxyAgent ?? agent,
       signal,
       // Closes the connection to a proxy that does not answer.
       timeout: request.timeoutMs ?? REQUEST_TIMEOUT_MS,
     };
   }
+}
+
+function agentFor({ server, proxy }: ApiServerAccess, maxSockets: number): http.Agent {
+  return new (server.protocol === 'https:' ? https.Agent : http.Agent)({
+    keepAlive: true,
+    keepAliveMsecs: TCP_KEEP_ALIVE_MS,
+    maxSockets,
+    maxFreeSockets: IDLE_SOCKETS_MAX,
+    scheduling: 'lifo',
+    ...(proxy && { proxyEnv: proxyFor(proxy) }),
+  });
 }
 
 /** Without NO_PROXY: `environmentProxy` has applied it already. */
