@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: c08427d1cfb35d526326e3a52a7d13ece8dff14a3ef79380d484494c54bf2f08
+# sha256 of the chart's files: a37ae3c1c1e5c309d83910d71a2ab11bb0d6777375126782e47df82d6d15473d
 ---
 apiVersion: v1
 kind: Namespace
@@ -1982,6 +1982,249 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                gateway:
+                  description: Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Requires release 0.4.0 or later.
+                  type: object
+                  properties:
+                    nodeSelector:
+                      description: Labels that a node must have. Applications on other nodes cannot use the Service.
+                      type: object
+                      maxProperties: 32
+                      additionalProperties:
+                        description: The value to match.
+                        type: string
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                            message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                    tolerations:
+                      description: Taints that the pods tolerate.
+                      type: array
+                      maxItems: 32
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A taint that the pods tolerate.
+                        type: object
+                        properties:
+                          key:
+                            description: The key of the taint. Without it, all taints match.
+                            type: string
+                            maxLength: 317
+                          operator:
+                            description: How the value is compared.
+                            type: string
+                            enum:
+                              - Equal
+                              - Exists
+                            default: Equal
+                          value:
+                            description: The value of the taint.
+                            type: string
+                            maxLength: 63
+                          effect:
+                            description: The effect of the taint. Without it, all effects match.
+                            type: string
+                            enum:
+                              - NoSchedule
+                              - PreferNoSchedule
+                              - NoExecute
+                          tolerationSeconds:
+                            description: How many seconds the pods tolerate NoExecute.
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 2147483647
+                        x-kubernetes-validations:
+                          - rule: self.operator == 'Equal' || !has(self.value) || self.value == ''
+                            message: must be absent with the operator Exists
+                            fieldPath: .value
+                          - rule: (has(self.key) && self.key != '') || self.operator == 'Exists'
+                            message: must be Exists if there is no key
+                            fieldPath: .operator
+                          - rule: '!has(self.tolerationSeconds) || (has(self.effect) && self.effect == ''NoExecute'')'
+                            message: must be absent unless the effect is NoExecute
+                            fieldPath: .tolerationSeconds
+                    priorityClassName:
+                      description: The PriorityClass of the gateways.
+                      type: string
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                    resources:
+                      description: Resource requests and limits of each gateway.
+                      type: object
+                      properties:
+                        requests:
+                          description: Reserved resources.
+                          type: object
+                          properties:
+                            cpu:
+                              description: CPUs, such as 2, 0.5 or 500m.
+                              x-kubernetes-preserve-unknown-fields: true
+                              pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                              minimum: 0
+                              maxLength: 32
+                            memory:
+                              description: Memory, such as 2Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
+                            ephemeral-storage:
+                              description: Disk space on the node, such as 1Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
+                        limits:
+                          description: Upper limits.
+                          type: object
+                          properties:
+                            cpu:
+                              description: CPUs, such as 2, 0.5 or 500m.
+                              x-kubernetes-preserve-unknown-fields: true
+                              pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                              minimum: 0
+                              maxLength: 32
+                            memory:
+                              description: Memory, such as 2Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
+                            ephemeral-storage:
+                              description: Disk space on the node, such as 1Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
+                      x-kubernetes-validations:
+                        - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
+                          message: 'must not set the memory request above the memory limit: lower the request or raise the limit'
+                        - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
+                          message: 'must not set the ephemeral-storage request above the ephemeral-storage limit: lower the request or raise the limit'
+                        - rule: '!has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.limits.memory)) || quantity(string(self.limits.memory)).compareTo(quantity(''128Mi'')) >= 0'
+                          message: 'must be at least 128Mi: the container cannot start with less'
+                          fieldPath: .limits.memory
+                      default:
+                        requests:
+                          cpu: 50m
+                          memory: 128Mi
+                        limits:
+                          memory: 256Mi
+                    quorumTimeoutSeconds:
+                      description: How long requests wait for a quorum before the gateway closes their connection.
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 600
+                      default: 30
+                    pod:
+                      description: Additions to the pods of the gateways.
+                      type: object
+                      properties:
+                        labels:
+                          description: Additional labels.
+                          type: object
+                          maxProperties: 32
+                          additionalProperties:
+                            description: A label value.
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                                message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                              message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                            - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                              message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
+                        annotations:
+                          description: Additional annotations.
+                          type: object
+                          maxProperties: 32
+                          additionalProperties:
+                            description: Any text.
+                            type: string
+                            maxLength: 4096
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                              message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                            - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                              message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
+                        env:
+                          description: Additional environment variables.
+                          type: array
+                          maxItems: 32
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            description: One variable.
+                            type: object
+                            required:
+                              - name
+                              - value
+                            properties:
+                              name:
+                                description: The name of the variable.
+                                type: string
+                                maxLength: 128
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[A-Za-z_][A-Za-z0-9_]*$')
+                                    message: must have only letters, digits and "_", and not begin with a digit, such as NODE_OPTIONS
+                                  - rule: self != 'POD_NAME' && !self.startsWith('PAXOSCTL_')
+                                    message: 'must not be POD_NAME or begin with PAXOSCTL_, because the operator sets these variables: choose another name'
+                              value:
+                                description: The value of the variable.
+                                type: string
+                                maxLength: 4096
+                    tlsSecretName:
+                      description: A Secret with tls.crt and tls.key for <name>-gateway.<namespace>.svc, signed by the CA of the cluster, for server authentication only. It is required with tls.secretName.
+                      type: string
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                    clientCertificateSecretName:
+                      description: A Secret with tls.crt and tls.key, which the gateways present to the replicas. It is required with tls.clientAuthoritySecretName.
+                      type: string
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                 monitoring:
                   description: How the Prometheus operator finds the replicas' metrics.
                   type: object
@@ -3563,6 +3806,12 @@ spec:
                 - rule: '!has(self.tls) || !(has(self.tls.allowPlaintext) && self.tls.allowPlaintext) || !self.image.matches(''node:0[.][12][.]0(@|$)'')'
                   message: 'must not be true with an image of release 0.1.0 or 0.2.0, whose replicas cannot accept both TLS and plaintext: upgrade spec.image first'
                   fieldPath: .tls.allowPlaintext
+                - rule: '!has(self.gateway) || !has(self.tls) || !has(self.tls.secretName) || has(self.gateway.tlsSecretName)'
+                  message: must be set together with tls.secretName, because gateways do not get the key of the replicas
+                  fieldPath: .gateway.tlsSecretName
+                - rule: '!has(self.gateway) || !has(self.tls) || !has(self.tls.clientAuthoritySecretName) || has(self.gateway.clientCertificateSecretName)'
+                  message: must be set together with tls.clientAuthoritySecretName, because gateways are clients of the replicas
+                  fieldPath: .gateway.clientCertificateSecretName
                 - rule: '!has(self.bootstrap) || has(oldSelf.bootstrap)'
                   message: 'must not be added, since a restore never replaces the data of a cluster: create a new PaxosCluster with it'
                   fieldPath: .bootstrap
@@ -4065,6 +4314,32 @@ spec:
                       type: string
                       format: date-time
                       maxLength: 40
+                gateway:
+                  description: The gateways, if the spec requests them.
+                  type: object
+                  required:
+                    - nodes
+                    - readyNodes
+                    - updatedNodes
+                  properties:
+                    nodes:
+                      description: The number of nodes that should run a gateway.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
+                    readyNodes:
+                      description: The number of nodes with a ready gateway.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
+                    updatedNodes:
+                      description: The number of nodes whose gateway has the current settings.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
                 backup:
                   description: The archive, as the archiver last reported it.
                   type: object
@@ -4292,6 +4567,17 @@ rules:
       - apps
     resources:
       - deployments
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - patch
+      - delete
+  - apiGroups:
+      - apps
+    resources:
+      - daemonsets
     verbs:
       - get
       - list

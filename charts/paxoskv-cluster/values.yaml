@@ -82,6 +82,8 @@ writeService: null
 readService: null
 # -- Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Requires release 0.3.0 or later. Fields: masterName, secretName.
 sentinel: null
+# -- Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Requires release 0.4.0 or later. Fields: nodeSelector, tolerations, priorityClassName, resources, quorumTimeoutSeconds, pod, tlsSecretName, clientCertificateSecretName.
+gateway: null
 # How the Prometheus operator finds the replicas' metrics.
 monitoring:
   # -- The kind of monitor that the operator creates so that Prometheus scrapes the replicas. If the CRD for that kind is not installed, the cluster runs without a monitor, and the MonitoringReady condition is False.

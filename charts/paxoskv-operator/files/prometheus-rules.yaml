@@ -495,3 +495,23 @@ groups:
           summary: The operator {{ $labels.namespace }}/{{ $labels.job }} cannot keep up
           description: '{{ $value }} clusters are waiting for a worker, and the backlog has lasted for 15 minutes.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVOperatorQueueGrows.md
+  - name: paxoskv-gateways
+    rules:
+      - alert: PaxosKVGatewayUnavailable
+        expr: count by (namespace, job, paxoskv_dev_cluster) (paxoskv_gateway_available == 0)
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Gateways of {{ $labels.namespace }}/{{ $labels.job }} cannot serve their applications
+          description: 'Gateways that reach no replica with a quorum: {{ $value }}. Requests wait for the quorum timeout, and then their connections close.'
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVGatewayUnavailable.md
+      - alert: PaxosKVGatewaysNotReady
+        expr: max by (namespace, name) (paxoskv_operator_cluster_condition{type="GatewaysReady"}) == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Gateways of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} are missing or outdated
+          description: The GatewaysReady condition is False and gives the cause. Applications on a node without a ready gateway cannot connect.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVGatewaysNotReady.md

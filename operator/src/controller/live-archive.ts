@@ -19,12 +19,12 @@ import {
   writesTo,
 } from './archive-pods.ts';
 import { scheduleFault, usableSchedule } from './archiver-succession.ts';
-import type { CachedObjects, ClusterObjects, LooseObject, ObjectSource } from './cluster-objects.ts';
+import type { CachedObjects, ClusterObjects, LooseObject } from './cluster-objects.ts';
 import { isReady, podAddress } from './read-objects.ts';
 import type { SharedSecrets } from './shared-secrets.ts';
 
 interface ArchiveTools {
-  readonly cached: ObjectSource & Partial<Pick<CachedObjects, 'find'>>;
+  readonly cached: CachedObjects;
   readonly replicas: ReplicaClient;
   readonly secrets: SharedSecrets;
   readonly clockMs: () => number;
@@ -44,7 +44,7 @@ export class LiveArchive {
     this.#objects = objects;
     const { paused, backup } = cluster.spec;
     const { name, namespace } = cluster.metadata;
-    this.#deployment = tools.cached.find?.(DEPLOYMENT, { name: archiverName(name), namespace });
+    this.#deployment = tools.cached.find(DEPLOYMENT, { name: archiverName(name), namespace });
     this.#archiverPod =
       creationFailureOf(this.#deployment) === undefined
         ? activeArchiverPods(objects).find((pod) => paused || writesTo(pod, backup?.destination))

@@ -23,8 +23,8 @@ const NAME = { namespace: 'shop', name: 'demo' };
 function liveCluster(server: FakeApiServer): LiveCluster {
   const api = new KubeApi({ transport: server.transport(), fieldManager: 'paxoskv-operator' });
   const applier = new ServerSideApplier(api);
-  const cached = new CachedObjects(new Map());
   const source = new ServerObjects(api);
+  const cached = Object.assign(new CachedObjects(new Map()), { objects: source.objects.bind(source) });
   const parsed = parsePaxosCluster(server.get(PAXOS_CLUSTER, NAME));
   if (parsed.kind === 'faulty') assert.fail('the spec is understood');
   return new LiveCluster(
@@ -32,7 +32,7 @@ function liveCluster(server: FakeApiServer): LiveCluster {
       api,
       applier,
       writer: new ObjectWriter({ api, applier, cached }),
-      cached: source,
+      cached,
       server: source,
       replicas: new ReplicaClient(() => true),
       secrets: new SharedSecrets(api, cached, () => {}),
