@@ -43,6 +43,28 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     },
   },
   {
+    name: 'message bypasses the log while logging is on',
+    file: 'src/replica/pubsub/message-relay.ts',
+    replace: 'if (logged.isOn) return this.#pending.cancelled(batch);',
+    by: '',
+    why: 'the message is in no history, so a subscriber that moves misses it',
+    seenBy: {
+      file: 'simulation/cluster/resumable-subscribers.test.ts',
+      name: 'turning message logging on and off loses, repeats and reorders no message',
+    },
+  },
+  {
+    name: 'subscriber resumed across a gap',
+    file: 'src/pubsub/message-history.ts',
+    replace: 'isBefore(position, this.#start) || ',
+    by: '',
+    why: 'the subscriber is not told of the messages that the history no longer has',
+    seenBy: {
+      file: 'src/pubsub/resumable-subscriber.test.ts',
+      name: 'a subscriber cannot continue across messages that the replica does not know',
+    },
+  },
+  {
     name: 'subscriber counts not logged for a script',
     file: 'src/replica/writes/subscriber-count-proposer.ts',
     replace: 'else differences.set(name, proposed);',

@@ -7,8 +7,11 @@ import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Ballot, Slot } from '../paxos/ballot.ts';
 import type { FrameReader, FrameWriter } from './frame.ts';
 
-/** `redirect` is the ID of a client that receives invalidations on behalf of other clients. */
-export const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'shard', 'redirect'] as const;
+/**
+ * `redirect` is the ID of a client that receives invalidations on behalf of other clients. `gateway` has an
+ * empty name, and counts the subscribers that rely on message logging.
+ */
+export const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'shard', 'redirect', 'gateway'] as const;
 export type SubscriptionKind = (typeof SUBSCRIPTION_KINDS)[number];
 
 /**

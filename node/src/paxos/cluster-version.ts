@@ -68,6 +68,10 @@ export const SINCE = {
 
   /** An `accept` without entries makes an idle replica test its disk. It does so at any cluster version. */
   diskProbes: 5,
+  /**
+   * Replicas count the subscribers behind gateways, for whom `kv.logmessages` puts all messages in the log.
+   */
+  messageLogging: 5,
   /** `dump-format` is a setting. */
   dumpFormat: 5,
   /** `track-idle-time` is a setting, as are more of the parameters that only tune Redis. */

@@ -9,7 +9,9 @@ import { eventClassesOf } from '../kv/state/event-classes.ts';
 import { settingOf } from '../kv/state/settings.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
+import type { LogPosition } from './delivery-queue.ts';
 import { messagesOf } from './keyspace-events.ts';
+import { LoggedMessages } from './logged-messages.ts';
 import type { Peers } from './peers.ts';
 import { Redirects } from './redirects.ts';
 import { SubscriptionExchange } from './subscription-exchange.ts';
@@ -18,6 +20,8 @@ import { TrackingTable } from './tracking-table.ts';
 
 /** The log, as a source of messages. */
 export interface MessageLog {
+  /** While a command runs, `applied` is the slot of that command. */
+  readonly position: LogPosition;
   /**
    * True until the replica has caught up after startup. An earlier process may already have delivered the
    * messages of the slots that are being applied.
@@ -31,6 +35,7 @@ export class Broker {
   readonly subscriptions = new Subscriptions();
   readonly exchange: SubscriptionExchange;
   readonly redirects: Redirects;
+  readonly logged: LoggedMessages;
   readonly tracking = new TrackingTable(() => this.#review());
   /** Totals since startup. `observe/message-metrics.ts` describes them. */
   readonly counts = { messages: 0, deliveries: 0, unconfirmed: 0 };
@@ -43,7 +48,11 @@ export class Broker {
     this.#log = log;
     this.exchange = new SubscriptionExchange(this.subscriptions, peers);
     this.redirects = new Redirects(this.subscriptions, this.exchange, peers);
-    store.state.definitions.onChange('setting', () => this.#review());
+    this.logged = new LoggedMessages(log.position, store.state.definitions);
+    store.state.definitions.onChange('setting', () => {
+      this.logged.review(this.#store.state.definitions);
+      this.#review();
+    });
     store.effects.listener = this.#takeEffects;
     store.scripts.liveSubscribers = this.subscriptions;
   }
@@ -53,6 +62,7 @@ export class Broker {
     this.#store = store;
     store.effects.listener = this.#takeEffects;
     store.scripts.liveSubscribers = this.subscriptions;
+    this.logged.restart(store.state.definitions);
     this.#review();
     this.tracking.invalidateAll();
     this.missedMessages();
@@ -121,9 +131,12 @@ export class Broker {
 
   readonly #takeEffects = (effects: readonly Effect[]): void => {
     this.tracking.takeEffects(effects);
-    if (this.#log.isReplaying()) return;
+    // A subscriber behind a gateway has a position, and must receive everything after it.
+    const isSilent = this.#log.isReplaying() && this.logged.readers.size === 0;
+    if (isSilent && !this.logged.isOn) return;
     for (const message of messagesOf(effects, this.#eventClasses)) {
-      if (this.deliver(message)) this.#log.delivered();
+      this.logged.record(message);
+      if (!isSilent && this.deliver(message)) this.#log.delivered();
     }
     if (this.#eventClasses !== '' && effects.some(({ kind }) => kind === 'overflow')) this.missedMessages();
   };

@@ -15,6 +15,11 @@ export interface LogPosition {
   readonly epoch: Ballot;
 }
 
+/** Whether the position of a batch is before something that happened while a slot was being applied. */
+export function precedes(batch: Published, { applied, epoch }: LogPosition): boolean {
+  return applied > batch.slot || compareBallots(epoch, batch.ballot) > 0;
+}
+
 export interface Recipient {
   deliver(batch: Published): void;
   /** Called when some messages will never be delivered on this replica. */
@@ -57,8 +62,7 @@ export class DeliveryQueue {
     const bytes = listBytes(batch);
     this.#advance(batch.offset + bytes);
     if (bytes === 0) return false;
-    const { applied, epoch } = this.#lastFromLog;
-    const isLate = applied > batch.slot || compareBallots(epoch, batch.ballot) > 0;
+    const isLate = precedes(batch, this.#lastFromLog);
     if (isLate || this.#bytes > this.#bytesMax) {
       this.#recipient.missed();
       return false;

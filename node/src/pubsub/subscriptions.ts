@@ -29,12 +29,19 @@ export class Subscriptions implements SubscriberCounts {
   /** Called after the count of a name in the whole cluster has changed by `change`. */
   onCountChange: ((kind: TopicKind, name: string, change: number) => void) | undefined;
   /** Subscriptions of this replica's clients. */
-  readonly localCounts: Record<SubscriptionKind, number> = { channel: 0, pattern: 0, shard: 0, redirect: 0 };
+  readonly localCounts: Record<SubscriptionKind, number> = {
+    channel: 0,
+    pattern: 0,
+    shard: 0,
+    redirect: 0,
+    gateway: 0,
+  };
   readonly #topics: Readonly<Record<SubscriptionKind, Map<string, Topic>>> = {
     channel: new Map(),
     pattern: new Map(),
     shard: new Map(),
     redirect: new Map(),
+    gateway: new Map(),
   };
   #bytes = 0;
 
@@ -72,6 +79,11 @@ export class Subscriptions implements SubscriberCounts {
 
   local(kind: SubscriptionKind, name: string): ReadonlySet<Subscriber> {
     return this.#topics[kind].get(name)?.local ?? NONE;
+  }
+
+  /** Returns undefined unless the name is a pattern that has a subscriber. */
+  globOf(kind: SubscriptionKind, name: string): Glob | undefined {
+    return this.#topics[kind].get(name)?.glob;
   }
 
   /** The clients of this replica with a subscription of one of these kinds. */
@@ -131,7 +143,7 @@ export class Subscriptions implements SubscriberCounts {
   #changed(kind: SubscriptionKind, name: string, change: number): void {
     if (this.count(kind, name) === 0 && this.#topics[kind].delete(name))
       this.#bytes -= topicBytes(kind, name);
-    if (kind !== 'redirect') this.onCountChange?.(kind, name, change);
+    if (kind !== 'redirect' && kind !== 'gateway') this.onCountChange?.(kind, name, change);
   }
 }
 

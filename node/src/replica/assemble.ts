@@ -226,7 +226,13 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     observe,
   });
   const pendingReads = new PendingReads(Math.floor(random() * 2 ** 46), readGuard, pendingWrites.costs);
-  const relay = new MessageRelay(core, outbox, { ...options, readiness, connected, wake });
+  const relay = new MessageRelay(core, outbox, {
+    ...options,
+    readiness,
+    connected,
+    wake,
+    write: (code, args, sink, token) => admission.write(code, args, sink, token),
+  });
   const flow = buildFlowControl(options, pendingReads, relay);
   const { quorumLossTimeoutMs } = options;
   const availability = new Availability({
@@ -242,23 +248,24 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     availability,
     read: (code, args, sink, token) => pendingReads.add(code, args, sink, token, clock.nowMs()),
   });
+  const admission: WriteAdmission = new WriteAdmission({
+    self,
+    incarnation,
+    clock,
+    core,
+    applier,
+    pendingWrites,
+    waitingReads,
+    versionUpgrade,
+    availability,
+    lifecycle,
+    memoryPressure: options.memoryPressure,
+    queue: flow.writes,
+    wake,
+  });
   return {
     availability,
-    admission: new WriteAdmission({
-      self,
-      incarnation,
-      clock,
-      core,
-      applier,
-      pendingWrites,
-      waitingReads,
-      versionUpgrade,
-      availability,
-      lifecycle,
-      memoryPressure: options.memoryPressure,
-      queue: flow.writes,
-      wake,
-    }),
+    admission,
     memoryAgreement,
     proposer: new Proposer(core, applier, pendingWrites, outbox, {
       self,

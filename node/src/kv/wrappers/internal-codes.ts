@@ -44,6 +44,8 @@ export const INTERNAL = {
   /** The subscriber counts that the leader proposes, and `PUBSUB` in a script: see `commands/pubsub`. */
   subscribers: 250,
   pubsub: 610,
+  /** Sends all pub/sub messages through the log: see `state/message-logging.ts`. */
+  logMessages: 251,
   /** Users: see `acl/logged-requests.ts` and `commands/internal/users.ts`. */
   asUser: 640,
   readAsUser: 641,

@@ -2,21 +2,25 @@
  * Carries a message from `PUBLISH` to the subscribers on all replicas, bypassing the log:
  *
  *     PendingMessages ──publish──► leader's Sequencer ──published──► every DeliveryQueue ──► Broker
+ *
+ * While message logging is on, `PendingMessages` writes to the log instead.
  */
-import type { PubSubMessage } from '../../codec/pubsub-message.ts';
+import type { Published, PubSubMessage } from '../../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { type ReplicaId, sameBallot } from '../../paxos/ballot.ts';
 import { VERSION_TOO_LOW, SINCE } from '../../paxos/cluster-version.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { Broker } from '../../pubsub/broker.ts';
-import { DeliveryQueue, type Recipient } from '../../pubsub/delivery-queue.ts';
+import { DeliveryQueue, precedes, type Recipient } from '../../pubsub/delivery-queue.ts';
+import { LOGGING_UNUSED_MS } from '../../pubsub/limits.ts';
 import type { Peers } from '../../pubsub/peers.ts';
 import { Sequencer } from '../../pubsub/sequencer.ts';
 import type { Outbox } from '../peers/outbox.ts';
 import { PendingMessages } from './pending-messages.ts';
 import type { Readiness } from '../health/readiness.ts';
-import { Failure, type ReplySink } from '../replica-api.ts';
+import { Failure, type ReplicaApi, type ReplySink } from '../replica-api.ts';
 import type { ReplicaOptions } from '../replica-options.ts';
 
 export interface RelayOptions extends Pick<
@@ -26,6 +30,7 @@ export interface RelayOptions extends Pick<
   readonly readiness: Readiness;
   readonly connected: ReadonlySet<ReplicaId>;
   readonly wake: () => void;
+  readonly write: ReplicaApi['write'];
 }
 
 export class MessageRelay {
@@ -39,6 +44,8 @@ export class MessageRelay {
   #sequencer: Sequencer | undefined;
   /** The broker's message count at the end of the last turn. */
   #messagesSeen = 0;
+  /** Since when this replica has been the leader while message logging was on for no subscriber. */
+  #loggingUnusedSinceMs: number | undefined;
 
   constructor(core: Paxos, outbox: Outbox, options: RelayOptions) {
     const { self, applier, clock, memory, readiness, wake } = options;
@@ -54,21 +61,32 @@ export class MessageRelay {
       wake,
     };
     this.broker = new Broker(applier.store, this.#peers, {
+      position: applier,
       isReplaying: () => !readiness.wasCaughtUp,
       delivered: () => this.deliveries.noteMessageFromLog(),
     });
-    const { tracking } = this.broker;
+    const { tracking, logged } = this.broker;
+    logged.history.bytesMax = Math.min(logged.history.bytesMax, memory.historyBytes / 2);
     tracking.bytesMax = Math.min(tracking.bytesMax, memory.clientsBytes / 2);
-    this.#pending = new PendingMessages(options.incarnation, this.#peers, this.broker);
+    this.#pending = new PendingMessages(options.incarnation, this.#peers, this.broker, options.write);
     const recipient: Recipient = {
-      deliver: (batch) => {
-        // A client that has subscribed to its own channel gets the reply first.
-        this.#pending.delivered(batch);
-        for (const message of batch.messages) this.broker.deliver(message);
-      },
+      deliver: (batch) => this.#deliver(batch),
       missed: () => this.broker.missedMessages(),
     };
     this.deliveries = new DeliveryQueue(applier, this.#peers, recipient, 2 * memory.logBytes);
+  }
+
+  /** A batch is cancelled if message logging is on at its position. All replicas decide this alike. */
+  #deliver(batch: Published): void {
+    const { logged } = this.broker;
+    if (precedes(batch, logged.unchangedSince)) {
+      this.#pending.dropped(batch);
+      return this.broker.missedMessages();
+    }
+    if (logged.isOn) return this.#pending.cancelled(batch);
+    // A client that has subscribed to its own channel gets the reply first.
+    this.#pending.delivered(batch);
+    for (const message of batch.messages) this.broker.deliver(message);
   }
 
   get #isSupportedByCluster(): boolean {
@@ -140,6 +158,20 @@ export class MessageRelay {
     if (isOpen && leadership?.roomToPropose === true) this.#sequencer?.broadcast(leadership.last);
     this.deliveries.deliverDue();
     this.broker.exchange.work();
+    if (this.broker.logged.isOn) this.#reviewLogging();
+    else this.#loggingUnusedSinceMs = undefined;
+  }
+
+  /** The leader turns message logging off when it is unused. After a failure, it waits and tries again. */
+  #reviewLogging(): void {
+    const { clock, write } = this.#options;
+    const { role, patientMs } = this.#core;
+    this.broker.logged.work(clock.nowMs());
+    const isUnused = role === 'leader' && this.broker.subscriptions.count('gateway', '') === 0;
+    this.#loggingUnusedSinceMs = isUnused ? (this.#loggingUnusedSinceMs ?? patientMs) : undefined;
+    if (patientMs - (this.#loggingUnusedSinceMs ?? patientMs) < LOGGING_UNUSED_MS) return;
+    this.#loggingUnusedSinceMs = undefined;
+    write(INTERNAL.logMessages, ['0'], { settle: () => undefined }, 0);
   }
 
   /**

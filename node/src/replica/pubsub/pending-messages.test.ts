@@ -20,7 +20,9 @@ function published() {
     nowMs: () => clock.nowMs,
     wake: () => undefined,
   };
-  const pending = new PendingMessages(7, peers, new StoreReplica().broker);
+  const pending = new PendingMessages(7, peers, new StoreReplica().broker, () =>
+    assert.fail('a message was logged'),
+  );
   const sink: ReplySink = { settle: (_token, reply) => void replies.push(reply) };
   pending.add({ isSharded: false, channel: 'news', payload: 'hello' }, sink, 0);
   pending.work(FIRST);

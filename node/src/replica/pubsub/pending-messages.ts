@@ -1,16 +1,18 @@
 /**
  * Tracks the messages of this replica's clients from `PUBLISH` until they are delivered here. Only one batch
  * is in flight while the next one fills, so no message overtakes another. A batch goes to a second leader
- * only if the first has declined it (invariant MessagesAtMostOnce).
+ * only if the first has declined it (invariant MessagesAtMostOnce). While message logging is on, the messages
+ * are written to the log instead.
  */
 import { type MessageBatch, messageBytes } from '../../codec/pubsub-message.ts';
+import { publishCodeOf } from '../../kv/commands/pubsub/publish.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { type Ballot, sameBallot } from '../../paxos/ballot.ts';
 import type { Broker } from '../../pubsub/broker.ts';
 import { FRAME_LIST_BYTES, REPEAT_MS } from '../../pubsub/limits.ts';
 import type { Peers } from '../../pubsub/peers.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
-import { Failure, type Outcome, type ReplySink, waitingSinceMs } from '../replica-api.ts';
+import { Failure, type Outcome, type ReplicaApi, type ReplySink, waitingSinceMs } from '../replica-api.ts';
 
 const NO_LEADER = new Failure('notDone', 'timed out waiting for a leader');
 const NO_ANSWER = new Failure('unknown', 'timed out waiting for the leader to confirm the message');
@@ -28,8 +30,11 @@ export class PendingMessages {
   readonly #process: number;
   readonly #peers: Peers;
   readonly #broker: Broker;
+  readonly #write: ReplicaApi['write'];
   /** The requests of the batch in flight come first. */
   readonly #requests: Request[] = [];
+  /** The number of further requests, which are on their way through the log. */
+  #inLog = 0;
   #bytes = 0;
   #number = 0;
   #deliveredBatches = 0;
@@ -38,15 +43,16 @@ export class PendingMessages {
   #sentAtMs: number | undefined;
   #declinedIn: Ballot | undefined;
 
-  constructor(process: number, peers: Peers, broker: Broker) {
+  constructor(process: number, peers: Peers, broker: Broker, write: ReplicaApi['write']) {
     this.#process = process;
     this.#peers = peers;
     this.#broker = broker;
+    this.#write = write;
   }
 
   /** The cost of the unanswered messages, for flow control. */
   get cost(): number {
-    return this.#requests.length + this.#bytes / COST_BYTES;
+    return this.#requests.length + this.#inLog + this.#bytes / COST_BYTES;
   }
 
   /** The number of this replica's batches that have been delivered so far. */
@@ -66,6 +72,8 @@ export class PendingMessages {
     const nowMs = this.#peers.nowMs();
     if (leadership !== undefined) this.#retransmit(leadership, nowMs);
     if (leadership === undefined || this.#inFlight !== undefined || this.#requests.length === 0) return;
+    if (this.#broker.logged.isOn) return this.#writeToLog();
+    if (this.#inLog > 0) return;
     if (this.#declinedIn === undefined || !sameBallot(this.#declinedIn, leadership))
       this.#submit(leadership, nowMs);
   }
@@ -76,8 +84,20 @@ export class PendingMessages {
 
   /** Called when the leader has broadcast the batch, but this replica will not deliver it. */
   missed(batch: BatchId): void {
-    if (!this.#isInFlight(batch) || this.#sentAtMs === undefined) return;
+    if (this.#sentAtMs !== undefined) this.dropped(batch);
+  }
+
+  /** Like `missed`, but also for a batch that has been placed. */
+  dropped(batch: BatchId): void {
+    if (!this.#isInFlight(batch)) return;
     this.#endBatch(0);
+    this.#peers.wake();
+  }
+
+  /** Called when no replica delivers the batch, so that its messages can be sent again. */
+  cancelled(batch: BatchId): void {
+    if (!this.#isInFlight(batch)) return;
+    this.#inFlight = undefined;
     this.#peers.wake();
   }
 
@@ -105,6 +125,18 @@ export class PendingMessages {
 
   #isInFlight({ process, number }: BatchId): boolean {
     return process === this.#process && number === this.#inFlight?.number;
+  }
+
+  #writeToLog(): void {
+    for (const { message, sink, token } of this.#requests.splice(0)) {
+      const settle = (_token: number, outcome: Outcome): void => {
+        this.#inLog -= 1;
+        this.#bytes -= messageBytes(message);
+        sink.settle(token, outcome === 0 ? this.#broker.subscriptions.receivers(message) : outcome);
+      };
+      this.#inLog += 1;
+      this.#write(publishCodeOf(message), [message.channel, message.payload], { settle }, 0);
+    }
   }
 
   #submit(ballot: Ballot, nowMs: number): void {

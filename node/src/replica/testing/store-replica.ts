@@ -42,10 +42,11 @@ export class StoreReplica implements ReplicaApi {
   readonly store = new Store();
   readonly handovers = new Handovers();
   readonly definitions = this.store.state.definitions;
+  readonly #position = { applied: 0, epoch: BALLOT_NONE };
   readonly broker = new Broker(
     this.store,
     { send: () => false, nowMs: () => 0, wake: () => undefined },
-    { isReplaying: () => false, delivered: () => undefined },
+    { position: this.#position, isReplaying: () => false, delivered: () => undefined },
   );
   /** If set, commands get this outcome and are not executed. */
   failure: Outcome | undefined;
@@ -70,6 +71,7 @@ export class StoreReplica implements ReplicaApi {
 
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
     this.writes += 1;
+    this.#position.applied += 1;
     const before = this.beforeWrite;
     this.beforeWrite = undefined;
     before?.();

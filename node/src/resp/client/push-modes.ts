@@ -7,7 +7,7 @@ import type { ErrorReply } from '../../redis/reply.ts';
 import type { Outcome } from '../../replica/replica-api.ts';
 import type { PendingReply } from '../connection/reply-queue.ts';
 
-export type ChannelKind = Exclude<SubscriptionKind, 'redirect'>;
+export type ChannelKind = Exclude<SubscriptionKind, 'redirect' | 'gateway'>;
 
 export interface SubscriberMode {
   readonly bytes: number;

@@ -4,6 +4,7 @@ import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { storeCommand } from '../../scope/store-scope.ts';
 import { EvictionCandidates } from '../../state/eviction-candidates.ts';
+import { setMessageLogging } from '../../state/message-logging.ts';
 import { setSafeQuota } from '../../state/safe-quota.ts';
 import { setScriptMemory } from '../../state/script-memory.ts';
 import { decodeGrowth } from '../../state/space-limits.ts';
@@ -49,6 +50,18 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     flags: ['write'],
     run(store, args) {
       setSafeQuota(store.state, args);
+      return OK;
+    },
+  }),
+  storeCommand({
+    syntax: 'kv.logmessages is-on',
+    summary: 'Set whether all pub/sub messages go through the log',
+    group: 'internal',
+    code: INTERNAL.logMessages,
+    since: 5,
+    flags: ['write'],
+    run(store, [isOn]) {
+      setMessageLogging(store.state.definitions, isOn === '1' ? 'on' : 'off');
       return OK;
     },
   }),

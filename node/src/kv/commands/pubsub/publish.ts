@@ -1,8 +1,8 @@
 /**
- * `PUBLISH` as a logged command. It goes through the log in a transaction, in a script, or when its
- * connection has a write in flight. Each replica delivers the message to its own subscribers. A script gets
- * the number of receivers from the replicated counts. Otherwise the reply in the log is 0, which the
- * connection replaces.
+ * `PUBLISH` as a logged command. It goes through the log in a transaction, in a script, when its
+ * connection has a write in flight, or while message logging is on. Each replica delivers the message to its
+ * own subscribers. A script gets the number of receivers from the replicated counts. Otherwise the reply in
+ * the log is 0, which the connection replaces.
  */
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command, Context } from '../../declaration/command.ts';
@@ -40,6 +40,10 @@ export const PUBLISH_COMMANDS: readonly Command[] = [
 
 export function isPublish(code: number): boolean {
   return code === PUBLISH || code === SPUBLISH;
+}
+
+export function publishCodeOf({ isSharded }: ChannelMessage): number {
+  return isSharded ? SPUBLISH : PUBLISH;
 }
 
 /** The number of arguments must have been checked. */

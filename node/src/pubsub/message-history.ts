@@ -1,0 +1,106 @@
+/** The most recent messages of the log, from which a subscriber can continue at this replica. */
+import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
+import type { Slot } from '../paxos/ballot.ts';
+import { ENTRY_BYTES, HISTORY_BYTES_MAX } from './limits.ts';
+
+/** The point in the log after the first `count` messages of `slot`. It means the same on all replicas. */
+export interface MessagePosition {
+  readonly slot: Slot;
+  readonly count: number;
+}
+
+export interface RecordedMessage extends ChannelMessage {
+  /** The position directly after the message. */
+  readonly position: MessagePosition;
+}
+
+export class MessageHistory {
+  bytesMax = HISTORY_BYTES_MAX;
+  /** The entries before `#first` have been dropped. */
+  #messages: (RecordedMessage | undefined)[] = [];
+  #first = 0;
+  #bytes = 0;
+  #recordedBytes = 0;
+  /** Every message between these two positions is kept. */
+  #start: MessagePosition = { slot: 0, count: 0 };
+  #end = this.#start;
+
+  get end(): MessagePosition {
+    return this.#end;
+  }
+
+  /** The total size of all messages so far, including the dropped ones. */
+  get recordedBytes(): number {
+    return this.#recordedBytes;
+  }
+
+  /** Notes that all slots before this one have been applied. */
+  reach(slot: Slot): void {
+    if (slot > this.#end.slot) this.#end = { slot, count: 0 };
+  }
+
+  record(slot: Slot, message: ChannelMessage): void {
+    const bytes = bytesOf(message);
+    this.#recordedBytes += bytes;
+    if (bytes > this.bytesMax) return this.recordGap(slot);
+    const { isSharded, channel, payload } = message;
+    this.#step(slot);
+    this.#messages.push({
+      isSharded,
+      channel: copyOf(channel),
+      payload: copyOf(payload),
+      position: this.#end,
+    });
+    this.#bytes += bytes;
+    while (this.#bytes > this.bytesMax) this.#dropOldest();
+  }
+
+  /** A gap takes the position of one message, and no subscriber can continue across it. */
+  recordGap(slot: Slot): void {
+    this.#step(slot);
+    this.clear();
+  }
+
+  clear(): void {
+    this.#messages = [];
+    this.#first = this.#bytes = 0;
+    this.#start = this.#end;
+  }
+
+  /** Returns all messages after the position, or undefined if this replica does not know them all. */
+  after(position: MessagePosition): RecordedMessage[] | undefined {
+    if (isBefore(position, this.#start) || isBefore(this.#end, position)) return undefined;
+    const last = this.#messages.findLastIndex(
+      (each) => each === undefined || !isBefore(position, each.position),
+    );
+    return this.#messages.slice(last + 1) as RecordedMessage[];
+  }
+
+  #step(slot: Slot): void {
+    this.#end = { slot, count: slot === this.#end.slot ? this.#end.count + 1 : 1 };
+  }
+
+  #dropOldest(): void {
+    const oldest = this.#messages[this.#first] as RecordedMessage;
+    this.#messages[this.#first] = undefined;
+    this.#first += 1;
+    this.#bytes -= bytesOf(oldest);
+    this.#start = oldest.position;
+    if (2 * this.#first < this.#messages.length) return;
+    this.#messages = this.#messages.slice(this.#first);
+    this.#first = 0;
+  }
+}
+
+function isBefore(left: MessagePosition, right: MessagePosition): boolean {
+  return left.slot < right.slot || (left.slot === right.slot && left.count < right.count);
+}
+
+function bytesOf({ channel, payload }: ChannelMessage): number {
+  return ENTRY_BYTES + channel.length + payload.length;
+}
+
+/** A script may publish a substring, which would keep the whole string in memory. */
+function copyOf(text: string): string {
+  return Buffer.from(text, 'latin1').toString('latin1');
+}
