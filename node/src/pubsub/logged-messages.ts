@@ -15,7 +15,8 @@ import { MessageHistory, type MessagePosition } from './message-history.ts';
 export interface HistoryReader {
   /** Saves the current position, before the previous one leaves the histories of the replicas. */
   advance(): void;
-  loggingEnded(): void;
+  /** Also called when logging ends, because a message could then be lost unnoticed. */
+  missedMessages(): void;
 }
 
 export class LoggedMessages {
@@ -61,7 +62,7 @@ export class LoggedMessages {
     if (isOn === this.#isOn) return;
     this.#set(isOn);
     this.history.recordGap(this.#log.applied);
-    for (const reader of this.readers) reader.loggingEnded();
+    for (const reader of this.readers) reader.missedMessages();
   }
 
   /** Called for each message of the current slot, directly before it is delivered. */

@@ -21,6 +21,11 @@ export interface Bookmark {
   readonly saved: SavedSubscriptions | undefined;
 }
 
+/** Messages can overtake replies, so bookmarks do not always appear in the output in their order. */
+export function laterBookmark(known: Bookmark | undefined, next: Bookmark): Bookmark {
+  return known === undefined || next.number > known.number ? next : known;
+}
+
 /** The subscriptions that match a message: undefined for its channel, and then the patterns. */
 export type Matches = readonly (string | undefined)[];
 
@@ -125,11 +130,6 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   }
 
   missedMessages(): void {
-    this.#output.missedMessages();
-  }
-
-  /** From now on, a message could be lost with a leader, and nobody would notice. */
-  loggingEnded(): void {
     this.#output.missedMessages();
   }
 

@@ -226,13 +226,8 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     observe,
   });
   const pendingReads = new PendingReads(Math.floor(random() * 2 ** 46), readGuard, pendingWrites.costs);
-  const relay = new MessageRelay(core, outbox, {
-    ...options,
-    readiness,
-    connected,
-    wake,
-    write: (code, args, sink, token) => admission.write(code, args, sink, token),
-  });
+  const write: WriteAdmission['write'] = (...request) => admission.write(...request);
+  const relay = new MessageRelay(core, outbox, { ...options, readiness, connected, wake, write });
   const flow = buildFlowControl(options, pendingReads, relay);
   const { quorumLossTimeoutMs } = options;
   const availability = new Availability({
@@ -248,7 +243,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     availability,
     read: (code, args, sink, token) => pendingReads.add(code, args, sink, token, clock.nowMs()),
   });
-  const admission: WriteAdmission = new WriteAdmission({
+  const admission = new WriteAdmission({
     self,
     incarnation,
     clock,

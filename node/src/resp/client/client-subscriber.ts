@@ -2,9 +2,11 @@
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../redis/reply.ts';
-import { ENTRY_BYTES } from '../../pubsub/limits.ts';
+import { ENTRY_BYTES, UNREAD_PUSHES_BYTES_MAX } from '../../pubsub/limits.ts';
+import { type BookmarkedOutput, ResumableSubscriber } from '../../pubsub/resumable-subscriber.ts';
+import { INVALIDATIONS } from '../../pubsub/unlogged-channels.ts';
 import type { Subscriber } from '../../pubsub/subscriptions.ts';
-import type { ReplicaApi } from '../../replica/replica-api.ts';
+import { Failure, type Outcome, type ReplicaApi } from '../../replica/replica-api.ts';
 import type { Protocol } from '../wire/client-reply.ts';
 import type { ClientHandle } from './client.ts';
 import type { Caller } from '../commands/connection-command.ts';
@@ -13,8 +15,8 @@ import type { ChannelKind, SubscriberMode } from './push-modes.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { StartingSubscriptions } from './starting-subscriptions.ts';
 
-/** In RESP2, invalidations are sent as messages on this channel. */
-const INVALIDATIONS = '__redis__:invalidate';
+const MISSED_MESSAGES =
+  'this replica was behind or cut off, and may have missed messages for this subscriber';
 /** RESP2 cannot distinguish a reply from a message, so a subscriber may send only these commands. */
 const WHILE_SUBSCRIBED = /^([ps]?(un)?subscribe|ping|quit|reset)$/;
 
@@ -55,6 +57,34 @@ export function pushInvalidation(target: ClientHandle, keys: readonly string[] |
     target.push(encodePush(['message', INVALIDATIONS, keys], protocol));
 }
 
+/** A disconnect is the only way for a client to learn that it lost messages. */
+function closeAfterGap(connection: ClientHandle): void {
+  const { subscriber, resumableSubscriber } = connection.client;
+  const isResumable = resumableSubscriber?.bookmark.isResumable === true;
+  if (subscriber?.isSubscribed !== true) return;
+  subscriber.end();
+  // Another replica may have the messages. If it does not, it closes the connection.
+  if (isResumable) connection.interrupt(MISSED_MESSAGES);
+  else connection.cut('missed-messages', MISSED_MESSAGES);
+}
+
+function bookmarkedOutput(connection: ClientHandle): BookmarkedOutput {
+  return {
+    send: (message, matches, bookmark) => {
+      let text = '';
+      for (const pattern of matches) {
+        // Beyond the limit, `push` closes the connection.
+        if (text.length <= UNREAD_PUSHES_BYTES_MAX)
+          text += encodeMessage(message, pattern, connection.client.protocol);
+      }
+      connection.push(text, bookmark);
+    },
+    sendBookmark: (bookmark) => connection.push('', bookmark),
+    invalidate: (keys) => pushInvalidation(connection, keys),
+    missedMessages: () => closeAfterGap(connection),
+  };
+}
+
 class ClientSubscriber implements Subscriber, SubscriberMode {
   /** The approximate memory usage of the subscriptions. */
   bytes = 0;
@@ -74,6 +104,9 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     this.#connection = connection;
     this.#replica = replica;
     this.#starting = startingSubscriptions;
+    const { client } = connection;
+    if (client.isBehindGateway)
+      client.resumableSubscriber ??= new ResumableSubscriber(replica.broker, bookmarkedOutput(connection));
   }
 
   get isSubscribed(): boolean {
@@ -111,18 +144,25 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
    * messages, which the client may already have received from another replica. If the read fails, the
    * subscription starts anyway, because reconnecting clients do not retry a refused `SUBSCRIBE`. If this
    * returns false, call it again after `resume` has been called.
+   *
+   * Behind a gateway, a write that turns message logging on replaces the read if needed, and the gateway
+   * repeats the request after a failure.
    */
   hasCaughtUp(arrivedMs: number, resume: () => void): boolean {
     if (this.#catchUp === 'none' && arrivedMs > this.#coveredMs) {
       this.#catchUp = 'inFlight';
       this.#coveredMs = arrivedMs;
       const resumePublishers = this.#starting.begin(arrivedMs);
-      const settle = (): void => {
+      const { isBehindGateway } = this.#connection.client;
+      const settle = (_token: number, outcome: Outcome): void => {
+        if (isBehindGateway && outcome instanceof Failure) this.#connection.interrupt(outcome.reason);
         this.#catchUp = 'done';
         resume();
         resumePublishers();
       };
-      this.#replica.read(INTERNAL.watch, [''], { settle }, 0);
+      if (isBehindGateway && !this.#replica.broker.logged.isOn)
+        this.#replica.write(INTERNAL.logMessages, ['1'], { settle }, 0);
+      else this.#replica.read(INTERNAL.watch, [''], { settle }, 0);
     }
     if (this.isCatchingUp) return false;
     this.#catchUp = 'none';
@@ -156,20 +196,15 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     pushInvalidation(this.#connection, keys);
   }
 
-  /**
-   * Closes the connection, because a disconnect is the only way for a client to learn that it lost messages.
-   */
   missedMessages(): void {
-    this.end();
-    this.#connection.cut(
-      'missed-messages',
-      'this replica was behind or cut off, and may have missed messages for this subscriber',
-    );
+    closeAfterGap(this.#connection);
   }
 
   #updateBroker(change: 'subscribe' | 'unsubscribe', kind: ChannelKind, name: string): void {
     const { broker } = this.#replica;
-    broker[change](kind, name, this);
+    const { resumableSubscriber } = this.#connection.client;
+    if (resumableSubscriber === undefined) broker[change](kind, name, this);
+    else resumableSubscriber[change](kind, name);
     if (kind === 'channel' && name === INVALIDATIONS)
       broker[change]('redirect', String(this.#connection.client.id), this);
   }

@@ -1,4 +1,5 @@
 /** What the server knows about one client: its name, its addresses, and the modes that it has switched on. */
+import type { Bookmark, ResumableSubscriber } from '../../pubsub/resumable-subscriber.ts';
 import type { ClientLogin } from '../../auth/passwords.ts';
 import { ANONYMOUS } from '../../kv/acl/users.ts';
 import type { CutReason } from '../../events/replica-events.ts';
@@ -39,6 +40,9 @@ export class Client {
   login: ClientLogin = ANONYMOUS;
   /** Kept only for a resumable connection, which authenticates again after each move. */
   password: string | undefined;
+  isBehindGateway = false;
+  /** Unlike `subscriber`, it survives `RESET`, whose reply needs a bookmark too. */
+  resumableSubscriber: ResumableSubscriber | undefined;
   lastCommand = '';
   /** Wall clock. */
   lastRequestAtMs: number;
@@ -99,7 +103,7 @@ export interface ClientHandle {
    */
   unblock(reply: Reply): boolean;
   /** Sends an encoded push. A client that leaves too many pushes unread is disconnected. */
-  push(encoded: string): void;
+  push(encoded: string, bookmark?: Bookmark): void;
   /** Closes the connection at once. */
   kill(): void;
   /** Called after `kill`. Calls back when no gateway can resume the connection, or when that has failed. */

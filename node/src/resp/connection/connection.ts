@@ -8,6 +8,7 @@
  *     (replica)      executes the command and settles it with the `Responder`, which fills the slot
  *     OutputBuffer   encodes the next replies, and writes them to the socket once per turn
  */
+import type { Bookmark } from '../../pubsub/resumable-subscriber.ts';
 import type { CutReason } from '../../events/replica-events.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../pubsub/limits.ts';
@@ -177,9 +178,9 @@ export class Connection implements DispatcherOwner, TransportListener {
     this.kill();
   }
 
-  push(encoded: string): void {
+  push(encoded: string, bookmark?: Bookmark): void {
     if (this.#closed || this.#transport.isOutputEnded) return;
-    this.#replies.push(encoded);
+    this.#replies.push(encoded, bookmark);
     if (this.#replies.pushBytes <= UNREAD_PUSHES_BYTES_MAX) return this.workLater();
     this.cut(
       'slow-subscriber',

@@ -4,6 +4,7 @@
  * idle connection is cheap.
  */
 import assert from 'node:assert/strict';
+import type { Bookmark } from '../../pubsub/resumable-subscriber.ts';
 import { memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
 import type { ClientReply, CommandResult, Protocol } from '../wire/client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
@@ -39,8 +40,9 @@ export interface EncodingListener {
   /**
    * Called when `bytes` of output have been encoded. The last complete reply or push in them ends after
    * `completeBytes`, which is −1 if there is none. `position` is that of the last complete reply, or 0.
+   * `bookmark` is the latest one among the complete replies and pushes.
    */
-  encoded(bytes: number, completeBytes: number, position: number): void;
+  encoded(bytes: number, completeBytes: number, position: number, bookmark: Bookmark | undefined): void;
 }
 
 /** Writes whose reply holds values, whatever their arguments. */
@@ -84,6 +86,8 @@ export class PendingReply {
   token = 0;
   /** The offset of the request's end in the input of a resumable connection, and otherwise 0. */
   position = 0;
+  /** Set if the client is a subscriber behind a gateway. */
+  bookmark: Bookmark | undefined = undefined;
   name = '';
   /** These three fields make the request a `Call`. The arguments are dropped when the request is settled. */
   command = '';
@@ -319,7 +323,7 @@ export class ReplyQueue {
   /**
    * Adds a push. It is sent after the replies that are ready now, and before those that are still in flight.
    */
-  push(encoded: string): void {
+  push(encoded: string, bookmark?: Bookmark): void {
     let ahead = this.#repliesAheadOfPushes;
     while (ahead < this.#length && this.#ring[(this.#first + ahead) & (this.#ring.length - 1)]?.done === true)
       ahead += 1;
@@ -334,6 +338,7 @@ export class ReplyQueue {
       this.#pushes.push(last);
     }
     (last.value as Pushes).encoded += encoded;
+    if (bookmark !== undefined) last.bookmark = bookmark;
     last.valueBytes += encoded.length;
     this.#pushBytes += encoded.length;
     // A concatenated string takes several times its length in memory until it is flattened.
@@ -348,7 +353,7 @@ export class ReplyQueue {
   }
 
   get isPushNext(): boolean {
-    return this.#pushBytes > 0 && this.#pushes[0]?.token === this.#first;
+    return this.#pushes.length > 0 && this.#pushes[0]?.token === this.#first;
   }
 
   /** Returns what is sent next: pushes, or the oldest request if its reply is known. */
@@ -373,6 +378,7 @@ export class ReplyQueue {
     reply.valueBytes = 0;
     reply.stream?.close();
     reply.stream = undefined;
+    reply.bookmark = undefined;
     reply.finish = undefined;
     this.#first = (this.#first + 1) & TOKEN_MASK;
     this.#length -= 1;

@@ -1,6 +1,7 @@
 /**
  * Encodes the replies that are next in the queue, in order, and no more of them than the socket has room for.
  */
+import { type Bookmark, laterBookmark } from '../../pubsub/resumable-subscriber.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { Failure } from '../../replica/replica-api.ts';
@@ -25,6 +26,7 @@ export function takeReplies(
   let text = '';
   let completeBytes = -1;
   let position = 0;
+  let bookmark: Bookmark | undefined;
   let reply = replies.ready();
   while (reply !== undefined && text.length < room) {
     if (!reply.silent) {
@@ -39,10 +41,11 @@ export function takeReplies(
     if (observer !== undefined && reply.name !== '') observeDone(observer, reply, nowMs);
     completeBytes = text.length;
     position = Math.max(position, reply.position);
+    if (reply.bookmark !== undefined) bookmark = laterBookmark(bookmark, reply.bookmark);
     replies.shift();
     reply = replies.ready();
   }
-  replies.encodingListener?.encoded(text.length, completeBytes, position);
+  replies.encodingListener?.encoded(text.length, completeBytes, position, bookmark);
   return text;
 }
 

@@ -101,6 +101,7 @@ export class Responder implements ReplySink {
     // A gateway repeats the request instead of passing the failure on.
     if (this.#resumable !== undefined && value instanceof Failure)
       this.#resumable.holder.detach(value.reason);
+    this.#resumable?.settling(reply);
     replies.settle(reply, value);
     if (replies.unsettled === 0) wait.resume('outcome');
   }

@@ -3,6 +3,7 @@
  * confirmed. Dispatching runs ahead of encoding, and encoding may run ahead of writing, so each checkpoint
  * carries the state as of its own position.
  */
+import { type Bookmark, laterBookmark } from '../../pubsub/resumable-subscriber.ts';
 import { PAYLOAD_BYTES_MAX, STATE_BYTES_MAX } from '../../gateway-protocol/limits.ts';
 import type { GatewayStream } from '../gateway/gateway-stream.ts';
 import { type Choice, type ConnectionState, encodeState, isPinned } from './connection-state.ts';
@@ -35,9 +36,14 @@ export class CheckpointWriter {
   /** The change that is in effect at `#answered`, and the later ones. */
   #current: StateChange;
   readonly #changes: StateChange[] = [];
+  #bookmark: Bookmark | undefined;
   #choices: readonly Choice[] = [];
   /** The offsets in the output at which a reply ends, and which have not been written yet. */
-  readonly #boundaries: { readonly offset: number; readonly position: number }[] = [];
+  readonly #boundaries: {
+    readonly offset: number;
+    readonly position: number;
+    readonly bookmark: Bookmark | undefined;
+  }[] = [];
   readonly #unconfirmed: { readonly number: number; readonly answered: number }[] = [];
   #answered: number;
   #encodedBytes = 0;
@@ -85,9 +91,16 @@ export class CheckpointWriter {
     this.#isDue = this.#isStateStale = true;
   }
 
+  /** Notes that the output has reached a subscriber's bookmark. */
+  passBookmark(bookmark: Bookmark): void {
+    this.#bookmark = laterBookmark(this.#bookmark, bookmark);
+    this.#isStateStale = true;
+  }
+
   /** See `EncodingListener`. */
-  encoded(bytes: number, completeBytes: number, position: number): void {
-    if (completeBytes >= 0) this.#boundaries.push({ offset: this.#encodedBytes + completeBytes, position });
+  encoded(bytes: number, completeBytes: number, position: number, bookmark: Bookmark | undefined): void {
+    if (completeBytes >= 0)
+      this.#boundaries.push({ offset: this.#encodedBytes + completeBytes, position, bookmark });
     this.#encodedBytes += bytes;
   }
 
@@ -124,6 +137,7 @@ export class CheckpointWriter {
     while (boundaries[0] !== undefined && boundaries[0].offset <= this.#writtenBytes) {
       offset = boundaries[0].offset;
       this.#answered = Math.max(this.#answered, boundaries[0].position);
+      if (boundaries[0].bookmark !== undefined) this.passBookmark(boundaries[0].bookmark);
       boundaries.shift();
     }
     return offset;
@@ -134,7 +148,11 @@ export class CheckpointWriter {
     const changedText = this.#updateState();
     const { state, transactionStart: replayFrom = answered } = this.#current;
     const fits = this.#stateText.length <= STATE_BYTES_MAX;
-    const isResumable = fits && state.isResumable && this.#source.isResumableAt(answered, replayFrom);
+    const isResumable =
+      fits &&
+      state.isResumable &&
+      this.#bookmark?.isResumable !== false &&
+      this.#source.isResumableAt(answered, replayFrom);
     const announces = this.#announcement === Number.POSITIVE_INFINITY;
     const number = this.#stream.checkpoint({
       answered,
@@ -143,7 +161,7 @@ export class CheckpointWriter {
       // A long reply may take much of the memory for kept replies.
       wantsConfirmation: announces || offset - this.#checkpointedBytes > PAYLOAD_BYTES_MAX,
       isBlocked: this.#source.isBlockedAfter(answered),
-      isPinned: !isResumable || isPinned(state),
+      isPinned: !isResumable || isPinned(state) || this.#bookmark?.saved !== undefined,
       isResumable,
     });
     if (announces) this.#announcement = number;
@@ -166,7 +184,8 @@ export class CheckpointWriter {
     this.#choices = this.#choices.filter(([position]) => position > this.#answered);
     const { state } = this.#current;
     const hasSession = state.user === this.#source.sessionUser;
-    const text = encodeState({ ...state, hasSession, choices: this.#choices });
+    const subscriptions = this.#bookmark?.saved ?? null;
+    const text = encodeState({ ...state, hasSession, choices: this.#choices, subscriptions });
     if (text === this.#stateText) return undefined;
     this.#stateText = text;
     return text;

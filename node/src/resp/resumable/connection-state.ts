@@ -3,7 +3,8 @@
  * restoring it grants nothing that the client could not get by sending commands.
  */
 import { usersOf } from '../../kv/acl/users.ts';
-import { OK } from '../../redis/reply.ts';
+import { isSavedSubscriptions, type SavedSubscriptions } from '../../pubsub/saved-subscriptions.ts';
+import { ErrorReply, OK } from '../../redis/reply.ts';
 import type { Client, ReplyMode } from '../client/client.ts';
 import type { TrackingMode } from '../client/push-modes.ts';
 import { refuseName } from '../commands/client-name.ts';
@@ -42,6 +43,7 @@ export interface SavedState extends ConnectionState {
   /** If false, no unanswered request has entered the log. */
   readonly hasSession: boolean;
   readonly choices: readonly Choice[];
+  readonly subscriptions: SavedSubscriptions | null;
 }
 
 export function captureState(client: Client, transaction: Transaction): ConnectionState {
@@ -60,7 +62,7 @@ export function captureState(client: Client, transaction: Transaction): Connecti
     isCachingException: tracking?.isException === true,
     isWatching: transaction.isWatching,
     isTransactionFailed: transaction.isSpoiled,
-    isResumable: client.subscriber?.isSubscribed !== true && client.endMonitor === undefined,
+    isResumable: client.endMonitor === undefined,
   };
 }
 
@@ -83,7 +85,7 @@ export function isPinned({ isWatching, tracking, isResumable }: ConnectionState)
 export function restoreState(
   caller: Caller,
   transaction: Transaction,
-  state: ConnectionState,
+  state: SavedState,
 ): string | undefined {
   const { client } = caller;
   client.protocol = state.protocol;
@@ -99,7 +101,21 @@ export function restoreState(
     !(mayRun(caller, 'select', [database]) && selectAtOnce(caller, database) === OK)
   )
     return `the client can no longer select database ${database}`;
-  return restoreTracking(caller, state);
+  return restoreTracking(caller, state) ?? restoreSubscriptions(caller, state);
+}
+
+const SUBSCRIBE_COMMAND = { channel: 'subscribe', pattern: 'psubscribe', shard: 'ssubscribe' } as const;
+
+function restoreSubscriptions(caller: Caller, { subscriptions }: SavedState): string | undefined {
+  if (subscriptions === null) return undefined;
+  for (const [kind, name] of subscriptions.topics) {
+    const command = SUBSCRIBE_COMMAND[kind];
+    if (!mayRun(caller, command, [name])) return 'the client may no longer subscribe to one of its channels';
+    const reply = commandEntry(command)?.run?.(caller, [name]);
+    if (reply instanceof ErrorReply) return reply.message;
+  }
+  if (caller.client.resumableSubscriber?.replay(subscriptions) === true) return undefined;
+  return 'this replica cannot provide all messages that were published while the subscriber moved';
 }
 
 function restoreTracking(caller: Caller, state: ConnectionState): string | undefined {
@@ -144,6 +160,7 @@ const FIELD_CHECKS: Readonly<Record<keyof SavedState, (value: unknown) => boolea
   isResumable: (value) => value === true,
   hasSession: isBoolean,
   choices: (value) => Array.isArray(value) && value.every(isChoice),
+  subscriptions: (value) => value === null || isSavedSubscriptions(value),
 };
 
 export function encodeState(state: SavedState): string {

@@ -5,6 +5,7 @@
  * the gateway, or is harmless to repeat. See docs/internals/gateway.md.
  */
 import assert from 'node:assert/strict';
+import type { Bookmark } from '../../pubsub/resumable-subscriber.ts';
 import { SESSION_PATTERN } from '../../kv/wrappers/session-command.ts';
 import { Failure, type ReplySink } from '../../replica/replica-api.ts';
 import { type Caller, fullName } from '../commands/connection-command.ts';
@@ -63,6 +64,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
       transactionStart: replayFrom < answered ? replayFrom : undefined,
     };
     this.#writer = new CheckpointWriter(stream, this, this.#latest);
+    caller.client.isBehindGateway = true;
     parts.replies.encodingListener = this;
     parts.wait.begin('resumption');
   }
@@ -73,7 +75,9 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     const { attempt, state } = this.#stream.opening;
     this.#stream.onConfirmed((number) => this.#confirmed(number));
     const saved =
-      state === '' ? { ...this.#latest.state, hasSession: false, choices: [] } : decodeState(state);
+      state === ''
+        ? { ...this.#latest.state, hasSession: false, choices: [], subscriptions: null }
+        : decodeState(state);
     if (typeof saved === 'string') this.holder.end(saved);
     else if (attempt === 1) this.#accept();
     else this.holder.resume(saved, () => this.#restore(saved));
@@ -84,9 +88,9 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     return this.#parts.wait.reason === 'resumption' || this.#opened < this.#executed;
   }
 
-  encoded(bytes: number, completeBytes: number, position: number): void {
+  encoded(bytes: number, completeBytes: number, position: number, bookmark: Bookmark | undefined): void {
     if (this.#hasUncapturedState && position === this.#position) this.#capture();
-    this.#writer.encoded(bytes, completeBytes, position);
+    this.#writer.encoded(bytes, completeBytes, position, bookmark);
   }
 
   write(data: string | Buffer): void {
@@ -151,6 +155,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   opened(reply: PendingReply, handling: Handling): void {
     const position = (reply.position = this.#opened = this.#position);
     if (position <= this.#stream.opening.answered) return this.#rebuildTransaction(reply);
+    if (this.#mayChangeState) reply.bookmark = this.#caller.client.resumableSubscriber?.bookmark;
     this.#hasUncapturedState = this.#mayChangeState || handling === 'refused';
     if (isLogged(reply.route)) {
       if (this.isKept) this.#nextKept += 1;
@@ -162,6 +167,14 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
         : handling !== 'refused';
     if (!isHarmless) this.#barrier = position;
     if (position <= this.#executed && (!isHarmless || this.isKept)) this.holder.end(MISMATCH);
+  }
+
+  /** Called before a reply is queued. A transaction changes subscriptions only now. */
+  settling(reply: PendingReply): void {
+    const { resumableSubscriber } = this.#caller.client;
+    if (resumableSubscriber === undefined || (reply.name !== 'exec' && reply.name !== 'pxkv.once')) return;
+    reply.bookmark = resumableSubscriber.bookmark;
+    this.#parts.replies.keepAheadOfPushes(reply);
   }
 
   /** Sends the current request through the session. See `ReplicaApi.write`. */
@@ -234,6 +247,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     this.#latest = { ...this.#latest, state: { ...saved, user: saved.user ?? this.#latest.state.user } };
     this.#writer.addChange(this.#latest);
     this.#writer.addChoices(saved.choices);
+    this.#writer.passBookmark({ number: 0, isResumable: true, saved: saved.subscriptions ?? undefined });
     if (!saved.hasSession) this.#writer.announce();
     if (this.#stream.opening.blockedMs > 0) this.#blockedAfter = this.#stream.opening.answered;
     const problem = restoreState(this.#caller, this.#parts.transaction, saved);
