@@ -637,6 +637,7 @@ function makeClientServers(
       ...redis,
       mode: 'plain',
       arrange: agreement.arrange,
+      gateways: { sessions: started.replica.sessions, routing: availability },
       listenPort: listenPorts.redisPort,
     }),
     new RespServer({ ...redis, mode: 'cluster', listenPort: listenPorts.clusterPort }),

@@ -78,8 +78,9 @@ export function withRevisions(view: ViewContent, { certain, next }: Revisions): 
     deletions: view.deletions,
     sessions: view.sessions,
     definitions: view.definitions,
-    // Blocked clients and unfinished requests belonged to the old cluster, so they are dropped.
+    // Blocked clients, unfinished requests and resumable connections belonged to the old cluster.
     waits: [],
     uploads: [],
+    gateways: [],
   };
 }

@@ -3,7 +3,7 @@
  * least recently used session first, and is searched linearly.
  */
 import { isGrowthRefusal } from '../../src/kv/error-replies.ts';
-import { ErrorReply, KeyedReply, type Reply, Status } from '../../src/redis/reply.ts';
+import { ErrorReply, KeyedReply, NULL_ARRAY, type Reply, Status } from '../../src/redis/reply.ts';
 import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
 
 interface Session {
@@ -94,8 +94,8 @@ export class NaiveSessions {
  * The length of the text that the real table stores: one character for the type, then the content and its
  * delimiters.
  */
-function textBytes(reply: Reply): number {
-  if (reply === null) return 1;
+export function textBytes(reply: Reply): number {
+  if (reply === null || reply === NULL_ARRAY) return 1;
   if (typeof reply === 'number' || typeof reply === 'bigint') return 2 + String(reply).length;
   if (typeof reply === 'string') return lengthened(reply.length);
   if (reply instanceof Status) return lengthened(reply.text.length);

@@ -8,12 +8,15 @@
  * is an `ErrorReply` with Redis's text.
  */
 import assert from 'node:assert/strict';
+import type { SessionTag } from '../../src/codec/session-tag.ts';
 import { DISK_FULL, OUT_OF_MEMORY, OVER_CEILING } from '../../src/kv/error-replies.ts';
+import { knownCommand } from '../../src/kv/execution/registry.ts';
 import { rulesOf } from '../../src/kv/rules/selection.ts';
 import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../../src/kv/state/session-limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { BIT_COMMANDS, combineBits, digestOf, executeOnBits } from './naive-bits.ts';
+import { FIRST_GATEWAY_CODE, LAST_GATEWAY_CODE, NaiveGateways } from './naive-gateways.ts';
 import { executeOnGroup, GROUP_COMMANDS, keyOfGroupCommand } from './naive-groups.ts';
 import { SET_PAYLOADS, STRING_PAYLOADS } from './naive-payloads.ts';
 import { executeOnHash, HASH_COMMANDS, hashBytes, type NaiveHash, withoutExpired } from './naive-hashes.ts';
@@ -174,6 +177,7 @@ export class NaiveStore {
   readonly scripts = new NaiveScripts();
   readonly uploads = new NaiveUploads();
   readonly eviction = new NaiveEviction();
+  readonly #gateways = new NaiveGateways();
   readonly #sessions: NaiveSessions;
   /** All changes, in order. */
   readonly changes: NaiveChange[] = [];
@@ -229,7 +233,19 @@ export class NaiveStore {
   }
 
   /** Executes a command as it appears in the log, including session commands and transactions. */
-  execute(code: number, args: readonly string[], nowMs: number): Reply {
+  execute(code: number, args: readonly string[], nowMs: number, tag?: SessionTag): Reply {
+    if (code >= BEGIN_UPLOAD_CODE && code <= DROP_UPLOAD_CODE)
+      return this.uploads.execute(code, args, this.scripts.budgetBytes, (...whole) =>
+        this.execute(...whole, nowMs, tag),
+      );
+    if (tag !== undefined)
+      return this.#gateways.request(tag, this.scripts.budgetBytes, {
+        isRead: knownCommand(code).access === 'read',
+        argumentCount: args.length,
+        execute: () => this.execute(code, args, nowMs),
+        putBack: this.#saveState(),
+      });
+    if (code >= FIRST_GATEWAY_CODE && code <= LAST_GATEWAY_CODE) return this.#gateways.execute(code, args);
     const [session = '', sequence, fingerprint = '', inner, ...own] = args;
     if (IN_DATABASE_CODES.includes(code))
       return this.#within(Number(args[0]), () => this.execute(Number(args[1]), args.slice(2), nowMs));
@@ -239,10 +255,6 @@ export class NaiveStore {
       const execute = (): Reply => this.execute(Number(inner), own, nowMs);
       return this.#sessions.once(session, Number(sequence), fingerprint, this.agreedVersion, execute);
     }
-    if (code >= BEGIN_UPLOAD_CODE && code <= DROP_UPLOAD_CODE)
-      return this.uploads.execute(code, args, this.scripts.budgetBytes, (...whole) =>
-        this.execute(...whole, nowMs),
-      );
     if (code !== TRANSACTION_CODE) {
       const command = named(code, args);
       return this.#refuseGrowth([command]) ?? this.perform(command, nowMs);

@@ -11,15 +11,15 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
   {
     name: 'reply of a session not stored',
     file: COMMANDS,
-    replace: 'sessions.replace({ id, sequence, fingerprint, reply: kept }, affordableBytes(store));',
-    by: 'sessions.replace({ id, sequence, fingerprint, reply: undefined });',
+    replace: 'sessions.replace({ id, sequence, fingerprint, reply: kept }, affordableBytes(store))',
+    by: 'sessions.replace({ id, sequence, fingerprint, reply: undefined })',
     why: 'a client whose reply was lost never receives it',
   },
   {
     name: 'sequence of a session not stored',
     file: COMMANDS,
-    replace: 'sessions.replace({ id, sequence, fingerprint, reply: kept }, affordableBytes(store));',
-    by: 'sessions.replace({ ...session, reply: kept }, affordableBytes(store));',
+    replace: 'sessions.replace({ id, sequence, fingerprint, reply: kept }, affordableBytes(store))',
+    by: 'sessions.replace({ ...session, reply: kept }, affordableBytes(store))',
     why: 'a retried request is executed again',
   },
   {

@@ -7,6 +7,7 @@
  *     command  code 1 · arguments 4 · arguments, each length 4 · bytes
  *              a code above 255 is written as 0 · code 2
  *              a code from 221 to 255 is written as `kv.nop`, with the code in decimal before its arguments
+ *              a request of a resumable connection is preceded by its tag (`session-tag.ts`)
  *
  * *Number* is 1 for the first batch of a leadership, 2 for the next. *Expire* 1 first deletes keys whose
  * expiry time the stamp has reached.
@@ -30,6 +31,13 @@ import {
   writeUint32,
   writeUint48,
 } from './bytes.ts';
+import {
+  readSessionTag,
+  SESSION_TAG_BYTES,
+  SESSION_TAG_MARK,
+  type SessionTag,
+  writeSessionTag,
+} from './session-tag.ts';
 import { allocateCommands } from './wal-record.ts';
 
 const BATCH_VERSION = 1;
@@ -108,6 +116,13 @@ export class BundleWriter {
     this.#count += 1;
   }
 
+  /** Must be followed by `add`, whose command it marks. */
+  addTag(tag: SessionTag): void {
+    if (this.#offset + SESSION_TAG_BYTES > this.#target.length) this.#grow(SESSION_TAG_BYTES);
+    writeSessionTag(this.#target, this.#offset, tag);
+    this.#offset += SESSION_TAG_BYTES;
+  }
+
   /** Ends the bundle whose first request has this number, and begins an empty one. */
   seal(firstRequest: number): Uint8Array {
     const target = this.#target;
@@ -167,6 +182,7 @@ export function checkBundle(
   let offset = BUNDLE_HEADER_BYTES;
   let weight = 0;
   for (let command = 0; command < count; command += 1) {
+    offset = afterTag(bundle, offset);
     const codeBytes = codeBytesAt(bundle, offset);
     if (offset + codeBytes + 4 > bundle.length) throw new Corruption('a bundle ends within a command');
     let args = readUint32(bundle, offset + codeBytes);
@@ -191,6 +207,7 @@ export function someCommand(
 ): boolean {
   const args = new ArgumentCursor(bundle);
   for (let offset = BUNDLE_HEADER_BYTES; offset < bundle.length; offset = args.offset) {
+    offset = afterTag(bundle, offset);
     const code = codeAt(bundle, offset);
     args.offset = offset + codeBytesAt(bundle, offset) + 4;
     args.remaining = readUint32(bundle, args.offset - 4);
@@ -252,6 +269,7 @@ export class BatchReader {
   requests = 0;
   code = 0;
   args: string[] = [];
+  sessionTag: SessionTag | undefined;
   readonly #source: Buffer;
   #offset = BATCH_HEADER_BYTES;
   #bundleEnd = BATCH_HEADER_BYTES;
@@ -291,6 +309,7 @@ export class BatchReader {
   nextCommand(): boolean {
     if (this.#offset === this.#bundleEnd) return false;
     const source = this.#source;
+    this.sessionTag = source[this.#offset] === SESSION_TAG_MARK ? this.#readTag() : undefined;
     const codeBytes = codeBytesAt(source, this.#offset);
     this.#requireBytes(codeBytes + 4, this.#bundleEnd);
     this.code = codeAt(source, this.#offset);
@@ -315,6 +334,13 @@ export class BatchReader {
     return true;
   }
 
+  #readTag(): SessionTag {
+    this.#requireBytes(SESSION_TAG_BYTES, this.#bundleEnd);
+    const tag = readSessionTag(this.#source, this.#offset);
+    this.#offset += SESSION_TAG_BYTES;
+    return tag;
+  }
+
   /** Whether commands follow that `likelyKeys` has not looked at. */
   get hasUnseenKeys(): boolean {
     return this.#offset >= this.#lookedTo && this.#offset < this.#source.length;
@@ -336,6 +362,7 @@ export class BatchReader {
         offset += BUNDLE_HEADER_BYTES;
         continue;
       }
+      offset = afterTag(source, offset);
       const keyIndex = keyIndexOf(codeAt(source, offset));
       offset += codeBytesAt(source, offset) + 4;
       const count = readUint32(source, offset - 4);
@@ -357,6 +384,10 @@ export class BatchReader {
   #requireBytes(bytes: number, end: number): void {
     if (this.#offset + bytes > end) throw new Corruption('a batch ends within a command');
   }
+}
+
+function afterTag(bytes: Uint8Array, offset: number): number {
+  return bytes[offset] === SESSION_TAG_MARK ? offset + SESSION_TAG_BYTES : offset;
 }
 
 function codeBytesAt(bytes: Uint8Array, offset: number): number {

@@ -59,6 +59,7 @@ export type NoticeName =
   | 'plaintext-allowed'
   | 'possible-copy'
   | 'quarantine-ended'
+  | 'gateway-expired'
   | 'quarantined'
   | 'read-failed'
   | 'request-refused'

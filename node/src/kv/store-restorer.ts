@@ -8,6 +8,7 @@ import type { StoreHeader } from './database/store-view.ts';
 import type { LocatedRecord, RecordImage } from './heap/key-record.ts';
 import type { WaitPlan } from './keyspace/wait-plan.ts';
 import type { DefinitionImage } from './state/definitions.ts';
+import { type GatewayItem, GatewaysRestorer } from './state/gateway-images.ts';
 import type { SessionImage } from './state/sessions.ts';
 import type { UploadImage } from './state/uploads.ts';
 import type { WaitImage } from './state/waits.ts';
@@ -23,6 +24,7 @@ interface PiecePlace {
 
 export class StoreRestorer {
   readonly store: Store;
+  readonly #gateways: GatewaysRestorer;
   /** The number of elements that records have announced and that have not arrived yet. */
   #elementsMissing = 0;
   #nextPiece: PiecePlace | undefined;
@@ -33,6 +35,7 @@ export class StoreRestorer {
 
   constructor(store: Store) {
     this.store = store;
+    this.#gateways = new GatewaysRestorer(store.state.gateways);
     this.#storage = store.storage;
   }
 
@@ -141,6 +144,10 @@ export class StoreRestorer {
 
   restoreUpload(image: UploadImage): void {
     this.store.state.uploads.restore(image);
+  }
+
+  restoreGatewayItem(item: GatewayItem): void {
+    this.#gateways.restore(item);
   }
 
   /** `keys` is the number of records that the header has announced. */

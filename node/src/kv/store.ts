@@ -24,6 +24,7 @@ import { VIEWS_OPEN_MAX } from './limits.ts';
 import { VersionedState } from './rules/selection.ts';
 import { ScriptEnvironment } from './scope/script-environment.ts';
 import type { StoreRules, StoreScope } from './scope/store-scope.ts';
+import { gatewaysImage } from './state/gateway-images.ts';
 import { SESSION_LIMITS, type SessionLimits } from './state/session-limits.ts';
 import { WorkMeter } from './work/work-meter.ts';
 
@@ -122,6 +123,7 @@ export class Store implements StoreScope {
       waits: state.waits.image(),
       definitions: state.definitions.image(),
       uploads: state.uploads.image(),
+      gateways: gatewaysImage(state.gateways),
     };
     this.#openViews += 1;
     return new StoreView(header, images, databases, () => {

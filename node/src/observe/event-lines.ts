@@ -46,6 +46,7 @@ export const LINE_LEVELS = {
   'peer-unreachable': 'warn',
   'possible-copy': 'warn',
   'quarantine-ended': 'info',
+  'gateway-expired': 'info',
   quarantined: 'warn',
   'read-failed': 'error',
   'request-refused': 'info',

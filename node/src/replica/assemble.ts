@@ -38,6 +38,7 @@ import { ReadGuard } from './reads/read-guard.ts';
 import { StaleReads } from './reads/stale-reads.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import { Replica } from './replica.ts';
+import type { SessionsApi } from './resumable/sessions-api.ts';
 import { TimeKeeper } from './time/time-keeper.ts';
 import type { Turn } from './turn.ts';
 import { Proposer } from './writes/proposer.ts';
@@ -51,6 +52,8 @@ export interface AssembledReplica {
   readonly loop: Pick<Replica, 'tick' | 'retire' | 'close'>;
   /** Receives the requests of clients. */
   readonly clients: ClientService;
+  /** Receives the requests of resumable connections. */
+  readonly sessions: SessionsApi;
   /** Receives the events of the links. */
   readonly router: PeerRouter;
   /** Receives the requests of operators. */
@@ -98,6 +101,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
   return {
     loop,
     clients,
+    sessions: clients.sessions,
     router,
     admin,
     core,

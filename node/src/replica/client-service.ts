@@ -22,6 +22,8 @@ import type { PendingReads } from './reads/pending-reads.ts';
 import type { StaleReads } from './reads/stale-reads.ts';
 import type { Outcome, LimitInputs, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
 import { Failure, waitingSinceMs } from './replica-api.ts';
+import { GatewayExpiry } from './resumable/gateway-expiry.ts';
+import { ResumableSessions } from './resumable/resumable-sessions.ts';
 import type { Clock } from './time/clock.ts';
 import type { TimeKeeper } from './time/time-keeper.ts';
 import type { Turn } from './turn.ts';
@@ -53,6 +55,8 @@ export class ClientService implements ReplicaApi {
   readonly availability: Availability;
   readonly handovers: ReplicaApi['handovers'];
   readonly admission: ReplicaApi['admission'];
+  readonly sessions: ResumableSessions;
+  readonly gatewayExpiry: GatewayExpiry;
   readonly #options: ClientServiceOptions;
   #leaderlessSinceMs: number | undefined;
 
@@ -62,6 +66,14 @@ export class ClientService implements ReplicaApi {
     this.availability = options.availability;
     this.admission = options.flow;
     this.handovers = options.admission.waitingClients.handovers;
+    const { applier, admission, clock, turn, core, flow, observe } = options;
+    this.sessions = new ResumableSessions(applier.store, {
+      requests: this,
+      bookkeeping: admission,
+      nowMs: () => clock.nowMs(),
+      wake: turn.wake,
+    });
+    this.gatewayExpiry = new GatewayExpiry({ host: this.sessions, core, stalls: flow.stalls, observe });
   }
 
   // --- Called by the servers --------------------------------------------------------------------
@@ -156,6 +168,7 @@ export class ClientService implements ReplicaApi {
   /** Wakes or times out the clients that are blocked in commands such as `BLPOP`, and continues uploads. */
   serveBlockedClients(): void {
     const { waitingReads, admission, timeKeeper, clock, core, turn } = this.#options;
+    this.sessions.work();
     if (waitingReads.work({ nowMs: timeKeeper.nowMs, random: 0 })) turn.wake();
     admission.waitingClients.work(clock.nowMs(), core.role === 'leader', core.patientMs);
     admission.uploader.work(clock.nowMs());
@@ -209,6 +222,7 @@ export class ClientService implements ReplicaApi {
 
   /** Moves blocked clients and subscribers to the store of a snapshot that has just been installed. */
   attach(store: Store): void {
+    this.sessions.useStore(store);
     this.#options.admission.waitingClients.attach(store);
     this.#options.waitingReads.attach();
     this.broker.attach(store);
@@ -226,6 +240,7 @@ export class ClientService implements ReplicaApi {
   close(): void {
     this.#options.pendingReads.close(this.#options.lifecycle.refusalReason);
     this.#options.waitingReads.refuseAll(this.#options.lifecycle.refusalReason);
+    this.sessions.close(this.#options.lifecycle.refusalReason);
     this.#options.flow.review();
   }
 }

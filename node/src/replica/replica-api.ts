@@ -84,6 +84,11 @@ export function waitingSinceMs(sink: ReplySink, token: number, nowMs: number): n
   return Math.min(nowMs, sink.sinceMs?.(token) ?? nowMs);
 }
 
+/** Returns when a blocking command times out. A timeout of 0 never ends. */
+export function blockingDeadlineMs(timeoutMs: number, sink: ReplySink, token: number, nowMs: number): number {
+  return timeoutMs === 0 ? Number.POSITIVE_INFINITY : nowMs + timeoutMs - (sink.blockedMs?.(token) ?? 0);
+}
+
 /** The replica as a server sees it. Arguments are latin1 strings, and exclude the command's name. */
 export interface ReplicaApi {
   /**

@@ -70,6 +70,7 @@ export class Replica implements Turn {
     parts.timeKeeper.tick();
     parts.usageExchange.tick();
     parts.clients.retryReads();
+    parts.clients.gatewayExpiry.tick(tickedAtMs);
     parts.drain.review();
     parts.memoryAgreement.review();
     parts.largeScripts.review(clock.nowMs(), parts.snapshots);

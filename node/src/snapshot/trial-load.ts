@@ -10,6 +10,7 @@ import { Corruption, NodeError } from '../../lib/errors.ts';
 import { elementPlaces } from '../kv/collections/collection-value.ts';
 import type { Sequence, SequenceRoot } from '../kv/collections/pages/sequence.ts';
 import type { RecordImage } from '../kv/heap/key-record.ts';
+import type { GatewayItem } from '../kv/state/gateway-images.ts';
 import { StoreRestorer } from '../kv/store-restorer.ts';
 import { Store } from '../kv/store.ts';
 import type { UploadImage } from '../kv/state/uploads.ts';
@@ -103,8 +104,9 @@ class Part extends StoreRestorer {
   readonly #announced = new Map<string, string>();
   /** The sequences of elements, by key. */
   readonly #roots = new Map<string, SequenceRoot[]>();
-  /** A part may begin in the middle of an upload, so these items are not assembled. */
+  /** A part may begin in the middle of an upload or a gateway, so these items are not assembled. */
   readonly #uploads: UploadImage[] = [];
+  readonly #gateways: GatewayItem[] = [];
 
   constructor(kind: number, header: SnapshotHeader) {
     super(new Store());
@@ -142,6 +144,10 @@ class Part extends StoreRestorer {
     this.#uploads.push(image);
   }
 
+  override restoreGatewayItem(item: GatewayItem): void {
+    this.#gateways.push(item);
+  }
+
   readBack(digest: ContentDigest): void {
     if (this.isWithinElement) throw new Corruption('an element lacks its last pieces');
     const { agreedVersion } = this.store.state;
@@ -169,6 +175,7 @@ class Part extends StoreRestorer {
       waits,
       definitions,
       uploads: this.#uploads,
+      gateways: this.#gateways,
       otherDatabases: [],
       next: () => {
         const image = view.next();

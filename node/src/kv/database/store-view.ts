@@ -7,6 +7,7 @@ import type { SequenceRoot } from '../collections/pages/sequence.ts';
 import type { RecordImage } from '../heap/key-record.ts';
 import type { DefinitionImage } from '../state/definitions.ts';
 import type { DigestState } from '../state/digest.ts';
+import type { GatewayItem } from '../state/gateway-images.ts';
 import type { SessionImage } from '../state/sessions.ts';
 import type { GrowthBounds } from '../state/space-limits.ts';
 import type { UploadImage } from '../state/uploads.ts';
@@ -35,6 +36,7 @@ interface StateImages {
   readonly waits: readonly WaitImage[];
   readonly definitions: readonly DefinitionImage[];
   readonly uploads: Iterable<UploadImage>;
+  readonly gateways: Iterable<GatewayItem>;
 }
 
 /** The part of a view that a snapshot writer reads. Its own records are those of database 0. */
@@ -51,6 +53,7 @@ export class StoreView implements ViewContent {
   readonly waits: readonly WaitImage[];
   readonly definitions: readonly DefinitionImage[];
   readonly uploads: Iterable<UploadImage>;
+  readonly gateways: Iterable<GatewayItem>;
   readonly otherDatabases: readonly DatabaseView[];
   readonly #first: DatabaseView;
   #onClose: (() => void) | undefined;
@@ -62,6 +65,7 @@ export class StoreView implements ViewContent {
     this.waits = images.waits;
     this.definitions = images.definitions;
     this.uploads = images.uploads;
+    this.gateways = images.gateways;
     this.#first = new DatabaseView(databases.open(0).storage, header.revision);
     this.otherDatabases = databases.all
       .filter(({ storage }) => storage.index > 0 && (storage.records.size > 0 || storage.replacedAt > 0))

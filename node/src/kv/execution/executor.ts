@@ -1,5 +1,7 @@
 /** Executes commands: it checks them, gives each the scope that it has declared, and pauses long ones. */
-import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { SessionTag } from '../../codec/session-tag.ts';
+import { ErrorReply, type Reply } from '../../redis/reply.ts';
+import { UPLOAD_LOST } from '../commands/internal/uploads.ts';
 import type { Effects } from '../database/changes/effects.ts';
 import type { DatabaseStorage } from '../database/storage.ts';
 import { argumentWork, type Command, type Context, refuseArguments } from '../declaration/command.ts';
@@ -19,6 +21,7 @@ import { clientCommand, isWrapper } from '../wrappers/wrapped-commands.ts';
 import { PausedRead, PausedWrite } from './paused-command.ts';
 import { knownCommand } from './registry.ts';
 import { textBytes } from '../work/reply-size.ts';
+import { sessionFor, SessionRequest, UNKEPT_READ } from './session-request.ts';
 
 interface ExecutorScope extends StoreScope {
   readonly storage: DatabaseStorage;
@@ -32,6 +35,8 @@ export class Executor implements NestedExecutor {
   readonly #store: ExecutorScope;
   /** The temporary memory of all paused reads. */
   #pausedBytes = 0;
+  /** Set until the end of a request of a resumable connection. */
+  #request: SessionRequest | undefined;
 
   constructor(store: ExecutorScope) {
     this.#store = store;
@@ -50,16 +55,12 @@ export class Executor implements NestedExecutor {
    */
   execute(code: number, args: readonly string[], context: Context): Reply {
     const begun = this.begin(code, args, context);
-    if (begun instanceof PausedRead) return begun.atOnce();
-    if (!(begun instanceof PausedWrite)) return begun;
-    let reply = begun.step();
-    while (reply === undefined) reply = begun.step();
-    return reply;
+    return begun instanceof PausedRead || begun instanceof PausedWrite ? begun.atOnce() : begun;
   }
 
   /** Like `execute`, but returns a long command before its first step. */
   begin(code: number, args: readonly string[], context: Context): Begun {
-    const { state, rules, work, effects, scripts, admission } = this.#store;
+    const { state, rules, work, effects, scripts } = this.#store;
     const command = knownCommand(code);
     work.charge(1);
     if (effects.recordsKeys) effects.dropReads();
@@ -72,17 +73,72 @@ export class Executor implements NestedExecutor {
       const uploaded = state.uploads.take(args[0] as string, decodeUploaded);
       if (uploaded !== undefined) return this.begin(Number(args[1]), uploaded, context);
     }
-    state.beginChange();
-    scripts.patternReceivers = undefined;
+    const reply = this.#performWrite(command, args, context, true);
+    return reply instanceof PausedWrite ? reply : this.#endWrite(reply as Reply);
+  }
+
+  /**
+   * Like `begin`, for a request of a resumable connection. Every replica executes it, even if it is a read.
+   */
+  beginInSession(
+    tag: SessionTag,
+    code: number,
+    args: readonly string[],
+    context: Context,
+  ): Reply | PausedWrite {
+    const store = this.#store;
+    store.work.charge(1);
+    if (store.effects.recordsKeys) store.effects.dropReads();
+    if (code === INTERNAL.runUpload) {
+      const uploaded = store.state.uploads.take(args[0] as string, decodeUploaded);
+      if (uploaded === undefined) return this.#endWrite(UPLOAD_LOST);
+      return this.beginInSession(tag, Number(args[1]), uploaded, context);
+    }
+    const session = sessionFor(store, tag);
+    if (session instanceof ErrorReply) return this.#endWrite(session);
+    const command = knownCommand(code);
+    const request = new SessionRequest(store, session, tag.position, command, args);
+    this.#request = request;
+    store.scripts.isReading = false;
+    const reply =
+      request.begin() ??
+      refuseArguments(command, args, store.rules) ??
+      this.#performRequest(command, request, context);
+    if (!(reply instanceof PausedWrite)) return this.#endWrite(reply as Reply);
+    // A paused write has no journal, and those of the read-only scripts between its steps must not be held.
+    store.units.commit();
+    return reply;
+  }
+
+  #performRequest(command: Command, { kind, args }: SessionRequest, context: Context): Begun {
+    if (kind === 'taking')
+      return this.#store.units.runReversibly(
+        () => this.#performWrite(command, args, context, false) as Reply,
+      );
+    if (kind !== 'read') return this.#performWrite(command, args, context, true);
+    this.#beginChange();
+    // The server checks the permissions for a read when it has the reply.
+    return this.#perform(command, args, context, true);
+  }
+
+  #beginChange(): void {
+    this.#store.state.beginChange();
+    this.#store.scripts.patternReceivers = undefined;
+  }
+
+  #performWrite(command: Command, args: readonly string[], context: Context, mayPause: boolean): Begun {
+    const { admission } = this.#store;
+    const { code } = command;
+    this.#beginChange();
     // A session checks the growth of its command itself, once it knows that the request is not a repetition.
     const growthRefusal = code === INTERNAL.once ? undefined : admission.refuseGrowth(code, args);
-    const reply =
+    return (
       admission.refuseAccess(code, args) ??
       growthRefusal ??
       (code === INTERNAL.asUser
-        ? this.#performAsUser(command, args, context)
-        : this.#perform(command, args, context, true));
-    return reply instanceof PausedWrite ? reply : this.#endWrite(reply as Reply);
+        ? this.#performAsUser(command, args, context, mayPause)
+        : this.#perform(command, args, context, mayPause))
+    );
   }
 
   /** Like `begin`, for a command that is known to be a read. */
@@ -117,7 +173,8 @@ export class Executor implements NestedExecutor {
           ? command.walk(store.keyspace, args)
           : command.execute(scope, args, context);
       if (reply instanceof LongWork) {
-        const refusal = this.#refuseMemory(reply);
+        const isLongRead = mayPause && this.#request?.kind === 'read' && reply.cost > STEP_COST;
+        const refusal = isLongRead ? UNKEPT_READ : this.#refuseMemory(reply);
         if (refusal === undefined && mayPause && this.#shouldPause(command, reply))
           return this.#pause(command, args, reply);
         reply = this.#finish(reply, refusal);
@@ -146,13 +203,15 @@ export class Executor implements NestedExecutor {
   /**
    * Only scripts need their user after admission. Other commands are unwrapped, so that long ones can pause.
    */
-  #performAsUser(outer: Command, outerArgs: readonly string[], context: Context): Begun {
+  #performAsUser(outer: Command, outerArgs: readonly string[], context: Context, mayPause: boolean): Begun {
     const { code, args } = decodeAsUser(outerArgs);
     const innerCode = codeInDatabase(code, args);
     if (runsScript(innerCode) || innerCode === INTERNAL.exec || innerCode === INTERNAL.once)
       return this.#perform(outer, outerArgs, context, false);
     const command = knownCommand(code);
-    return refuseArguments(command, args, this.#store.rules) ?? this.#perform(command, args, context, true);
+    return (
+      refuseArguments(command, args, this.#store.rules) ?? this.#perform(command, args, context, mayPause)
+    );
   }
 
   /** A new collection counts against the memory budget only as far as there is no room for it. */
@@ -218,8 +277,11 @@ export class Executor implements NestedExecutor {
     effects.add({ kind: 'command', database, code: command.code, spelling, args, reply: kept }, bytes);
   }
 
-  #endWrite(reply: Reply): Reply {
+  #endWrite(result: Reply): Reply {
     const { databases, state, effects } = this.#store;
+    const request = this.#request;
+    this.#request = undefined;
+    const reply = request === undefined ? result : request.finish(result);
     effects.keep();
     state.waits.offer(databases);
     state.digest.mixReply(reply);

@@ -96,6 +96,13 @@ export class PausedWrite {
     history.hideChanges(revision);
   }
 
+  /** Finishes the write for a caller that cannot take steps. */
+  atOnce(): Reply {
+    let reply = this.step();
+    while (reply === undefined) reply = this.step();
+    return reply;
+  }
+
   /** Returns the reply, or undefined if more steps remain. */
   step(): Reply | undefined {
     const { done, value } = this.#history.at(undefined, () => this.#steps.next());

@@ -7,6 +7,7 @@ import { inDatabaseCommands, SELECT } from '../commands/internal/databases.ts';
 import { ELEMENT_PAGE_COMMANDS } from '../commands/internal/element-pages.ts';
 import { EXEC } from '../commands/internal/exec.ts';
 import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
+import { GATEWAY_COMMANDS } from '../commands/internal/gateways.ts';
 import { HOUSEKEEPING_COMMANDS } from '../commands/internal/housekeeping.ts';
 import { KEY_REVISION_COMMANDS } from '../commands/internal/http-keys.ts';
 import { SCRIPT_SUBCOMMANDS } from '../commands/scripting/scripts.ts';
@@ -48,6 +49,7 @@ const BY_CODE = indexByCode([
   SELECT,
   ...WAIT_COMMANDS,
   ...UPLOAD_COMMANDS,
+  ...GATEWAY_COMMANDS,
 ]);
 
 /**

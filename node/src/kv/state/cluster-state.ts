@@ -3,6 +3,7 @@ import type { Rules } from '../keyspace/keyspace.ts';
 import { Definitions } from './definitions.ts';
 import { Digest } from './digest.ts';
 import type { EvictionCandidates } from './eviction-candidates.ts';
+import { Gateways } from './gateways.ts';
 import type { SessionLimits } from './session-limits.ts';
 import { Sessions } from './sessions.ts';
 import { type GrowthBounds, NO_BOUNDS } from './space-limits.ts';
@@ -27,6 +28,7 @@ export abstract class ClusterState {
   readonly sessions: Sessions;
   readonly waits = new Waits();
   readonly uploads = new Uploads();
+  readonly gateways = new Gateways(this.waits);
   #revision = 0;
   #pendingRevision = 0;
   #createSequence = 0;

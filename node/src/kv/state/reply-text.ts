@@ -24,12 +24,29 @@ import {
 } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 
+const OK_TEXT = '+2:OK';
+/** A long text is copied in parts of this length, because the nodes of its tree take more memory than it. */
+const PART_LENGTH = 16 * 1024;
+/** V8 copies shorter strings when it joins them. */
+const TREE_LENGTH_MIN = 13;
+/** It matches no reply, so V8 does not remember the text as the input of the last match. */
+const NO_REPLY = /^x/;
+
 /**
  * Serializes a reply, or returns undefined if it exceeds `lengthMax`. It never builds much more than that.
  */
 export function replyText(reply: Reply, lengthMax: number): string | undefined {
-  const text = append('', reply, lengthMax);
-  return text.length > lengthMax ? undefined : text;
+  if (reply === OK && OK_TEXT.length <= lengthMax) return OK_TEXT;
+  const writer = new Writer('build', lengthMax);
+  writer.write(reply);
+  return writer.length > lengthMax ? undefined : writer.text;
+}
+
+/** Returns the length of `replyText` without building it. */
+export function replyTextLength(reply: Reply): number {
+  const writer = new Writer('count', Infinity);
+  writer.write(reply);
+  return writer.length;
 }
 
 /** Parses the result of `replyText`. */
@@ -41,39 +58,78 @@ export function replyOfText(text: string): Reply {
 }
 
 /** Stops soon after the limit is passed. */
-function append(text: string, reply: Reply, lengthMax: number): string {
-  if (reply === null) return `${text}_`;
-  if (typeof reply === 'string') return `${text}$${reply.length}:${reply}`;
-  if (typeof reply === 'number') return `${text}#${numberText(reply)};`;
-  if (typeof reply === 'bigint') return `${text}(${reply};`;
-  if (reply instanceof Status) return `${text}+${reply.text.length}:${reply.text}`;
-  if (reply instanceof ErrorReply) return `${text}-${reply.message.length}:${reply.message}`;
-  if (reply instanceof Double) return `${text}${reply.isCoordinate ? '.' : ','}${numberText(reply.value)};`;
-  if (reply instanceof MapReply) return appendPairs(`${text}%`, reply.entries, lengthMax);
-  if (reply instanceof PairsReply) return appendPairs(`${text}&`, reply.entries, lengthMax);
-  if (reply instanceof KeyedReply) return appendPairs(`${text}!`, reply.entries, lengthMax);
-  if (reply instanceof SetReply) return appendElements(`${text}~`, reply.elements, lengthMax);
-  if (reply instanceof NullArray) return `${text}@`;
-  if (reply instanceof Resp3Scalar) return `${text}=${reply.signed.length}:${reply.signed}`;
-  return appendElements(`${text}*`, reply, lengthMax);
+class Writer {
+  length = 0;
+  readonly #lengthMax: number;
+  readonly #mode: 'build' | 'count';
+  #flatParts = '';
+  #tail = '';
+
+  constructor(mode: 'build' | 'count', lengthMax: number) {
+    this.#mode = mode;
+    this.#lengthMax = lengthMax;
+  }
+
+  get text(): string {
+    return this.#flatParts + flattened(this.#tail);
+  }
+
+  write(reply: Reply): void {
+    if (reply === null) this.#add('_');
+    else if (typeof reply === 'string') this.#string('$', reply);
+    else if (typeof reply === 'number') this.#add(`#${numberText(reply)};`);
+    else if (typeof reply === 'bigint') this.#add(`(${reply};`);
+    else if (reply instanceof Status) this.#string('+', reply.text);
+    else if (reply instanceof ErrorReply) this.#string('-', reply.message);
+    else if (reply instanceof Double)
+      this.#add(`${reply.isCoordinate ? '.' : ','}${numberText(reply.value)};`);
+    else if (reply instanceof MapReply) this.#pairs('%', reply.entries);
+    else if (reply instanceof PairsReply) this.#pairs('&', reply.entries);
+    else if (reply instanceof KeyedReply) this.#pairs('!', reply.entries);
+    else if (reply instanceof SetReply) this.#elements('~', reply.elements);
+    else if (reply instanceof NullArray) this.#add('@');
+    else if (reply instanceof Resp3Scalar) this.#string('=', reply.signed);
+    else this.#elements('*', reply);
+  }
+
+  #string(sign: string, text: string): void {
+    this.#add(`${sign}${text.length}:`, text);
+  }
+
+  #pairs(sign: string, entries: readonly (readonly [Reply, Reply])[]): void {
+    this.#add(`${sign}${entries.length}:`);
+    for (const [first, second] of entries) {
+      this.write(first);
+      this.write(second);
+      if (this.length > this.#lengthMax) return;
+    }
+  }
+
+  #elements(sign: string, elements: readonly Reply[]): void {
+    this.#add(`${sign}${elements.length}:`);
+    for (const element of elements) {
+      this.write(element);
+      if (this.length > this.#lengthMax) return;
+    }
+  }
+
+  #add(head: string, body = ''): void {
+    this.length += head.length + body.length;
+    if (this.length > this.#lengthMax || this.#mode === 'count') return;
+    this.#tail += head + body;
+    if (this.#tail.length < PART_LENGTH) return;
+    this.#flatParts += flattened(this.#tail);
+    this.#tail = '';
+  }
 }
 
-function appendPairs(text: string, entries: readonly (readonly [Reply, Reply])[], lengthMax: number): string {
-  let joined = `${text}${entries.length}:`;
-  for (const [first, second] of entries) {
-    joined = append(append(joined, first, lengthMax), second, lengthMax);
-    if (joined.length > lengthMax) break;
-  }
-  return joined;
-}
-
-function appendElements(text: string, elements: readonly Reply[], lengthMax: number): string {
-  let joined = `${text}${elements.length}:`;
-  for (const element of elements) {
-    joined = append(joined, element, lengthMax);
-    if (joined.length > lengthMax) break;
-  }
-  return joined;
+/**
+ * V8 represents a concatenation as a tree, whose leaves may be slices of far longer strings. Searching it
+ * replaces the tree with a copy of the characters.
+ */
+function flattened(text: string): string {
+  if (text.length >= TREE_LENGTH_MIN) NO_REPLY.test(text);
+  return text;
 }
 
 /** Handles negative zero, whose sign `String` would drop. */

@@ -5,15 +5,19 @@
  */
 import { SCRIPT_BUDGET_BYTES_DEFAULT } from '../scripts/limits.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { LIMIT_PREFIX } from './definitions.ts';
+import { LIMIT_PREFIX, settingsReader } from './definitions.ts';
 
 /** This name is written in snapshots, so it must never change. */
 const SETTING = `${LIMIT_PREFIX}script-memory`;
 
+const readBudget = settingsReader((texts): number | undefined => {
+  const text = texts.get(SETTING);
+  return text === undefined ? undefined : Number(text);
+});
+
 /** Returns undefined until the log has set a budget. */
 export function loggedScriptMemory({ definitions }: ClusterState): number | undefined {
-  const text = definitions.get('setting', SETTING);
-  return text === undefined ? undefined : Number(text);
+  return readBudget(definitions);
 }
 
 /** The memory that one script may use. It is the same on every replica. */

@@ -30,6 +30,13 @@ export const INTERNAL = {
   uploadPiece: 231,
   runUpload: 232,
   dropUpload: 233,
+  /** The sessions of resumable connections: see `commands/internal/gateways.ts`. */
+  openConnection: 234,
+  resumeConnection: 235,
+  confirmReplies: 236,
+  endConnection: 237,
+  renewGateway: 238,
+  dropGateway: 239,
   /** Blocked clients. See `waits.ts`. */
   beginWait: 312,
   takeForWait: 313,

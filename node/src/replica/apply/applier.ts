@@ -303,15 +303,15 @@ export class Applier {
         while ((this.#lacksRoom = pending?.lacksRoom(index) === true)) yield* this.#pause(pending, index);
         if (batch.code === INTERNAL.check) this.#checkSlot = slot;
         // A read is in the log only to stay ordered after the writes of its connection. Only the replica that
-        // received it executes it.
-        const isRead = commandByCode(batch.code)?.access === 'read';
+        // received it executes it, unless a session keeps its reply.
+        const isRead = batch.sessionTag === undefined && commandByCode(batch.code)?.access === 'read';
         if (isRead ? pending !== undefined : this.#admits(slot)) {
           context.random = deterministicRandom(slot, index);
           const workBefore = this.#store.work.total;
           const bytesBefore = this.#store.quota.usedBytes;
           let reply = isRead
             ? this.#readGuard.begin(this.#store, batch.code, batch.args, context)
-            : this.#store.executor.begin(batch.code, batch.args, context);
+            : this.#beginWrite(batch);
           if (reply instanceof PausedWrite) reply = yield* this.#complete(reply, pending, index);
           answered = index + 1;
           if (pending !== undefined)
@@ -330,6 +330,13 @@ export class Applier {
       throw error;
     }
     return index;
+  }
+
+  #beginWrite({ sessionTag, code, args }: BatchReader): Reply | PausedRead | PausedWrite {
+    const { executor } = this.#store;
+    return sessionTag === undefined
+      ? executor.begin(code, args, this.#context)
+      : executor.beginInSession(sessionTag, code, args, this.#context);
   }
 
   /** Makes room after the batch's current command. The requests from `index` on have no reply yet. */

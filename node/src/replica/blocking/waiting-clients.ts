@@ -22,7 +22,7 @@ import { type Wait, WAITING, type WaitListener } from '../../kv/state/waits.ts';
 import type { WaitPlan } from '../../kv/keyspace/wait-plan.ts';
 import { Handovers } from './handovers.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
-import { Failure, type Outcome, type ReplySink } from '../replica-api.ts';
+import { blockingDeadlineMs, Failure, type Outcome } from '../replica-api.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
 import { isQuorumFailure } from '../quorum-failures.ts';
 import type { WriteSink } from '../writes/pending-writes.ts';
@@ -41,7 +41,7 @@ interface WaitingClient {
   readonly number: string;
   readonly code: number;
   readonly args: readonly string[];
-  readonly sink: ReplySink;
+  readonly sink: WriteSink;
   readonly token: number;
   readonly deadlineMs: number;
   /** Its position among all blocked clients, or 0 until the log has assigned one. */
@@ -128,14 +128,14 @@ export class WaitingClients implements WaitListener {
     code: number,
     args: readonly string[],
     planned: WaitPlan | ErrorReply,
-    sink: ReplySink,
+    sink: WriteSink,
     token: number,
     nowMs: number,
   ): void {
     if (planned instanceof ErrorReply) return sink.settle(token, planned);
     this.#lastNumber += 1;
     const number = String(this.#lastNumber);
-    const deadlineMs = planned.timeoutMs === 0 ? Number.POSITIVE_INFINITY : nowMs + planned.timeoutMs;
+    const deadlineMs = blockingDeadlineMs(planned.timeoutMs, sink, token, nowMs);
     const client: WaitingClient = {
       number,
       code,
@@ -284,7 +284,8 @@ export class WaitingClients implements WaitListener {
   #sinkFor(client: WaitingClient, done: (outcome: Outcome) => void, awaitsOutcome = false): WriteSink {
     const lacksRoom = (): boolean =>
       this.#isBlocked(client) && client.sink.lacksRoom?.(client.token) === true;
-    return { settle: (_token, outcome) => done(outcome), lacksRoom, awaitsOutcome };
+    const { sessionTag } = client.sink;
+    return { settle: (_token, outcome) => done(outcome), lacksRoom, awaitsOutcome, sessionTag };
   }
 
   #write(code: number, args: readonly string[], done: (outcome: Outcome) => void): void {

@@ -15,7 +15,14 @@ import type { Store } from '../../kv/store.ts';
 import { WAIT_RETRY_MS, WAITING_READS_PER_TURN } from '../limits.ts';
 import { isQuorumFailure } from '../quorum-failures.ts';
 import type { ReadGuard } from '../reads/read-guard.ts';
-import { Failure, handOver, type Outcome, type ReplicaApi, type ReplySink } from '../replica-api.ts';
+import {
+  blockingDeadlineMs,
+  Failure,
+  handOver,
+  type Outcome,
+  type ReplicaApi,
+  type ReplySink,
+} from '../replica-api.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
 
 interface WaitingRead {
@@ -105,8 +112,10 @@ export class WaitingReads {
         if (waiting !== undefined || !blocks) return end(token, outcome);
         const refusal = state === 'new' ? this.#refuseMemory(bytes) : undefined;
         if (refusal !== undefined) return end(token, refusal);
-        if (outcome === NULL_ARRAY) waiting = this.#begin(code, plan, wrapped, token);
-        else this.#retries.push({ code, args, sink: wrapped, token });
+        if (outcome === NULL_ARRAY) {
+          waiting = this.#begin(code, plan, wrapped, token);
+          sink.noteResolved?.(token, waiting.args);
+        } else this.#retries.push({ code, args, sink: wrapped, token });
         if (state === 'blocked') return;
         state = 'blocked';
         this.#bytes += bytes;
@@ -114,6 +123,7 @@ export class WaitingReads {
       },
       takeSteps: (token, read) => state !== 'gone' && sink.takeSteps?.(token, read) === true,
       lacksRoom: (token) => state !== 'gone' && sink.lacksRoom?.(token) === true,
+      blockedMs: (token) => sink.blockedMs?.(token) ?? 0,
       sinceMs: (token) => sink.sinceMs?.(token) ?? Number.POSITIVE_INFINITY,
     };
     return wrapped;
@@ -153,7 +163,7 @@ export class WaitingReads {
 
   /** Blocks a read that found nothing. The store has not changed since that read ran. */
   #begin(code: number, plan: WatchPlan, sink: ReplySink, token: number): WaitingRead {
-    const deadlineMs = plan.timeoutMs === 0 ? Number.POSITIVE_INFINITY : this.#nowMs() + plan.timeoutMs;
+    const deadlineMs = blockingDeadlineMs(plan.timeoutMs, sink, token, this.#nowMs());
     const { database = 0 } = plan;
     const read = {
       code,

@@ -17,6 +17,7 @@ import type { Paxos } from '../../paxos/paxos.ts';
 import type { WriteAheadLog } from '../../storage/write-ahead-log.ts';
 import { SPACE_RETRY_MS } from '../limits.ts';
 import type { Outbox } from '../peers/outbox.ts';
+import { LEADER_DISK_FULL } from '../space-failures.ts';
 import type { PendingWrites } from '../writes/pending-writes.ts';
 import type { LogSpace } from '../writes/proposer.ts';
 import { DISK_HUNG, type DiskWatchdog } from './disk-watchdog.ts';
@@ -70,7 +71,7 @@ export class DiskMonitor implements LogSpace {
     if (!log.full) return;
     // The replica keeps running, and writes that were never proposed can safely be refused as not done.
     if (log.exhausted && this.#core.role === 'leader' && this.#staysFull) {
-      pendingWrites.refuseUnsubmitted("the leader's disk is full");
+      pendingWrites.refuseUnsubmitted(LEADER_DISK_FULL);
     }
     if (nowMs - this.#retriedAtMs < SPACE_RETRY_MS) return;
     this.#retriedAtMs = nowMs;

@@ -19,6 +19,8 @@ export interface Attachment {
    * the same user and an earlier attempt.
    */
   readonly mode: 'open' | 'resume';
+  /** The `id` of the session to resume. */
+  readonly sessionId?: number | undefined;
   /** The gateway has the replies up to this position. */
   readonly answered: number;
 }
@@ -38,6 +40,8 @@ export class SessionLoss {
 }
 
 export interface AttachedSession {
+  /** A positive number that distinguishes it from any other session of the same connection. */
+  readonly id: number;
   readonly clientId: number;
   /** The position of the last request that had been executed at the attachment, or `answered` if higher. */
   readonly executed: number;
@@ -58,7 +62,10 @@ export interface AttachedSession {
   isKept(position: number): boolean;
   /** Reports that the gateway has the replies up to `position`. */
   confirm(position: number): void;
-  /** Ends the session for good, even if it has moved. `done` gets a failure if that is not certain. */
+  /**
+   * Ends the session, even if it has moved. With `done`, the connection is killed, and cannot open another
+   * session either. `done` gets a failure if that is not certain.
+   */
   end(done?: (failure: Failure | undefined) => void): void;
   /** Leaves the session for a resumption. As after `end`, unanswered requests fail. */
   detach(): void;

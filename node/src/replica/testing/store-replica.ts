@@ -18,10 +18,12 @@ import {
   type Staleness,
 } from '../replica-api.ts';
 import { Handovers } from '../blocking/handovers.ts';
-import { PausedRead } from '../../kv/execution/paused-command.ts';
+import { PausedRead, PausedWrite } from '../../kv/execution/paused-command.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import { EvictionProposer } from '../eviction/eviction-proposer.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
+import { ResumableSessions } from '../resumable/resumable-sessions.ts';
+import type { WriteSink } from '../writes/pending-writes.ts';
 
 export const SELF = 0x3f9a00c1d2e4;
 export const OTHER = 0x0000000000aa;
@@ -48,6 +50,12 @@ export class StoreReplica implements ReplicaApi {
     { send: () => false, nowMs: () => 0, wake: () => undefined },
     { position: this.#position, isReplaying: () => false, delivered: () => undefined },
   );
+  readonly sessions: ResumableSessions = new ResumableSessions(this.store, {
+    requests: this,
+    bookkeeping: this,
+    nowMs: () => this.nowMs,
+    wake: () => setImmediate(() => this.sessions.work()),
+  });
   /** If set, commands get this outcome and are not executed. */
   failure: Outcome | undefined;
   statusChanges: Partial<ReplicaStatus> = {};
@@ -177,10 +185,14 @@ export class StoreReplica implements ReplicaApi {
     }
   }
 
-  #execute(code: number, args: readonly string[], sink: ReplySink | undefined, token: number): Outcome {
+  #execute(code: number, args: readonly string[], sink: WriteSink | undefined, token: number): Outcome {
     if (this.failure !== undefined) return this.failure;
     const { executor } = this.store;
     const context = { nowMs: this.nowMs, random: 0 };
+    if (sink?.sessionTag !== undefined) {
+      const begun = executor.beginInSession(sink.sessionTag, code, args, context);
+      return begun instanceof PausedWrite ? begun.atOnce() : begun;
+    }
     if (commandByCode(code)?.access !== 'read') return executor.execute(code, args, context);
     const reply = executor.beginRead(code, args, context);
     return reply instanceof PausedRead ? handOver(reply, sink, token) : reply;

@@ -6,6 +6,7 @@
  */
 import assert from 'node:assert/strict';
 import { BundleWriter } from '../../codec/command-batch.ts';
+import type { SessionTag } from '../../codec/session-tag.ts';
 import { workExpected } from '../../kv/declaration/command.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { codeInDatabase } from '../../kv/wrappers/in-database.ts';
@@ -22,6 +23,8 @@ export interface WriteSink extends ReplySink {
    * If true, a request that a leader may have does not time out. It is answered when its outcome is known.
    */
   readonly awaitsOutcome?: boolean;
+  /** Set for a request of a resumable connection. It marks each command that may produce the reply. */
+  readonly sessionTag?: SessionTag | undefined;
 }
 
 /** A bundle of local writes that has not been applied yet. */
@@ -200,6 +203,7 @@ export class PendingWrites {
     if (this.#writer.count === 0) this.#arrivedAtMs = nowMs;
     if (sinceMs < nowMs) this.#oldestServerWaitMs = Math.min(this.#oldestServerWaitMs, sinceMs);
     this.#sinceMs.push(sinceMs);
+    if (sink.sessionTag !== undefined) this.#writer.addTag(sink.sessionTag);
     this.#writer.add(code, args);
     this.#sinks.push(sink);
     this.#tokens.push(token);

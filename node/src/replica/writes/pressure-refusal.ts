@@ -6,6 +6,7 @@ import { commandByCode, growsData } from '../../kv/execution/registry.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { Failure } from '../replica-api.ts';
+import { REPLICA_LOW_ON_MEMORY } from '../space-failures.ts';
 
 /** The text begins like the Redis error, because some clients match on it. */
 const LOW_ON_MEMORY = new ErrorReply(
@@ -17,5 +18,5 @@ export function pressureRefusal(code: number, args: readonly string[]): ErrorRep
   const command = commandByCode(code);
   if (command === undefined || !growsData(command, args)) return undefined;
   // An earlier attempt may have been executed, and only the log can tell. So the client must try again.
-  return code === INTERNAL.once ? new Failure('notDone', 'this replica is low on memory') : LOW_ON_MEMORY;
+  return code === INTERNAL.once ? new Failure('notDone', REPLICA_LOW_ON_MEMORY) : LOW_ON_MEMORY;
 }

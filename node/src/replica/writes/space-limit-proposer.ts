@@ -14,6 +14,7 @@ import { Failure } from '../replica-api.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Applier } from '../apply/applier.ts';
+import { LEADER_DISK_FULL } from '../space-failures.ts';
 import type { LeaderCommandSource, NextBatch } from './leader-commands.ts';
 
 export class SpaceLimitProposer implements LeaderCommandSource {
@@ -78,9 +79,7 @@ export function growthRefusal(
   if (!diskFull && !isSizeCurrent) return undefined;
   const refusal = store.admission.refuseGrowth(code, args);
   if (refusal === undefined || code !== INTERNAL.once) return refusal;
-  return diskFull && isNewInSession(store, args)
-    ? new Failure('notDone', "the leader's disk is full")
-    : undefined;
+  return diskFull && isNewInSession(store, args) ? new Failure('notDone', LEADER_DISK_FULL) : undefined;
 }
 
 /**

@@ -12,6 +12,7 @@ import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { encodedBytes, piecesOf, requestMemoryBytes } from '../../kv/wrappers/uploaded-request.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { Failure, type Outcome, type ReplicaApi, type ReplySink } from '../replica-api.ts';
+import type { WriteSink } from './pending-writes.ts';
 
 /** Two pieces fill a batch. */
 const PIECE_BYTES = 512 * 1024;
@@ -49,7 +50,7 @@ interface Upload {
   readonly bytes: number;
   readonly memoryBytes: number;
   readonly pieces: Iterator<string, void>;
-  readonly sink: ReplySink;
+  readonly sink: WriteSink;
   readonly token: number;
   isAdmitted: boolean;
   /** When to ask for memory, which also keeps the upload alive. It is infinite while asking. */
@@ -78,7 +79,7 @@ export class Uploader {
     return this.#active.size + this.#queued.length + this.#abandoned.length === 0;
   }
 
-  add(code: number, args: readonly string[], sink: ReplySink, token: number): void {
+  add(code: number, args: readonly string[], sink: WriteSink, token: number): void {
     const { self, incarnation, pieceBytes = PIECE_BYTES } = this.#options;
     this.#lastNumber += 1;
     this.#queued.push({
@@ -155,12 +156,14 @@ export class Uploader {
     const { id, code, sink, token } = upload;
     this.#active.delete(upload);
     this.#options.lend?.(id, upload.args);
-    this.#write(INTERNAL.runUpload, [id, String(code)], (outcome) => {
+    const settle = (_token: number, outcome: Outcome): void => {
       // After a timeout the upload may still exist, but its arguments no longer count as the client's memory.
       this.#options.lend?.(id, []);
       if (outcome instanceof Failure) this.#abandoned.push(id);
       sink.settle(token, outcome === UPLOAD_LOST ? LOST : outcome);
-    });
+    };
+    const lastStep: WriteSink = { settle, sessionTag: sink.sessionTag };
+    this.#options.write(INTERNAL.runUpload, [id, String(code)], lastStep, 0);
   }
 
   #fail(upload: Upload, outcome: Failure | ErrorReply): void {

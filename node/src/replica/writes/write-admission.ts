@@ -24,7 +24,7 @@ import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.t
 import { Failure, type ReplySink } from '../replica-api.ts';
 import type { Clock } from '../time/clock.ts';
 import type { Turn } from '../turn.ts';
-import type { PendingWrites } from './pending-writes.ts';
+import type { PendingWrites, WriteSink } from './pending-writes.ts';
 import { pressureRefusal } from './pressure-refusal.ts';
 import { growthRefusal } from './space-limit-proposer.ts';
 import { Uploader } from './uploader.ts';
@@ -88,11 +88,13 @@ export class WriteAdmission {
   }
 
   /** A blocking command, such as `BLPOP`, and a large write become several internal commands. */
-  readonly #route = (code: number, args: readonly string[], sink: ReplySink, token: number): void => {
+  readonly #route = (code: number, args: readonly string[], sink: WriteSink, token: number): void => {
     const { waitingReads, clock } = this.#options;
     const waiting = commandByCode(code)?.waiting?.(args);
     if (waiting !== undefined) this.waitingClients.begin(code, args, waiting, sink, token, clock.nowMs());
     else if (this.needsUpload(code, args)) this.#upload(code, args, sink, token);
+    // A session serves its blocking reads outside of the log.
+    else if (sink.sessionTag !== undefined) this.#enqueue(code, args, sink, token);
     else this.#enqueue(code, args, waitingReads.wrapSink(code, args, sink), token);
   };
 

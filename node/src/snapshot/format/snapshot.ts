@@ -2,7 +2,8 @@
  * A snapshot serializes all state that applying the log depends on, at one slot. The bytes are identical on
  * every replica that has applied the slot, and are used for restarts, lagging replicas and backups.
  *
- *     header · records … · deletions … · sessions … · elements … · waits … · definitions … · uploads … · end
+ *     header · records … · deletions … · sessions … · elements … · waits … · definitions … · uploads … ·
+ *     gateways … · end
  *
  * Each part takes one or more chunks (`chunk.ts`). Those records and elements belong to database 0. If other
  * databases are in use, they come first, in ascending order, and a marker for database 0 follows them:
@@ -39,9 +40,11 @@ import { KIND_RECORDS, type LargeCollection, readRecords, RecordsWriter } from '
 import { KIND_SESSIONS, readSessions, SessionsWriter } from './sessions-section.ts';
 import {
   KIND_DEFINITIONS,
+  KIND_GATEWAYS,
   KIND_UPLOADS,
   KIND_WAITS,
   readDefinitions,
+  readGateways,
   readUploads,
   readWaits,
   TextsWriter,
@@ -64,6 +67,7 @@ export function sectionsOf(view: ViewContent, agreedVersion: number | undefined)
     new TextsWriter(KIND_WAITS, view.waits),
     new TextsWriter(KIND_DEFINITIONS, view.definitions),
     new TextsWriter(KIND_UPLOADS, view.uploads),
+    new TextsWriter(KIND_GATEWAYS, view.gateways),
   ];
 }
 
@@ -91,6 +95,7 @@ const SECTION_READERS: ReadonlyMap<number, SectionReader> = new Map<number, Sect
   [KIND_WAITS, readWaits],
   [KIND_DEFINITIONS, readDefinitions],
   [KIND_UPLOADS, readUploads],
+  [KIND_GATEWAYS, readGateways],
 ]);
 
 /** Yields a snapshot one chunk at a time. The caller must close the view. */

@@ -1,8 +1,8 @@
 /**
- * The sections whose items are lists of texts: clients that wait for an element, definitions, and uploads,
- * each in the order in which they were added. Since version 3, and uploads since version 4.
+ * The sections whose items are lists of texts: clients that wait for an element, definitions, uploads and
+ * gateways, each in the order in which they were added. Since version 3, uploads since 4, gateways since 5.
  *
- *     length 4 · texts of `WaitImage`, `DefinitionImage` or `UploadImage`, each with its length in front
+ *     length 4 · texts of a `WaitImage`, `DefinitionImage`, `UploadImage` or `GatewayItem`, with their lengths
  */
 import { Corruption, NewerData } from '../../../lib/errors.ts';
 import { textsIn, withLength } from '../../kv/collections/pages/entry-text.ts';
@@ -16,6 +16,7 @@ import { beginSectionChunk, COUNT_BYTES, countOf, ITEMS_OFFSET, type SectionWrit
 export const KIND_WAITS = 6;
 export const KIND_DEFINITIONS = 7;
 export const KIND_UPLOADS = 12;
+export const KIND_GATEWAYS = 13;
 /** The size of the length prefix of each item. */
 const LENGTH_BYTES = 4;
 
@@ -67,6 +68,10 @@ export function readDefinitions(fields: Buffer, _header: SnapshotHeader, restore
 
 export function readUploads(fields: Buffer, _header: SnapshotHeader, restorer: StoreRestorer): void {
   for (const image of itemsOf(fields)) restorer.restoreUpload(image);
+}
+
+export function readGateways(fields: Buffer, _header: SnapshotHeader, restorer: StoreRestorer): void {
+  for (const item of itemsOf(fields)) restorer.restoreGatewayItem(item);
 }
 
 function itemsOf(fields: Buffer): Texts[] {

@@ -84,10 +84,10 @@ function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
   if (reply === OVER_CEILING) return reply;
   // A transaction with a script detects a lack of space only while it runs, and is then rolled back.
   if (codeInDatabase(inner.code, inner.args) === INTERNAL.exec && isGrowthRefusal(reply)) return reply;
-  // The reply is copied, because the result of a script may be a slice that keeps a far longer string in
-  // memory.
-  const kept = structuredClone(replyText(reply, sessions.limits.replyBytesMax));
+  const kept = replyText(reply, sessions.limits.replyBytesMax);
   chargeWrapper(store, (kept?.length ?? 0) / SCANNED_BYTES);
-  sessions.replace({ id, sequence, fingerprint, reply: kept }, affordableBytes(store));
+  store.units.afterCommit(() =>
+    sessions.replace({ id, sequence, fingerprint, reply: kept }, affordableBytes(store)),
+  );
   return [0, reply];
 }

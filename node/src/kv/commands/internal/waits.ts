@@ -111,7 +111,7 @@ function take(store: StoreScope, [process, number]: Arguments<2>, context: Conte
     return WAITING;
   }
   store.executor.noteServed(wait.code, wait.args, reply);
-  store.state.waits.end(wait, reply);
+  store.units.afterCommit(() => store.state.waits.end(wait, reply));
   return reply;
 }
 

@@ -21,6 +21,12 @@ interface OpenTransaction {
   heldBytes: number;
 }
 
+/** Changes that have been made, and can still be rolled back. */
+interface Uncommitted {
+  commit(): void;
+  rollBack?(): void;
+}
+
 interface UnitOwner extends SharedParts {
   /** See `Databases`. */
   readonly databases: {
@@ -46,6 +52,9 @@ export class AtomicUnits implements AtomicUnitLimits {
   /** Set by a script before each of its commands. */
   #scriptHeldBytes: number | undefined;
   #scriptStepsLeft: number | undefined;
+  #isCommitHeld = false;
+  /** What waits for `commit` or `rollBack`, in order. */
+  #uncommitted: Uncommitted[] | undefined;
 
   constructor(shared: UnitOwner, quota: Quota) {
     this.#shared = shared;
@@ -60,8 +69,12 @@ export class AtomicUnits implements AtomicUnitLimits {
     return this.#isInScript;
   }
 
+  get #isInUnit(): boolean {
+    return this.#isInScript || this.#transaction !== undefined;
+  }
+
   get rollsBackAtLimit(): boolean {
-    return this.#shared.databases.journal !== undefined && this.#shared.state.rules.rollsBackAtLimit;
+    return this.#isInUnit && this.#shared.state.rules.rollsBackAtLimit;
   }
 
   get memoryBudgetBytes(): number {
@@ -114,7 +127,7 @@ export class AtomicUnits implements AtomicUnitLimits {
   }
 
   roomBelow(ceiling: Ceiling): number {
-    return this.#shared.databases.journal === undefined ? this.#quota.roomBelow(ceiling) : Infinity;
+    return this.#isInUnit ? Infinity : this.#quota.roomBelow(ceiling);
   }
 
   /** Raises the ceiling of the current transaction or script, because it takes jobs from a queue. */
@@ -170,7 +183,7 @@ export class AtomicUnits implements AtomicUnitLimits {
       'WholeOrNothing: a script that reaches a limit rolls back its transaction',
     );
     if (isFailure(result)) definitions.rollBack();
-    else definitions.commit();
+    else this.#commitUnlessHeld(definitions);
     return result;
   }
 
@@ -193,6 +206,46 @@ export class AtomicUnits implements AtomicUnitLimits {
     }
   }
 
+  /** Runs a single command so that `rollBack` can undo it. The limits of a transaction do not apply. */
+  runReversibly(command: () => Reply): Reply {
+    return this.#withJournal(command, isUndefined);
+  }
+
+  /** Leaves the next transaction, script or reversible command undecided until `commit` or `rollBack`. */
+  holdCommit(): void {
+    this.#isCommitHeld = true;
+  }
+
+  /** Runs an action that cannot be undone, as soon as the current command can no longer be rolled back. */
+  afterCommit(action: () => void): void {
+    this.#commitUnlessHeld({ commit: action });
+  }
+
+  commit(): void {
+    this.#isCommitHeld = false;
+    if (this.#uncommitted !== undefined) this.#commitHeld();
+  }
+
+  rollBack(): void {
+    this.#isCommitHeld = false;
+    for (const changes of this.#takeUncommitted()) changes.rollBack?.();
+  }
+
+  #commitUnlessHeld(changes: Uncommitted): void {
+    if (this.#isCommitHeld) (this.#uncommitted ??= []).push(changes);
+    else changes.commit();
+  }
+
+  #commitHeld(): void {
+    for (const changes of this.#takeUncommitted()) changes.commit();
+  }
+
+  #takeUncommitted(): Uncommitted[] {
+    const uncommitted = this.#uncommitted ?? [];
+    this.#uncommitted = undefined;
+    return uncommitted;
+  }
+
   /** A `SELECT` in a transaction or a script lasts until its end. */
   #keepingSelection<Result>(part: () => Result): Result {
     const { databases } = this.#shared;
@@ -202,6 +255,8 @@ export class AtomicUnits implements AtomicUnitLimits {
   #withJournal<Result>(part: () => Result, mustUndo: (result: Result) => boolean): Result {
     const { state, effects, changes, databases } = this.#shared;
     assert(databases.journal === undefined, 'undo-is-whole: one journal holds all changes of a command');
+    // A library is loaded, which changes no data, before its function is called.
+    if (this.#uncommitted !== undefined) this.#commitHeld();
     const { revision, createSequence } = state;
     const effectsMark = effects.mark();
     const journal = new UndoJournal(revision);
@@ -218,14 +273,19 @@ export class AtomicUnits implements AtomicUnitLimits {
       changes.resume();
       databases.endJournal();
     }
-    if (mustUndo(result)) {
+    const rollBack = (): void => {
       journal.undo();
       effects.dropFrom(effectsMark);
       state.rollBackCounters(revision, createSequence);
-    } else {
+    };
+    const commit = (): void => {
       journal.commit();
       deferred?.deliver();
-    }
+    };
+    if (mustUndo(result)) rollBack();
+    // The journal comes before the actions that its command has deferred.
+    else if (this.#isCommitHeld) (this.#uncommitted ??= []).unshift({ commit, rollBack });
+    else commit();
     return result;
   }
 }

@@ -1,0 +1,40 @@
+/**
+ * Marks a command of the log as a request of a resumable connection. It is a binary prefix instead of a
+ * wrapper command, because it accompanies every write of a gateway.
+ *
+ *     tag   255 (1) · handle 6 · position 6 · previous 6 · confirmed 6
+ */
+import { readUint48, writeUint48 } from './bytes.ts';
+
+export interface SessionTag {
+  /** Identifies the current attachment of a session. */
+  readonly handle: number;
+  /** The offset of the request's end in the input of its connection. */
+  readonly position: number;
+  /** The position of the request that the session must have executed last. */
+  readonly previous: number;
+  /** The gateway has the replies up to this position. */
+  readonly confirmed: number;
+}
+
+/** No command begins with this byte. */
+export const SESSION_TAG_MARK = 255;
+/** The sum of the fields above. */
+export const SESSION_TAG_BYTES = 25;
+
+export function writeSessionTag(target: Buffer, offset: number, tag: SessionTag): void {
+  target[offset] = SESSION_TAG_MARK;
+  writeUint48(target, offset + 1, tag.handle);
+  writeUint48(target, offset + 7, tag.position);
+  writeUint48(target, offset + 13, tag.previous);
+  writeUint48(target, offset + 19, tag.confirmed);
+}
+
+export function readSessionTag(source: Uint8Array, offset: number): SessionTag {
+  return {
+    handle: readUint48(source, offset + 1),
+    position: readUint48(source, offset + 7),
+    previous: readUint48(source, offset + 13),
+    confirmed: readUint48(source, offset + 19),
+  };
+}

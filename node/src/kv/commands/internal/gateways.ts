@@ -1,0 +1,159 @@
+/** The commands that maintain the sessions of resumable connections: see `state/gateways.ts`. */
+import { SINCE } from '../../../paxos/cluster-version.ts';
+import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
+import type { Command } from '../../declaration/command.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import { gatewaysMax, sessionsBytesMax } from '../../state/gateway-limits.ts';
+import { type Gateway, NO_HANDLE, type ResumableSession, sessionBytes } from '../../state/gateways.ts';
+import { INTERNAL } from '../../wrappers/internal-codes.ts';
+
+/** These replies become the reasons for which a stream ends, so they have no error code. */
+export const SESSION_MOVED = new ErrorReply('the connection has moved to another replica');
+export const SESSION_GONE = new ErrorReply('the session of the connection has ended or expired');
+const OTHER_USER = new ErrorReply('the session of the connection belongs to another user');
+
+/** Visiting this many sessions counts as one unit of work. */
+const SESSIONS_PER_WORK = 16;
+
+const BOOKKEEPING = { group: 'internal', since: SINCE.resumableSessions, flags: ['write'] } as const;
+
+export const GATEWAY_COMMANDS: readonly Command[] = [
+  storeCommand({
+    ...BOOKKEEPING,
+    syntax: 'kv.gateway.open gateway connection attempt user client-id timeout',
+    summary: 'Create the session of a connection',
+    code: INTERNAL.openConnection,
+    run: open,
+  }),
+  storeCommand({
+    ...BOOKKEEPING,
+    syntax: 'kv.gateway.resume gateway connection attempt user session answered',
+    summary: 'Move the session of a connection',
+    code: INTERNAL.resumeConnection,
+    run: resume,
+  }),
+  storeCommand({
+    ...BOOKKEEPING,
+    syntax: 'kv.gateway.confirm [handle-or-position ...]',
+    summary: 'Free the replies that gateways have received',
+    code: INTERNAL.confirmReplies,
+    run({ state: { gateways }, work }, args) {
+      work.charge(args.length / SESSIONS_PER_WORK);
+      for (let at = 0; at < args.length; at += 2) {
+        const session = gateways.byHandle(Number(args[at]));
+        if (session !== undefined) gateways.confirm(session, Number(args[at + 1]));
+      }
+      return OK;
+    },
+  }),
+  storeCommand({
+    ...BOOKKEEPING,
+    syntax: 'kv.gateway.end gateway connection session is-killed',
+    summary: 'End the session of a connection',
+    code: INTERNAL.endConnection,
+    run({ state: { gateways } }, [gateway, connection, id, isKilled]) {
+      const session = gateways.sessionOf(gateway, Number(connection));
+      if (session === undefined) return OK;
+      if (isKilled === '1') gateways.kill(session);
+      else if (session.id === Number(id) && session.handle !== NO_HANDLE) gateways.remove(session);
+      return OK;
+    },
+  }),
+  storeCommand({
+    ...BOOKKEEPING,
+    syntax: 'kv.gateway.renew gateway highest-connection [first-or-last ...]',
+    summary: 'Keep a gateway alive, and end the sessions of its closed connections',
+    code: INTERNAL.renewGateway,
+    run: renew,
+  }),
+  storeCommand({
+    ...BOOKKEEPING,
+    syntax: 'kv.gateway.drop gateway renewal',
+    summary: 'End the sessions of a gateway, unless it has been renewed',
+    code: INTERNAL.dropGateway,
+    run(store, [id, renewal]) {
+      const gateway = store.state.gateways.get(id);
+      if (gateway === undefined || (renewal !== '0' && gateway.renewal !== Number(renewal))) return 0;
+      return removeSessions(store, gateway, () => true);
+    },
+  }),
+];
+
+/** Returns the handle of the new session, or an error. */
+function open(store: StoreScope, [name, number, attempt, user, clientId, timeoutMs]: Arguments<6>): Reply {
+  const { gateways } = store.state;
+  const connection = Number(number);
+  const replaced = gateways.sessionOf(name, connection);
+  if (replaced !== undefined) {
+    if (replaced.handle === NO_HANDLE) return SESSION_GONE;
+    if (replaced.attempt > Number(attempt)) return SESSION_MOVED;
+    gateways.remove(replaced);
+  }
+  const budgetBytes = store.units.memoryBudgetBytes;
+  if (gateways.get(name) === undefined && gateways.size >= gatewaysMax(budgetBytes))
+    return noRoom(`${gateways.size} gateways`);
+  if (gateways.sessionsBytes + sessionBytes(user) > sessionsBytesMax(budgetBytes))
+    return noRoom(`${gateways.sessionCount} resumable connections`);
+  const id = gateways.nextNumber();
+  const gateway = gateways.get(name) ?? gateways.addGateway(name, Number(timeoutMs), id);
+  const session = gateways.addSession(gateway, { connection, id, user, clientId: Number(clientId) });
+  return attach(store, session, Number(attempt), id);
+}
+
+function noRoom(present: string): ErrorReply {
+  return new ErrorReply(`the cluster has ${present} and no room for more: give the replicas more memory`);
+}
+
+/** Returns the new handle, or an error. */
+function resume(store: StoreScope, [name, connection, attempt, user, id, answered]: Arguments<6>): Reply {
+  const { gateways } = store.state;
+  const session = gateways.sessionOf(name, Number(connection));
+  if (session === undefined || session.handle === NO_HANDLE) return SESSION_GONE;
+  if (session.attempt >= Number(attempt)) return SESSION_MOVED;
+  // A delayed `kv.gateway.open` may have created another session after the real one had expired.
+  if (session.id !== Number(id)) return SESSION_GONE;
+  if (session.user !== user) return OTHER_USER;
+  gateways.confirm(session, Number(answered));
+  return attach(store, session, Number(attempt), gateways.nextNumber());
+}
+
+function attach({ state }: StoreScope, session: ResumableSession, attempt: number, handle: number): number {
+  session.attempt = attempt;
+  session.gateway.renewal = handle;
+  state.gateways.fence(session, handle);
+  return handle;
+}
+
+/** Returns the number of sessions that have ended. */
+function renew(store: StoreScope, [id, highest, ...texts]: Arguments<2>): Reply {
+  const { gateways } = store.state;
+  const gateway = gateways.get(id);
+  if (gateway === undefined) return 0;
+  gateway.renewal = gateways.nextNumber();
+  const bounds = texts.map(Number);
+  return removeSessions(store, gateway, (number) => number <= Number(highest) && !isInRanges(bounds, number));
+}
+
+/** `bounds` has the first and the last number of each range, in ascending order. */
+function isInRanges(bounds: readonly number[], number: number): boolean {
+  let low = 0;
+  let high = bounds.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((bounds[middle] as number) < number) low = middle + 1;
+    else high = middle;
+  }
+  return low % 2 === 1 || bounds[low] === number;
+}
+
+function removeSessions(
+  { state, work }: StoreScope,
+  { sessions }: Gateway,
+  isClosed: (connection: number) => boolean,
+): number {
+  const before = sessions.size;
+  work.charge(before / SESSIONS_PER_WORK);
+  for (const session of sessions.values()) if (isClosed(session.connection)) state.gateways.remove(session);
+  return before - sessions.size;
+}
