@@ -395,6 +395,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/http': [
+    'node/src/net/transfer-progress.ts',
     'node/lib/addresses.ts',
     'node/src/flow/',
     'node/src/replica/request-limits.ts',

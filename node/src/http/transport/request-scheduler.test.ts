@@ -161,6 +161,7 @@ test('a client that stops sending its body is cut, but not while the server lets
   await once(stopped.resume(), 'close');
   waiting[0]?.end('x');
   await answers(patient, 1);
+  patient.destroy();
 });
 
 test('a pipelined request begins only when an earlier one with a large body has been answered', async (t) => {
