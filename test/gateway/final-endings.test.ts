@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { RawClient } from '../../node/src/resp/testing/raw-client.ts';
+import { lines, ResumptionScene } from './testing/resumption-scene.ts';
+
+test('a connection closes when resuming it would hide something', async (t) => {
+  const scene = await ResumptionScene.start(t);
+  const { links, cluster } = scene;
+
+  async function assertIsNotResumed(client: RawClient): Promise<void> {
+    links.cut();
+    client.send(lines('INCR late'));
+    await client.expectClosed();
+    assert.equal(client.received, '');
+    assert.equal(await scene.direct('EXISTS late'), 0);
+  }
+
+  for (const [offset, where] of ['its own', 'another'].entries()) {
+    await scene.test(`CLIENT KILL at ${where} replica is final even if the gateway misses it`, async (client, id) => {
+      await scene.loseReplies(client, lines('INCR n'), ':1');
+      assert.equal(await scene.direct(`CLIENT KILL ID ${id}`, ((await cluster.leader()) + offset) % 3), 1);
+      await assertIsNotResumed(client);
+      assert.equal(await scene.direct('GET n'), '1');
+    });
+  }
+
+  await scene.test('CLIENT KILL is not repeated', async (client) => {
+    // The first frame announces the command, and the second has the reply.
+    links.framesUntilCut = 2;
+    client.send(lines('CLIENT KILL TYPE pubsub'));
+    await client.expectClosed();
+  });
+
+  await scene.test('a connection is resumable again once CLIENT KILL is answered', async (client) => {
+    await client.ask(lines('CLIENT KILL TYPE pubsub'), lines(':0'));
+    links.cut();
+    await client.ask(lines('INCR n'), lines(':1'));
+  });
+
+  for (const [last, reply] of [['QUIT', '+OK'], ['*x', '-ERR Protocol error: invalid multibulk length']] as const) {
+    await scene.test(`the replies up to ${last} arrive, and nothing runs after it`, async (client) => {
+      await scene.loseReplies(client, lines('INCR n', last, 'INCR n'), reply);
+      links.cut();
+      await client.expect(lines(':1', reply));
+      await client.expectClosed();
+      assert.equal(await scene.direct('GET n'), '1');
+    });
+  }
+
+  await scene.test('a monitor is closed', async (client) => {
+    await client.ask(lines('MONITOR'), lines('+OK'));
+    links.cut();
+    await client.expectClosed();
+  });
+
+  await scene.test('both connections of a REDIRECT are closed', async (target, id) => {
+    const client = await scene.connect();
+    await client.ask(lines(`CLIENT TRACKING ON REDIRECT ${id}`), lines('+OK'));
+    await target.ask(lines('PING'), lines('+PONG'));
+    await assertIsNotResumed(target);
+    await client.expectClosed();
+  });
+
+  await scene.test('a revoked password resumes nothing', async (client) => {
+    await scene.direct('ACL SETUSER ann on >pw ~* +@all');
+    await client.ask(lines('AUTH ann pw', 'INCR n'), lines('+OK', ':1'));
+    links.loseOutput();
+    await scene.direct('ACL SETUSER ann resetpass >other');
+    await assertIsNotResumed(client);
+  });
+
+  await scene.test('a write that has run is not reported as denied', async (client) => {
+    await scene.direct('ACL SETUSER bob on >pw ~* +@all');
+    await client.ask(lines('AUTH bob pw', 'INCR n'), lines('+OK', ':1'));
+    await scene.loseReplies(client, lines('DECR n'), ':0');
+    await scene.direct('ACL SETUSER bob -decr');
+    await assertIsNotResumed(client);
+  });
+
+  const edits = {
+    'the credentials of another user': { user: 'default', password: null },
+    'a wrong password': { password: 'wrong' },
+    'a mode that the user may not use': { tracking: ['bcast'] },
+    'a database that does not exist': { database: 99_999 },
+    'an invalid name': { name: 'two\nlines' },
+  };
+  for (const [what, fields] of Object.entries(edits)) {
+    await scene.test(`a state with ${what} is refused`, async (client) => {
+      await scene.direct('ACL SETUSER cy on >pw ~* +@all -client');
+      links.editState = (state) => JSON.stringify({ ...(JSON.parse(state) as object), ...fields });
+      await client.ask(lines('AUTH cy pw', 'INCR n'), lines('+OK', ':1'));
+      await assertIsNotResumed(client);
+    });
+  }
+
+  await scene.test('the idle timeout closes an idle client, but not a blocked one', async (blocked) => {
+    blocked.send(lines('BLPOP q 0'));
+    await links.seesBlockedClient();
+    const idle = await scene.connect();
+    await idle.ask(lines('CONFIG SET timeout 1'), lines('+OK'));
+    await idle.expectClosed();
+    await scene.direct('RPUSH q job');
+    await blocked.expectMatch(/job\r\n$/);
+  });
+});
