@@ -49,23 +49,32 @@ test('the state of a connection moves with it', async (t) => {
     await client.ask(lines('INCR n'), lines('*2', ':2', ':3', ':4'));
   });
 
-  await scene.test('a transaction still fails if its refused command would now be accepted', async (client) => {
-    await scene.direct('ACL SETUSER cy on >pw ~a +@all');
-    client.send(lines('AUTH cy pw', 'MULTI', 'INCR b'));
-    await client.expectMatch(/-NOPERM .*\r\n/);
-    await scene.direct('ACL SETUSER cy ~b');
-    links.cut();
-    await client.ask(lines('EXEC'), lines('-EXECABORT Transaction discarded because of previous errors.'));
-  });
+  await scene.test(
+    'a transaction still fails if its refused command would now be accepted',
+    async (client) => {
+      await scene.direct('ACL SETUSER cy on >pw ~a +@all');
+      client.send(lines('AUTH cy pw', 'MULTI', 'INCR b'));
+      await client.expectMatch(/-NOPERM .*\r\n/);
+      await scene.direct('ACL SETUSER cy ~b');
+      links.cut();
+      await client.ask(lines('EXEC'), lines('-EXECABORT Transaction discarded because of previous errors.'));
+    },
+  );
 
-  await scene.test('EXEC returns nil after its WATCH was lost, and the next attempt succeeds', async (client) => {
-    await client.ask(lines('WATCH n'), lines('+OK'));
-    links.cut();
-    await client.ask(lines('MULTI', 'INCR n'), lines('+OK', '+QUEUED'));
-    links.cut();
-    await client.ask(lines('EXEC'), lines('*-1'));
-    await client.ask(lines('WATCH n', 'MULTI', 'INCR n', 'EXEC'), lines('+OK', '+OK', '+QUEUED', '*1', ':1'));
-  });
+  await scene.test(
+    'EXEC returns nil after its WATCH was lost, and the next attempt succeeds',
+    async (client) => {
+      await client.ask(lines('WATCH n'), lines('+OK'));
+      links.cut();
+      await client.ask(lines('MULTI', 'INCR n'), lines('+OK', '+QUEUED'));
+      links.cut();
+      await client.ask(lines('EXEC'), lines('*-1'));
+      await client.ask(
+        lines('WATCH n', 'MULTI', 'INCR n', 'EXEC'),
+        lines('+OK', '+OK', '+QUEUED', '*1', ':1'),
+      );
+    },
+  );
 
   await scene.test('an EXEC that had run returns its result although its WATCH was lost', async (client) => {
     await client.ask(lines('WATCH n'), lines('+OK'));

@@ -16,12 +16,15 @@ test('a connection closes when resuming it would hide something', async (t) => {
   }
 
   for (const [offset, where] of ['its own', 'another'].entries()) {
-    await scene.test(`CLIENT KILL at ${where} replica is final even if the gateway misses it`, async (client, id) => {
-      await scene.loseReplies(client, lines('INCR n'), ':1');
-      assert.equal(await scene.direct(`CLIENT KILL ID ${id}`, ((await cluster.leader()) + offset) % 3), 1);
-      await assertIsNotResumed(client);
-      assert.equal(await scene.direct('GET n'), '1');
-    });
+    await scene.test(
+      `CLIENT KILL at ${where} replica is final even if the gateway misses it`,
+      async (client, id) => {
+        await scene.loseReplies(client, lines('INCR n'), ':1');
+        assert.equal(await scene.direct(`CLIENT KILL ID ${id}`, ((await cluster.leader()) + offset) % 3), 1);
+        await assertIsNotResumed(client);
+        assert.equal(await scene.direct('GET n'), '1');
+      },
+    );
   }
 
   await scene.test('CLIENT KILL is not repeated', async (client) => {
@@ -37,7 +40,10 @@ test('a connection closes when resuming it would hide something', async (t) => {
     await client.ask(lines('INCR n'), lines(':1'));
   });
 
-  for (const [last, reply] of [['QUIT', '+OK'], ['*x', '-ERR Protocol error: invalid multibulk length']] as const) {
+  for (const [last, reply] of [
+    ['QUIT', '+OK'],
+    ['*x', '-ERR Protocol error: invalid multibulk length'],
+  ] as const) {
     await scene.test(`the replies up to ${last} arrive, and nothing runs after it`, async (client) => {
       await scene.loseReplies(client, lines('INCR n', last, 'INCR n'), reply);
       links.cut();

@@ -8,12 +8,19 @@ test('requests run exactly once and in order when their replies are lost', async
   const scene = await ResumptionScene.start(t);
   const { links } = scene;
 
-  await scene.test('a mixed pipeline runs without confirmations, and gets its first replies again', async (client) => {
-    await scene.loseReplies(client, lines('INCR n', 'GET n', 'PING', 'MULTI', 'INCR n', 'EXEC', 'INCR n'), ':3');
-    links.cut();
-    await client.expect(lines(':1', '$1', '1', '+PONG', '+OK', '+QUEUED', '*1', ':2', ':3'));
-    assert.equal(await scene.direct('GET n'), '3');
-  });
+  await scene.test(
+    'a mixed pipeline runs without confirmations, and gets its first replies again',
+    async (client) => {
+      await scene.loseReplies(
+        client,
+        lines('INCR n', 'GET n', 'PING', 'MULTI', 'INCR n', 'EXEC', 'INCR n'),
+        ':3',
+      );
+      links.cut();
+      await client.expect(lines(':1', '$1', '1', '+PONG', '+OK', '+QUEUED', '*1', ':2', ':3'));
+      assert.equal(await scene.direct('GET n'), '3');
+    },
+  );
 
   await scene.test('a repeated read does not see a later write of its connection', async (client) => {
     await scene.direct('SET k value');
@@ -23,11 +30,14 @@ test('requests run exactly once and in order when their replies are lost', async
     await client.expect(lines('$6', 'values', ':1'));
   });
 
-  await scene.test('a pop that has timed out does not take a later push of its connection', async (client) => {
-    await scene.loseReplies(client, lines('BLPOP q 0.01', 'RPUSH q own'), '*-1');
-    links.cut();
-    await client.expect(lines('*-1', ':1'));
-  });
+  await scene.test(
+    'a pop that has timed out does not take a later push of its connection',
+    async (client) => {
+      await scene.loseReplies(client, lines('BLPOP q 0.01', 'RPUSH q own'), '*-1');
+      links.cut();
+      await client.expect(lines('*-1', ':1'));
+    },
+  );
 
   await scene.test('a popped job of 10 MiB arrives', async (client) => {
     const job = 'j'.repeat(10 * 1024 * 1024);
@@ -90,15 +100,18 @@ test('requests run exactly once and in order when their replies are lost', async
     await subscriber.expect(['one', 'two', 'last'].map((text) => request('message', 'c', text)).join(''));
   });
 
-  await scene.test('PXKV.SESSION OPEN returns a session that exists, and PXKV.ONCE works in it', async (client) => {
-    // The first frame announces the id, and the second has the reply.
-    links.framesUntilCut = 2;
-    client.send(lines('PXKV.SESSION OPEN'));
-    const session = (await client.expectMatch(/^\$16\r\n\w{16}\r\n$/)).slice(5, -2);
-    await scene.loseReplies(client, lines(`PXKV.ONCE ${session} 1 INCR n`), ':1');
-    links.cut();
-    await client.ask(lines(`PXKV.ONCE ${session} 1 INCR n`, 'INCR n'), lines(':1', ':1', ':2'));
-  });
+  await scene.test(
+    'PXKV.SESSION OPEN returns a session that exists, and PXKV.ONCE works in it',
+    async (client) => {
+      // The first frame announces the id, and the second has the reply.
+      links.framesUntilCut = 2;
+      client.send(lines('PXKV.SESSION OPEN'));
+      const session = (await client.expectMatch(/^\$16\r\n\w{16}\r\n$/)).slice(5, -2);
+      await scene.loseReplies(client, lines(`PXKV.ONCE ${session} 1 INCR n`), ':1');
+      links.cut();
+      await client.ask(lines(`PXKV.ONCE ${session} 1 INCR n`, 'INCR n'), lines(':1', ':1', ':2'));
+    },
+  );
 
   await scene.test('a new connection gets the same replies wherever its link is cut', async (admin) => {
     await admin.ask(lines('ACL SETUSER other on >pw ~* +@all'), lines('+OK'));

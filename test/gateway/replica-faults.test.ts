@@ -64,7 +64,10 @@ test('applications notice no fault of a replica', async (t) => {
     await countThrough(client, async () => {
       const detached = await gateway.metric('moves_total', 'detached');
       await cluster.kill(...followers);
-      await eventually('the replica gives up', async () => (await gateway.metric('moves_total', 'detached')) > detached);
+      await eventually(
+        'the replica gives up',
+        async () => (await gateway.metric('moves_total', 'detached')) > detached,
+      );
       for (const index of followers) cluster.restart(index);
     });
   });

@@ -21,7 +21,10 @@ export class ResumptionScene {
 
   static async start(t: TestContext): Promise<ResumptionScene> {
     const cluster = await RealCluster.start(t);
-    const links = await LossyLinks.start(t, cluster.addresses.map(({ redisPort }) => redisPort));
+    const links = await LossyLinks.start(
+      t,
+      cluster.addresses.map(({ redisPort }) => redisPort),
+    );
     return new ResumptionScene(t, cluster, links, await RealGateway.start(links.ports, { t }));
   }
 

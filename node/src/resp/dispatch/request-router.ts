@@ -229,7 +229,9 @@ export class RequestRouter {
     this.#ask(
       'watch',
       inDatabase(database, 'read', INTERNAL.watch, keys),
-      this.#parts.transaction.watch(database, keys, bytes),
+      this.#resumable?.isKept === true
+        ? this.#parts.transaction.repeatWatch()
+        : this.#parts.transaction.watch(database, keys, bytes),
     );
   }
 

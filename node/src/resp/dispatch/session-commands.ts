@@ -149,7 +149,7 @@ function once(
     args: encodeOnce(key, fingerprintOf(code, args), code, args),
     local,
     // The inner command's reply is wrapped in an array. A bare error concerns the session or a lack of space.
-    finish: (outcome) => (Array.isArray(outcome) ? finish((outcome as [number, Reply])[1]) : outcome),
+    finish: (outcome) => (Array.isArray(outcome) ? finish((outcome as Reply[])[1] ?? null) : outcome),
   };
 }
 

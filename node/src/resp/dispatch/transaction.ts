@@ -175,6 +175,12 @@ export class Transaction {
     };
   }
 
+  /** Like `watch`, for a WATCH that had run before the connection moved. */
+  repeatWatch(): (outcome: ClientReply) => ClientReply {
+    this.hasLostWatches = true;
+    return (outcome) => (Array.isArray(outcome) ? OK : outcome);
+  }
+
   #noteRevisions(database: number, keys: readonly string[], revisions: readonly number[]): void {
     keys.forEach((key, index) => {
       // Keep the first revision: the client relies on everything it has read since the first WATCH.
@@ -251,6 +257,7 @@ function combine(
   if (outcome === null) return NULL_ARRAY;
   if (outcome instanceof ErrorReply) return aborted(outcome);
   if (!Array.isArray(outcome)) return outcome;
+  // The array is too short if a gateway has repeated another transaction than the one that ran.
   const executed = outcome as readonly Reply[];
   const replies: Reply[] = [];
   const later = new Map<number, LaterReply>();
@@ -268,7 +275,7 @@ function combine(
       replies.push(
         isCounted
           ? caller.server.replica.broker.subscriptions.receivers(messageOf(code, args))
-          : (executed[next] as Reply),
+          : (executed[next] ?? null),
       );
       if (code === INTERNAL.select && !(executed[next] instanceof ErrorReply))
         caller.client.database = database = Number(args[0]);

@@ -21,8 +21,8 @@ export interface StateChange {
 
 /** The facts that a checkpoint reports as they are now, whatever its position. */
 export interface CheckpointSource {
-  /** The user for whom a session exists. */
-  readonly sessionUser: string | undefined;
+  /** Returns null unless the connection has a session for this user. */
+  sessionIdOf(user: string | null): number | null;
   /** Whether the request after `answered` is blocked. */
   isBlockedAfter(answered: number): boolean;
   isResumableAt(answered: number, replayFrom: number): boolean;
@@ -183,9 +183,9 @@ export class CheckpointWriter {
     this.#isStateStale = false;
     this.#choices = this.#choices.filter(([position]) => position > this.#answered);
     const { state } = this.#current;
-    const hasSession = state.user === this.#source.sessionUser;
+    const sessionId = this.#source.sessionIdOf(state.user);
     const subscriptions = this.#bookmark?.saved ?? null;
-    const text = encodeState({ ...state, hasSession, choices: this.#choices, subscriptions });
+    const text = encodeState({ ...state, sessionId, choices: this.#choices, subscriptions });
     if (text === this.#stateText) return undefined;
     this.#stateText = text;
     return text;

@@ -40,8 +40,8 @@ export interface ConnectionState {
 export type Choice = readonly [position: number, words: readonly string[]];
 
 export interface SavedState extends ConnectionState {
-  /** If false, no unanswered request has entered the log. */
-  readonly hasSession: boolean;
+  /** Null if there is no session, so that no unanswered request has entered the log. */
+  readonly sessionId: number | null;
   readonly choices: readonly Choice[];
   readonly subscriptions: SavedSubscriptions | null;
 }
@@ -158,7 +158,7 @@ const FIELD_CHECKS: Readonly<Record<keyof SavedState, (value: unknown) => boolea
   isWatching: isBoolean,
   isTransactionFailed: isBoolean,
   isResumable: (value) => value === true,
-  hasSession: isBoolean,
+  sessionId: (value) => value === null || (Number.isSafeInteger(value) && (value as number) >= 0),
   choices: (value) => Array.isArray(value) && value.every(isChoice),
   subscriptions: (value) => value === null || isSavedSubscriptions(value),
 };

@@ -7,11 +7,13 @@
 import assert from 'node:assert/strict';
 import type { Bookmark } from '../../pubsub/resumable-subscriber.ts';
 import { SESSION_PATTERN } from '../../kv/wrappers/session-command.ts';
+import { OK } from '../../redis/reply.ts';
 import { Failure, type ReplySink } from '../../replica/replica-api.ts';
 import { type Caller, fullName } from '../commands/connection-command.ts';
 import { type EncodingListener, isLogged, type PendingReply, type Route } from '../connection/reply-queue.ts';
 import type { CommandEntry } from '../dispatch/command-entry.ts';
 import type { ConnectionParts } from '../dispatch/connection-parts.ts';
+import { selectAtOnce } from '../dispatch/select-command.ts';
 import { drawSessionId } from '../dispatch/session-commands.ts';
 import type { GatewayStream } from '../gateway/gateway-stream.ts';
 import { type CheckpointSource, CheckpointWriter, type StateChange } from './checkpoint-writer.ts';
@@ -21,6 +23,9 @@ import { SessionHolder, type StreamSetup } from './session-holder.ts';
 
 /** What became of a request. One that is `skipped` has no reply, like an empty line or `CLIENT REPLY OFF`. */
 export type Handling = 'executed' | 'queued' | 'refused' | 'skipped';
+
+/** Positions have 48 bits, and a stream must not be able to start just below their limit. */
+const FIRST_POSITION_MAX = 2 ** 47;
 
 const MISMATCH = 'the repeated requests do not match those that were executed before the connection moved';
 
@@ -72,15 +77,17 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   // --- Called by the connection -----------------------------------------------------------------
 
   start(): void {
-    const { attempt, state } = this.#stream.opening;
+    const { attempt, answered, state } = this.#stream.opening;
     this.#stream.onConfirmed((number) => this.#confirmed(number));
-    const saved =
-      state === ''
-        ? { ...this.#latest.state, hasSession: false, choices: [], subscriptions: null }
-        : decodeState(state);
-    if (typeof saved === 'string') this.holder.end(saved);
-    else if (attempt === 1) this.#accept();
-    else this.holder.resume(saved, () => this.#restore(saved));
+    if (answered > FIRST_POSITION_MAX)
+      return this.holder.end(`its position is ${answered}, but the limit is ${FIRST_POSITION_MAX}`);
+    if (attempt === 1) return this.#accept();
+    const initial = { ...this.#latest.state, sessionId: null, choices: [], subscriptions: null };
+    const decoded = state === '' ? initial : decodeState(state);
+    if (typeof decoded === 'string') return this.holder.end(decoded);
+    // A client that has not authenticated has no state of its own.
+    const saved = decoded.user === null ? initial : decoded;
+    this.holder.resume(saved, () => this.#restore(saved));
   }
 
   /** True while requests that an earlier stream may have executed have not been dispatched again. */
@@ -141,10 +148,10 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     const { replyMode, tracking } = this.#caller.client;
     const isData = entry.kind === 'data';
     this.#mayChangeState = !isData || replyMode === 'skipNext' || tracking?.isException === true;
-    if (this.#position <= this.#executed) return true;
+    const hasSession = this.#latest.state.user === this.holder.user;
+    if (hasSession && this.#position <= this.#executed) return true;
     const mustAnnounce = !isData && this.#announce(fullName(entry, args));
     if (!mayUseLog && !mustAnnounce) return true;
-    const hasSession = this.#latest.state.user === this.holder.user;
     if (hasSession && this.#writer.isAnnounced && this.#writer.confirmedPosition >= this.#barrier)
       return true;
     this.#parts.wait.begin('checkpoint');
@@ -188,8 +195,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   /** Called when the replica's outcome of a request has been queued. */
   answered(route: Route, position: number): void {
     if (!isLogged(route)) return;
-    // A kept reply may hold values that were changed before this replica began to track them.
-    if (position <= this.#executed) this.#caller.client.tracking?.invalidate(null);
+    if (position <= this.#executed) this.#repeatedReply();
     else if (this.holder.session?.isKept(position) !== true)
       this.#barrier = Math.max(this.#barrier, position);
   }
@@ -228,8 +234,8 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
 
   // --- Called by the checkpoint writer ----------------------------------------------------------
 
-  get sessionUser(): string | undefined {
-    return this.holder.user;
+  sessionIdOf(user: string | null): number | null {
+    return user === this.holder.user ? (this.holder.session?.id ?? null) : null;
   }
 
   isBlockedAfter(answered: number): boolean {
@@ -243,16 +249,23 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
 
   #restore(saved: SavedState): void {
     this.#executed = this.holder.session?.executed ?? 0;
-    // The default user may have stopped requiring a password.
-    this.#latest = { ...this.#latest, state: { ...saved, user: saved.user ?? this.#latest.state.user } };
+    this.#latest = { ...this.#latest, state: saved };
     this.#writer.addChange(this.#latest);
     this.#writer.addChoices(saved.choices);
     this.#writer.passBookmark({ number: 0, isResumable: true, saved: saved.subscriptions ?? undefined });
-    if (!saved.hasSession) this.#writer.announce();
+    if (saved.sessionId === null) this.#writer.announce();
     if (this.#stream.opening.blockedMs > 0) this.#blockedAfter = this.#stream.opening.answered;
     const problem = restoreState(this.#caller, this.#parts.transaction, saved);
     if (problem === undefined) this.#accept();
     else this.holder.end(problem);
+  }
+
+  #repeatedReply(): void {
+    const { database, tracking } = this.#caller.client;
+    // The reply may hold values that were changed before this replica began to track them.
+    tracking?.invalidate(null);
+    // Nothing proves that the reply belongs to this request, so it does not show that a SELECT was valid.
+    if (selectAtOnce(this.#caller, String(database)) !== OK) this.holder.end(MISMATCH);
   }
 
   #accept(): void {
@@ -300,7 +313,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     const { confirmedPosition } = this.#writer;
     if (user === null || this.#position === 0) return;
     if (this.holder.session !== undefined && confirmedPosition < this.#barrier) return;
-    this.holder.attach('open', user, confirmedPosition, () => {
+    this.holder.attach(null, user, confirmedPosition, () => {
       this.#writer.announce();
       this.#parts.connection.replied();
     });

@@ -52,14 +52,14 @@ export class SessionHolder {
    * Authenticates a connection that has moved here, and attaches its session if it has one. `done` is called
    * only on success, and only once this replica has caught up with the cluster.
    */
-  resume({ user, password, hasSession }: SavedState, done: () => void): void {
+  resume({ user, password, sessionId }: SavedState, done: () => void): void {
     if (user === null) return this.#catchUp(done);
     const { replica, passwords } = this.#caller.server;
     const given = password ?? undefined;
     const attach = (): void => {
       if (!logIn(this.#caller, user, given))
         return this.end('the credentials of the connection are no longer valid');
-      this.attach(hasSession ? 'resume' : 'open', user, this.#stream.opening.answered, ({ clientId }) => {
+      this.attach(sessionId, user, this.#stream.opening.answered, ({ clientId }) => {
         this.#setup.renumber(this.#caller.connection, clientId);
         done();
       });
@@ -68,9 +68,12 @@ export class SessionHolder {
     else attach();
   }
 
-  /** Replaces the session, unless an attachment is under way. `done` is called only on success. */
+  /**
+   * Attaches this session, or a new one if the id is null. It does nothing while an attachment is under way.
+   * `done` is called only on success.
+   */
   attach(
-    mode: Attachment['mode'],
+    sessionId: number | null,
     user: string,
     answered: number,
     done: (session: AttachedSession) => void,
@@ -81,7 +84,16 @@ export class SessionHolder {
     this.session = this.user = undefined;
     const { gateway, connection, attempt, timeoutMs } = this.#stream.opening;
     const { client } = this.#caller;
-    const attachment = { gateway, connection, attempt, timeoutMs, user, clientId: client.id, mode, answered };
+    const attachment: Attachment = {
+      gateway,
+      connection,
+      attempt,
+      timeoutMs,
+      user,
+      clientId: client.id,
+      answered,
+      ...(sessionId === null ? { mode: 'open' } : { mode: 'resume', sessionId }),
+    };
     this.#setup.sessions.attach(attachment, (outcome) => {
       this.#isAttaching = false;
       if (outcome instanceof Failure || outcome instanceof SessionLoss) this.#lose(outcome);
@@ -135,10 +147,10 @@ export class SessionHolder {
 
   #letGo(done: () => void): void {
     const { ending } = this.#stream;
+    if (this.#isKilled && this.session !== undefined) return this.session.end(done);
     // If the end fails, the gateway's next renewal or its expiry removes the session.
-    if (this.session !== undefined && (this.#isKilled || ending === 'closed' || ending === 'ended'))
-      return this.session.end(done);
-    this.session?.detach();
+    if (ending === 'closed' || ending === 'ended') this.session?.end();
+    else this.session?.detach();
     done();
   }
 
