@@ -6,6 +6,7 @@ import type { BenchOptions, Peer } from './options.ts';
 import { isInstalled } from './processes.ts';
 import type { System } from './system.ts';
 import { etcd } from './systems/etcd.ts';
+import { paxoskvWithGateway } from './systems/gateway.ts';
 import { otherCheckout, paxoskv, paxoskvWithFewKeys } from './systems/paxoskv.ts';
 import { redis } from './systems/redis.ts';
 import { valkey, valkeyAlone } from './systems/valkey.ts';
@@ -64,10 +65,11 @@ export class Lineup {
   }
 
   #systemsFor(purpose: Purpose): System[] {
-    const { against, besideFewKeys, peers } = this.#options;
+    const { against, besideFewKeys, gateway, peers } = this.#options;
     return [
       paxoskv(),
       ...(against === undefined ? [] : [otherCheckout(against)]),
+      ...(gateway && purpose !== 'restart' ? [paxoskvWithGateway()] : []),
       ...(besideFewKeys && purpose !== 'bullmq' ? [paxoskvWithFewKeys()] : []),
       ...peers.flatMap((peer) => PEER_SYSTEMS[purpose][peer]?.() ?? []),
     ];

@@ -8,6 +8,7 @@ import { optionsOrExit } from '../node/lib/cli/command-line.ts';
 import { BULLMQ_LOADS, bullmqVersion, measureBullmq } from './bullmq.ts';
 import { drawCurves } from './curve-chart.ts';
 import { curvesOf } from './curves.ts';
+import { describeGateway } from './gateway-report.ts';
 import { Lineup } from './lineup.ts';
 import { LOAD_GROUPS } from './load.ts';
 import { RECORDED_FILE, regenerateDocuments } from './manual/files.ts';
@@ -105,6 +106,7 @@ async function report({ measurements, outageTimes, scenarioFigures }: Figures): 
       .map(([name, text]) => `${name}: ${text}`)
       .join('\n'),
     describeResults(measurements, ratios, outageTimes),
+    describeGateway(measurements),
     describeScenarios(scenarioFigures),
   ];
   console.log(`\n${reports.filter((text) => text !== '').join('\n\n')}\n`);

@@ -4,7 +4,7 @@
  */
 import { cpuSeconds, untilQuiet } from './cpu.ts';
 import { keysOf, type Load, VALUE_BYTES } from './load.ts';
-import { residentBytes } from './memory.ts';
+import { peakResidentBytes, residentBytes } from './memory.ts';
 import type { Disturbances, LoadResult, System, SystemName } from './system.ts';
 import { inTurn } from './turns.ts';
 
@@ -16,6 +16,9 @@ export interface Measurement extends LoadResult, Partial<Disturbances> {
   readonly leaderCpuUsPerOperation: number | undefined;
   /** The memory of the largest server process after the run, or undefined if it cannot be measured. */
   readonly residentBytes: number | undefined;
+  readonly gatewayCpuUsPerOperation?: number | undefined;
+  /** It includes the earlier runs on the same gateway. */
+  readonly gatewayPeakBytes?: number | undefined;
 }
 
 /** Indexed by load and then by system, with one measurement for each round. */
@@ -150,11 +153,16 @@ export async function measureOnce(
     return isKnown ? ((end - start) * 1e6) / result.operations : undefined;
   });
   const isKnown = microseconds.every((each) => each !== undefined);
+  const gateway = system.gatewayPid?.();
   return {
     ...result,
     cpuUsPerOperation: isKnown ? microseconds.reduce((sum, each) => sum + each, 0) : undefined,
     leaderCpuUsPerOperation: microseconds[leader],
     residentBytes: residentBytes(pids),
+    ...(gateway !== undefined && {
+      gatewayCpuUsPerOperation: microseconds[pids.indexOf(gateway)],
+      gatewayPeakBytes: peakResidentBytes(gateway),
+    }),
     ...(await system.disturbances?.()),
   };
 }

@@ -24,6 +24,8 @@ export interface BenchOptions {
   readonly jobs: number;
   /** The absolute path of another checkout of PaxosKV. */
   readonly against: string | undefined;
+  /** Also measures a cluster whose clients connect through a gateway. */
+  readonly gateway: boolean;
   readonly peers: readonly Peer[];
   /** Saves the results as the recorded run, and regenerates the manual's figures from it. */
   readonly record: boolean;
@@ -96,6 +98,7 @@ const SPECS: readonly OptionSpec[] = [
     value: 'DIR',
     help: 'also measure another checkout of PaxosKV, in which npm ci has run',
   },
+  { name: 'gateway', help: 'also measure PaxosKV through a gateway' },
   {
     name: 'peers',
     value: 'LIST',
@@ -161,6 +164,7 @@ export function parseBenchOptions(
     bullmq: names.includes('bullmq'),
     jobs: line.integer('jobs', 1, JOBS_MAX),
     against: checkoutOf(line.text('against'), environment),
+    gateway: line.has('gateway'),
     peers: peersOf(line.text('peers') ?? ''),
     record,
     curve: names.includes('curve'),

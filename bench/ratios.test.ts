@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { describeGateway } from './gateway-report.ts';
 import type { Load } from './load.ts';
 import type { Measurement, Measurements } from './measure.ts';
 import { medianOf, type Ratio, ratiosOf } from './ratios.ts';
@@ -103,4 +104,16 @@ cpu_per_put_c50_vs_etcd          0.25   0.25..0.25  0.25..0.25
 leader_cpu_per_put_c50_vs_etcd      1         1..1        1..1
 memory_put_c50_vs_etcd            0.5     0.5..0.5    0.5..0.5`,
   );
+});
+
+test('the report compares a gateway with its leader, and that leader with one of direct clients', () => {
+  const through = {
+    ...round(1),
+    leaderCpuUsPerOperation: 8,
+    gatewayCpuUsPerOperation: 2,
+    gatewayPeakBytes: 90 * 2 ** 20,
+  };
+  const text = describeGateway(measured(['paxoskv', [round(1, 1, 10)]], ['gateway', [through]]));
+  assert.match(text, /^put_c50 +2 +0\.25 +1\.6 +90 +leader CPU$/m);
+  assert.equal(describeGateway(RESULTS), '');
 });

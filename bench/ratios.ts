@@ -33,6 +33,7 @@ const FIGURES: Readonly<Record<string, Figure>> = {
 
 const OTHERS: readonly SystemName[] = [
   'against',
+  'gateway',
   'etcd',
   'valkey',
   'valkey_alone',
@@ -75,7 +76,7 @@ export function ratiosOf(
 
 type Figures = readonly (number | undefined)[];
 
-function ratio(above: Figures = [], below: Figures = []): Ratio | undefined {
+export function ratio(above: Figures = [], below: Figures = []): Ratio | undefined {
   const rounds = above.flatMap((value, index) => {
     const other = below[index];
     return value === undefined || other === undefined || other === 0 ? [] : [value / other];

@@ -19,6 +19,7 @@ export interface Disturbances {
 export type SystemName =
   | 'paxoskv'
   | 'against'
+  | 'gateway'
   | 'etcd'
   | 'valkey'
   | 'valkey_alone'
@@ -37,6 +38,8 @@ export interface System {
   start(directory: string, keys: number): Promise<void>;
   /** The servers' processes. */
   pids(): number[];
+  /** The one of those processes through which the clients connect, if there is one. */
+  gatewayPid?(): number | undefined;
   /**
    * Sends the given number of operations to the leader or a follower, on keys chosen at random among `keys`.
    */
