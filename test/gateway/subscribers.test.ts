@@ -1,0 +1,180 @@
+/** A subscriber behind a gateway either misses nothing when its replica fails, or is disconnected. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { test, type TestContext } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { eventually } from '../../node/src/testing/eventually.ts';
+import { THOROUGH } from '../../node/src/testing/thorough.ts';
+import { RealCluster } from '../testing/real-cluster.ts';
+import { RealGateway } from '../testing/real-gateway.ts';
+import { endOfReply, RespConnection, valueOf } from '../testing/resp-connection.ts';
+
+const ROUNDS = THOROUGH ? 3 : 1;
+const PUBLISH_INTERVAL_MS = 5;
+
+interface Subscriber {
+  readonly heard: string[];
+  isClosed: boolean;
+}
+
+/** Sends inline commands, and waits for their replies. */
+async function subscribe(t: TestContext, port: number, ...commands: string[]): Promise<Subscriber> {
+  const subscriber: Subscriber = { heard: [], isClosed: false };
+  const socket = connect(port, '127.0.0.1').setEncoding('latin1');
+  t.after(() => socket.destroy());
+  await once(socket, 'connect');
+  let text = '';
+  let replies = 0;
+  socket.on('data', (chunk: string) => {
+    text += chunk;
+    for (let end = endOfReply(text, 0); end !== undefined; end = endOfReply(text, 0)) {
+      if (/^[*>]\d\r\n\$\d\r\n[ps]?message/.test(text))
+        subscriber.heard.push((valueOf(text) as string[]).at(-1) as string);
+      else replies += 1;
+      text = text.slice(end);
+    }
+  });
+  for (const event of ['error', 'close']) socket.on(event, () => (subscriber.isClosed = true));
+  socket.write(commands.map((command) => `${command}\r\n`).join(''));
+  await eventually(`${commands.join()} are answered`, () => replies === commands.length);
+  return subscriber;
+}
+
+/** Publishes numbered messages until it is stopped or its connection breaks. */
+class Publisher {
+  readonly sent: string[] = [];
+  readonly acknowledged: string[] = [];
+  readonly #running: Promise<void>;
+  #isStopped = false;
+
+  constructor(name: string, port: number, command = ['PUBLISH', 'news']) {
+    this.#running = this.#run(name, port, command);
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#running;
+  }
+
+  async #run(name: string, port: number, command: readonly string[]): Promise<void> {
+    const connection = await RespConnection.open(port);
+    while (!this.#isStopped && !connection.isClosed) {
+      const payload = `${name}:${this.sent.length}`;
+      this.sent.push(payload);
+      if ((await connection.ask(...command, payload))?.startsWith(':') === true)
+        this.acknowledged.push(payload);
+      await pause(PUBLISH_INTERVAL_MS);
+    }
+    connection.close();
+  }
+}
+
+async function ask(port: number, ...words: string[]): Promise<void> {
+  const connection = await RespConnection.open(port);
+  assert.match((await connection.ask(...words)) ?? '', /^[+:]/);
+  connection.close();
+}
+
+test('subscribers receive every message once and in order while leaders are killed, paused and stopped', async (t) => {
+  const cluster = await RealCluster.start(t);
+  const { port } = await RealGateway.start(cluster, { t });
+  const plain = await subscribe(t, port, 'SUBSCRIBE news');
+  const twice = await subscribe(t, port, 'HELLO 3', 'SUBSCRIBE news', 'PSUBSCRIBE n*');
+  const inTransaction = await subscribe(t, port, 'MULTI', 'INCR count', 'SUBSCRIBE news', 'EXEC');
+  const idle = await subscribe(t, port, 'SUBSCRIBE news', 'SSUBSCRIBE quiet', 'UNSUBSCRIBE news');
+  const reset = await subscribe(t, port, 'SUBSCRIBE news', 'RESET');
+  const script = ['EVAL', "return redis.call('PUBLISH', 'news', ARGV[1])", '0'];
+  const behindGateway = [new Publisher('gateway', port), new Publisher('script', port, script)];
+  const publishers = [...behindGateway];
+  const messagesFlow = async (): Promise<void> => {
+    const count = plain.heard.length + 100;
+    await eventually('messages arrive', () => plain.isClosed || plain.heard.length > count);
+    assert(!plain.isClosed, 'the subscriber was disconnected');
+  };
+
+  for (let round = 0; round < ROUNDS; round += 1) {
+    for (const signal of ['SIGKILL', 'SIGSTOP', 'SIGTERM'] as const) {
+      const leader = await cluster.leader();
+      const direct = cluster.addresses.map(
+        ({ redisPort }) => new Publisher(`${round}-${signal}-${redisPort}`, redisPort),
+      );
+      publishers.push(...direct);
+      await messagesFlow();
+      cluster.signal(leader, signal);
+      await messagesFlow();
+      if (signal === 'SIGSTOP') cluster.signal(leader, 'SIGCONT');
+      await Promise.all(direct.map((publisher) => publisher.stop()));
+      if (signal !== 'SIGSTOP') {
+        await cluster.ended(leader);
+        cluster.restart(leader);
+      }
+      await cluster.allReady();
+    }
+  }
+  await Promise.all(behindGateway.map((publisher) => publisher.stop()));
+  await ask(port, 'PUBLISH', 'news', 'last');
+  await ask(port, 'SPUBLISH', 'quiet', 'last');
+  for (const [name, { heard }] of Object.entries({ plain, twice, inTransaction, idle }))
+    await eventually(`${name} has the last message`, () => heard.at(-1) === 'last');
+
+  const heard = new Set(plain.heard);
+  for (const { sent, acknowledged } of publishers) {
+    const own = new Set(sent);
+    assert.deepEqual(
+      acknowledged.filter((payload) => !heard.has(payload)),
+      [],
+      'SubscriberMissesNothing',
+    );
+    assert.deepEqual(
+      plain.heard.filter((payload) => own.has(payload)),
+      sent.filter((payload) => heard.has(payload)),
+      'MessagesAtMostOnce, MessagesInOneOrder',
+    );
+  }
+  for (const { sent, acknowledged } of behindGateway) assert.deepEqual(acknowledged, sent);
+  assert.deepEqual(
+    twice.heard,
+    plain.heard.flatMap((payload) => [payload, payload]),
+  );
+  assert.deepEqual(inTransaction.heard, plain.heard);
+  assert.deepEqual(idle.heard, ['last']);
+  assert.deepEqual(reset, { heard: [], isClosed: false });
+  t.diagnostic(`${heard.size} messages`);
+  await cluster.assertSameState();
+});
+
+test('a subscriber that may have missed messages, or has lost its permission, is disconnected', async (t) => {
+  const cluster = await RealCluster.start(t);
+  const gateway = await RealGateway.start(cluster, { t });
+  const { port } = gateway;
+  /** The gateway is paused, so that the command runs while the subscribers are at no replica. */
+  const failOver = async (...command: string[]): Promise<void> => {
+    const old = await cluster.leader();
+    process.kill(gateway.pid, 'SIGSTOP');
+    await cluster.kill(old);
+    await ask(cluster.address(await cluster.leader()).redisPort, ...command);
+    process.kill(gateway.pid, 'SIGCONT');
+    cluster.restart(old);
+    await cluster.allReady();
+  };
+  await ask(port, 'ACL', 'SETUSER', 'reader', 'on', '>secret', '+@all', '&news');
+  const plain = await subscribe(t, port, 'SUBSCRIBE news');
+  const keyspace = await subscribe(t, port, 'PSUBSCRIBE __keyevent@0__:*');
+  const restricted = await subscribe(t, port, 'AUTH reader secret', 'SUBSCRIBE news');
+
+  await failOver('ACL', 'SETUSER', 'reader', 'resetchannels');
+  await ask(port, 'PUBLISH', 'news', 'first');
+  await eventually('two subscribers are disconnected', () => keyspace.isClosed && restricted.isClosed);
+  await eventually('the third continues', () => plain.heard.length === 1);
+  assert.deepEqual(restricted.heard, []);
+
+  const late = await subscribe(t, port, 'SUBSCRIBE other');
+  await failOver(
+    'EVAL',
+    "for i = 1, 10 do redis.call('PUBLISH', 'other', ('x'):rep(2^20)) end return 0",
+    '0',
+  );
+  await eventually('SubscriberMissesNothing: the history was too short', () => late.isClosed);
+  assert.deepEqual(late.heard, []);
+});
