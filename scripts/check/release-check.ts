@@ -67,6 +67,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
     needs: LANGUAGES,
   },
   script('restarts', 'python', 'sidekiq', 'valkey'),
+  script('exactly-once', 'go', 'python', 'sidekiq'),
   script('sentinel', ...LANGUAGES, 'nchan'),
   script('scale', ...LANGUAGES),
   script('superset', 'python'),

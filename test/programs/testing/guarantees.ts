@@ -57,6 +57,11 @@ export function queue({
   };
 }
 
+export const EVERY_JOB_ONCE: Guarantee = {
+  ...queue({ lostPerKill: 0, repeatedPerKill: 0 }),
+  title: 'does every job exactly once',
+};
+
 /** Some requests wait for the result of their job, which is its number. */
 export function withResults(guarantee: Guarantee): Guarantee {
   return {
@@ -93,6 +98,14 @@ export const COUNTER: Guarantee = {
     }
     assert(last <= answers.length + kills, `${answers.length} requests have counted to ${last}`);
     return `counted to ${last}`;
+  },
+};
+
+export const EXACT_COUNTER: Guarantee = {
+  title: 'counts every request exactly once',
+  check: ({ answers }) => {
+    for (const { number, values } of answers) assert.deepEqual(values, [number + 1]);
+    return `counted to ${answers.length}`;
   },
 };
 

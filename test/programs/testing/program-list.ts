@@ -1,5 +1,15 @@
 /** The programs, how each is started, and what it promises. */
-import { BROADCAST, COUNTER, type Guarantee, LOCK, queue, RATE_LIMIT, withResults } from './guarantees.ts';
+import {
+  BROADCAST,
+  COUNTER,
+  EVERY_JOB_ONCE,
+  EXACT_COUNTER,
+  type Guarantee,
+  LOCK,
+  queue,
+  RATE_LIMIT,
+  withResults,
+} from './guarantees.ts';
 import { type CommandLine, GO_APPLICATIONS, type Language, PYTHON } from './languages.ts';
 
 export interface Program {
@@ -22,6 +32,13 @@ const node = (file: string): Application => ({ language: 'node', client: [proces
 const python = (file: string): Application => ({ language: 'python', client: [PYTHON, `${file}_app.py`] });
 const go = (name: string): Application => ({ language: 'go', client: [GO_APPLICATIONS, name] });
 const pythonModule = (line: string): CommandLine => [PYTHON, '-m', ...line.split(' ')];
+
+const HUEY: Program = {
+  name: 'Huey',
+  ...python('huey'),
+  worker: pythonModule('huey.bin.huey_consumer huey_app.huey --quiet'),
+  guarantee: withResults(queue({ lostPerKill: 1, repeatedPerKill: 0 })),
+};
 
 export const PROGRAMS: readonly Program[] = [
   { name: 'BullMQ', ...node('bullmq'), guarantee: queue({ lostPerKill: 0, repeatedPerKill: 1 }) },
@@ -49,12 +66,7 @@ export const PROGRAMS: readonly Program[] = [
     recoversByRestart: true,
     guarantee: queue({ lostPerKill: 0, repeatedPerKill: 2 }),
   },
-  {
-    name: 'Huey',
-    ...python('huey'),
-    worker: pythonModule('huey.bin.huey_consumer huey_app.huey --quiet'),
-    guarantee: withResults(queue({ lostPerKill: 1, repeatedPerKill: 0 })),
-  },
+  HUEY,
   { name: 'Django', ...python('django'), guarantee: COUNTER },
   {
     name: 'django-redis',
@@ -99,4 +111,12 @@ export const DEFAULT_QUEUES: readonly Program[] = [
     guarantee: EVERY_JOB,
   },
   { name: 'BullMQ', ...node('bullmq-defaults'), guarantee: EVERY_JOB },
+];
+
+/** The programs that are tested behind a gateway, also without any setting but the address. */
+export const GATEWAY_PROGRAMS: readonly Program[] = [
+  ...[...DEFAULT_QUEUES, HUEY].map((program) => ({ ...program, guarantee: EVERY_JOB_ONCE })),
+  { name: 'ioredis', ...node('counter'), guarantee: EXACT_COUNTER },
+  { name: 'redis-py', ...python('counter'), guarantee: EXACT_COUNTER },
+  { name: 'go-redis', ...go('counter'), guarantee: EXACT_COUNTER },
 ];

@@ -43,8 +43,11 @@ export class ProgramRun implements History {
   }
 
   get figures(): string {
-    const failed = this.answers.filter(({ values }) => values === undefined).length;
-    return `${this.answers.length} requests, ${failed} failed, ${this.exits} exits`;
+    return `${this.answers.length} requests, ${this.failures} failed, ${this.exits} exits`;
+  }
+
+  get failures(): number {
+    return this.answers.filter(({ values }) => values === undefined).length;
   }
 
   /** How often a process of the program has exited and been restarted. */
