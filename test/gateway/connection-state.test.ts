@@ -83,6 +83,12 @@ test('the state of a connection moves with it', async (t) => {
     await client.ask(lines('INCR n'), lines('+OK', '+QUEUED', '*1', ':1', ':2'));
   });
 
+  await scene.test('a WATCH behind a write is lost too', async (client) => {
+    await scene.loseReplies(client, lines('INCR n', 'WATCH n'), '+OK');
+    links.cut();
+    await client.ask(lines('MULTI', 'INCR n', 'EXEC'), lines(':1', '+OK', '+OK', '+QUEUED', '*-1'));
+  });
+
   await scene.test('a tracking client gets a full invalidation, and goes on tracking', async (client) => {
     await useResp3(client);
     await client.ask(lines('CLIENT TRACKING ON BCAST PREFIX a'), lines('+OK'));

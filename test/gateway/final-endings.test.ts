@@ -83,6 +83,12 @@ test('a connection closes when resuming it would hide something', async (t) => {
     await assertIsNotResumed(client);
   });
 
+  await scene.test('the kept reply of another request does not make SELECT valid', async (client) => {
+    await scene.loseReplies(client, lines('SET key 1'), '+OK');
+    links.editInput = (frames) => frames.replace('SET key 1', 'SELECT -1');
+    await assertIsNotResumed(client);
+  });
+
   const edits = {
     'the credentials of another user': { user: 'default', password: null },
     'a wrong password': { password: 'wrong' },

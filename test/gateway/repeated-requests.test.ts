@@ -81,6 +81,23 @@ test('requests run exactly once and in order when their replies are lost', async
     await client.expect(lines('*1', '*2', '$1', 's', '*1', '*2', '$3', '2-1') + request('f', 'new'));
   });
 
+  await scene.test('CLIENT UNBLOCK finds a client that has moved', async (client, id) => {
+    client.send(lines('BLPOP q 0', 'INCR n'));
+    await links.seesBlockedClient();
+    links.cut();
+    await links.seesBlockedClient();
+    await scene.becomes(`CLIENT UNBLOCK ${id}`, 1);
+    await client.expect(lines('*-1', ':1'));
+  });
+
+  await scene.test('long replies stay intact if the link is cut in the middle of one', async (client) => {
+    const jobs = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(300_000));
+    await client.ask(request('RPUSH', 'q', ...jobs), lines(':4'));
+    links.framesUntilCut = 14;
+    const replies = jobs.map((job, index) => lines('$300000', job).repeat(index === 0 ? 1 : 2));
+    await client.ask(lines('LPOP q') + lines('LINDEX q 0', 'LPOP q').repeat(3), replies.join(''));
+  });
+
   await scene.test('writes without replies run once', async (client) => {
     links.loseOutput();
     client.send(lines('CLIENT REPLY OFF', 'INCR n', '', 'INCR n'));
@@ -107,6 +124,7 @@ test('requests run exactly once and in order when their replies are lost', async
       links.framesUntilCut = 2;
       client.send(lines('PXKV.SESSION OPEN'));
       const session = (await client.expectMatch(/^\$16\r\n\w{16}\r\n$/)).slice(5, -2);
+      assert.equal(links.framesUntilCut, Number.POSITIVE_INFINITY, 'the reply was lost');
       await scene.loseReplies(client, lines(`PXKV.ONCE ${session} 1 INCR n`), ':1');
       links.cut();
       await client.ask(lines(`PXKV.ONCE ${session} 1 INCR n`, 'INCR n'), lines(':1', ':1', ':2'));
@@ -138,6 +156,18 @@ test('requests run exactly once and in order when their replies are lost', async
       await client.ask(lines(...steps.map(([sent]) => sent)), lines(...steps.map(([, reply]) => reply)));
       client.close();
     }
+  });
+
+  await scene.test('a gateway that is stopping still delivers a lost job', async (client) => {
+    await scene.direct('RPUSH q first second');
+    await scene.loseReplies(client, lines('BLPOP q 0'), 'first');
+    const stopped = scene.gateway.stop();
+    await scene.gateway.reaches(0, 'ready');
+    links.cut();
+    await client.expect(request('q', 'first'));
+    await client.expectClosed();
+    assert.equal(await stopped, 0);
+    assert.equal(await scene.direct('LLEN q'), 1);
   });
   await scene.cluster.assertSameState();
 });

@@ -20,6 +20,8 @@ export class LossyLinks {
   /** The links are cut in place of the output frame that brings this number to zero. */
   framesUntilCut = Number.POSITIVE_INFINITY;
   editState = (state: string): string => state;
+  /** It must not change the length of the frames. */
+  editInput = (frames: string): string => frames;
   /** The sockets to the gateway that have carried a stream. */
   readonly #used = new Set<Socket>();
 
@@ -43,6 +45,7 @@ export class LossyLinks {
     await eventually(
       () => `${JSON.stringify(text)} is in the lost output ${JSON.stringify(this.lost)}`,
       () => this.lost?.includes(text),
+      30_000,
     );
   }
 
@@ -63,7 +66,9 @@ export class LossyLinks {
     // The 'close' event follows an error.
     gateway.on('error', () => undefined).on('close', () => replica.destroy());
     replica.on('error', () => undefined).on('close', () => gateway.destroy());
-    gateway.on('data', (chunk) => replica.write(chunk));
+    gateway.on('data', (chunk: Buffer) => {
+      if (gateway.writable) replica.write(this.editInput(chunk.toString('latin1')), 'latin1');
+    });
     const filter = new FrameFilter(this, gateway, () => this.#used.add(gateway));
     const reader = new ReplicaFrameReader(filter);
     let isGreeted = false;

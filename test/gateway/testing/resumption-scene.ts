@@ -46,7 +46,8 @@ export class ResumptionScene {
       } finally {
         for (const client of this.#clients.splice(0)) client.close();
         if (this.links.lost !== undefined) this.links.cut();
-        this.links.editState = (state) => state;
+        this.links.editState = this.links.editInput = (text) => text;
+        this.links.framesUntilCut = Number.POSITIVE_INFINITY;
       }
     });
   }

@@ -154,6 +154,9 @@ export class ClientAccess {
   #catchUp(arrivedMs: number): 'later' {
     this.#wait.begin('users');
     catchUp(this.#server.replica, this.#replies.writes > 0 ? 'write' : 'read', (failure) => {
+      // A gateway can wait for a quorum, so its clients are not judged by outdated users.
+      if (failure !== undefined && this.#connection.client.isBehindGateway)
+        return this.#connection.interrupt(failure.reason);
       this.#caughtUp = { arrivedMs, failure };
       this.#wait.resume('users');
     });
@@ -179,7 +182,7 @@ export class ClientAccess {
       const user = usersOf(this.#server.replica).get(name);
       if (this.#changesOwnUser && outcome === OK && user?.accepts(login.proof) === false) {
         this.#setLogin({ ...login, proof: user.proofOfAuthor });
-        if (this.#target !== this.#server.replica)
+        if (client.isBehindGateway)
           client.password = rules.findLast((rule) => rule.startsWith('>'))?.slice(1) ?? client.password;
       }
       this.#changesOwnUser = false;
@@ -194,7 +197,8 @@ export class ClientAccess {
    */
   review(): boolean {
     const { authenticated, login } = this.#connection.client;
-    if (!authenticated) return false;
+    // A resumption checks the credentials itself, when the replica has caught up.
+    if (!authenticated || this.#wait.reason === 'resumption') return false;
     const user = usersOf(this.#server.replica).of(login);
     const hadChecks = this.needsChecks;
     this.#setLogin(login);

@@ -118,10 +118,6 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     return this.isSubscribed && this.#connection.client.protocol === 2;
   }
 
-  get isCatchingUp(): boolean {
-    return this.#catchUp === 'inFlight';
-  }
-
   names(kind: ChannelKind): ReadonlySet<string> {
     return this.#names[kind];
   }
@@ -164,7 +160,7 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
         this.#replica.write(INTERNAL.logMessages, ['1'], { settle }, 0);
       else this.#replica.read(INTERNAL.watch, [''], { settle }, 0);
     }
-    if (this.isCatchingUp) return false;
+    if (this.#catchUp === 'inFlight') return false;
     this.#catchUp = 'none';
     return true;
   }

@@ -13,7 +13,6 @@ export interface SubscriberMode {
   readonly bytes: number;
   readonly isSubscribed: boolean;
   readonly isRestricted: boolean;
-  readonly isCatchingUp: boolean;
   names(kind: ChannelKind): ReadonlySet<string>;
   count(kind: ChannelKind): number;
   refusalOf(command: string): ErrorReply | undefined;

@@ -175,8 +175,8 @@ export class CheckpointWriter {
   #updateState(): string | undefined {
     const changes = this.#changes;
     while (changes[0] !== undefined && changes[0].position <= this.#answered) {
+      this.#isStateStale ||= changes[0].state !== this.#current.state;
       this.#current = changes[0];
-      this.#isStateStale = true;
       changes.shift();
     }
     if (!this.#isStateStale) return undefined;

@@ -66,6 +66,13 @@ export function captureState(client: Client, transaction: Transaction): Connecti
   };
 }
 
+/** Most transactions change nothing, and comparing is cheaper than encoding. Lists count as different. */
+export function isSameState(one: ConnectionState, other: ConnectionState): boolean {
+  let name: keyof ConnectionState;
+  for (name in one) if (one[name] !== other[name]) return false;
+  return true;
+}
+
 function trackingWords({ options: { mode, noLoop, redirect }, prefixes }: TrackingMode): string[] {
   return [
     ...(mode === 'default' ? [] : [mode]),

@@ -17,7 +17,7 @@ import { selectAtOnce } from '../dispatch/select-command.ts';
 import { drawSessionId } from '../dispatch/session-commands.ts';
 import type { GatewayStream } from '../gateway/gateway-stream.ts';
 import { type CheckpointSource, CheckpointWriter, type StateChange } from './checkpoint-writer.ts';
-import { captureState, decodeState, restoreState, type SavedState } from './connection-state.ts';
+import { captureState, decodeState, isSameState, restoreState, type SavedState } from './connection-state.ts';
 import { HARMLESS_COMMANDS, UNREPEATABLE_COMMANDS } from './repetition.ts';
 import { SessionHolder, type StreamSetup } from './session-holder.ts';
 
@@ -283,7 +283,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
 
   /** Announces what the gateway must know before this command runs. Returns false if there is nothing. */
   #announce(command: string): boolean {
-    if (command === 'pxkv.session' && this.#writer.choiceAt(this.#position) === undefined) {
+    if (command === 'pxkv.session|open' && this.#writer.choiceAt(this.#position) === undefined) {
       this.#writer.addChoices([[this.#position, [drawSessionId()]]]);
       this.#writer.announce();
     }
@@ -299,7 +299,8 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   /** Runs as late as possible, because the commands in a transaction change the state when it is answered. */
   #capture(): void {
     const { transaction } = this.#parts;
-    const state = captureState(this.#caller.client, transaction);
+    const captured = captureState(this.#caller.client, transaction);
+    const state = isSameState(captured, this.#latest.state) ? this.#latest.state : captured;
     if (state.user !== this.#latest.state.user) this.#barrier = this.#position;
     const transactionStart = transaction.open ? (this.#latest.transactionStart ?? this.#previous) : undefined;
     this.#latest = { position: this.#position, state, transactionStart };

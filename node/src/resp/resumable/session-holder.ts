@@ -57,9 +57,10 @@ export class SessionHolder {
     const { replica, passwords } = this.#caller.server;
     const given = password ?? undefined;
     const attach = (): void => {
-      if (!logIn(this.#caller, user, given))
-        return this.end('the credentials of the connection are no longer valid');
+      if (!this.#logIn(user, given)) return;
       this.attach(sessionId, user, this.#stream.opening.answered, ({ clientId }) => {
+        // The users may have changed in the entries before the attachment.
+        if (!this.#logIn(user, given)) return;
         this.#setup.renumber(this.#caller.connection, clientId);
         done();
       });
@@ -143,6 +144,12 @@ export class SessionHolder {
     const cancel = this.#caller.server.loop.after(KILL_WAIT_MS, finish);
     this.#isKilled = true;
     this.release(finish);
+  }
+
+  #logIn(user: string, password: string | undefined): boolean {
+    if (logIn(this.#caller, user, password)) return true;
+    this.end('the credentials of the connection are no longer valid');
+    return false;
   }
 
   #letGo(done: () => void): void {
