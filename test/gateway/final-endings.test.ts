@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { GatewayFrameWriter } from '../../node/src/gateway-protocol/frame-writer.ts';
+import { HEADER_BYTES } from '../../node/src/gateway-protocol/frames.ts';
 import type { RawClient } from '../../node/src/resp/testing/raw-client.ts';
+import { eventually } from '../../node/src/testing/eventually.ts';
 import { lines, ResumptionScene } from './testing/resumption-scene.ts';
 
 test('a connection closes when resuming it would hide something', async (t) => {
@@ -52,6 +55,24 @@ test('a connection closes when resuming it would hide something', async (t) => {
       assert.equal(await scene.direct('GET n'), '1');
     });
   }
+
+  await scene.test('a client that has given up during a move takes no job', async (client) => {
+    await scene.direct('RPUSH q job');
+    const writer = new GatewayFrameWriter(() => undefined);
+    writer.finish(0);
+    const finish = writer.take().slice(0, HEADER_BYTES);
+    let lost = '';
+    links.editInput = (frames) => {
+      lost += frames;
+      return '';
+    };
+    client.socket.end(lines('BLPOP q 0'));
+    await eventually('the gateway has seen the end of the input', () => lost.includes(finish));
+    links.editInput = (frames) => frames;
+    links.cut();
+    await client.expectClosed();
+    assert.equal(await scene.direct('LLEN q'), 1);
+  });
 
   await scene.test('a monitor is closed', async (client) => {
     await client.ask(lines('MONITOR'), lines('+OK'));

@@ -20,7 +20,7 @@ export class LossyLinks {
   /** The links are cut in place of the output frame that brings this number to zero. */
   framesUntilCut = Number.POSITIVE_INFINITY;
   editState = (state: string): string => state;
-  /** It must not change the length of the frames. */
+  /** It may drop frames, but must not change their length. */
   editInput = (frames: string): string => frames;
   /** The sockets to the gateway that have carried a stream. */
   readonly #used = new Set<Socket>();

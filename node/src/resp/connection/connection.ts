@@ -318,7 +318,7 @@ export class Connection implements DispatcherOwner, TransportListener {
           continue;
         }
       }
-      if (this.#closing !== undefined && this.#dispatcher.isBlockingPop) {
+      if (this.#refusesPops && this.#dispatcher.isBlockingPop) {
         this.#ending = true;
         return;
       }
@@ -328,6 +328,12 @@ export class Connection implements DispatcherOwner, TransportListener {
         return;
       }
     }
+  }
+
+  /** See `GracefulClose`. Also, a client that has left during a move would lose the element. */
+  get #refusesPops(): boolean {
+    if (this.#closing !== undefined) return true;
+    return this.#inputEnded && this.#resumable?.hasMoved === true && !this.#resumable.isReplaying;
   }
 
   #mayTake(): boolean {

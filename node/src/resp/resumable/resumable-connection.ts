@@ -90,6 +90,10 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     this.holder.resume(saved, () => this.#restore(saved));
   }
 
+  get hasMoved(): boolean {
+    return this.#stream.opening.attempt > 1;
+  }
+
   /** True while requests that an earlier stream may have executed have not been dispatched again. */
   get isReplaying(): boolean {
     return this.#parts.wait.reason === 'resumption' || this.#opened < this.#executed;
