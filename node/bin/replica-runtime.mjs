@@ -10,17 +10,18 @@ const MIB = 1024 * 1024;
 /**
  * Replaces the process if a setting is missing. It keeps its id, so signals need no forwarding.
  *
- * @param {number} [semiSpace] in MiB, instead of the size that suits a replica
+ * @param {readonly string[]} [ownFlags] the flags of V8 for a program other than a replica
  */
-export function applyRuntimeSettings(semiSpace) {
+export function applyRuntimeSettings(ownFlags = []) {
   const systemBytes = systemLimitBytes();
   const limitBytes = Math.min(systemBytes, optionBytes());
   const allocator = allocatorSettings(limitBytes);
-  const given = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
-  const flags = [];
+  const present = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
+  const flags = ownFlags.filter((flag) => !present.includes(flag.replace(/=.*/, '')));
+  const given = [present, ...flags].join(' ');
   if (!/--max.old.space.size/.test(given)) flags.push(heapFlag(systemBytes));
   if (!/--max.semi.space.size/.test(given))
-    flags.push(`--max-semi-space-size=${semiSpace ?? semiSpaceMebibytes(limitBytes)}`);
+    flags.push(`--max-semi-space-size=${semiSpaceMebibytes(limitBytes)}`);
   if (flags.length === 0 && Object.keys(allocator).every((name) => name in process.env)) return;
   const args = [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)];
   process.execve(process.execPath, args, { ...allocator, ...process.env });

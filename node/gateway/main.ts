@@ -1,14 +1,10 @@
 /** `paxoskv-gateway`: runs beside an application, and resumes its connections when a replica fails. */
-import { setFlagsFromString } from 'node:v8';
 import { optionsOrExit } from '../lib/cli/command-line.ts';
 import { EXIT } from '../lib/cli/exit-code.ts';
 import { InvalidInput } from '../lib/errors.ts';
 import { processLogger } from '../lib/logging/process-logger.ts';
 import { GatewayProcess } from './gateway-process.ts';
 import { parseOptions } from './options.ts';
-
-// The buffers are in the heap, which by default grows to four times its live size between collections.
-setFlagsFromString('--heap-growing-percent=25');
 
 const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));
 const logger = processLogger(options.log);

@@ -36,6 +36,11 @@ export async function requireFreeSentinelPorts(
   }
 }
 
+export async function requireFreeGatewayPort(port: number): Promise<void> {
+  const reason = await whyTaken('127.0.0.1', port);
+  if (reason !== undefined) throw new InvalidInput('--gateway-port', port, `must be a free port (${reason})`);
+}
+
 /**
  * These bases never share a port: a cluster uses up to ten ports in each of five blocks of a thousand. They
  * avoid the default ports and the kernel's ephemeral port range.

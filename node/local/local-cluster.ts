@@ -4,8 +4,10 @@
  */
 import { AdminClient } from './admin-client.ts';
 import { allReady, type ClusterStatus, leaderOf, watchCluster } from './cluster-watch.ts';
+import { gatewayCommand } from './local-gateway.ts';
 import { describeCluster, describeEvent } from './messages.ts';
 import type { LocalOptions } from './options.ts';
+import { ReplicaProcess } from './replica-process.ts';
 import { Supervisor } from './supervisor.ts';
 
 /** If the cluster is not ready after this time, the reason is printed, and repeated at this interval. */
@@ -32,6 +34,7 @@ export async function runLocalCluster(
   const reporter = new StatusReporter(supervisor, options, print);
   const crashes = new Crashes(supervisor, options.crashEveryMs, print);
   supervisor.start();
+  const gateway = startGateway(supervisor, options, print);
   await watchCluster(
     supervisor.addresses,
     client,
@@ -42,8 +45,24 @@ export async function runLocalCluster(
     AbortSignal.any([signal, allGivenUp.signal]),
   );
   print(allGivenUp.signal.aborted ? 'All replicas have exited.' : 'Stopping the cluster ...');
+  await gateway?.stop();
   await supervisor.stop();
   return allGivenUp.signal.aborted ? 1 : 0;
+}
+
+function startGateway(
+  { addresses }: Supervisor,
+  { gatewayPort, access, restart }: LocalOptions,
+  print: (line: string) => void,
+): ReplicaProcess | undefined {
+  if (gatewayPort === undefined) return undefined;
+  const command = gatewayCommand(gatewayPort, addresses, access.tls);
+  const gateway = new ReplicaProcess({ index: 0, command, restart }, (event) => {
+    const line = describeEvent(event, 'gateway');
+    if (line !== undefined) print(line);
+  });
+  gateway.start();
+  return gateway;
 }
 
 /** Prints when the cluster is ready, why it is not, and when the leader changes. */
@@ -67,8 +86,8 @@ class StatusReporter {
       if (leader !== undefined && allReady(status)) {
         this.#wasReady = true;
         this.#leader = leader;
-        const { access, sentinel } = this.#options;
-        this.#print(describeCluster(this.#supervisor.addresses, leader, access, sentinel));
+        const { access, sentinel, gatewayPort } = this.#options;
+        this.#print(describeCluster(this.#supervisor.addresses, leader, access, sentinel, gatewayPort));
       } else if (performance.now() - this.#saidAt > UNREADY_REPORT_MS) {
         this.#saidAt = performance.now();
         this.#print(`The cluster is not ready yet: ${describeUnready(status)}`);

@@ -1,7 +1,7 @@
 /** `npm start`: a cluster of replicas on this machine, one process each, until Ctrl-C. */
 import { optionsOrExit } from '../lib/cli/command-line.ts';
 import { InvalidInput } from '../lib/errors.ts';
-import { requireFreePorts, requireFreeSentinelPorts } from './free-ports.ts';
+import { requireFreeGatewayPort, requireFreePorts, requireFreeSentinelPorts } from './free-ports.ts';
 import { parseLocalOptions } from './options.ts';
 import { runLocalCluster } from './local-cluster.ts';
 import { onParentGone } from './parent-watch.ts';
@@ -20,6 +20,7 @@ try {
   await requireFreePorts(options.portBase, options.replicas);
   if (options.sentinel !== undefined)
     await requireFreeSentinelPorts(options.sentinel.port, options.portBase, options.replicas);
+  if (options.gatewayPort !== undefined) await requireFreeGatewayPort(options.gatewayPort);
   const all = { ...options, program: REPLICA_PROGRAM };
   process.exit(await runLocalCluster(all, console.log, shutdown.signal));
 } catch (error) {

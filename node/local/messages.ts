@@ -4,19 +4,20 @@ import type { SentinelChoice } from '../src/process/options/sentinel-options.ts'
 import type { Addresses } from '../src/paxos/configuration.ts';
 import type { ReplicaProcessEvent } from './replica-process.ts';
 
-/** Undefined for an event that needs no line. */
-export function describeEvent(event: ReplicaProcessEvent): string | undefined {
+/** Undefined for an event that needs no line. `program` names a process that is not a replica. */
+export function describeEvent(event: ReplicaProcessEvent, program?: string): string | undefined {
+  const name = program ?? `replica ${event.index}`;
   switch (event.kind) {
     case 'started':
-      return `replica ${event.index} started, pid ${event.pid}`;
+      return `${name} started, pid ${event.pid}`;
     case 'line':
-      return `[${event.index}] ${event.text}`;
+      return `[${program ?? event.index}] ${event.text}`;
     case 'died':
-      return `replica ${event.index} (pid ${event.pid}) died: ${event.how}`;
+      return `${name} (pid ${event.pid}) died: ${event.how}`;
     case 'restarting':
-      return event.delayMs === 0 ? undefined : `restarting replica ${event.index} in ${event.delayMs} ms`;
+      return event.delayMs === 0 ? undefined : `restarting ${name} in ${event.delayMs} ms`;
     case 'givenUp':
-      return `not restarting replica ${event.index}: ${event.reason}`;
+      return `not restarting ${name}: ${event.reason}`;
   }
 }
 
@@ -26,6 +27,7 @@ export function describeCluster(
   leader: number,
   access: CredentialFiles,
   sentinel?: SentinelChoice,
+  gatewayPort?: number,
 ): string {
   const host = addresses[0]?.host ?? '';
   const rows = addresses.map((each, index) => [
@@ -47,6 +49,9 @@ export function describeCluster(
     ...table.map((row) => `  ${row}`),
     '',
     `Connect with redis-cli: redis-cli -p ${port}${redisCliOptions(access)}`,
+    ...(gatewayPort === undefined
+      ? []
+      : [`Connect through the gateway: redis-cli -p ${gatewayPort}${redisCliOptions(access)}`]),
     ...(sentinel === undefined ? [] : [describeSentinel(sentinel, addresses)]),
     `Open the console: ${scheme}://${host}:${addresses[0]?.adminPort}/console/`,
     'Press Ctrl-C to stop the cluster. The data is kept.',

@@ -35,6 +35,7 @@ export interface LocalOptions {
   readonly dataQuota: string | undefined;
   /** Its port is that of the first replica; the others use the ports after it. */
   readonly sentinel?: SentinelChoice | undefined;
+  readonly gatewayPort?: number;
 }
 
 /** Seven replicas tolerate the loss of three; with more, every write waits for more disks. */
@@ -52,6 +53,7 @@ const SPECS: readonly OptionSpec[] = [
     help: 'Redis port of the first replica; all other ports move with it',
     fallback: '6379',
   },
+  { name: 'gateway-port', value: 'PORT', help: 'also start a gateway, whose connections survive failures' },
   { name: 'verbose', help: 'log every message between the replicas' },
   { name: 'crash-every', value: 'TIME', help: 'kill a random replica at this interval, such as 10s' },
   { name: 'no-restart', help: 'do not restart replicas that exit' },
@@ -82,6 +84,7 @@ export function parseLocalOptions(
   if (sentinel !== undefined) requireSentinelPorts(sentinel.port, portBase, replicas);
   return Object.freeze({
     ...(sentinel === undefined ? {} : { sentinel }),
+    ...(line.has('gateway-port') && { gatewayPort: parseGatewayPort(line, portBase, replicas, sentinel) }),
     replicas,
     directory,
     portBase,
@@ -103,6 +106,20 @@ function requireSentinelPorts(first: number, portBase: number, replicas: number)
     const rule = `must be the first of ${replicas} valid ports that the replicas do not use for anything else`;
     throw new InvalidInput('--sentinel-port', first, rule);
   }
+}
+
+function parseGatewayPort(
+  line: CommandLine,
+  portBase: number,
+  replicas: number,
+  sentinel: SentinelChoice | undefined,
+): number {
+  const port = line.integer('gateway-port', 1, 65_535);
+  const isTaken = [...Object.values(addressesOf(portBase, 0)), sentinel?.port].some(
+    (first) => typeof first === 'number' && port >= first && port < first + replicas,
+  );
+  if (isTaken) throw new InvalidInput('--gateway-port', port, 'must differ from the ports of the replicas');
+  return port;
 }
 
 function parseReplicas(text: string | undefined, directory: string): number {

@@ -24,6 +24,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
   area('local'),
   area('http'),
   area('security', 'openssl', 'redis'),
+  area('gateway', 'git history', 'openssl'),
   area('released'),
   area('upgrade', 'git history', 'redis'),
   area('redis', 'redis', 'redis 8', 'valkey'),
@@ -59,6 +60,16 @@ export const RELEASE_CHECK: readonly Stage[] = [
   {
     name: 'client-suites',
     commands: ['npm run test:clients -- redis-py', 'npm run test:clients -- go-redis'],
+    needs: ['go', 'python', 'redis'],
+  },
+  {
+    name: 'gateway-redis-suite',
+    commands: ['npm run test:redis -- --gateway --no-baseline'],
+    needs: ['tcl'],
+  },
+  {
+    name: 'gateway-client-suites',
+    commands: ['npm run test:clients -- redis-py --gateway', 'npm run test:clients -- go-redis --gateway'],
     needs: ['go', 'python', 'redis'],
   },
   {

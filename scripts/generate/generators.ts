@@ -26,6 +26,10 @@ export const GENERATORS: readonly FileGenerator[] = [
     generate: async (draft) => [(await import('./paxosctl-page.ts')).paxosctlPage(draft)],
   },
   {
+    name: 'the gateway reference',
+    generate: async (draft) => [(await import('./gateway-page.ts')).gatewayPage(draft)],
+  },
+  {
     name: 'the metrics reference',
     generate: async (draft) => [(await import('./metrics-page.ts')).metricsPage(draft)],
   },

@@ -1,6 +1,7 @@
 /** Generates the tables of the metrics reference from the registries of the programs. */
 import type { Registry } from 'prom-client';
 import { DURING_FIRST_BACKUP } from '../../node/ctl/archive/testing/example-metrics.ts';
+import { GATEWAY_METRICS } from '../../node/gateway/metrics.ts';
 import { exampleMetrics } from '../../node/src/observe/testing/example-metrics.ts';
 import { StoreReplica } from '../../node/src/replica/testing/store-replica.ts';
 import { OperatorMetrics } from '../../operator/src/metrics.ts';
@@ -26,14 +27,20 @@ export function metricsPage(draft: Draft): GeneratedFile {
     }),
     operator: metricsTable(operator, (name) => !/^(?:process|nodejs)_/.test(name)),
     archiver: metricsTable(DURING_FIRST_BACKUP, () => true),
+    gateway: tableOf(GATEWAY_METRICS),
   };
   return draft.updated('docs/reference/metrics.md', (page) => withGeneratedParts(page, tables));
 }
 
 /** Returns a Markdown table of the registry's metrics whose names `isWanted` accepts. */
 function metricsTable(registry: Registry, isWanted: (name: string) => boolean): string {
-  const rows = (registry.getMetricsAsArray() as unknown as Described[])
-    .filter((metric) => isWanted(metric.name))
+  return tableOf(
+    (registry.getMetricsAsArray() as unknown as Described[]).filter(({ name }) => isWanted(name)),
+  );
+}
+
+function tableOf(metrics: readonly Described[]): string {
+  const rows = metrics
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     .map((metric) => {
       const labels = (metric.labelNames ?? []).map((label) => `\`${label}\``).join(', ');

@@ -13,8 +13,9 @@ import { compare } from './testing/comparison.ts';
 import { SUITES } from './testing/suite-list.ts';
 import type { Outcome } from './testing/suite.ts';
 
-const USAGE = `npm run test:clients -- ${[...SUITES.keys()].join('|')} [--only TESTS]
+const USAGE = `npm run test:clients -- ${[...SUITES.keys()].join('|')} [--gateway] [--only TESTS]
 
+  --gateway      through a gateway
   --only TESTS   only these tests, as for pytest's -k or Ginkgo's --focus`;
 /** The arguments of `unshare` that run the following command in a network with only a loopback interface. */
 const ISOLATED = ['--map-root-user', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
@@ -26,7 +27,11 @@ function refuse(problem: string): never {
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { only: { type: 'string' }, help: { type: 'boolean' } },
+  options: {
+    gateway: { type: 'boolean', default: false },
+    only: { type: 'string' },
+    help: { type: 'boolean' },
+  },
 });
 if (values.help === true) {
   console.log(USAGE);
@@ -40,7 +45,7 @@ if (spawnSync('unshare', [...ISOLATED, 'true'], { stdio: 'inherit' }).status !==
   refuse('Cannot create a network namespace. This needs Linux with user namespaces, `unshare` and `ip`.');
 
 /** Returns undefined if the suite did not run to its end, or if the replicas differ afterwards. */
-async function runOn(server: 'redis-server' | 'PaxosKV'): Promise<Outcome[] | undefined> {
+async function runOn(server: 'redis-server' | 'PaxosKV' | 'gateway'): Promise<Outcome[] | undefined> {
   const directory = path.join(CACHE, 'client-suites/runs', client, server);
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
@@ -62,16 +67,19 @@ function count(outcomes: readonly Outcome[], wanted: Outcome['result']): number 
 }
 
 await suite.install();
-const [onRedis, onPaxosKV] = await Promise.all([runOn('redis-server'), runOn('PaxosKV')]);
+const [onRedis, onPaxosKV] = await Promise.all([
+  runOn('redis-server'),
+  runOn(values.gateway ? 'gateway' : 'PaxosKV'),
+]);
 if (onRedis === undefined || onPaxosKV === undefined) process.exit(1);
 if (count(onRedis, 'passed') === 0)
   refuse('No test has passed on redis-server, so there is nothing to compare.');
 
-const { failures, unexplained, skipped, repaired } = compare(onRedis, onPaxosKV, suite.knownFailures);
+const knownFailures = { ...suite.knownFailures, ...(values.gateway && suite.gatewayFailures) };
+const { failures, unexplained, skipped, repaired } = compare(onRedis, onPaxosKV, knownFailures);
 for (const { name, detail } of unexplained) console.log(`\n✖ ${name}\n${detail}`);
 console.log();
-for (const { name } of failures)
-  console.log(`Fails: ${name}\n  ${suite.knownFailures[name] ?? 'UNEXPECTED'}`);
+for (const { name } of failures) console.log(`Fails: ${name}\n  ${knownFailures[name] ?? 'UNEXPECTED'}`);
 for (const { name } of skipped) console.log(`Skips itself only on PaxosKV: ${name}`);
 for (const { name } of repaired) console.log(`Passes, so remove it from the known failures: ${name}`);
 console.log(

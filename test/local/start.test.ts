@@ -8,6 +8,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
+import { freePort } from '../../node/src/net/free-port.ts';
 import { eventually, inTime } from '../../node/src/testing/eventually.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 
@@ -157,4 +158,23 @@ test('npm start refuses a bad option by its name, value and rule, with exit code
   assert.equal(status, 2);
   assert.equal(stdout, '');
   assert.match(stderr, /^--replicas must be odd, .*: it is 2\n/);
+});
+
+test('--gateway-port starts a gateway, whose connections outlive a replica', async (t) => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-start-'));
+  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  const [portBase, port] = [await freePortBase(1), await freePort()];
+  const options = [`--dir=${directory}`, '--replicas=1', `--port-base=${portBase}`];
+  const refused = spawnSync(process.execPath, [PROGRAM, ...options, `--gateway-port=${portBase}`]);
+  assert.match(String(refused.stderr), /--gateway-port must differ from the ports of the replicas/);
+
+  const start = new Start(t, [...options, `--gateway-port=${port}`]);
+  await start.line(new RegExp(`^Connect through the gateway: redis-cli -p ${port}$`));
+  await start.line(/^\[gateway\] .* listens on /);
+  const client = await RespConnection.open(port);
+  assert.equal(await client.ask('INCR', 'counter'), ':1\r\n');
+  process.kill(start.pids[0] as number, 'SIGKILL');
+  assert.equal(await client.ask('INCR', 'counter'), ':2\r\n');
+  assert.equal(await start.interrupt(), 0);
+  await assert.rejects(RespConnection.open(port), /ECONNREFUSED/);
 });

@@ -94,6 +94,10 @@ test('each program tells its release and its options, and suggests a misspelt on
   }
 });
 
+test('the gateway is installed', () => {
+  assert.equal(installed.run('paxoskv-gateway --version'), `paxoskv-gateway ${PAXOSKV_VERSION}`);
+});
+
 test('paxoskv-replica names the packages that traces need, and starts with them and a limit for its heap', async (t) => {
   const portBase = await freePortBase(1);
   // No request is made, so no trace is sent.

@@ -8,6 +8,7 @@ import { test, type TestContext } from 'node:test';
 import { parseArgs } from 'node:util';
 import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
+import { RealGateway } from '../testing/real-gateway.ts';
 import { runUnit, type UnitResult } from './run-unit.ts';
 import { redisSources } from './source.ts';
 import { ISOLATED_UNITS, skipsOf, UNITS } from './units.ts';
@@ -17,6 +18,7 @@ const USAGE = `npm run test:redis -- [options] [unit ...]
   --only NAME      only this test; /NAME is a regular expression
   --no-baseline    without redis-server
   --single         against one replica, which is faster
+  --gateway        through a gateway
   --sources DIR    unpacked sources of Redis, instead of Debian's source package
   --timeout S      seconds after which a test counts as hung (300)
 
@@ -36,6 +38,7 @@ const { values, positionals } = parseArgs({
     sources: { type: 'string' },
     timeout: { type: 'string', default: '300' },
     single: { type: 'boolean' },
+    gateway: { type: 'boolean', default: false },
     help: { type: 'boolean' },
   },
 });
@@ -59,14 +62,16 @@ const results: { unit: string; ours: UnitResult; theirs: UnitResult | undefined 
 
 async function runOnOneCluster(t: TestContext, group: readonly string[]): Promise<void> {
   const cluster = await RealCluster.start(t, values.single === true ? 1 : 3);
-  const port = cluster.address(await cluster.leader()).redisPort;
+  const { redisPort: leaderPort } = cluster.address(await cluster.leader());
+  const port = values.gateway ? (await RealGateway.start(cluster, { t })).port : leaderPort;
   for (const unit of group) {
     // Some units leave limits changed, on which others rely.
     const redisPort = values.baseline ? await startRedis(t) : undefined;
     const run = { sources, unit, only: values.only, timeoutSeconds };
+    const skips = [...skipsOf(unit), ...(values.gateway ? skipsOf('gateway') : [])];
     const startMs = performance.now();
     const [ours, theirs] = await Promise.all([
-      runUnit({ ...run, port, skips: skipsOf(unit) }),
+      runUnit({ ...run, port, skips }),
       redisPort === undefined ? undefined : runUnit({ ...run, port: redisPort, skips: [] }),
     ]);
     results.push({ unit, ours, theirs });

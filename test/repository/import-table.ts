@@ -621,6 +621,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/',
     'node/lib/',
     'node/ctl/cli/paxosctl.ts',
+    'node/gateway/metrics.ts',
+    'node/gateway/options.ts',
     'operator/src/resource/',
     'operator/src/controller/permissions.ts',
     'operator/src/metrics.ts',

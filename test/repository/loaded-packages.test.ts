@@ -27,3 +27,9 @@ test('the kubectl plugin starts without loading any package', () => {
   assert.match(loaded, /operator\/src\/desired\//);
   assert.doesNotMatch(loaded, /node_modules/);
 });
+
+test('the gateway starts without loading any package or the state machine', () => {
+  const loaded = loadedBy('node/gateway/main.ts', '--help');
+  assert.match(loaded, /gateway\/core\//);
+  assert.doesNotMatch(loaded, /node_modules|src\/(?:kv|replica)\//);
+});

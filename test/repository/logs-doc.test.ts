@@ -103,3 +103,11 @@ test('docs/reference/logs.md lists the levels in their order', () => {
   const listed = [...section.matchAll(/^\| `(\w+)` \|/gm)].map(([, level]) => level);
   assert.deepEqual(listed, LEVELS);
 });
+
+test('docs/reference/logs.md lists the events of the gateway, with their levels', () => {
+  const logged = globSync('node/gateway/*.ts', { cwd: root })
+    .flatMap((file) => [...readFileSync(path.join(root, file), 'utf8').matchAll(TOLD)])
+    .map(([, level, event]) => `${event} ${level}`);
+  const listed = rowsBelow('Events of the gateway').map(({ event, level }) => `${event} ${level}`);
+  assert.deepEqual(new Set(listed), new Set(logged));
+});

@@ -18,7 +18,9 @@ export class Link implements ReplicaFrames {
   readonly socket: LinkSocket;
   /** The time since the last frame. */
   silentMs = 0;
-  /** The part of that time in which other members talked, and none of them reported this one as busy. */
+  /** The time since the last frame, or since another member last reported this one as busy. */
+  unexplainedMs = 0;
+  /** The part of that time in which other members talked. */
   suspicionMs = 0;
   readonly #listener: LinkListener;
   readonly #streams = new Map<number, Stream>();
@@ -39,6 +41,11 @@ export class Link implements ReplicaFrames {
 
   get members(): readonly MemberAddress[] {
     return this.#members;
+  }
+
+  noteAlive(): void {
+    this.unexplainedMs = 0;
+    this.suspicionMs = 0;
   }
 
   open(owner: StreamOwner, opening: Opening): Stream {
@@ -123,6 +130,6 @@ export class Link implements ReplicaFrames {
 
   #noteFrame(): void {
     this.silentMs = 0;
-    this.suspicionMs = 0;
+    this.noteAlive();
   }
 }

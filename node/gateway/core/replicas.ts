@@ -52,9 +52,10 @@ export class Replicas {
     for (const link of this.links) link.silentMs += elapsedMs;
     for (const link of this.links) {
       const verdict = this.#verdictOn(link);
-      if (verdict === 'busy') link.suspicionMs = 0;
+      link.unexplainedMs += elapsedMs;
+      if (verdict === 'busy') link.noteAlive();
       else if (verdict === 'suspected') link.suspicionMs += elapsedMs;
-      if (link.suspicionMs >= SUSPICION_MS_MAX || (verdict === 'unknown' && link.silentMs >= SILENCE_MS_MAX))
+      if (link.suspicionMs >= SUSPICION_MS_MAX || link.unexplainedMs >= SILENCE_MS_MAX)
         link.close(
           `it has been silent for ${Math.round(link.silentMs)} ms, and no member reports it as busy`,
         );
@@ -64,7 +65,7 @@ export class Replicas {
   #isUsable(link: Link): boolean {
     const status = link.lastStatus;
     if (status === undefined || !status.isServing || !status.hasQuorum) return false;
-    return link.silentMs < SUSPICION_MS_MAX || this.#verdictOn(link) !== 'unknown';
+    return link.unexplainedMs < SUSPICION_MS_MAX || this.#verdictOn(link) !== 'unknown';
   }
 
   /** What the other members suggest about a replica, should it be silent. */

@@ -3,7 +3,7 @@
  * a new network namespace. There the default port of Redis is free, and the many addresses that the suites
  * contain lead to nothing but this server.
  *
- *     isolated-run.ts SUITE redis-server|PaxosKV DIRECTORY [ONLY]
+ *     isolated-run.ts SUITE redis-server|PaxosKV|gateway DIRECTORY [ONLY]
  */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -13,6 +13,7 @@ import { test } from 'node:test';
 import { REDIS, startRedisProgram } from '../../../node/src/resp/testing/redis-server.ts';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
+import { RealGateway } from '../../testing/real-gateway.ts';
 import { SUITES } from './suite-list.ts';
 import { SUITE_PORT } from './suite.ts';
 
@@ -44,6 +45,9 @@ await test(`${name} on ${server}`, async (t) => {
   if (server === 'PaxosKV') {
     cluster = await RealCluster.start(t, 3, { portBase: SUITE_PORT - TESTED_REPLICA });
     await makeFollower(cluster);
+  } else if (server === 'gateway') {
+    cluster = await RealCluster.start(t);
+    await RealGateway.start(cluster, { t, port: SUITE_PORT });
   } else await startRedisProgram(t, REDIS, [], SUITE_PORT);
   writeFileSync(path.join(directory, 'outcomes.json'), JSON.stringify(await suite.run(directory, only)));
   await cluster?.assertSameState();

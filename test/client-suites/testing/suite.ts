@@ -16,6 +16,8 @@ export interface Outcome {
 export interface Suite {
   /** The tests that fail only on PaxosKV, each with its reason. */
   readonly knownFailures: Readonly<Record<string, string>>;
+  /** The tests that also fail through a gateway, each with its reason. */
+  readonly gatewayFailures?: Readonly<Record<string, string>>;
   /** Downloads the suite, unless that has been done. */
   install(): Promise<void>;
   /**
