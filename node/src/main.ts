@@ -513,6 +513,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   ({ replica, log } = started);
   const running = started.replica;
   const served = tracing?.around(running.clients, started.recovered.replica) ?? running.clients;
+  running.clients.sessions.requests = served;
   const own = replicaText(started.recovered.replica);
   logger.context = () => {
     const { promised } = running.core;

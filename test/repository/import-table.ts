@@ -342,6 +342,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // Request tracing.
   'node/src/trace': [
+    'type node/src/replica/writes/pending-writes.ts',
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
     'node/src/redis/',

@@ -221,6 +221,7 @@ test('docs/internals/protocol.md lists every kind of chunk with its number', () 
   );
   store.state.definitions.set('setting', 'name', 'text');
   store.executor.execute(INTERNAL.beginUpload, ['1-1-1', '10', '10'], context);
+  store.executor.execute(INTERNAL.openConnection, ['gateway', '1', '1', 'default', '1', '1'], context);
   const kinds = snapshotChunks(store).map((chunk) => String(chunk[8]));
   const withDatabase = new Store();
   withDatabase.executor.execute(INTERNAL.inDatabase, ['1', String(codeOf('SET')), 'key', 'value'], context);

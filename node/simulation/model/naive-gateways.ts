@@ -33,6 +33,11 @@ export class NaiveGateways {
   #sessions: Session[] = [];
   readonly #renewals = new Map<string, number>();
   #lastNumber = 0;
+  readonly #bytesMax: number;
+
+  constructor(bytesMax = Infinity) {
+    this.#bytesMax = bytesMax;
+  }
 
   /** Executes one of the commands that maintain sessions. The limits on their number are not modelled. */
   execute(code: number, args: readonly string[]): Reply {
@@ -74,7 +79,7 @@ export class NaiveGateways {
         return OK;
       case 'end':
         if (args[3] === '1') Object.assign(session ?? {}, { handle: undefined, kept: [] });
-        else this.#remove((each) => each === session && each.id === third && !isKilled);
+        else this.#remove((each) => each === session && each.handle === third);
         return OK;
       case 'renew': {
         if (this.#sessions.some((each) => each.gateway === gateway)) this.#renew(gateway);
@@ -117,7 +122,8 @@ export class NaiveGateways {
     for (const [gateway, sessions] of byGateway)
       if (gateway !== session.gateway) sharedBytes -= Math.max(0, keptBytes(sessions) - RESERVE_BYTES);
     const limitBytes = RESERVE_BYTES + Math.max(0, Math.min(sharedBytes, Math.floor(budgetBytes * 0.375)));
-    return limitBytes - keptBytes(byGateway.get(session.gateway) ?? []) - 8 * keptBytes([session]) - 64;
+    const freeBytes = Math.min(this.#bytesMax, limitBytes) - keptBytes(byGateway.get(session.gateway) ?? []);
+    return freeBytes - 8 * keptBytes([session]) - 64;
   }
 
   #confirm(handle: number, confirmed: number): Session | undefined {

@@ -177,7 +177,7 @@ export class NaiveStore {
   readonly scripts = new NaiveScripts();
   readonly uploads = new NaiveUploads();
   readonly eviction = new NaiveEviction();
-  readonly #gateways = new NaiveGateways();
+  readonly #gateways: NaiveGateways;
   readonly #sessions: NaiveSessions;
   /** All changes, in order. */
   readonly changes: NaiveChange[] = [];
@@ -201,6 +201,7 @@ export class NaiveStore {
 
   constructor(sessionLimits: SessionLimits = SESSION_LIMITS) {
     this.#sessions = new NaiveSessions(sessionLimits);
+    this.#gateways = new NaiveGateways(sessionLimits.gatewayBytesMax);
   }
 
   get revision(): number {

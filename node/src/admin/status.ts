@@ -52,6 +52,7 @@ export function statusRecord(
       status.data.managedSettings === undefined
         ? null
         : Array.from(status.data.managedSettings, ([name, value]) => ({ name, value })),
+    gateways: status.gateways,
     digest: status.digest,
     quarantined: status.quarantined === true,
     contents:

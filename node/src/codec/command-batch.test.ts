@@ -3,7 +3,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Corruption } from '../../lib/errors.ts';
 import * as fc from '../testing/fast-check.ts';
-import { type BatchHeader, BatchReader, encodeBatch, bundleHeader, BundleWriter } from './command-batch.ts';
+import {
+  type BatchHeader,
+  BatchReader,
+  encodeBatch,
+  bundleHeader,
+  BundleWriter,
+  checkBundle,
+  someCommand as hasCommand,
+} from './command-batch.ts';
 import { record, someBallot, uint48 } from './codec.arbitrary.ts';
 
 interface Command {
@@ -242,4 +250,31 @@ test('a long bundle becomes a batch without a copy, and a second batch of it lea
     assert.deepEqual(reader.args, ['key', value]);
     assert.equal(reader.nextBundle(), false);
   }
+});
+
+test('a session tag belongs to one command, and everything that walks a bundle steps over it', () => {
+  const tag = { handle: 1, position: 2 ** 48 - 1, previous: 3, confirmed: 4 };
+  const writer = new BundleWriter(1);
+  writer.addTag(tag);
+  writer.add(300, ['first']);
+  writer.add(2, ['second']);
+  const bundle = writer.seal(1);
+  assert.equal(
+    checkBundle(bundle, (code) => code),
+    302,
+  );
+  assert.ok(hasCommand(bundle, (code) => code === 300));
+  const header = { tag: { round: 1, replica: 1 }, stampMs: 0, number: 1, expire: false };
+  const reader = new BatchReader(encodeBatch(header, [bundle]).bytes);
+  reader.nextBundle();
+  assert.deepEqual(
+    reader.likelyKeys(() => 0),
+    ['first', 'second'],
+  );
+  const read: unknown[] = [];
+  while (reader.nextCommand()) read.push([reader.sessionTag, reader.code, ...reader.args]);
+  assert.deepEqual(read, [
+    [tag, 300, 'first'],
+    [undefined, 2, 'second'],
+  ]);
 });

@@ -52,6 +52,17 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ['paxoskv_revision', 'Revision of the store', (status) => status.revision],
   ['paxoskv_keys', 'Keys in the store', (status) => status.keys],
   ['paxoskv_sessions', 'Open sessions (exactly-once writes)', (status) => status.sessions.open],
+  ['paxoskv_gateways', 'Gateways that have sessions in the cluster', (status) => status.gateways.count],
+  [
+    'paxoskv_resumable_sessions',
+    'Sessions of connections through gateways',
+    (status) => status.gateways.sessions,
+  ],
+  [
+    'paxoskv_kept_reply_bytes',
+    'Memory of the replies that gateways have not confirmed yet',
+    (status) => status.gateways.keptBytes,
+  ],
   [
     'paxoskv_data_bytes',
     'Data size that counts toward the quota: keys, values and overhead',

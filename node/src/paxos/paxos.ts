@@ -71,6 +71,7 @@ export class Paxos {
   #blockedAttempt: Preparing | undefined;
   #unanimousAttempt: PreVoting | undefined;
   #quarantine: Quarantine | undefined;
+  #wasTrusted = false;
   #nowMs = 0;
   #clockMs = 0;
   #started = false;
@@ -139,6 +140,11 @@ export class Paxos {
   /** What the disk held when this replica started. */
   get diskAtStart(): Acceptor['diskAtStart'] {
     return this.#acceptor.diskAtStart;
+  }
+
+  /** True while this replica leads nothing but copies, and after an operator has trusted its copy. */
+  get mayHaveLostWrites(): boolean {
+    return this.#wasTrusted || (this.#quarantine?.areAllCopies === true && this.#role.kind === 'leading');
   }
 
   /** Undefined unless this replica is quarantined. */
@@ -253,6 +259,7 @@ export class Paxos {
         break;
       case 'trust':
         this.#quarantine?.force();
+        this.#wasTrusted ||= this.#quarantine !== undefined;
         break;
       case 'installed':
         this.#acceptor.install(event.slot, event.configurations, out);
@@ -360,6 +367,7 @@ export class Paxos {
   #onMessage(from: ReplicaId, message: Message, out: StepBuilder): void {
     switch (message.kind) {
       case 'preVote':
+        if (isQuarantineProbe(message)) this.#quarantine?.noteCopy(from);
         if (this.#role.kind === 'preparing' && isQuarantineProbe(message)) this.#noteBlocked(this.#role);
         return this.#onPreVote(from, message.ballot, out);
       case 'preVoteReply':

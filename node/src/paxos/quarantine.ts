@@ -58,6 +58,8 @@ export class Quarantine {
   readonly #acceptor: Acceptor;
   readonly #timing: Timing;
   readonly #heard = new Set<ReplicaId>();
+  /** The peers that are quarantined too. */
+  readonly #copies = new Set<ReplicaId>();
   #needsNewSlot = true;
   #isForced = false;
   /**
@@ -137,6 +139,16 @@ export class Quarantine {
   /** `peer` has reported its promised ballot since the start, and this replica has promised no less. */
   noteReport(peer: ReplicaId): void {
     this.#heard.add(peer);
+  }
+
+  noteCopy(peer: ReplicaId): void {
+    this.#copies.add(peer);
+  }
+
+  /** True if no voter is left that could tell the others what they have forgotten. */
+  get areAllCopies(): boolean {
+    const { configurations, chosen } = this.#acceptor;
+    return configurations.otherVotersFrom(chosen + 1, this.#self).every((id) => this.#copies.has(id));
   }
 
   noteNewSlot(): void {

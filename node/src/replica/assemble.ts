@@ -38,6 +38,7 @@ import { ReadGuard } from './reads/read-guard.ts';
 import { StaleReads } from './reads/stale-reads.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import { Replica } from './replica.ts';
+import { GatewayExpiry } from './resumable/gateway-expiry.ts';
 import type { SessionsApi } from './resumable/sessions-api.ts';
 import { TimeKeeper } from './time/time-keeper.ts';
 import type { Turn } from './turn.ts';
@@ -93,7 +94,24 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
   const layers = { ...base, ...membership, ...requests, ...state };
   const clients = buildClientService(options, turn, layers);
   const flowMonitor = new FlowMonitor(layers.flow, { ...layers, applier, pendingWrites, links, clock });
-  const parts = { ...layers, clients, flowMonitor, log, links, applier, pendingWrites, largeScripts };
+  const gatewayExpiry = new GatewayExpiry({
+    core: base.core,
+    log,
+    sessions: clients.sessions,
+    applier,
+    observe,
+  });
+  const parts = {
+    ...layers,
+    clients,
+    gatewayExpiry,
+    flowMonitor,
+    log,
+    links,
+    applier,
+    pendingWrites,
+    largeScripts,
+  };
   const loopOptions = { self, clock, observe, defer, rest, halted, noteLeader, storeListener, traceHook };
   const loop: Replica = new Replica(parts, loopOptions, options.restored.chosen);
   const router = new PeerRouter(loop, { ...parts, observe });

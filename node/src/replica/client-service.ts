@@ -22,7 +22,6 @@ import type { PendingReads } from './reads/pending-reads.ts';
 import type { StaleReads } from './reads/stale-reads.ts';
 import type { Outcome, LimitInputs, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
 import { Failure, waitingSinceMs } from './replica-api.ts';
-import { GatewayExpiry } from './resumable/gateway-expiry.ts';
 import { ResumableSessions } from './resumable/resumable-sessions.ts';
 import type { Clock } from './time/clock.ts';
 import type { TimeKeeper } from './time/time-keeper.ts';
@@ -56,7 +55,6 @@ export class ClientService implements ReplicaApi {
   readonly handovers: ReplicaApi['handovers'];
   readonly admission: ReplicaApi['admission'];
   readonly sessions: ResumableSessions;
-  readonly gatewayExpiry: GatewayExpiry;
   readonly #options: ClientServiceOptions;
   #leaderlessSinceMs: number | undefined;
 
@@ -66,14 +64,13 @@ export class ClientService implements ReplicaApi {
     this.availability = options.availability;
     this.admission = options.flow;
     this.handovers = options.admission.waitingClients.handovers;
-    const { applier, admission, clock, turn, core, flow, observe } = options;
+    const { applier, admission, clock, turn } = options;
     this.sessions = new ResumableSessions(applier.store, {
       requests: this,
       bookkeeping: admission,
       nowMs: () => clock.nowMs(),
       wake: turn.wake,
     });
-    this.gatewayExpiry = new GatewayExpiry({ host: this.sessions, core, stalls: flow.stalls, observe });
   }
 
   // --- Called by the servers --------------------------------------------------------------------

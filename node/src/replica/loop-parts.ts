@@ -25,6 +25,7 @@ import type { PeerQueries } from './peers/peer-queries.ts';
 import type { PeerRegistry } from './peers/peer-registry.ts';
 import type { MessageRelay } from './pubsub/message-relay.ts';
 import type { ReplicaOptions } from './replica-options.ts';
+import type { GatewayExpiry } from './resumable/gateway-expiry.ts';
 import type { TimeKeeper } from './time/time-keeper.ts';
 import type { LargeScripts } from './writes/large-scripts.ts';
 import type { PendingWrites } from './writes/pending-writes.ts';
@@ -41,6 +42,7 @@ export interface LoopParts {
   readonly timeKeeper: TimeKeeper;
   // From clients to the log.
   readonly clients: ClientService;
+  readonly gatewayExpiry: GatewayExpiry;
   readonly flowMonitor: FlowMonitor;
   readonly pendingWrites: PendingWrites;
   readonly proposer: Proposer;

@@ -244,6 +244,18 @@ export interface DatabaseStatus {
   readonly bytes: number;
 }
 
+/** The replicated state of resumable connections. It is equal on all replicas at the same slot. */
+export interface GatewayStatus {
+  /** The gateways that have a session, including dead ones that have not expired yet. */
+  readonly count: number;
+  readonly sessions: number;
+  readonly sessionsBytes: number;
+  /** The memory of the replies that gateways have not confirmed. */
+  readonly keptBytes: number;
+  /** The longest reply that a write through a gateway may have. */
+  readonly replyBytesMax: number;
+}
+
 /** The figures that only `INFO` reports. */
 export interface ReplicaDetails {
   /** `firstSlot` is 0 while the log has no entry. */
@@ -303,6 +315,7 @@ export interface ReplicaStatus {
    * created or loaded its store.
    */
   readonly sessions: { readonly open: number; readonly evicted: number };
+  readonly gateways: GatewayStatus;
   readonly digest: { readonly slot: Slot; readonly value: string };
   /** True while its votes are limited because its data directory is a copy. */
   readonly quarantined?: boolean;

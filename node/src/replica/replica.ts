@@ -70,7 +70,6 @@ export class Replica implements Turn {
     parts.timeKeeper.tick();
     parts.usageExchange.tick();
     parts.clients.retryReads();
-    parts.clients.gatewayExpiry.tick(tickedAtMs);
     parts.drain.review();
     parts.memoryAgreement.review();
     parts.largeScripts.review(clock.nowMs(), parts.snapshots);
@@ -266,6 +265,7 @@ export class Replica implements Turn {
     disk.review(nowMs);
     flowMonitor.reviewProgress(nowMs, snapshots.awaitedBytes);
     clients.expireRequests(nowMs);
+    this.#parts.gatewayExpiry.review(nowMs);
   }
 
   /** Starts the disk write. The messages that depend on it are sent when it is durable. */

@@ -158,3 +158,19 @@ test('a trial load refuses a snapshot that has correct checksums but cannot be r
   assert.throws(() => load(bytesWith({ *entriesOf() {} })), /do not match the lengths of its collections/);
   assert.throws(() => load(bytesWith({}).subarray(0, -1)), /is truncated/);
 });
+
+test('a long kept reply is part of the contents, of a restore and of a trial load', () => {
+  const digests = ['a', 'b'].map((last) => {
+    const store = new Store();
+    const text = `$700001:${'j'.repeat(700_000)}${last}`;
+    store.executor.execute(INTERNAL.openConnection, ['gateway', '1', '1', 'u', '1', '1'], {
+      nowMs: 0,
+      random: 0,
+    });
+    store.state.gateways.keep(store.state.gateways.byHandle(1) ?? assert.fail(), 9, text);
+    assert.equal(restored(snapshotOf(store)).store.state.gateways.byHandle(1)?.oldest?.text, text);
+    assert.equal(load(snapshotOf(store), 1), digestOf(store));
+    return digestOf(store);
+  });
+  assert.notEqual(digests[0], digests[1]);
+});

@@ -19,6 +19,7 @@ import {
   type ReplySink,
   type Staleness,
 } from '../replica/replica-api.ts';
+import type { WriteSink } from '../replica/writes/pending-writes.ts';
 import { SlotTimes } from './slot-times.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
 
@@ -69,7 +70,7 @@ const DURABLE_WAIT_MS = 1_000;
 interface Request {
   readonly code: number;
   readonly kind: 'read' | 'write';
-  readonly sink: ReplySink;
+  readonly sink: WriteSink;
   readonly token: number;
   readonly traceparent: string | undefined;
   readonly arrivedMs: number;
@@ -77,7 +78,7 @@ interface Request {
 }
 
 /** Records the traces of the requests between the servers and the replica. */
-export class Tracing implements ReplySink {
+export class Tracing implements WriteSink {
   readonly #options: TracingOptions;
   readonly #times = new SlotTimes();
   readonly #requests = new Map<number, Request>();
@@ -139,6 +140,11 @@ export class Tracing implements ReplySink {
   readonly lacksRoom = (token: number): boolean => {
     const request = this.#requests.get(token);
     return request?.sink.lacksRoom?.(request.token) === true;
+  };
+
+  readonly sessionTag: Required<WriteSink>['sessionTag'] = (token) => {
+    const request = this.#requests.get(token);
+    return request?.sink.sessionTag?.(request.token);
   };
 
   readonly blockedMs = (token: number): number => {

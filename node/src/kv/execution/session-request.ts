@@ -57,7 +57,9 @@ export function sessionFor(
   const session = gateways.byHandle(tag.handle);
   if (session === undefined) return FENCED;
   gateways.confirm(session, tag.confirmed);
-  return session.executed === tag.previous ? session : OUT_OF_TURN;
+  if (session.executed === tag.previous) return session;
+  // After an offline recovery has skipped a command, a pop may block although its client got an element.
+  return tag.previous <= tag.confirmed && session.executed < tag.position ? session : OUT_OF_TURN;
 }
 
 export class SessionRequest {

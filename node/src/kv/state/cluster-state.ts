@@ -28,7 +28,7 @@ export abstract class ClusterState {
   readonly sessions: Sessions;
   readonly waits = new Waits();
   readonly uploads = new Uploads();
-  readonly gateways = new Gateways(this.waits);
+  readonly gateways: Gateways;
   #revision = 0;
   #pendingRevision = 0;
   #createSequence = 0;
@@ -37,6 +37,7 @@ export abstract class ClusterState {
     // The digest shows at once that replicas have evicted different sessions. A reply would show it only when
     // the client returns.
     this.sessions = new Sessions(sessionLimits, (id) => this.digest.mixString(id));
+    this.gateways = new Gateways(this.waits, sessionLimits.gatewayBytesMax);
   }
 
   /**

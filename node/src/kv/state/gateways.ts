@@ -68,6 +68,7 @@ export class Gateways {
   /** The last number that was used for a handle or a renewal. */
   lastNumber = 0;
   readonly #waits: Waits;
+  readonly #bytesMax: number;
   readonly #byId = new Map<string, Gateway>();
   readonly #byHandle = new Map<number, ResumableSession>();
   #sessionsBytes = 0;
@@ -75,7 +76,9 @@ export class Gateways {
   /** What the gateways keep beyond their reserves. */
   #sharedBytes = 0;
 
-  constructor(waits: Waits) {
+  /** See `SessionLimits.gatewayBytesMax`. */
+  constructor(waits: Waits, bytesMax = Infinity) {
+    this.#bytesMax = bytesMax;
     this.#waits = waits;
   }
 
@@ -174,7 +177,8 @@ export class Gateways {
     const leftByOthers = sharedBytesMax(budgetBytes) - this.#sharedBytes + beyondReserve(gateway);
     const limitBytes =
       GATEWAY_RESERVE_BYTES + Math.max(0, Math.min(gatewayBytesMax(budgetBytes), leftByOthers));
-    return limitBytes - gateway.keptBytes - SESSION_HEADROOM_FACTOR * keptBytes - KEPT_REPLY_BYTES;
+    const freeBytes = Math.min(this.#bytesMax, limitBytes) - gateway.keptBytes;
+    return freeBytes - SESSION_HEADROOM_FACTOR * keptBytes - KEPT_REPLY_BYTES;
   }
 
   /** Records that the request at `position` has been executed. */

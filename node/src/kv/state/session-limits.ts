@@ -12,6 +12,10 @@ export interface SessionLimits {
    * executed.
    */
   readonly replyBytesMax: number;
+  /**
+   * Lowers what one gateway may keep (`gateway-limits.ts`). The simulator sets it above its longest reply.
+   */
+  readonly gatewayBytesMax?: number;
 }
 
 /** The memory of a session without its reply: the record, its table entry, its id and its fingerprint. */

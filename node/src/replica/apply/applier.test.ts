@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeBatch, BundleWriter } from '../../codec/command-batch.ts';
 import { Corruption } from '../../../lib/errors.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { type Ballot, compareBallots } from '../../paxos/ballot.ts';
 import { type Entry, NOOP } from '../../paxos/entry.ts';
@@ -10,6 +11,7 @@ import * as fc from '../../testing/fast-check.ts';
 import { Applier } from './applier.ts';
 import { PendingWrites } from '../writes/pending-writes.ts';
 import { Outcomes } from '../testing/outcomes.ts';
+import { commandOf } from '../testing/resumable-client.ts';
 
 const GET = 1;
 const SET = 2;
@@ -351,4 +353,23 @@ test('a slot with a long write counts as not applied until its end, and a snapsh
   ]);
   applier.apply(batch(2, { bundles: [bundle(THEIRS, 1, [[INCR, 'a']])] }));
   assert.equal(get(applier, 'a'), '3');
+});
+
+test('skipping a command offline does not drop the later requests of resumable connections', () => {
+  const writer = new BundleWriter(THEIRS);
+  writer.add(INTERNAL.openConnection, ['gateway', '1', '1', 'default', '1', '1']);
+  const requests: readonly Command[] = [
+    [commandOf('RPUSH').code, 'jobs', 'a'],
+    [INCR, 'n'],
+    [INTERNAL.beginWait, '1-1', '1', '0', String(commandOf('BLPOP').code), 'jobs', '0'],
+    [INCR, 'n'],
+  ];
+  for (const [previous, [code, ...args]] of requests.entries()) {
+    writer.addTag({ handle: 1, position: previous + 1, previous, confirmed: previous < 3 ? 0 : previous });
+    writer.add(code, args);
+  }
+  const applier = new Applier(OURS, () => undefined);
+  applier.gate = { admits: ({ position }) => position !== 2, finished: () => true };
+  applier.apply(batch(1, { bundles: [writer.seal(1)] }));
+  assert.equal(applier.store.executor.execute(GET, ['n'], { nowMs: 0, random: 0 }), '2');
 });

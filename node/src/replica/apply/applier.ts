@@ -320,6 +320,9 @@ export class Applier {
           else pending?.settle(index, reply);
           this.#store.effects.release();
           if (!isRead && this.#store.evictor.isDue) yield* this.#evict(batch, bytesBefore, pending, answered);
+        } else if (batch.sessionTag !== undefined) {
+          // The later requests of the connection must still run.
+          this.#store.executor.beginInSession(batch.sessionTag, INTERNAL.nop, [], context);
         }
         this.#hasCommand = false;
         this.#position += 1;

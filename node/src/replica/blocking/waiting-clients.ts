@@ -284,7 +284,7 @@ export class WaitingClients implements WaitListener {
   #sinkFor(client: WaitingClient, done: (outcome: Outcome) => void, awaitsOutcome = false): WriteSink {
     const lacksRoom = (): boolean =>
       this.#isBlocked(client) && client.sink.lacksRoom?.(client.token) === true;
-    const { sessionTag } = client.sink;
+    const sessionTag: WriteSink['sessionTag'] = () => client.sink.sessionTag?.(client.token);
     return { settle: (_token, outcome) => done(outcome), lacksRoom, awaitsOutcome, sessionTag };
   }
 

@@ -1,4 +1,5 @@
 /** Reports the size of the data and the limits on its growth. */
+import { keptReplyBytesMax } from '../../kv/state/gateway-limits.ts';
 import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
 import {
   configuredQuotaBytes,
@@ -7,7 +8,7 @@ import {
   loggedSafeQuota,
 } from '../../kv/state/safe-quota.ts';
 import type { Store } from '../../kv/store.ts';
-import type { DatabaseStatus, DataStatus, ReplicaStatus } from '../replica-api.ts';
+import type { DatabaseStatus, DataStatus, GatewayStatus, ReplicaStatus } from '../replica-api.ts';
 
 export function dataStatus({ state, quota }: Store): DataStatus {
   return {
@@ -24,6 +25,16 @@ export function dataStatus({ state, quota }: Store): DataStatus {
     isBudgetEnforced: !isExemptFromBudget(state),
     managedSettings: state.rules.hasManagedSettings ? managedSettingsOf(state.definitions) : undefined,
     diskFull: state.growth.diskFull,
+  };
+}
+
+export function gatewayStatus({ state: { gateways }, units }: Store): GatewayStatus {
+  return {
+    count: gateways.size,
+    sessions: gateways.sessionCount,
+    sessionsBytes: gateways.sessionsBytes,
+    keptBytes: gateways.keptBytes,
+    replyBytesMax: keptReplyBytesMax(units.memoryBudgetBytes),
   };
 }
 

@@ -16,7 +16,7 @@ import type { WriteAdmission } from '../writes/write-admission.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import type { Drain } from './drain.ts';
 import type { ReadonlyLifecycle } from './lifecycle.ts';
-import { dataStatus, keyCounts } from './data-status.ts';
+import { dataStatus, gatewayStatus, keyCounts } from './data-status.ts';
 import type { Readiness } from './readiness.ts';
 import { writeRefusal } from './write-refusal.ts';
 
@@ -105,6 +105,7 @@ function statusOf(
       affordableBytes: store.scripts.host.affordableBytes,
     },
     sessions: { open: store.state.sessions.size, evicted: store.state.sessions.evicted },
+    gateways: gatewayStatus(store),
     digest: { slot: applier.applied, value: applier.digest },
     quarantined: core.quarantine !== undefined,
     contents: sources.contentChecks.latest,

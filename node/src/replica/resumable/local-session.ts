@@ -112,7 +112,7 @@ export class LocalSession implements AttachedSession, RequestOwner {
 
   end(done?: (failure: Failure | undefined) => void): void {
     this.detach();
-    const args = [this.#gateway, this.#connection, this.id, Number(done !== undefined)];
+    const args = [this.#gateway, this.#connection, this.handle, Number(done !== undefined)];
     this.#host.log(INTERNAL.endConnection, args, (outcome) =>
       done?.(outcome instanceof Failure ? outcome : undefined),
     );
@@ -162,10 +162,10 @@ export class LocalSession implements AttachedSession, RequestOwner {
     request.isInFlight = true;
     if (request.bypassesLog) {
       this.#isDraining = true;
-      request.sessionTag = undefined;
+      request.tag = undefined;
       return this.#host.requests.read(code, args, request, 0);
     }
-    request.sessionTag = {
+    request.tag = {
       handle: this.handle,
       position,
       previous: this.#lastSent,

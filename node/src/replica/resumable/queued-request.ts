@@ -18,7 +18,7 @@ export class QueuedRequest implements WriteSink {
   readonly args: readonly string[];
   next: QueuedRequest | undefined;
   /** Set while the current attempt goes through the log. */
-  sessionTag: SessionTag | undefined;
+  tag: SessionTag | undefined;
   isInFlight = false;
   /** Set when the log has declined to keep the reply of this read. */
   bypassesLog = false;
@@ -93,6 +93,14 @@ export class QueuedRequest implements WriteSink {
 
   noteResolved(_token: number, args: readonly string[]): void {
     this.#sink?.noteResolved?.(this.#token, args);
+  }
+
+  sessionTag(): SessionTag | undefined {
+    return this.tag;
+  }
+
+  originMs(): number {
+    return this.#sink?.originMs?.(this.#token) ?? Number.POSITIVE_INFINITY;
   }
 
   sinceMs(): number {

@@ -84,6 +84,22 @@ test('only a later attempt of the same user resumes a session, and a kill is fin
   assert.equal(setup.table.keptBytes, 0);
 });
 
+test('a replica that closes its stale copy of a connection does not end the moved session', () => {
+  const setup = new Setup();
+  const first = setup.connect();
+  const second = setup.connect(first.nextAttempt);
+  first.session.end();
+  assert.deepEqual(second.send('INCR n'), [1]);
+  second.session.end();
+  assert.equal(setup.table.size, 0);
+});
+
+test('a connection keeps its client id when it opens another session', () => {
+  const setup = new Setup();
+  setup.connect({ clientId: 7 });
+  assert.equal(setup.connect({ attempt: 2, user: 'other', clientId: 8 }).session.clientId, 7);
+});
+
 test('a delayed opening does not bring an ended session back', () => {
   const setup = new Setup();
   const client = setup.connect({ attempt: 2 });

@@ -26,6 +26,7 @@ export interface ResumableSessionsOptions {
 
 export class ResumableSessions implements SessionsApi, SessionHost {
   store: Store;
+  /** A process that traces requests replaces it with its wrapper. */
   requests: SessionHost['requests'];
   readonly #options: ResumableSessionsOptions;
   readonly #confirmations = new Confirmations(this);

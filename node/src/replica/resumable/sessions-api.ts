@@ -10,7 +10,7 @@ export interface Attachment {
   readonly connection: number;
   readonly attempt: number;
   readonly user: string;
-  /** Only a new session uses it. */
+  /** Only the first session of a connection uses it. */
   readonly clientId: number;
   /** How long the gateway lets a request wait for a quorum. */
   readonly timeoutMs: number;
@@ -63,8 +63,8 @@ export interface AttachedSession {
   /** Reports that the gateway has the replies up to `position`. */
   confirm(position: number): void;
   /**
-   * Ends the session, even if it has moved. With `done`, the connection is killed, and cannot open another
-   * session either. `done` gets a failure if that is not certain.
+   * Ends the session, unless it has moved. With `done`, the connection is killed wherever it is, and cannot
+   * open another session. `done` gets a failure if that is not certain.
    */
   end(done?: (failure: Failure | undefined) => void): void;
   /** Leaves the session for a resumption. As after `end`, unanswered requests fail. */

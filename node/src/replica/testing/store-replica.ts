@@ -3,7 +3,7 @@
  */
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { FairQueue } from '../../flow/fair-queue.ts';
-import { dataStatus, keyCounts } from '../health/data-status.ts';
+import { dataStatus, gatewayStatus, keyCounts } from '../health/data-status.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Broker } from '../../pubsub/broker.ts';
@@ -131,6 +131,7 @@ export class StoreReplica implements ReplicaApi {
       data: dataStatus(this.store),
       scriptMemory: { budgetBytes: this.store.units.memoryBudgetBytes, affordableBytes: 2 ** 30 },
       sessions: { open: this.store.state.sessions.size, evicted: this.store.state.sessions.evicted },
+      gateways: gatewayStatus(this.store),
       digest: { slot: 11, value: this.store.state.digest.text },
       ready: true,
       unreadyReasons: [],
@@ -189,8 +190,9 @@ export class StoreReplica implements ReplicaApi {
     if (this.failure !== undefined) return this.failure;
     const { executor } = this.store;
     const context = { nowMs: this.nowMs, random: 0 };
-    if (sink?.sessionTag !== undefined) {
-      const begun = executor.beginInSession(sink.sessionTag, code, args, context);
+    const tag = sink?.sessionTag?.(token);
+    if (tag !== undefined) {
+      const begun = executor.beginInSession(tag, code, args, context);
       return begun instanceof PausedWrite ? begun.atOnce() : begun;
     }
     if (commandByCode(code)?.access !== 'read') return executor.execute(code, args, context);

@@ -23,8 +23,8 @@ export interface WriteSink extends ReplySink {
    * If true, a request that a leader may have does not time out. It is answered when its outcome is known.
    */
   readonly awaitsOutcome?: boolean;
-  /** Set for a request of a resumable connection. It marks each command that may produce the reply. */
-  readonly sessionTag?: SessionTag | undefined;
+  /** Returns the tag of a resumable request. It marks each command that may produce the reply. */
+  readonly sessionTag?: (token: number) => SessionTag | undefined;
 }
 
 /** A bundle of local writes that has not been applied yet. */
@@ -203,7 +203,8 @@ export class PendingWrites {
     if (this.#writer.count === 0) this.#arrivedAtMs = nowMs;
     if (sinceMs < nowMs) this.#oldestServerWaitMs = Math.min(this.#oldestServerWaitMs, sinceMs);
     this.#sinceMs.push(sinceMs);
-    if (sink.sessionTag !== undefined) this.#writer.addTag(sink.sessionTag);
+    const tag = sink.sessionTag?.(token);
+    if (tag !== undefined) this.#writer.addTag(tag);
     this.#writer.add(code, args);
     this.#sinks.push(sink);
     this.#tokens.push(token);

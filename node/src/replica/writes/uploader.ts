@@ -162,7 +162,7 @@ export class Uploader {
       if (outcome instanceof Failure) this.#abandoned.push(id);
       sink.settle(token, outcome === UPLOAD_LOST ? LOST : outcome);
     };
-    const lastStep: WriteSink = { settle, sessionTag: sink.sessionTag };
+    const lastStep: WriteSink = { settle, sessionTag: () => sink.sessionTag?.(token) };
     this.#options.write(INTERNAL.runUpload, [id, String(code)], lastStep, 0);
   }
 

@@ -94,7 +94,7 @@ export class WriteAdmission {
     if (waiting !== undefined) this.waitingClients.begin(code, args, waiting, sink, token, clock.nowMs());
     else if (this.needsUpload(code, args)) this.#upload(code, args, sink, token);
     // A session serves its blocking reads outside of the log.
-    else if (sink.sessionTag !== undefined) this.#enqueue(code, args, sink, token);
+    else if (sink.sessionTag?.(token) !== undefined) this.#enqueue(code, args, sink, token);
     else this.#enqueue(code, args, waitingReads.wrapSink(code, args, sink), token);
   };
 

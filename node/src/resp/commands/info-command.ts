@@ -167,6 +167,7 @@ function memoryFields(
     mem_not_counted_for_evict: 0,
     mem_blocked_clients: status.data.stateBytes.waits,
     mem_sessions: status.data.stateBytes.sessions,
+    mem_gateways: status.gateways.sessionsBytes + status.gateways.keptBytes,
     mem_large_requests: status.data.stateBytes.uploads,
     mem_subscriptions: server.replica.broker.subscriptions.bytes,
     mem_total_replication_buffers: details.peerQueueBytes,

@@ -49,14 +49,14 @@ export const GATEWAY_COMMANDS: readonly Command[] = [
   }),
   storeCommand({
     ...BOOKKEEPING,
-    syntax: 'kv.gateway.end gateway connection session is-killed',
+    syntax: 'kv.gateway.end gateway connection handle is-killed',
     summary: 'End the session of a connection',
     code: INTERNAL.endConnection,
-    run({ state: { gateways } }, [gateway, connection, id, isKilled]) {
+    run({ state: { gateways } }, [gateway, connection, handle, isKilled]) {
       const session = gateways.sessionOf(gateway, Number(connection));
       if (session === undefined) return OK;
       if (isKilled === '1') gateways.kill(session);
-      else if (session.id === Number(id) && session.handle !== NO_HANDLE) gateways.remove(session);
+      else if (session.handle === Number(handle)) gateways.remove(session);
       return OK;
     },
   }),
@@ -97,7 +97,12 @@ function open(store: StoreScope, [name, number, attempt, user, clientId, timeout
     return noRoom(`${gateways.sessionCount} resumable connections`);
   const id = gateways.nextNumber();
   const gateway = gateways.get(name) ?? gateways.addGateway(name, Number(timeoutMs), id);
-  const session = gateways.addSession(gateway, { connection, id, user, clientId: Number(clientId) });
+  const session = gateways.addSession(gateway, {
+    connection,
+    id,
+    user,
+    clientId: replaced?.clientId ?? Number(clientId),
+  });
   return attach(store, session, Number(attempt), id);
 }
 
