@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
+import { RealOperator } from '../testing/operator.ts';
 import { installAll } from './testing/languages.ts';
 import { GATEWAY_PROGRAMS } from './testing/program-list.ts';
 import { ProgramRun } from './testing/program-run.ts';
@@ -25,6 +26,7 @@ const skip = [...missing.values()].find((reason) => reason !== undefined) ?? fal
 test(`programs behind a gateway, through ${FAULTS} each of ${SIGNALS.join(', ')}`, { skip }, async (t) => {
   const cluster = await RealCluster.start(t);
   const gateway = await RealGateway.start(cluster, { t });
+  const operator = new RealOperator(cluster);
   let isRush = false;
   const runs = GATEWAY_PROGRAMS.map((program) => new ProgramRun(program, gateway.port, () => isRush));
   t.after(() => {
@@ -36,20 +38,23 @@ test(`programs behind a gateway, through ${FAULTS} each of ${SIGNALS.join(', ')}
   for (let round = 0; round < FAULTS; round += 1) {
     for (const signal of SIGNALS) {
       const leader = await cluster.leader();
+      // Without snapshots, most of the test's time would go into replaying the log after restarts.
+      assert.equal((await operator.ask(leader, 'POST', '/v1/snapshot'))?.status, 200);
       const moves = await gateway.metric('moves_total');
       isRush = true;
       await pause(RUSH_MS);
       cluster.signal(leader, signal);
       isRush = false;
-      await work();
-      if (signal === 'SIGSTOP') cluster.signal(leader, 'SIGCONT');
-      else {
+      if (signal !== 'SIGSTOP') {
         await cluster.ended(leader);
         cluster.restart(leader);
       }
+      await work();
+      if (signal === 'SIGSTOP') cluster.signal(leader, 'SIGCONT');
       await cluster.allReady(RESTART_MS_MAX);
       assert((await gateway.metric('moves_total')) > moves, 'the replica served no connection');
     }
+    console.log(`round ${round + 1} of ${FAULTS} ended after ${Math.round(process.uptime())} s`);
   }
 
   for (const run of runs) run.endLoad();

@@ -10,7 +10,7 @@ process.once('exit', () => {
   for (const each of running) each.stop();
 });
 // The processes have their own process groups, which Ctrl-C does not reach.
-process.once('SIGINT', () => process.exit(1));
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
 
 export class ApplicationProcess {
   starts = 0;
