@@ -9,6 +9,7 @@ import { THOROUGH } from '../../node/src/testing/thorough.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { endOfReply, RespConnection, valueOf } from '../testing/resp-connection.ts';
+import { LossyLinks } from './testing/lossy-links.ts';
 
 const ROUNDS = THOROUGH ? 3 : 1;
 const PUBLISH_INTERVAL_MS = 5;
@@ -177,4 +178,63 @@ test('a subscriber that may have missed messages, or has lost its permission, is
   );
   await eventually('SubscriberMissesNothing: the history was too short', () => late.isClosed);
   assert.deepEqual(late.heard, []);
+});
+
+test('subscriptions whose replies are lost, and publishers with their own users', async (t) => {
+  const cluster = await RealCluster.start(t);
+  const links = await LossyLinks.start(
+    t,
+    cluster.addresses.map(({ redisPort }) => redisPort),
+  );
+  const { port } = await RealGateway.start(links.ports, { t });
+  const direct = await RespConnection.open(cluster.address(0).redisPort);
+  t.after(() => direct.close());
+  const listener = await subscribe(t, port, 'SUBSCRIBE news', 'SSUBSCRIBE shard');
+  /** The write opens the session. */
+  const open = async (): Promise<RespConnection> => {
+    const client = await RespConnection.open(port);
+    t.after(() => client.close());
+    await client.ask('DEL', 'key');
+    return client;
+  };
+
+  await t.test('a repeated SUBSCRIBE closes the connection only if it has missed a message', async () => {
+    for (const [channel, expected] of [
+      ['other', '*3\r\n$9\r\nsubscribe\r\n$4\r\ndone\r\n:1\r\n'],
+      ['done', undefined],
+    ] as const) {
+      const client = await open();
+      links.editState = (state) => {
+        if (state.includes('"choices":[[')) links.loseOutput();
+        return state;
+      };
+      const reply = client.ask('SUBSCRIBE', 'done');
+      await links.hasLost('subscribe');
+      await direct.ask('PUBLISH', channel, 'x');
+      links.editState = (state) => state;
+      links.cut();
+      assert.equal(await reply, expected, 'SubscriberMissesNothing');
+    }
+  });
+
+  await t.test('a transaction does not subscribe later than it has written', async () => {
+    const client = await open();
+    await client.pipeline([['MULTI'], ['SUBSCRIBE', 'done'], ['LPUSH', 'jobs', 'job']]);
+    links.loseOutput();
+    const reply = client.ask('EXEC');
+    await links.hasLost('subscribe');
+    links.cut();
+    assert.equal(await reply, undefined, 'SubscriberMissesNothing');
+    assert.equal(await direct.ask('LLEN', 'jobs'), ':1\r\n');
+  });
+
+  await t.test('a direct publisher keeps its permissions while the default user is restricted', async () => {
+    await direct.ask('ACL', 'SETUSER', 'app', 'on', '>secret', '+@all', '&news', '&shard');
+    await direct.ask('ACL', 'SETUSER', 'default', '-flushall');
+    assert.equal(await direct.ask('AUTH', 'app', 'secret'), '+OK\r\n');
+    assert.match((await direct.ask('PUBLISH', 'news', 'one')) ?? '', /^:/);
+    assert.match((await direct.ask('SPUBLISH', 'shard', 'two')) ?? '', /^:/);
+    assert.match((await direct.ask('PUBLISH', 'other', 'three')) ?? '', /^-NOPERM/);
+    await eventually('both messages arrive', () => listener.heard.join() === 'one,two');
+  });
 });

@@ -112,6 +112,23 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     return true;
   }
 
+  /**
+   * Whether these subscriptions would have received a message if they had begun at `from`, or that is
+   * unknown. It shares the limit on steps with `replay`.
+   */
+  mayHaveMissed(from: MessagePosition, names: readonly string[]): boolean {
+    const messages = this.#isResumable ? this.#broker.logged.history.after(from) : undefined;
+    const added = new Set(names);
+    const isMissed = (message: ChannelMessage): boolean => {
+      const matches = this.#matches(message, REPLAY_STEPS_MAX);
+      return (
+        this.#matchSteps > REPLAY_STEPS_MAX ||
+        matches.some((pattern) => added.has(pattern ?? message.channel))
+      );
+    };
+    return messages?.some(isMissed) ?? true;
+  }
+
   receive(message: ChannelMessage, pattern: string | undefined): void {
     if (!this.#isResumable) return this.#output.send(message, [pattern], this.bookmark);
     const position = this.#broker.logged.position();
@@ -163,6 +180,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     const matches: (string | undefined)[] = this.#names[isSharded ? 'shard' : 'channel'].has(channel)
       ? [undefined]
       : [];
+    this.#matchSteps += 1;
     if (isSharded) return matches;
     for (const [pattern, glob] of this.#names.pattern as Map<string, Glob>) {
       if (this.#matchSteps > stepsMax) break;

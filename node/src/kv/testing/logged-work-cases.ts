@@ -72,7 +72,7 @@ export const LOGGED_REQUESTS: readonly string[] = requests(`
   kv.in 1 #SET $KEY $A; kv.in 1 #kv.exec 0 0 500*(#SET,2,new,v); kv.in.read 1 #EXISTS $NAMES; kv.select 1
   kv.user.manage absent ''; kv.acl.deluser DELUSER user $NAMES
 
-  kv.logmessages 1
+  kv.logmessages 1; kv.publish 0 $KEY $A
   kv.subscribers $SUBSCRIBERS; kv.subscribers shard $A 1; EVAL $PUBLISHER 0 c1; EVAL $PUBLISHER 0 $KEY
   kv.pubsub CHANNELS *1; kv.pubsub SHARDCHANNELS *1; kv.pubsub NUMSUB $NAMES $A; kv.pubsub NUMPAT
 

@@ -53,6 +53,7 @@ export const INTERNAL = {
   pubsub: 610,
   /** Sends all pub/sub messages through the log: see `state/message-logging.ts`. */
   logMessages: 251,
+  publish: 252,
   /** Users: see `acl/logged-requests.ts` and `commands/internal/users.ts`. */
   asUser: 640,
   readAsUser: 641,

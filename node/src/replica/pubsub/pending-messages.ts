@@ -5,7 +5,7 @@
  * are written to the log instead.
  */
 import { type MessageBatch, messageBytes } from '../../codec/pubsub-message.ts';
-import { publishCodeOf } from '../../kv/commands/pubsub/publish.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { type Ballot, sameBallot } from '../../paxos/ballot.ts';
 import type { Broker } from '../../pubsub/broker.ts';
@@ -135,7 +135,8 @@ export class PendingMessages {
         sink.settle(token, outcome === 0 ? this.#broker.subscriptions.receivers(message) : outcome);
       };
       this.#inLog += 1;
-      this.#write(publishCodeOf(message), [message.channel, message.payload], { settle }, 0);
+      const { isSharded, channel, payload } = message;
+      this.#write(INTERNAL.publish, [isSharded ? '1' : '0', channel, payload], { settle }, 0);
     }
   }
 

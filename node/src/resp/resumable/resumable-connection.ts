@@ -6,6 +6,7 @@
  */
 import assert from 'node:assert/strict';
 import type { Bookmark } from '../../pubsub/resumable-subscriber.ts';
+import { SUBSCRIBE_COMMANDS } from '../../kv/acl/other-commands.ts';
 import { SESSION_PATTERN } from '../../kv/wrappers/session-command.ts';
 import { OK } from '../../redis/reply.ts';
 import { Failure, type ReplySink } from '../../replica/replica-api.ts';
@@ -28,6 +29,8 @@ export type Handling = 'executed' | 'queued' | 'refused' | 'skipped';
 const FIRST_POSITION_MAX = 2 ** 47;
 
 const MISMATCH = 'the repeated requests do not match those that were executed before the connection moved';
+const LATE_SUBSCRIPTION =
+  'a subscription began just before the connection moved, and may have missed messages';
 
 export class ResumableConnection implements CheckpointSource, EncodingListener {
   readonly holder: SessionHolder;
@@ -172,6 +175,8 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
       if (this.isKept) this.#nextKept += 1;
       return;
     }
+    if (handling === 'executed' && reply.bookmark !== undefined && SUBSCRIBE_COMMANDS.has(reply.name))
+      this.#subscribed(reply.args);
     const isHarmless =
       handling === 'executed'
         ? reply.route === 'server' && HARMLESS_COMMANDS.has(reply.command)
@@ -184,7 +189,10 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
   settling(reply: PendingReply): void {
     const { resumableSubscriber } = this.#caller.client;
     if (resumableSubscriber === undefined || (reply.name !== 'exec' && reply.name !== 'pxkv.once')) return;
-    reply.bookmark = resumableSubscriber.bookmark;
+    const { bookmark } = resumableSubscriber;
+    const hasChanged = !bookmark.isResumable || bookmark.saved?.topics !== reply.bookmark?.saved?.topics;
+    if (hasChanged && reply.position <= this.#executed) return this.holder.end(LATE_SUBSCRIPTION);
+    reply.bookmark = bookmark;
     this.#parts.replies.keepAheadOfPushes(reply);
   }
 
@@ -270,6 +278,20 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     tracking?.invalidate(null);
     // Nothing proves that the reply belongs to this request, so it does not show that a SELECT was valid.
     if (selectAtOnce(this.#caller, String(database)) !== OK) this.holder.end(MISMATCH);
+  }
+
+  /**
+   * Some clients rely on a subscription before it is confirmed, so the gateway learns at once where it began.
+   */
+  #subscribed(names: readonly string[]): void {
+    const { client, server } = this.#caller;
+    const earlier = this.#writer.choiceAt(this.#position);
+    if (earlier === undefined) {
+      const { slot, count } = server.replica.broker.logged.position();
+      return this.#writer.addChoices([[this.#position, [String(slot), String(count)]]]);
+    }
+    const from = { slot: Number(earlier[0]), count: Number(earlier[1]) };
+    if (client.resumableSubscriber?.mayHaveMissed(from, names) !== false) this.holder.end(LATE_SUBSCRIPTION);
   }
 
   #accept(): void {

@@ -9,6 +9,7 @@ import type { Command, Context } from '../../declaration/command.ts';
 import type { ChannelMessage } from '../../keyspace/channel-message.ts';
 import { COPIED_BYTES } from '../../limits.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import { INTERNAL } from '../../wrappers/internal-codes.ts';
 
 const PUBLISH = 608;
 const SPUBLISH = 609;
@@ -38,12 +39,22 @@ export const PUBLISH_COMMANDS: readonly Command[] = [
   }),
 ];
 
+/**
+ * Logs a message that would otherwise bypass the log. Its replica has checked the publisher's permissions.
+ */
+export const RELAYED_PUBLISH = storeCommand({
+  syntax: 'kv.publish is-sharded channel message',
+  summary: 'Publish a message while message logging is on',
+  group: 'internal',
+  code: INTERNAL.publish,
+  since: 5,
+  flags: ['write'],
+  run: (store, [isSharded, channel, payload], context) =>
+    publish(store, context, { isSharded: isSharded === '1', channel, payload }),
+});
+
 export function isPublish(code: number): boolean {
   return code === PUBLISH || code === SPUBLISH;
-}
-
-export function publishCodeOf({ isSharded }: ChannelMessage): number {
-  return isSharded ? SPUBLISH : PUBLISH;
 }
 
 /** The number of arguments must have been checked. */
