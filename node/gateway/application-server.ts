@@ -5,9 +5,11 @@ import type { ConnectionLimiter } from '../src/net/connection-limits.ts';
 import { SocketTransport } from '../src/resp/connection/socket-transport.ts';
 import { createSocketServer } from '../src/resp/socket-server.ts';
 import type { Tls } from '../src/tls/tls.ts';
+import type { ClosingSockets } from './closing-sockets.ts';
 import type { ApplicationSocket } from './core/gateway-io.ts';
 import type { Gateway } from './core/gateway.ts';
 import { ALLOWANCE_BYTES } from './core/limits.ts';
+import { GarbageLimit } from './garbage-limit.ts';
 import type { Counters } from './metrics.ts';
 
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
@@ -15,25 +17,35 @@ const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 export interface ApplicationServerOptions {
   readonly gateway: Gateway;
   readonly counters: Counters;
+  readonly closing: ClosingSockets;
   readonly tls: Tls | undefined;
   readonly limiter: ConnectionLimiter;
   readonly connectionsMax: number;
 }
 
 export function createApplicationServer(options: ApplicationServerOptions): Server {
-  const { gateway, counters, tls } = options;
+  const { gateway, counters, closing, tls } = options;
+  const garbage = new GarbageLimit(gateway.budget);
+  const noteSent = (bytes: number): void => {
+    counters.sentBytes += bytes;
+    garbage.noteTraffic(bytes);
+  };
   const server = createSocketServer('redis', tls, ALLOWANCE_BYTES, (socket) => {
     counters.connections += 1;
-    const accepted = new AcceptedSocket(socket, counters);
+    const accepted = new AcceptedSocket(socket, noteSent, closing);
     const connection = gateway.accept(accepted);
     accepted.transport.start({
       received: (chunk) => {
         counters.receivedBytes += chunk.length;
+        garbage.noteTraffic(chunk.length);
         connection.receive(chunk.latin1Slice());
       },
       inputEnded: () => connection.finish(),
       drained: () => connection.writable(),
-      closed: () => connection.closed(),
+      closed: () => {
+        connection.closed();
+        closing.remove(accepted.transport);
+      },
     });
   });
   options.limiter.guard(server, {
@@ -49,17 +61,19 @@ class AcceptedSocket implements ApplicationSocket {
   readonly remoteAddress: string;
   readonly localAddress: string;
   readonly transport: SocketTransport;
-  readonly #counters: Counters;
+  readonly #noteSent: (bytes: number) => void;
+  readonly #closing: ClosingSockets;
 
-  constructor(socket: Socket, counters: Counters) {
+  constructor(socket: Socket, noteSent: (bytes: number) => void, closing: ClosingSockets) {
     this.remoteAddress = hostAndPort(unmappedAddress(socket.remoteAddress ?? '?'), socket.remotePort ?? 0);
     this.localAddress = hostAndPort(unmappedAddress(socket.localAddress ?? '?'), socket.localPort ?? 0);
     this.transport = new SocketTransport(socket);
-    this.#counters = counters;
+    this.#noteSent = noteSent;
+    this.#closing = closing;
   }
 
   write(bytes: string): boolean {
-    this.#counters.sentBytes += bytes.length;
+    this.#noteSent(bytes.length);
     this.transport.write(bytes);
     return !this.transport.needsDrain;
   }
@@ -73,8 +87,7 @@ class AcceptedSocket implements ApplicationSocket {
   }
 
   end(): void {
-    this.transport.resumeInput();
-    this.transport.closeAfterOutput(true);
+    this.#closing.add(this.transport);
   }
 
   destroy(): void {

@@ -15,6 +15,7 @@ import type { Endpoint } from '../src/sentinel/named-master.ts';
 import { Tls } from '../src/tls/tls.ts';
 import { type AdminPages, createAdminServer } from './admin-server.ts';
 import { createApplicationServer } from './application-server.ts';
+import { ClosingSockets } from './closing-sockets.ts';
 import { ClusterTls } from './cluster-tls.ts';
 import { Gateway } from './core/gateway.ts';
 import { TICK_MS } from './core/limits.ts';
@@ -36,6 +37,7 @@ export class GatewayProcess implements AdminPages {
   readonly #options: Options;
   readonly #logger: Logger;
   readonly #counters = new Counters();
+  readonly #closing = new ClosingSockets();
   readonly #tls: Tls | undefined;
   readonly #clusterTls: ClusterTls | undefined;
   readonly #gateway: Gateway;
@@ -78,6 +80,7 @@ export class GatewayProcess implements AdminPages {
     this.#server = createApplicationServer({
       gateway: this.#gateway,
       counters: this.#counters,
+      closing: this.#closing,
       tls: this.#tls,
       limiter: new ConnectionLimiter(Math.max(1, descriptorsMax() - OWN_DESCRIPTORS), (text) =>
         logger.log('warn', 'connections-refused', text),
@@ -109,13 +112,10 @@ export class GatewayProcess implements AdminPages {
     let hasSockets = true;
     this.#server.close(() => (hasSockets = false));
     this.#gateway.drain();
-    await waitUntil(() => connections.size === 0, quorumTimeoutMs + DELIVERY_MS_MAX);
-    if (connections.size > 0)
-      this.#logger.log(
-        'warn',
-        'drain-incomplete',
-        `closing ${connections.size} connections that did not finish in time`,
-      );
+    const isDrained = (): boolean => connections.size === 0 && this.#closing.areDelivered;
+    await waitUntil(isDrained, quorumTimeoutMs + DELIVERY_MS_MAX);
+    if (!isDrained())
+      this.#logger.log('warn', 'drain-incomplete', 'closing connections that did not finish in time');
     clearInterval(this.#ticker);
     this.#gateway.stop();
     this.#phase = 'stopped';
@@ -159,5 +159,6 @@ export class GatewayProcess implements AdminPages {
 }
 
 async function waitUntil(isDone: () => boolean, timeoutMs: number): Promise<void> {
-  for (let waitedMs = 0; waitedMs < timeoutMs && !isDone(); waitedMs += TICK_MS) await pause(TICK_MS);
+  for (const endMs = performance.now() + timeoutMs; performance.now() < endMs && !isDone();)
+    await pause(TICK_MS);
 }

@@ -2,9 +2,12 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { freePort } from '../../node/src/net/free-port.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
@@ -154,6 +157,20 @@ test('a gateway that stops delivers every popped job and the reply to every exec
     assert.equal(valueOf(String(await direct.ask('LLEN', 'jobs'))), done.RPUSH - done.BLPOP);
     assert.doesNotMatch(gateway.output, /did not finish/);
   }
+});
+
+test('a gateway that stops waits for a busy worker to read its job', async (t) => {
+  const gateway = await RealGateway.start(await RealCluster.start(t, 1), { t });
+  const job = 'x'.repeat(1_000_000);
+  await (await RespConnection.open(gateway.port)).ask('RPUSH', 'jobs', job);
+  const worker = connect(gateway.port, '127.0.0.1');
+  worker.write('LPOP jobs\r\n');
+  await eventually('the job begins to arrive', () => worker.bytesRead > 0);
+  const stopped = gateway.stop();
+  assert.equal(await Promise.race([stopped, pause(2_500, 'running')]), 'running');
+  worker.write('PING\r\n');
+  assert.ok((await text(worker)).startsWith(`$1000000\r\n${job}\r\n`));
+  assert.equal(await stopped, 0);
 });
 
 test('during the drain time, the gateway is not ready but accepts connections', async (t) => {

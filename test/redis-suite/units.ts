@@ -35,7 +35,7 @@ export const DENIED_TAGS: readonly string[] = [
 /**
  * Reads `skips/<unit>.txt`. Each paragraph begins with a one-line reason after `# `, followed by the names of
  * the tests to which it applies. A name that begins with a slash is a regular expression.
- * `skips/gateway.txt` has the tests of any unit that are also skipped through a gateway.
+ * Tests of any unit that must be skipped only through a gateway belong in `skips/gateway.txt`.
  */
 export function skipsOf(unit: string): string[] {
   const file = path.join(import.meta.dirname, 'skips', `${path.basename(unit)}.txt`);

@@ -544,6 +544,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/',
     'node/src/config-files/',
     'node/src/gateway-protocol/',
+    'node/src/memory/process-memory.ts',
     'node/src/net/',
     'node/src/paxos/cluster-version.ts',
     'node/src/process/options/address-options.ts',

@@ -1,4 +1,4 @@
-/** A queue of bytes that never copies them. */
+/** A queue of bytes that copies a chunk only to divide it. */
 
 /** The heap memory of a list node and a string header, which matters if bytes arrive one at a time. */
 const CHUNK_OVERHEAD_BYTES = 64;
@@ -28,15 +28,15 @@ export class ChunkQueue {
     this.#append(chunk, chunk, 1, text.length);
   }
 
-  /** Removes and returns the first chunk, or its first `bytesMax` bytes. */
+  /** Removes and returns the first chunk, or its first `bytesMax` bytes, which must be at least 1. */
   take(bytesMax: number = this.#bytes): string {
     const chunk = this.#first;
     if (chunk === undefined) return '';
     const { text } = chunk;
     if (text.length > bytesMax) {
-      chunk.text = text.slice(bytesMax);
+      chunk.text = copyOf(text, bytesMax, text.length);
       this.#bytes -= bytesMax;
-      return text.slice(0, bytesMax);
+      return copyOf(text, 0, bytesMax);
     }
     this.#first = chunk.next;
     if (chunk.next === undefined) this.#last = undefined;
@@ -71,4 +71,9 @@ export class ChunkQueue {
     this.#chunks += chunks;
     this.#bytes += bytes;
   }
+}
+
+/** A slice would keep the whole text in memory, unnoticed by the budget. Joining two parts makes a copy. */
+function copyOf(text: string, start: number, end: number): string {
+  return [text.slice(start, end - 1), text.charAt(end - 1)].join('');
 }

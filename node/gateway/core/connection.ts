@@ -8,7 +8,15 @@ import type { Checkpoint } from '../../src/gateway-protocol/frames.ts';
 import type { BufferBudget } from './buffer-budget.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
-import { EXHAUSTED_UNREAD_MS_MAX, RESUME_BACKOFF, SETTLE_MS, UNREAD_MS_MAX } from './limits.ts';
+import {
+  DRAIN_QUIET_MS,
+  EXHAUSTED_UNREAD_MS_MAX,
+  RESUME_BACKOFF,
+  SETTLE_MS,
+  STAY_BACKOFF,
+  STRANDED_MS_MAX,
+  UNREAD_MS_MAX,
+} from './limits.ts';
 import type { Link } from './link.ts';
 import type { Replicas } from './replicas.ts';
 import type { Stream, StreamOwner } from './stream.ts';
@@ -51,6 +59,12 @@ export class Connection implements StreamOwner, BufferUser {
   #shortStreams = 0;
   /** The time since a stream was opened or lost. */
   #sinceChangeMs = 0;
+  /** The attempts in a row to follow the leader, which may be refusing connections. */
+  #pursuits = 0;
+  /** How long the replica has been unusable while another was usable. */
+  #strandedMs = 0;
+  /** The time since the last reply. */
+  #quietMs = 0;
   #waitedMs = 0;
   #unreadMs = 0;
   /** The first tick at which the first unanswered request was blocked, and the real time since then. */
@@ -177,7 +191,6 @@ export class Connection implements StreamOwner, BufferUser {
   /** Opens a stream if the connection has none and a replica is usable. */
   place(): void {
     if (!this.isOpen || this.#stream !== undefined) return;
-    if (this.#isDraining && !this.hasUnanswered) return this.end('shutdown', 'the gateway is stopping');
     const delayMs = this.#shortStreams < 2 ? 0 : backoffMs(this.#shortStreams - 2, RESUME_BACKOFF);
     const link = this.#context.replicas.choose(this.#link);
     if (link !== undefined && this.#sinceChangeMs >= delayMs) this.#openStream(link);
@@ -186,9 +199,15 @@ export class Connection implements StreamOwner, BufferUser {
 
   /** Moves to a better replica if the application cannot notice it. Returns whether it has moved. */
   followLeader(): boolean {
-    if (this.#stream === undefined || !this.#context.replicas.hasBetterThan(this.#link as Link)) return false;
-    if (this.#sinceChangeMs < SETTLE_MS || this.#obstacleToMoving() !== undefined) return false;
+    if (this.#stream === undefined || this.#sinceChangeMs < SETTLE_MS) return false;
+    if (!this.#context.replicas.hasBetterThan(this.#link as Link)) {
+      this.#pursuits = 0;
+      return false;
+    }
+    if (this.#sinceChangeMs < backoffMs(this.#pursuits, STAY_BACKOFF)) return false;
+    if (this.#obstacleToMoving() !== undefined) return false;
     if (this.#stream.isAttached && (this.#checkpoint.isPinned || this.#isDraining)) return false;
+    this.#pursuits += 1;
     this.move('leader', 'another replica is preferred');
     return true;
   }
@@ -214,16 +233,22 @@ export class Connection implements StreamOwner, BufferUser {
         `no replica with a quorum served it for ${options.quorumTimeoutMs} ms`,
       );
 
+    // A worker that is between two requests of a job is resumed, so that a replica can drain it.
+    this.#quietMs += elapsedMs;
+    const isUnused =
+      this.#stream?.isAttached !== true && !this.hasUnanswered && this.#quietMs >= DRAIN_QUIET_MS;
+    if (this.#isDraining && isUnused) return this.end('shutdown', 'the gateway is stopping');
+
     this.#stream?.confirm();
     this.#buffers.tick(elapsedMs);
+    this.#leaveUnusableReplica(elapsedMs);
     this.place();
   }
 
   /** Lets the replica, which knows where requests end, choose the moment to close the connection. */
   drain(): void {
     this.#isDraining = true;
-    if (this.#stream?.isAttached === true || this.hasUnanswered) this.#stream?.drain();
-    else this.end('shutdown', 'the gateway is stopping');
+    this.#stream?.drain();
   }
 
   /** Closes the connection once the application has all complete replies. */
@@ -240,9 +265,18 @@ export class Connection implements StreamOwner, BufferUser {
     this.#socket.destroy();
   }
 
+  #leaveUnusableReplica(elapsedMs: number): void {
+    const { usable } = this.#context.replicas;
+    const isStranded =
+      this.#stream !== undefined && usable.length > 0 && !usable.includes(this.#link as Link);
+    this.#strandedMs = isStranded ? this.#strandedMs + elapsedMs : 0;
+    if (this.#strandedMs >= STRANDED_MS_MAX) this.move('failure', 'it has no quorum or is not serving');
+  }
+
   #adopt(checkpoint: Checkpoint): void {
     if (checkpoint.answered > this.#checkpoint.answered) {
       this.#waitedMs = 0;
+      this.#quietMs = 0;
       this.#blockedAtMs = undefined;
       this.#blockedMs = 0;
       this.#context.stuckMs = 0;
@@ -265,6 +299,7 @@ export class Connection implements StreamOwner, BufferUser {
     assert(this.#stream === undefined, 'OneStream: a connection leaves its stream before it opens another');
     this.#attempt += 1;
     this.#sinceChangeMs = 0;
+    this.#strandedMs = 0;
     this.#link = link;
     this.#stream = link.open(this, {
       connection: this.number,

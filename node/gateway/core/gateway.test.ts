@@ -74,6 +74,40 @@ test('connections follow the leader with the highest ballot, unless they would n
   assert.deepEqual([third.streams.size, bench.closings], [2, ['not_resumable']]);
 });
 
+test('a replica that has lost its quorum to the others counts as failed', () => {
+  const bench = new GatewayBench();
+  const [first, second] = bench.replicas;
+  for (const [index, isResumable] of [true, false].entries()) {
+    bench.connect('a');
+    first.send(index + 1, 'A', 1, { isPinned: true, isResumable });
+  }
+  first.report({ hasQuorum: false });
+  bench.pass(500);
+  assert.deepEqual([second.streams.size, bench.closings], [1, ['not_resumable']]);
+});
+
+test('a connection tries ever more rarely to follow a leader that refuses it', () => {
+  const bench = new GatewayBench();
+  const [leader] = bench.replicas;
+  bench.connect();
+  for (; bench.nowMs < 60_000; bench.pass(50)) leader.link.detach(leader.streams.size, 'too many clients');
+  assert.equal(leader.streams.size, 6);
+});
+
+test('a drain resumes a worker between two requests, and closes it only if it stays quiet', () => {
+  const bench = new GatewayBench();
+  const [first, second] = bench.replicas;
+  const worker = bench.connect('a');
+  bench.pass(5_000);
+  first.send(1, 'job', 1);
+  bench.gateway.drain();
+  first.link.closed();
+  bench.pass(1_000);
+  assert.deepEqual([second.stream(1).signals, worker.isClosed], [['drain'], false]);
+  bench.pass(1_000);
+  assert.deepEqual(bench.closings, ['shutdown']);
+});
+
 test('the quorum timeout closes only the connections that wait, and the next renewal omits them', () => {
   const bench = new GatewayBench();
   const [first, second] = bench.replicas;

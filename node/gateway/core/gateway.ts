@@ -53,7 +53,7 @@ export class Gateway implements LinkListener {
     const connection = new Connection(this.#lastConnection, socket, this.#context);
     this.connections.add(connection);
     if (this.#isDraining) connection.drain();
-    else connection.place();
+    connection.place();
     return connection;
   }
 

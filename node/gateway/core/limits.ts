@@ -24,6 +24,17 @@ export const SILENCE_MS_MAX = 10_000;
 /** A connection stays at a working replica at least this long, so that it does not chase an election. */
 export const SETTLE_MS = 1_000;
 
+/** A connection that the leader keeps refusing, for example at its limit of clients, stays ever longer. */
+export const STAY_BACKOFF: BackoffPolicy = { initialMs: SETTLE_MS, maxMs: 300_000, jitter: 'none' };
+
+/**
+ * A replica has failed if it lacks a quorum this long after another has one. This allows for a late status.
+ */
+export const STRANDED_MS_MAX = 500;
+
+/** At a stop, an idle connection without a replica closes after this time, which allows for an election. */
+export const DRAIN_QUIET_MS = 2_000;
+
 /** Connections follow a new leader gradually, because each move is a write to the log. */
 export const MOVES_PER_TICK_MAX = 100;
 

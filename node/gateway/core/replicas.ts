@@ -27,8 +27,7 @@ export class Replicas {
   }
 
   hasBetterThan(link: Link): boolean {
-    if (this.#preferred === undefined || isSameReplica(link, this.#preferred)) return false;
-    return this.#leader !== undefined || !this.#usable.includes(link);
+    return this.#leader !== undefined && !isSameReplica(link, this.#leader);
   }
 
   /** Call this after a link or its status has changed. */

@@ -78,7 +78,7 @@ function heapBytes(): number {
 }
 
 /** The flag affects only contexts that are created after it is set. */
-function exposeCollector(): Collect {
+export function exposeCollector(): Collect {
   setFlagsFromString('--expose-gc');
   return runInNewContext('gc') as Collect;
 }
