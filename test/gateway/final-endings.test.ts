@@ -1,9 +1,15 @@
 import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { test } from 'node:test';
 import { GatewayFrameWriter } from '../../node/src/gateway-protocol/frame-writer.ts';
 import { HEADER_BYTES } from '../../node/src/gateway-protocol/frames.ts';
-import type { RawClient } from '../../node/src/resp/testing/raw-client.ts';
+import { RawClient } from '../../node/src/resp/testing/raw-client.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
+import { RealCluster } from '../testing/real-cluster.ts';
+import { RealGateway } from '../testing/real-gateway.ts';
+import { LossyLinks } from './testing/lossy-links.ts';
 import { lines, ResumptionScene } from './testing/resumption-scene.ts';
 
 test('a connection closes when resuming it would hide something', async (t) => {
@@ -135,4 +141,27 @@ test('a connection closes when resuming it would hide something', async (t) => {
     await scene.direct('RPUSH q job');
     await blocked.expectMatch(/job\r\n$/);
   });
+});
+
+test('a password from the file survives a move, and closes its connection when it is revoked', async (t) => {
+  const directory = await mkdtemp(path.join(tmpdir(), 'paxoskv-password-'));
+  t.after(() => rm(directory, { recursive: true }));
+  const password = path.join(directory, 'password');
+  await writeFile(password, 'the-first-long-password\n', { mode: 0o600 });
+  const cluster = await RealCluster.start(t, 1, {
+    access: { password, clusterSecret: undefined, tls: undefined },
+  });
+  const links = await LossyLinks.start(t, [cluster.address(0).redisPort]);
+  const gateway = await RealGateway.start(links.ports, { t });
+  const client = await RawClient.open(gateway.port);
+  t.after(() => client.close());
+  const refusal = '-NOAUTH Authentication required.';
+  await client.ask(lines('INCR n'), lines(refusal));
+  links.cut();
+  await client.ask(lines('INCR n', 'AUTH the-first-long-password', 'INCR n'), lines(refusal, '+OK', ':1'));
+  links.cut();
+  await client.ask(lines('INCR n'), lines(':2'));
+  await writeFile(password, 'the-second-long-password\n');
+  await client.expectClosed();
+  assert.doesNotMatch(gateway.output + cluster.story(), /long-password/);
 });

@@ -360,6 +360,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The servers for clients and operators.
   'node/src/resp': [
     'node/src/replica/resumable/sessions-api.ts',
+    'node/src/replica/space-failures.ts',
     'node/src/gateway-protocol/',
     'node/lib/addresses.ts',
     'type node/src/snapshot/backup.ts',

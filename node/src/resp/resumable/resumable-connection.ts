@@ -159,6 +159,7 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     if (hasSession && this.#position <= this.#executed) return true;
     const mustAnnounce = !isData && this.#announce(fullName(entry, args));
     if (!mayUseLog && !mustAnnounce) return true;
+    if (this.holder.refusal !== undefined && this.#writer.isAnnounced) return true;
     if (hasSession && this.#writer.isAnnounced && this.#writer.confirmedPosition >= this.#barrier)
       return true;
     this.#parts.wait.begin('checkpoint');
@@ -198,7 +199,8 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
 
   /** Sends the current request through the session. See `ReplicaApi.write`. */
   submit(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    const { session } = this.holder;
+    const { session, refusal } = this.holder;
+    if (refusal !== undefined) return sink.settle(token, refusal);
     if (this.holder.isOver) return sink.settle(token, new Failure('notDone', 'the connection is closed'));
     assert(session !== undefined, 'ReplayIsFaithful: a request enters the log only in a session');
     session.write(this.#position, code, args, sink, token);
@@ -350,6 +352,6 @@ export class ResumableConnection implements CheckpointSource, EncodingListener {
     this.#writer.noteConfirmed(number);
     this.holder.session?.confirm(this.#writer.confirmedPosition);
     if (this.#latest.state.user !== this.holder.user) this.#parts.connection.replied();
-    else this.#parts.wait.resume('checkpoint');
+    this.#parts.wait.resume('checkpoint');
   }
 }

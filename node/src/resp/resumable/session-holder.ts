@@ -2,13 +2,15 @@
 import { authenticate } from '../../auth/passwords.ts';
 import { catchUp } from '../../auth/replica-as-user.ts';
 import { usersOf } from '../../kv/acl/users.ts';
-import { Failure } from '../../replica/replica-api.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import { Failure, failureText } from '../../replica/replica-api.ts';
 import {
   type AttachedSession,
   type Attachment,
   SessionLoss,
   type SessionsApi,
 } from '../../replica/resumable/sessions-api.ts';
+import { isSpaceFailure } from '../../replica/space-failures.ts';
 import type { ClientHandle } from '../client/client.ts';
 import type { Caller } from '../commands/connection-command.ts';
 import { logIn } from '../commands/handshake-commands.ts';
@@ -17,6 +19,9 @@ import type { SavedState } from './connection-state.ts';
 
 /** `CLIENT KILL` also works without a quorum, and a peer that passes it on waits only for a second. */
 const KILL_WAIT_MS = 800;
+
+/** How long a connection goes without a session after the log had no space for one. */
+const REOPEN_DELAY_MS = 1000;
 
 /** What a connection through a gateway needs beyond a direct one. */
 export interface StreamSetup {
@@ -30,6 +35,8 @@ export class SessionHolder {
   /** Both are undefined while no session is attached. */
   session: AttachedSession | undefined;
   user: string | undefined;
+  /** Set while the log has no space for a session. It is the reply to every request that needs one. */
+  refusal: ErrorReply | undefined;
   readonly #setup: StreamSetup;
   readonly #stream: GatewayStream;
   readonly #caller: Caller;
@@ -56,13 +63,16 @@ export class SessionHolder {
     if (user === null) return this.#catchUp(done);
     const { replica, passwords } = this.#caller.server;
     const given = password ?? undefined;
+    // The users may change while this replica catches up.
+    const finish = (): void => {
+      if (this.#logIn(user, given)) done();
+    };
     const attach = (): void => {
       if (!this.#logIn(user, given)) return;
-      this.attach(sessionId, user, this.#stream.opening.answered, ({ clientId }) => {
-        // The users may have changed in the entries before the attachment.
-        if (!this.#logIn(user, given)) return;
-        this.#setup.renumber(this.#caller.connection, clientId);
-        done();
+      this.attach(sessionId, user, this.#stream.opening.answered, () => {
+        if (this.session === undefined) return this.#catchUp(finish);
+        this.#setup.renumber(this.#caller.connection, this.session.clientId);
+        finish();
       });
     };
     if (authenticate(usersOf(replica), passwords, user, given) === undefined) this.#catchUp(attach);
@@ -71,15 +81,10 @@ export class SessionHolder {
 
   /**
    * Attaches this session, or a new one if the id is null. It does nothing while an attachment is under way.
-   * `done` is called only on success.
+   * `done` is called when there is a session or a `refusal`.
    */
-  attach(
-    sessionId: number | null,
-    user: string,
-    answered: number,
-    done: (session: AttachedSession) => void,
-  ): void {
-    if (this.#isAttaching || this.isOver) return;
+  attach(sessionId: number | null, user: string, answered: number, done: () => void): void {
+    if (this.#isAttaching || this.isOver || this.refusal !== undefined) return;
     this.#isAttaching = true;
     this.session?.detach();
     this.session = this.user = undefined;
@@ -97,14 +102,15 @@ export class SessionHolder {
     };
     this.#setup.sessions.attach(attachment, (outcome) => {
       this.#isAttaching = false;
-      if (outcome instanceof Failure || outcome instanceof SessionLoss) this.#lose(outcome);
+      if (sessionId === null && outcome instanceof Failure && isSpaceFailure(outcome)) this.#refuse(outcome);
+      else if (outcome instanceof Failure || outcome instanceof SessionLoss) this.#lose(outcome);
       else {
         this.session = outcome;
         this.user = user;
         outcome.onLost = (loss) => this.#lose(loss);
       }
       if (this.#released !== undefined) this.#letGo(this.#released);
-      else if (this.session !== undefined && !this.isOver) done(this.session);
+      else if (!this.isOver) done();
     });
   }
 
@@ -159,6 +165,12 @@ export class SessionHolder {
     if (ending === 'closed' || ending === 'ended') this.session?.end();
     else this.session?.detach();
     done();
+  }
+
+  /** Moving would not help, and reads need no session. */
+  #refuse(failure: Failure): void {
+    this.refusal = new ErrorReply(`CLUSTERDOWN ${failureText(failure)}`);
+    this.#caller.server.loop.after(REOPEN_DELAY_MS, () => (this.refusal = undefined));
   }
 
   #lose({ kind, reason }: Failure | SessionLoss): void {
