@@ -5,14 +5,18 @@
 import { availableParallelism } from 'node:os';
 import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../lib/cli/command-line.ts';
 import { refuseOptionsOfNpm } from '../lib/cli/npm-options.ts';
-import { runSeed, type RunResult } from './run.ts';
 import { runSeeds, type SeedRange } from './seed-pool.ts';
+import { type ResultOf, type Subject, SUBJECTS } from './subjects.ts';
 import { Totals } from './totals.ts';
 
 const SPECS: readonly OptionSpec[] = [
   { name: 'seeds', value: 'N', help: 'number of seeds', fallback: '500' },
   { name: 'first-seed', value: 'N', help: 'first seed', fallback: '1' },
   { name: 'seed', value: 'N', help: 'run only this seed, and print its trace' },
+  {
+    name: 'gateways',
+    help: 'run only the simulation of gateways (default: both, with a quarter of the seeds for gateways)',
+  },
   { name: 'threads', value: 'N', help: 'parallel runs (default: one per processor)' },
   { name: 'quiet', help: 'print only the totals' },
   ...HELP_OPTIONS,
@@ -22,8 +26,10 @@ const SPECS: readonly OptionSpec[] = [
 const SEEDS_MAX = 1_000_000;
 const THREADS_MAX = 256;
 const SEED_MAX = 2 ** 48;
+const GATEWAY_SEEDS_SHARE = 0.25;
 
 interface Options extends SeedRange {
+  readonly subject: Subject;
   /** True to run a single seed and print its trace. */
   readonly one: boolean;
   readonly quiet: boolean;
@@ -45,16 +51,23 @@ function parse(argv: readonly string[]): Options | string {
     threads: line.has('threads')
       ? Math.max(1, line.integer('threads', 0, THREADS_MAX))
       : availableParallelism(),
+    subject: line.has('gateways') ? 'gateways' : 'replicas',
     one,
     quiet: line.has('quiet'),
   };
 }
 
-function summary(result: RunResult): string {
-  const faults = Object.entries({ ...result.faults, ...result.operator })
+function countsText(counts: Readonly<Record<string, number>>): string {
+  return Object.entries(counts)
     .filter(([, count]) => count > 0)
     .map(([kind, count]) => `${kind} ${count}`)
     .join(', ');
+}
+
+function summary(result: ResultOf<Subject>): string {
+  if ('counts' in result)
+    return `seed ${result.seed} ${result.hash} with gateways: ${countsText(result.counts)}`;
+  const faults = countsText({ ...result.faults, ...result.operator });
   return (
     `seed ${result.seed} ${result.hash}: replicas ${result.replicas}, machines ${result.machines}${result.lease ? ', leases' : ''}, ${result.slots} slots, ` +
     `${result.operations} operations (${result.answered} answered, ${result.notDone} not done, ` +
@@ -63,12 +76,12 @@ function summary(result: RunResult): string {
   );
 }
 
-function runOne(seed: number): number {
+function runOne({ subject, first: seed }: Options): number {
   try {
-    console.log(summary(runSeed(seed, (line) => console.log(line))));
+    console.log(summary(SUBJECTS[subject](seed, (line) => console.log(line))));
     return 0;
   } catch (error) {
-    return fail(seed, error instanceof Error ? (error.stack ?? error.message) : String(error));
+    return fail(subject, seed, error instanceof Error ? (error.stack ?? error.message) : String(error));
   }
 }
 
@@ -78,17 +91,31 @@ async function runMany(options: Options): Promise<number> {
     totals.add(result);
     if (!options.quiet) console.log(summary(result));
   });
-  console.log(`${totals.runs} runs: ${totals.text}`);
-  if (failure !== undefined) return fail(failure.seed, failure.text);
+  console.log(`${totals.runs} runs${options.subject === 'gateways' ? ' with gateways' : ''}: ${totals.text}`);
+  if (failure !== undefined) return fail(options.subject, failure.seed, failure.text);
+  return 0;
+}
+
+async function runAll(options: Options): Promise<number> {
+  const gateways: Options = {
+    ...options,
+    subject: 'gateways',
+    count: Math.ceil(options.count * GATEWAY_SEEDS_SHARE),
+  };
+  for (const part of options.subject === 'gateways' ? [options] : [options, gateways]) {
+    const code = await runMany(part);
+    if (code !== 0) return code;
+  }
   console.log(`passed: seeds ${options.first} to ${options.first + options.count - 1}`);
   return 0;
 }
 
-function fail(seed: number, text: string): number {
+function fail(subject: Subject, seed: number, text: string): number {
+  const flag = subject === 'gateways' ? '--gateways ' : '';
   console.log(text);
-  console.log(`failed: seed ${seed}. To replay it: npm run simulate -- --seed ${seed}`);
+  console.log(`failed: seed ${seed}. To replay it: npm run simulate -- ${flag}--seed ${seed}`);
   return 1;
 }
 
 const options = optionsOrExit(() => parse(process.argv.slice(2)));
-process.exitCode = options.one ? runOne(options.first) : await runMany(options);
+process.exitCode = options.one ? runOne(options) : await runAll(options);

@@ -37,7 +37,7 @@ import { Violation } from './checkers/violation.ts';
 const LEASE_READERS = 3;
 
 /** The number of initial members, and the total number of machines. */
-const SIZES = [
+export const SIZES = [
   [1, 3],
   [1, 5],
   [3, 3],
@@ -113,7 +113,7 @@ export interface RunResult {
   readonly virtualMs: number;
 }
 
-function form(cluster: Cluster, time: Time): void {
+export function form(cluster: Cluster, time: Time): void {
   cluster.begin();
   while (!cluster.isFormed) {
     if (time.now > FORMED_MS_MAX) throw new Violation('Liveness: the cluster did not form');
@@ -227,7 +227,7 @@ function runLoad(time: Time, history: History, endMs: number): void {
   }
 }
 
-function startNemesis(
+export function startNemesis(
   random: Random,
   cluster: Cluster,
   network: Network,
@@ -249,7 +249,7 @@ function startNemesis(
   return nemesis;
 }
 
-function startOperator(
+export function startOperator(
   random: Random,
   cluster: Cluster,
   time: Time,
@@ -262,7 +262,7 @@ function startOperator(
 }
 
 /** Advances time until `fault` reports nothing, and fails if that takes longer than `limitMs`. */
-function within(time: Time, limitMs: number, stepMs: number, fault: () => string | undefined): void {
+export function within(time: Time, limitMs: number, stepMs: number, fault: () => string | undefined): void {
   const untilMs = time.now + limitMs;
   while (time.now < untilMs && fault() !== undefined) time.runUntil(time.now + stepMs);
   refuse(fault());
@@ -343,7 +343,7 @@ function isAlive(cluster: Cluster, process: number): boolean {
 /**
  * Compiling shortens a replica's turn, so the caches of an earlier run would change the timing of this one.
  */
-function clearCaches(): void {
+export function clearCaches(): void {
   clearCompiledScripts();
   clearCompiledLibraries();
 }

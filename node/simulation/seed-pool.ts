@@ -5,13 +5,15 @@
  */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import type { RunResult } from './run.ts';
+import type { ResultOf, Subject } from './subjects.ts';
 import type { SeedOutcome } from './seed-worker.ts';
 
 /** The time limit of a run, a hundred times its typical duration. Exceeding it indicates an infinite loop. */
 const SEED_MS_MAX = 120_000;
 
-export interface SeedRange {
+export interface SeedRange<Of extends Subject = Subject> {
+  /** The default is `replicas`. */
+  readonly subject?: Of;
   readonly first: number;
   readonly count: number;
   readonly threads: number;
@@ -26,9 +28,9 @@ export interface SeedFailure {
 }
 
 /** Runs the seeds until one fails. `onResult` receives the results of all lower seeds, in order. */
-export async function runSeeds(
-  range: SeedRange,
-  onResult: (result: RunResult) => void,
+export async function runSeeds<Of extends Subject = 'replicas'>(
+  range: SeedRange<Of>,
+  onResult: (result: ResultOf<Of>) => void,
 ): Promise<SeedFailure | undefined> {
   const run = new SeedRun(range, onResult);
   const threads = Math.min(range.threads, range.count);
@@ -36,16 +38,16 @@ export async function runSeeds(
   return run.failure;
 }
 
-class SeedRun {
+class SeedRun<Result extends { readonly seed: number }> {
   readonly #range: SeedRange;
-  readonly #onResult: (result: RunResult) => void;
+  readonly #onResult: (result: Result) => void;
   /** Results that finished while a lower seed was still running. */
-  readonly #early = new Map<number, RunResult>();
+  readonly #early = new Map<number, Result>();
   #next: number;
   #reported: number;
   failure: SeedFailure | undefined;
 
-  constructor(range: SeedRange, onResult: (result: RunResult) => void) {
+  constructor(range: SeedRange, onResult: (result: Result) => void) {
     this.#range = range;
     this.#onResult = onResult;
     this.#next = range.first;
@@ -54,11 +56,14 @@ class SeedRun {
 
   /** The loop of one thread, which takes seeds until none is left or one has failed. */
   async work(): Promise<void> {
-    const worker = await loaded(this.#range.worker ?? new URL('seed-worker.ts', import.meta.url));
+    const worker = await loaded(
+      this.#range.worker ?? new URL('seed-worker.ts', import.meta.url),
+      this.#range.subject ?? 'replicas',
+    );
     while (this.failure === undefined && this.#next < this.#range.first + this.#range.count) {
       const seed = this.#next;
       this.#next += 1;
-      const outcome = await outcomeOf(worker, seed);
+      const outcome = await outcomeOf<Result>(worker, seed);
       if (outcome.failure === undefined) this.#note(outcome.result);
       else this.#noteFailure({ seed, text: outcome.failure });
     }
@@ -69,7 +74,7 @@ class SeedRun {
     if (this.failure === undefined || failure.seed < this.failure.seed) this.failure = failure;
   }
 
-  #note(result: RunResult): void {
+  #note(result: Result): void {
     this.#early.set(result.seed, result);
     for (;;) {
       const next = this.#early.get(this.#reported);
@@ -82,17 +87,17 @@ class SeedRun {
 }
 
 /** Rejects if the worker's code fails to load. */
-async function loaded(file: URL): Promise<Worker> {
-  const worker = new Worker(file);
+async function loaded(file: URL, subject: Subject): Promise<Worker> {
+  const worker = new Worker(file, { workerData: subject });
   // Its first message says that it is ready; an error before that rejects.
   await once(worker, 'message');
   return worker;
 }
 
 /** A crash or timeout of the thread also counts as a failure of the seed. */
-function outcomeOf(worker: Worker, seed: number): Promise<SeedOutcome> {
+function outcomeOf<Result>(worker: Worker, seed: number): Promise<SeedOutcome<Result>> {
   return new Promise((resolve) => {
-    const finish = (outcome: SeedOutcome): void => {
+    const finish = (outcome: SeedOutcome<Result>): void => {
       clearTimeout(deadline);
       worker.off('message', finish);
       worker.off('error', fail);

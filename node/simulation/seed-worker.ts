@@ -1,11 +1,11 @@
 /** A worker thread that runs each seed that `seed-pool.ts` sends to it. */
 import assert from 'node:assert/strict';
-import { parentPort } from 'node:worker_threads';
-import { runSeed, type RunResult } from './run.ts';
+import { parentPort, workerData } from 'node:worker_threads';
+import { type Subject, SUBJECTS } from './subjects.ts';
 
 /** The outcome of one seed. `failure` is the error message, followed by its stack trace. */
-export type SeedOutcome =
-  | { readonly seed: number; readonly result: RunResult; readonly failure?: undefined }
+export type SeedOutcome<Result> =
+  | { readonly seed: number; readonly result: Result; readonly failure?: undefined }
   | { readonly seed: number; readonly failure: string };
 
 const port = parentPort;
@@ -16,9 +16,9 @@ port.on('message', (seed: number) => {
   port.postMessage(outcomeOf(seed));
 });
 
-function outcomeOf(seed: number): SeedOutcome {
+function outcomeOf(seed: number): SeedOutcome<unknown> {
   try {
-    return { seed, result: runSeed(seed) };
+    return { seed, result: SUBJECTS[workerData as Subject](seed) };
   } catch (error) {
     return { seed, failure: error instanceof Error ? (error.stack ?? error.message) : String(error) };
   }

@@ -1,12 +1,13 @@
 /** Totals over many runs: the count of each kind of fault, and the overall duration. */
-import type { RunResult } from './run.ts';
+import type { ResultOf, Subject } from './subjects.ts';
 
 export class Totals {
   readonly #counts = new Map<string, number>();
   runs = 0;
 
-  add(result: RunResult): void {
+  add(result: ResultOf<Subject>): void {
     this.runs += 1;
+    if ('counts' in result) return this.#count(result.counts);
     const { faults, network, operator } = result;
     const all = {
       ...faults,
@@ -41,6 +42,10 @@ export class Totals {
       slot: result.slots,
       'virtual second': Math.floor(result.virtualMs / 1_000),
     };
+    this.#count(all);
+  }
+
+  #count(all: Readonly<Record<string, number>>): void {
     for (const [kind, count] of Object.entries(all)) {
       this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + count);
     }

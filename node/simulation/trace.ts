@@ -18,6 +18,10 @@ export class Trace {
     this.#readable = readable;
   }
 
+  get isReadable(): boolean {
+    return this.#readable !== undefined;
+  }
+
   /** Mixes in any number, all 64 bits of it. */
   number(value: number): void {
     this.#double[0] = value;

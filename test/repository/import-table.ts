@@ -536,7 +536,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'operator/plugin': ['operator/src/', 'node/ctl/', 'node/src/', 'node/lib/', 'node:'],
 
   // Never shipped, and imported by nothing that is.
-  'node/simulation': ['node/src/', 'node/lib/', 'node:'],
+  'node/simulation': ['node/src/', 'node/gateway/core/', 'node/lib/', 'node:'],
   // Programs of their own, shipped with the replica.
   'node/local': ['node/src/', 'node/lib/', 'node:'],
   // The gateway loads little of the replica and no package, so that it stays small.

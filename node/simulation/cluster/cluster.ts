@@ -66,7 +66,8 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   leaderChanges = 0;
   deaths = 0;
   readonly #clusterId: string;
-  readonly options: ClusterOptions;
+  /** A run may replace them before `begin`. */
+  options: ClusterOptions;
   /** Indexed by place. */
   readonly #snapshotSizes: SnapshotSizes[] = [];
   snapshotsTaken = 0;

@@ -70,6 +70,8 @@ export class CopiedDirectories {
     'quarantine ended': 0,
     'copy beside its original stopped': 0,
   };
+  /** True once all voters have been quarantined together, as after a restore of their directories. */
+  wereAllCopies = false;
   readonly #world: CopiedDirectoriesWorld;
   #faults: CopyFaults | undefined;
   #share = 0;
@@ -119,6 +121,9 @@ export class CopiedDirectories {
     if (!faults.random.chance(this.#share) || !this.#mayCopy(id)) return;
     const old = faults.random.chance(0.7) ? this.#world.oldCopy(machine.place, id) : undefined;
     this.#quarantined.add(id);
+    this.wereAllCopies ||= this.#configurations.some(({ members }) =>
+      members.every((member) => !member.voter || this.#quarantined.has(member.id)),
+    );
     if (old === undefined || !this.#mayForget(id)) {
       this.counts['directory moved'] += 1;
       return trace.event(`the directory of ${machine.place} is moved`);

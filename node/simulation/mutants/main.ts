@@ -61,9 +61,10 @@ async function tryAll(original: Checkout, options: Options): Promise<number> {
   // Apply all mutants up front, so that an outdated one fails now rather than after an hour.
   for (const mutant of options.mutants) mutated(original, mutant).remove();
   const canary = { first: options.firstSeed, count: CANARY_SEEDS, threads: MUTANTS_AT_A_TIME };
-  const failure = await runSeeds({ ...canary, worker: original.worker }, () => undefined);
-  if (failure !== undefined) {
-    console.log(`the unchanged sources fail with seed ${failure.seed}: ${failure.text}`);
+  for (const subject of new Set(options.mutants.map((mutant) => mutant.subject ?? 'replicas'))) {
+    const failure = await runSeeds({ ...canary, subject, worker: original.worker }, () => undefined);
+    if (failure === undefined) continue;
+    console.log(`the unchanged sources fail with seed ${failure.seed} (${subject}): ${failure.text}`);
     return 1;
   }
   for (const { seenBy } of options.mutants) {
@@ -111,11 +112,11 @@ interface Hunt {
 }
 
 async function hunt(copy: Checkout, mutant: Mutant, options: Options): Promise<Hunt> {
-  const { seenBy } = mutant;
+  const { seenBy, subject = 'replicas' } = mutant;
   if (seenBy !== undefined) {
     return { seeds: 0, witness: passes(copy, seenBy) ? undefined : `the test in ${seenBy.file}` };
   }
-  const range = { first: options.firstSeed, count: options.seeds, threads: 1, worker: copy.worker };
+  const range = { subject, first: options.firstSeed, count: options.seeds, threads: 1, worker: copy.worker };
   const failure = await runSeeds(range, () => undefined);
   return failure === undefined
     ? { seeds: options.seeds, witness: undefined }

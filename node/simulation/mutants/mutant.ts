@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { Subject } from '../subjects.ts';
 
 export interface UnitTest {
   /** Relative to `node/`. */
@@ -17,6 +18,8 @@ export interface Mutant {
   readonly by: string;
   /** Which rule it breaks, and what could then go wrong. */
   readonly why: string;
+  /** The simulation that detects it. The default is `replicas`. */
+  readonly subject?: Subject;
   /**
    * The unit test that detects a mutant which simulations hardly ever catch. The comment beside the mutant
    * explains why they do not.

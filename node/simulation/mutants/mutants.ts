@@ -4,6 +4,7 @@ import { DATABASE_MUTANTS } from './databases.ts';
 import { DISK_MUTANTS } from './disks.ts';
 import { DRIVER_MUTANTS } from './driver.ts';
 import { EVICTION_MUTANTS } from './eviction.ts';
+import { GATEWAY_MUTANTS } from './gateways.ts';
 import { LIVENESS_MUTANTS } from './liveness.ts';
 import { MEMBERSHIP_MUTANTS } from './membership.ts';
 import { MESSAGE_MUTANTS } from './messages.ts';
@@ -34,4 +35,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...DATABASE_MUTANTS,
   ...TRANSACTION_MUTANTS,
   ...VERSION_MUTANTS,
+  ...GATEWAY_MUTANTS,
 ];

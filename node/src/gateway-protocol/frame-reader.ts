@@ -16,6 +16,7 @@ import {
 } from './frames.ts';
 import { BODY_BYTES_MAX, STATE_BYTES_MAX } from './limits.ts';
 
+/** The longest host name, with a port. */
 const NAME_BYTES_MAX = 300;
 
 abstract class FrameReader<Handler> {

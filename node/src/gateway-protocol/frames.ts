@@ -53,7 +53,7 @@ export interface LinkStatus {
   readonly id: number;
   /** The cluster id, or '' while the replica belongs to no cluster. */
   readonly cluster: string;
-  /** The cluster version, or 0 while it is unknown. */
+  /** The cluster version that the replica knows. */
   readonly version: number;
   readonly leader: number | undefined;
   /** Ballots are ordered by round, and then by replica. */
@@ -114,6 +114,7 @@ export interface ReplicaFrames extends CreditFrames {
 /** A frame begins with its type in one byte and the length of its body in three. */
 export const HEADER_BYTES = 4;
 
+/** Replica ids and offsets need 48 bits. */
 export const NUMBER_BYTES = 6;
 
 export const FRAME_TYPE = {

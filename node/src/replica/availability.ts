@@ -42,10 +42,14 @@ export class Availability implements AvailabilityApi, RoutingApi {
     this.#options = options;
   }
 
+  get clusterVersion(): number {
+    return this.#options.core.configurations.version;
+  }
+
   get servesGateways(): boolean {
-    const { core, readiness, drain, lifecycle } = this.#options;
+    const { readiness, drain, lifecycle } = this.#options;
     const isStopping = lifecycle.isClosed || drain.reasons.length > 0;
-    return readiness.wasCaughtUp && !isStopping && core.configurations.version >= SINCE.resumableSessions;
+    return readiness.wasCaughtUp && !isStopping && this.clusterVersion >= SINCE.resumableSessions;
   }
 
   get hasQuorum(): boolean {

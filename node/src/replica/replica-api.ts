@@ -148,6 +148,7 @@ export interface AvailabilityApi {
 
 /** What gateways need to know to choose a replica. */
 export interface RoutingApi {
+  readonly clusterVersion: number;
   /** False until the replica has caught up, while it stops, and while the cluster version is too low. */
   readonly servesGateways: boolean;
   readonly hasQuorum: boolean;

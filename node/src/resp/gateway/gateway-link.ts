@@ -19,6 +19,11 @@ import { LinkStream } from './link-stream.ts';
 
 const GATEWAY_ID_DIGITS = 32;
 
+/** The key is a secret, so only this hash of it reaches the log. */
+export function gatewayId(key: string): string {
+  return hash('sha256', key).slice(0, GATEWAY_ID_DIGITS);
+}
+
 /** What all links of a port share. */
 export interface LinkOwner {
   readonly host: LinkHost;
@@ -57,7 +62,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     this.#transport = transport;
     this.#owner = owner;
     this.#description = `${request.name} at ${address}`;
-    this.#gateway = hash('sha256', request.key).slice(0, GATEWAY_ID_DIGITS);
+    this.#gateway = gatewayId(request.key);
     this.#timeoutMs = request.timeoutMs;
     this.#output = new LinkOutput(transport, owner.host, owner.memory, {
       flushed: () => this.#account(),

@@ -111,7 +111,7 @@ export class GatewayLinks implements LinkOwner {
     return {
       id: status.id,
       cluster: status.cluster ?? '',
-      version: status.version ?? 0,
+      version: this.#routing.clusterVersion,
       leader: status.leader,
       ballot: status.ballot,
       isServing: this.isServing,

@@ -1,0 +1,158 @@
+/** An unmodified Redis client. It never retries, and checks each reply and the end of its connection. */
+import { SESSION_GONE } from '../../src/kv/commands/internal/gateways.ts';
+import { encodeCommands } from '../../src/redis/encode-commands.ts';
+import { InvalidResp, RespReader, type ValueBuilder } from '../../src/redis/resp-reader.ts';
+import type { TransportListener } from '../../src/resp/connection/client-transport.ts';
+import { Violation } from '../checkers/violation.ts';
+import type { ConnectionRecord, SimulatedGateway } from './gateway-process.ts';
+import { AMPLE_BUFFER_BYTES, type GatewayWorld } from './world.ts';
+
+/** Numbers are strings too. An error begins with `-`, which no value of the workload does. */
+export type Value = string | null | readonly Value[];
+
+export interface Request {
+  readonly words: readonly string[];
+  /** The invariant that an unexpected reply violates. */
+  readonly invariant: string;
+  /** Called in the order of the requests. It updates the model, and returns the reply that was due. */
+  readonly expect: (reply: Value) => Value;
+  /** Called if no reply will come, although the request may have been executed. */
+  readonly inDoubt?: () => void;
+}
+
+const VALUES: ValueBuilder<Value> = {
+  nil: null,
+  scalar: (type, text) => (type === 'error' ? `-${text}` : text),
+  aggregate: (_type, items) => items,
+};
+
+/** Moving cannot cure a full disk, so the application gets this refusal. The request has had no effect. */
+const DISK_FULL = /^-.*disk is full[:;] this request was not executed/;
+const UNAVAILABLE = /^-(?:TRYAGAIN|TIMEOUT|UNKNOWN|CLUSTERDOWN|LOADING)|was not executed|may or may not/;
+
+export class ApplicationConnection implements TransportListener {
+  readonly name: string;
+  readonly record: ConnectionRecord;
+  readonly unanswered: Request[] = [];
+  /** Called when all requests have been answered, and when the connection has closed. */
+  onIdle: () => void = () => undefined;
+  /** Set for a subscriber, which may be disconnected at any time. */
+  onMessage: ((payload: string) => void) | undefined;
+  /** The application has sent `QUIT` or ended its output, and expects all replies and then the end. */
+  isLeaving = false;
+  isClosed = false;
+  /** Set if the gateway has given up waiting for a quorum. */
+  timedOutAtMs: number | undefined;
+  readonly #gateway: SimulatedGateway;
+  readonly #world: GatewayWorld;
+  readonly #reader = new RespReader(VALUES);
+  #answeredAtMs: number;
+  #isAborted = false;
+
+  constructor(name: string, gateway: SimulatedGateway, world: GatewayWorld) {
+    this.name = name;
+    this.#gateway = gateway;
+    this.#world = world;
+    this.#answeredAtMs = world.time.now;
+    this.record = gateway.connect(name);
+    this.record.wire.start(this);
+  }
+
+  /** Describes what the connection is waiting for, if anything. */
+  get fault(): string | undefined {
+    const awaited = this.unanswered[0]?.words ?? (this.isLeaving ? 'its end' : undefined);
+    return this.isClosed || awaited === undefined
+      ? undefined
+      : `ConnectionSurvives: ${this.name} still waits for ${brief(awaited)}`;
+  }
+
+  send(requests: readonly Request[]): void {
+    this.unanswered.push(...requests);
+    this.record.wire.write(encodeCommands(requests.map(({ words }) => words)));
+  }
+
+  abort(): void {
+    this.#isAborted = true;
+    this.record.wire.destroy();
+  }
+
+  received(buffer: Buffer): void {
+    const cursor = { buffer, at: 0 };
+    try {
+      for (let reply = this.#reader.read(cursor); reply !== undefined; reply = this.#reader.read(cursor))
+        this.#check(reply);
+    } catch (error) {
+      throw error instanceof InvalidResp
+        ? new Violation(`OutputOnce: ${this.name}: ${error.message}`)
+        : error;
+    }
+  }
+
+  inputEnded(): void {
+    this.record.wire.destroy();
+  }
+
+  drained(): void {
+    // The application buffers its requests without a limit.
+  }
+
+  closed(): void {
+    this.isClosed = true;
+    const { end } = this.record;
+    if (!this.#mayClose())
+      throw new Violation(
+        `ConnectionSurvives: ${this.name} was closed with ${this.unanswered.length} requests open (${end?.reason}: ${end?.detail})`,
+      );
+    if (end?.reason === 'quorum_timeout') this.timedOutAtMs = this.#world.time.now;
+    // A gateway that stops delivers the reply to every request that was executed.
+    const isDrained =
+      this.#gateway.isDraining && (end?.reason === 'shutdown' || end?.reason === 'application');
+    if (this.#isAborted || this.#isEndedByRestore || !isDrained)
+      for (const request of this.unanswered) request.inDoubt?.();
+    this.onIdle();
+  }
+
+  get #isEndedByRestore(): boolean {
+    return this.#world.cluster.copies.wereAllCopies && this.record.end?.detail === SESSION_GONE.message;
+  }
+
+  #mayClose(): boolean {
+    const { time, options } = this.#world;
+    const { reason, detail = '' } = this.record.end ?? {};
+    if (this.#isAborted || this.onMessage !== undefined || this.#gateway.isDraining || reason === 'killed')
+      return true;
+    if (this.#isEndedByRestore) return true;
+    // The application may have read its last reply late.
+    if (reason === 'quorum_timeout') return time.now - this.#answeredAtMs >= 0.75 * options.quorumTimeoutMs;
+    if (reason === 'memory' || detail.includes('did not fit'))
+      return options.bufferBytes < AMPLE_BUFFER_BYTES;
+    return this.isLeaving && this.unanswered.length === 0;
+  }
+
+  #check(reply: Value): void {
+    const { time, trace, count } = this.#world;
+    if (this.onMessage !== undefined && reply?.[0] === 'message') return this.onMessage(reply[2] as string);
+    const request = this.unanswered.shift();
+    const text = `${this.name} got ${brief(reply)} for ${brief(request?.words ?? 'no request')}`;
+    if (request === undefined) throw new Violation(`OutputOnce: ${text}`);
+    trace.event(text);
+    count('reply');
+    this.#answeredAtMs = time.now;
+    if (typeof reply === 'string' && DISK_FULL.test(reply)) count('write refused');
+    else if (typeof reply === 'string' && UNAVAILABLE.test(reply))
+      throw new Violation(`FailuresAreHidden: ${text}`);
+    else {
+      const expected = request.expect(reply);
+      if (JSON.stringify(reply) !== JSON.stringify(expected))
+        throw new Violation(`${request.invariant}: ${text}, instead of ${brief(expected)}`);
+    }
+    if (this.unanswered.length === 0) this.onIdle();
+  }
+}
+
+/** Abbreviates the padding of long values. */
+function brief(value: Value): string {
+  return JSON.stringify(value)
+    .replaceAll(/\.{9,}/g, (padding) => `(${padding.length} dots)`)
+    .slice(0, 200);
+}

@@ -1,0 +1,133 @@
+/** The applications of a run. Each uses one connection at a time, and opens another when that has closed. */
+import type { Random } from '../random.ts';
+import { ApplicationConnection, type Request, type Value } from './application-connection.ts';
+import type { GatewayFleet } from './gateway-fleet.ts';
+import type { SimulatedGateway } from './gateway-process.ts';
+import { Ledger } from './ledger.ts';
+import { CHANNEL, DATABASES, fixed, PASSWORD, Program, QUEUE, USERS } from './program.ts';
+import type { GatewayWorld } from './world.ts';
+
+/** Pipelines are cut anywhere, so that transactions stay open between them. */
+const PIPELINE_LENGTHS = [1, 1, 2, 4, 8, 20];
+const LEAVING_SHARE = 0.1;
+const LATE_READING_SHARE = 0.05;
+const LATE_READING_MS_MAX = 500;
+const RECONNECT_MS = 100;
+
+export class Applications {
+  readonly ledger = new Ledger();
+  readonly connections: ApplicationConnection[] = [];
+  readonly #programs: Program[] = [];
+  readonly #random: Random;
+  readonly #world: GatewayWorld;
+  readonly #fleet: GatewayFleet;
+  #needsPassword = false;
+  #endMs = 0;
+
+  constructor(random: Random, world: GatewayWorld, fleet: GatewayFleet) {
+    this.#random = random;
+    this.#world = world;
+    this.#fleet = fleet;
+  }
+
+  /** Describes a connection that still waits for something. */
+  get fault(): string | undefined {
+    return this.connections.find(({ fault }) => fault !== undefined)?.fault;
+  }
+
+  /** The users are restricted, so that their writes are wrapped and checked in the log. */
+  createUsers(): ApplicationConnection {
+    const connection = this.connect();
+    const rules = ['on', `>${PASSWORD}`, '~*', '&*', '+@all', '-flushall'];
+    connection.send(USERS.map((user) => fixed(['ACL', 'SETUSER', user, ...rules])));
+    this.#needsPassword = this.#world.options.needsPassword;
+    if (this.#needsPassword) connection.send([fixed(['ACL', 'SETUSER', 'default', `>${PASSWORD}`])]);
+    connection.onIdle = () => connection.abort();
+    return connection;
+  }
+
+  runUntil(endMs: number): void {
+    this.#endMs = endMs;
+    for (let count = 0; count < this.#world.options.applications; count += 1) this.#startProgram();
+    if (this.#random.chance(0.5)) this.#startSubscriber();
+  }
+
+  /** Reads the counters and the remaining jobs. No other request may be open. */
+  audit(): ApplicationConnection {
+    const connection = this.connect();
+    const takeAll = (jobs: Value): Value => {
+      for (const job of jobs as string[]) this.ledger.take(job);
+      return jobs;
+    };
+    for (const database of DATABASES) {
+      connection.send([
+        fixed(['SELECT', database]),
+        ...this.#programs.map((program) => program.audit(database)),
+        { words: ['LRANGE', QUEUE, '0', '-1'], invariant: 'NoJobIsLost', expect: takeAll },
+      ]);
+    }
+    return connection;
+  }
+
+  connect(gateway: SimulatedGateway = this.#random.pick(this.#fleet.running)): ApplicationConnection {
+    const connection = new ApplicationConnection(`c${this.connections.length}`, gateway, this.#world);
+    this.connections.push(connection);
+    if (this.#needsPassword) connection.send([fixed(['AUTH', PASSWORD])]);
+    return connection;
+  }
+
+  #startProgram(): void {
+    const connection = this.connect();
+    const program = new Program(connection, this.#random, this.#world, this.ledger);
+    this.#programs.push(program);
+    const drawn: Request[] = [];
+    connection.onIdle = () => {
+      if (connection.isClosed) this.#after(RECONNECT_MS, () => this.#startProgram());
+      else
+        this.#after(this.#random.exponential(this.#world.options.thinkMeanMs), () =>
+          this.#step(connection, program, drawn),
+        );
+    };
+    this.#step(connection, program, drawn);
+  }
+
+  #step(connection: ApplicationConnection, program: Program, drawn: Request[]): void {
+    const random = this.#random;
+    const { wire } = connection.record;
+    if (wire.isClosed || connection.isLeaving) return;
+    if (drawn.length === 0 && random.chance(LEAVING_SHARE)) return this.#leave(connection, program);
+    const length = random.pick(PIPELINE_LENGTHS);
+    while (drawn.length < length) drawn.push(...program.draw());
+    connection.send(drawn.splice(0, length));
+    if (!random.chance(LATE_READING_SHARE)) return;
+    wire.pauseInput();
+    wire.process.after(random.between(0, LATE_READING_MS_MAX), () => wire.resumeInput());
+  }
+
+  #leave(connection: ApplicationConnection, program: Program): void {
+    connection.isLeaving = true;
+    connection.send([program.increment()]);
+    const way = this.#random.pick(['quit', 'half-close', 'abort']);
+    if (way === 'quit') connection.send([fixed(['QUIT'])]);
+    else if (way === 'half-close') connection.record.wire.endOutput();
+    else connection.abort();
+  }
+
+  #startSubscriber(): void {
+    const connection = this.connect();
+    const heard = this.ledger.addSubscriber(connection.name);
+    connection.onMessage = (text) => {
+      this.#world.count('message delivered');
+      heard.push(text);
+    };
+    connection.onIdle = () => {
+      if (connection.isClosed) this.#after(RECONNECT_MS, () => this.#startSubscriber());
+    };
+    connection.send([fixed(['SUBSCRIBE', CHANNEL], ['subscribe', CHANNEL, '1'])]);
+  }
+
+  #after(delayMs: number, act: () => void): void {
+    const { time } = this.#world;
+    if (time.now + delayMs < this.#endMs) time.schedule(delayMs, act);
+  }
+}

@@ -1,0 +1,134 @@
+/** One process of a gateway: the production core, with simulated sockets and timers. */
+import { hash } from 'node:crypto';
+import type { CloseReason, GatewayEvent } from '../../gateway/core/gateway-io.ts';
+import { Gateway } from '../../gateway/core/gateway.ts';
+import { TICK_MS } from '../../gateway/core/limits.ts';
+import type { LinkRequest } from '../../src/gateway-protocol/handshake.ts';
+import type { Machine } from '../cluster/machine.ts';
+import { Process } from '../cluster/process.ts';
+import type { Random } from '../random.ts';
+import { SimulatedLinkSocket } from './link-socket.ts';
+import { WireEnd } from './wire.ts';
+import type { GatewayWorld } from './world.ts';
+
+/** One end learns of a broken connection at once, or only after the other end has given up on it. */
+export const NOTICE_DELAYS_MS = [0, 0, 300, 8_000];
+const DIAL_SHARE = 0.4;
+const LOOPBACK_DELAY_MEAN_MS = 0.3;
+
+/** What has happened to a connection at its gateway. Only checkers use it. */
+export interface ConnectionRecord {
+  readonly wire: WireEnd;
+  moves: number;
+  end?: { readonly reason: CloseReason | 'killed'; readonly detail: string };
+}
+
+export class SimulatedGateway {
+  readonly request: LinkRequest;
+  readonly process: Process;
+  readonly core: Gateway;
+  readonly links = new Map<Machine, SimulatedLinkSocket>();
+  isDraining = false;
+  readonly #world: GatewayWorld;
+  readonly #random: Random;
+  readonly #records = new Map<string, ConnectionRecord>();
+
+  constructor(name: string, random: Random, world: GatewayWorld) {
+    const { quorumTimeoutMs, bufferBytes } = world.options;
+    this.#world = world;
+    this.#random = random;
+    this.request = { key: hash('md5', name), name, timeoutMs: quorumTimeoutMs };
+    this.process = new Process(world.time);
+    this.core = new Gateway({ quorumTimeoutMs, bufferBytes, observe: (event) => this.#observe(event) });
+    this.#tick();
+  }
+
+  /** Connects an application, whose name serves as its address. */
+  connect(name: string): ConnectionRecord {
+    const { time } = this.#world;
+    const options = { time, random: this.#random, delayMeanMs: LOOPBACK_DELAY_MEAN_MS };
+    const own = new WireEnd(this.process, new Process(time), options);
+    const record = { wire: own.peer, moves: 0 };
+    this.#records.set(name, record);
+    this.process.run(() => this.#accept(own, name));
+    return record;
+  }
+
+  /** Stops the gateway as `SIGTERM` does. */
+  drain(): void {
+    this.isDraining = true;
+    this.process.run(() => this.core.drain());
+  }
+
+  kill(): void {
+    this.process.end();
+    for (const { wire } of this.links.values()) wire.cut(0, this.#random.pick(NOTICE_DELAYS_MS));
+    for (const record of this.#records.values()) {
+      record.end = { reason: 'killed', detail: 'the gateway was killed' };
+      record.wire.cut(0, 0);
+    }
+  }
+
+  #accept(wire: WireEnd, remoteAddress: string): void {
+    const connection = this.core.accept({
+      remoteAddress,
+      localAddress: this.request.name,
+      write(bytes) {
+        wire.write(bytes);
+        return !wire.needsDrain;
+      },
+      pause: () => wire.pauseInput(),
+      resume: () => wire.resumeInput(),
+      end: () => wire.destroy(),
+      destroy: () => wire.destroy(),
+    });
+    wire.start({
+      received: (chunk) => connection.receive(chunk.latin1Slice()),
+      inputEnded: () => connection.finish(),
+      drained: () => connection.writable(),
+      closed: () => connection.closed(),
+    });
+  }
+
+  #tick(): void {
+    if (this.isDraining && this.core.connections.size === 0) return this.#exit();
+    for (const machine of this.#world.cluster.machines) {
+      const wire = this.links.get(machine)?.wire;
+      if (wire === undefined || wire.isClosed) this.#dial(machine);
+      else if (wire.peer.process.ended) wire.cut(this.#random.pick(NOTICE_DELAYS_MS), 0);
+    }
+    this.core.tick(this.#world.time.now);
+    this.process.after(TICK_MS, () => this.#tick());
+  }
+
+  #exit(): void {
+    this.core.stop();
+    this.process.after(TICK_MS, () => {
+      for (const link of this.links.values()) link.close();
+      this.process.end();
+    });
+  }
+
+  #dial(machine: Machine): void {
+    const { time, trace, ports, options } = this.#world;
+    const port = ports.of(machine);
+    const { process, addresses } = machine;
+    if (port === undefined || process === undefined || !this.#random.chance(DIAL_SHARE)) return;
+    const wire = new WireEnd(this.process, process, {
+      time,
+      random: this.#random,
+      delayMeanMs: options.linkDelayMeanMs,
+    });
+    process.run(() => port.accept(wire.peer, this.request.name, addresses.host));
+    this.links.set(machine, new SimulatedLinkSocket(wire, addresses.host, this.core, this.request, trace));
+  }
+
+  #observe(event: GatewayEvent): void {
+    this.#world.trace.event(`${this.request.name}: ${Object.values(event).join(', ')}`);
+    if (event.kind !== 'moved' && event.kind !== 'closed') return;
+    this.#world.count(`connection ${event.kind} (${event.reason})`);
+    const record = this.#records.get(event.client) as ConnectionRecord;
+    if (event.kind === 'moved') record.moves += 1;
+    else record.end = event;
+  }
+}

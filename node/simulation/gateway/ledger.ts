@@ -1,0 +1,76 @@
+/** Checks what no single connection can check: the jobs and the messages that connections exchange. */
+import { Violation } from '../checkers/violation.ts';
+
+/** A job or a message. Its text is unique. */
+interface Item {
+  /** While it is `sent`, and if it stays so, nothing says that its request was executed. */
+  state: 'sent' | 'acknowledged' | 'in doubt';
+}
+
+export class Ledger {
+  /** Each of these pops may have taken a job that no application has seen. */
+  popsInDoubt = 0;
+  readonly #jobs = new Map<string, Item>();
+  readonly #taken = new Set<string>();
+  /** The messages of each publisher, in order. */
+  readonly #published = new Map<string, Map<string, Item>>();
+  readonly #heard = new Map<string, string[]>();
+
+  addJob(text: string): Item {
+    const job: Item = { state: 'sent' };
+    this.#jobs.set(text, job);
+    return job;
+  }
+
+  /** Called for each job that is popped, or that is still queued at the end. */
+  take(text: string): void {
+    if (this.#taken.has(text)) throw new Violation(`RunsExactlyOnce: job ${text} was delivered twice`);
+    this.#taken.add(text);
+  }
+
+  addMessage(publisher: string, text: string): Item {
+    const message: Item = { state: 'sent' };
+    this.#published.set(
+      publisher,
+      (this.#published.get(publisher) ?? new Map<string, Item>()).set(text, message),
+    );
+    return message;
+  }
+
+  /** Returns the list to which the subscriber appends its messages. */
+  addSubscriber(name: string): string[] {
+    const heard: string[] = [];
+    this.#heard.set(name, heard);
+    return heard;
+  }
+
+  check(): void {
+    for (const text of this.#taken) {
+      if ((this.#jobs.get(text)?.state ?? 'sent') === 'sent')
+        throw new Violation(`RunsExactlyOnce: job ${text} exists, but its request was refused or dropped`);
+    }
+    const lost = [...this.#jobs].filter(
+      ([text, { state }]) => state === 'acknowledged' && !this.#taken.has(text),
+    );
+    if (lost.length > this.popsInDoubt)
+      throw new Violation(
+        `NoJobIsLost: ${lost.map(([text]) => text).join(', ')} vanished, with ${this.popsInDoubt} pops in doubt`,
+      );
+    for (const [name, heard] of this.#heard)
+      for (const messages of this.#published.values()) checkSequence(name, heard, messages);
+  }
+}
+
+/** Between its first and its last message from a publisher, a subscriber gets each one once and in order. */
+function checkSequence(name: string, all: readonly string[], messages: ReadonlyMap<string, Item>): void {
+  const heard = all.filter((text) => messages.has(text));
+  const order = [...messages.keys()].filter(
+    (text) => messages.get(text)?.state === 'acknowledged' || heard.includes(text),
+  );
+  const due = order.slice(order.indexOf(heard[0] ?? ''));
+  const wrong = heard.findIndex((text, index) => text !== due[index]);
+  if (wrong >= 0)
+    throw new Violation(
+      `SubscriberMissesNothing: ${name} got message ${heard[wrong]} instead of ${due[wrong]}`,
+    );
+}

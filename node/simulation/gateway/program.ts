@@ -1,0 +1,235 @@
+/**
+ * The requests of one connection, with a model of its keys. Apart from the queue of jobs, no other connection
+ * uses those keys, so the model knows the only correct reply to each request.
+ */
+import type { Random } from '../random.ts';
+import type { ApplicationConnection, Request, Value } from './application-connection.ts';
+import type { Ledger } from './ledger.ts';
+import type { GatewayWorld } from './world.ts';
+
+export const PASSWORD = 'secret';
+export const USERS = ['alice', 'bob'];
+export const DATABASES = ['0', '1'];
+export const QUEUE = 'jobs';
+export const CHANNEL = 'news';
+
+const COUNT_AND_PAD = "return redis.call('INCR', KEYS[1]) .. string.rep('.', ARGV[1])";
+/** A wait may seem this much shorter than its timeout, because clocks drift. */
+const CLOCK_TOLERANCE = 0.85;
+
+/** The keys of the connection in one database. */
+interface Keys {
+  counter: number;
+  /** The increments that may or may not have been executed. */
+  inDoubt: number;
+  text: string | null;
+}
+
+/** A request with a reply that is known in advance. */
+export function fixed(words: readonly string[], reply: Value = 'OK'): Request {
+  return { words, invariant: 'StateCarriesOver', expect: () => reply };
+}
+
+export class Program {
+  readonly #connection: ApplicationConnection;
+  readonly #random: Random;
+  readonly #world: GatewayWorld;
+  readonly #ledger: Ledger;
+  readonly #counter: string;
+  readonly #text: string;
+  readonly #databases: Keys[] = DATABASES.map(() => ({ counter: 0, inDoubt: 0, text: null }));
+  /** These three are the state after the last request that was drawn. */
+  #keys = this.#databases[0] as Keys;
+  #user = 'default';
+  #clientName: string | null = null;
+  #serial = 0;
+
+  constructor(connection: ApplicationConnection, random: Random, world: GatewayWorld, ledger: Ledger) {
+    this.#connection = connection;
+    this.#random = random;
+    this.#world = world;
+    this.#ledger = ledger;
+    this.#counter = `${connection.name}:counter`;
+    this.#text = `${connection.name}:text`;
+  }
+
+  /** Draws a few related requests. */
+  draw(): Request[] {
+    return this.#random.pick<() => Request[]>([
+      () => [this.increment()],
+      () => [this.#readCounter(), this.increment()],
+      () => [this.#script(), this.#script()],
+      () => [this.#append(), this.#append()],
+      () => [this.#append(), ...this.#readAndDelete()],
+      () => this.#readAndDelete(),
+      () => this.#transaction(),
+      () => this.#watchedTransaction(),
+      () => [this.#push()],
+      () => [this.#pop()],
+      () => [this.#publish()],
+      () => this.#changeState(),
+    ])();
+  }
+
+  /** Returns the request with which another connection checks the counter after this one has closed. */
+  audit(database: string): Request {
+    const { counter, inDoubt } = this.#databases[Number(database)] as Keys;
+    const expect = (reply: Value): Value =>
+      Number(reply) >= counter && Number(reply) <= counter + inDoubt ? reply : String(counter);
+    return { words: ['GET', this.#counter], invariant: 'RunsExactlyOnce', expect };
+  }
+
+  increment(): Request {
+    const keys = this.#keys;
+    return {
+      words: ['INCR', this.#counter],
+      invariant: 'RunsExactlyOnce',
+      expect: () => String((keys.counter += 1)),
+      inDoubt: () => void (keys.inDoubt += 1),
+    };
+  }
+
+  #readCounter(): Request {
+    const keys = this.#keys;
+    const expect = (): Value => (keys.counter === 0 ? null : String(keys.counter));
+    return { words: ['GET', this.#counter], invariant: 'ReplayIsFaithful', expect };
+  }
+
+  #script(): Request {
+    const increment = this.increment();
+    const padding = this.#padding(30_000);
+    return {
+      ...increment,
+      words: ['EVAL', COUNT_AND_PAD, '1', this.#counter, String(padding.length)],
+      expect: (reply) => (increment.expect(reply) as string) + padding,
+    };
+  }
+
+  #append(): Request {
+    const keys = this.#keys;
+    const suffix = this.#unique();
+    return {
+      words: ['APPEND', this.#text, suffix],
+      invariant: 'RunsInOrder',
+      expect: () => String((keys.text = (keys.text ?? '') + suffix).length),
+    };
+  }
+
+  #readAndDelete(): Request[] {
+    const keys = this.#keys;
+    const remove = (): Value => {
+      const count = keys.text === null ? '0' : '1';
+      keys.text = null;
+      return count;
+    };
+    const padding = this.#padding(30_000);
+    return [
+      { words: ['GET', this.#text], invariant: 'ReplayIsFaithful', expect: () => keys.text },
+      ...(padding === '' ? [] : [fixed(['ECHO', padding], padding)]),
+      { words: ['DEL', this.#text], invariant: 'ReplayIsFaithful', expect: remove },
+    ];
+  }
+
+  /** `fails` says whether `EXEC` had to return nil, given its reply. */
+  #transaction(fails: (reply: Value) => boolean = () => false): Request[] {
+    const inner = [this.#readCounter(), this.increment(), this.#append()];
+    return [
+      fixed(['MULTI']),
+      ...inner.map(({ words }) => fixed(words, 'QUEUED')),
+      {
+        words: ['EXEC'],
+        invariant: 'RunsExactlyOnce',
+        expect: (reply) => (fails(reply) ? null : inner.map(({ expect }) => expect(null))),
+        inDoubt: () => inner.forEach(({ inDoubt }) => inDoubt?.()),
+      },
+    ];
+  }
+
+  /** It must fail if the key has changed, and may otherwise fail only if the connection has moved. */
+  #watchedTransaction(): Request[] {
+    const keys = this.#keys;
+    const { record } = this.#connection;
+    const { moves } = record;
+    let watched = 0;
+    const watch = (): Value => {
+      watched = keys.counter;
+      return 'OK';
+    };
+    return [
+      { ...fixed(['WATCH', this.#counter]), expect: watch },
+      this.#random.chance(0.4) ? this.increment() : this.#readCounter(),
+      ...this.#transaction((reply) => keys.counter !== watched || (reply === null && record.moves > moves)),
+    ];
+  }
+
+  #push(): Request {
+    const text = this.#unique();
+    return announcing(['RPUSH', QUEUE, text], this.#ledger.addJob(text));
+  }
+
+  #publish(): Request {
+    const text = this.#unique();
+    return announcing(['PUBLISH', CHANNEL, text], this.#ledger.addMessage(this.#connection.name, text));
+  }
+
+  #pop(): Request {
+    const { time, count } = this.#world;
+    const seconds = this.#random.pick([0.05, 0.3, 1.5]);
+    const earliestMs = time.now + CLOCK_TOLERANCE * 1000 * seconds;
+    const expect = (reply: Value): Value => {
+      if (reply === null && time.now >= earliestMs) return null;
+      if (reply?.[0] !== QUEUE) return [QUEUE, 'a job'];
+      this.#ledger.take(reply[1] as string);
+      count('job delivered');
+      return reply;
+    };
+    const inDoubt = (): void => void (this.#ledger.popsInDoubt += 1);
+    return { words: ['BLPOP', QUEUE, String(seconds)], invariant: 'ReplayIsFaithful', expect, inDoubt };
+  }
+
+  /** Checks a part of the connection's state, and changes it. */
+  #changeState(): Request[] {
+    const random = this.#random;
+    switch (random.pick(['database', 'user', 'name'] as const)) {
+      case 'database': {
+        const database = random.pick(DATABASES);
+        this.#keys = this.#databases[Number(database)] as Keys;
+        return [fixed(['SELECT', database])];
+      }
+      case 'user':
+        return [
+          fixed(['ACL', 'WHOAMI'], this.#user),
+          fixed(['AUTH', (this.#user = random.pick(USERS)), PASSWORD]),
+        ];
+      case 'name':
+        return [
+          fixed(['CLIENT', 'GETNAME'], this.#clientName),
+          fixed(['CLIENT', 'SETNAME', (this.#clientName = this.#unique())]),
+        ];
+    }
+  }
+
+  #unique(): string {
+    this.#serial += 1;
+    return `${this.#connection.name}/${this.#serial}`;
+  }
+
+  #padding(bytesMax: number): string {
+    return this.#random.chance(this.#world.options.longShare)
+      ? '.'.repeat(this.#random.integer(4_000, bytesMax))
+      : '';
+  }
+}
+
+/** A request that sends a job or a message, and replies with a count that depends on other connections. */
+function announcing(words: readonly string[], item: ReturnType<Ledger['addJob']>): Request {
+  return {
+    words,
+    invariant: 'ReplayIsFaithful',
+    expect(reply) {
+      item.state = 'acknowledged';
+      return String(Number(reply));
+    },
+    inDoubt: () => void (item.state = 'in doubt'),
+  };
+}

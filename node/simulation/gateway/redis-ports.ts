@@ -1,0 +1,78 @@
+/** Gives each replica process the production code of the Redis port, on its own virtual clock. */
+import type { EventLoop } from '../../src/flow/event-loop.ts';
+import { ClientMemory } from '../../src/flow/memory/client-memory.ts';
+import type { AssembledReplica } from '../../src/replica/assemble.ts';
+import { ClientIds } from '../../src/resp/client/client-ids.ts';
+import { CLIENTS_MAX } from '../../src/resp/limits.ts';
+import { RespPort } from '../../src/resp/port.ts';
+import { RdbTransfers } from '../../src/resp/rdb-transfers.ts';
+import { Saves } from '../../src/resp/saves.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Machine } from '../cluster/machine.ts';
+import type { Process } from '../cluster/process.ts';
+
+export class RedisPorts {
+  readonly #cluster: Cluster;
+  readonly #clientsBytes: number;
+  readonly #ports = new WeakMap<AssembledReplica, RespPort>();
+
+  constructor(cluster: Cluster, clientsBytes: number) {
+    this.#cluster = cluster;
+    this.#clientsBytes = clientsBytes;
+  }
+
+  /** Returns undefined while no replica runs on the machine. */
+  of(machine: Machine): RespPort | undefined {
+    const { replica, process } = machine;
+    if (replica === undefined || process === undefined) return undefined;
+    const port = this.#ports.get(replica) ?? this.#create(machine, replica, loopOf(machine, process));
+    this.#ports.set(replica, port);
+    return port;
+  }
+
+  #create(
+    machine: Machine,
+    { clients, sessions, snapshots, backups }: AssembledReplica,
+    loop: EventLoop,
+  ): RespPort {
+    const clock = (): number => machine.clock.wallMs();
+    const observer = this.#cluster.observe(machine);
+    return new RespPort(
+      {
+        replica: clients,
+        mode: 'plain',
+        availability: clients.availability,
+        gateways: { sessions, routing: clients.availability },
+        clock,
+        observer,
+        memory: new ClientMemory(this.#clientsBytes, loop),
+        saves: new Saves(clients, (done) => snapshots.request(done), clock),
+        rdbTransfers: new RdbTransfers(backups, observer),
+        passwords: undefined,
+      },
+      {
+        loop,
+        atEndOfTurn: (callback) => loop.defer(callback),
+        clientIds: new ClientIds(),
+        clientsMax: CLIENTS_MAX,
+        usesTls: false,
+      },
+    );
+  }
+}
+
+function loopOf({ clock }: Machine, process: Process): EventLoop {
+  return {
+    nowMs: () => clock.monotonicMs(),
+    after(delayMs, callback) {
+      let isCancelled = false;
+      // As in Node.js, a timer takes at least a millisecond. A paused process may hold it after it is due.
+      process.after(clock.worldMs(Math.max(1, delayMs)), () => {
+        if (!isCancelled) callback();
+      });
+      return () => void (isCancelled = true);
+    },
+    defer: (callback) => void process.after(0, callback),
+    sliceEndMs: (minimumMs) => clock.monotonicMs() + minimumMs,
+  };
+}

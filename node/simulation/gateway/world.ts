@@ -1,0 +1,55 @@
+/** The parameters of a run with gateways, and what its parts share. */
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Time } from '../cluster/time.ts';
+import type { Random } from '../random.ts';
+import type { Trace } from '../trace.ts';
+import type { RedisPorts } from './redis-ports.ts';
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+
+/** With this much memory, a gateway must keep every connection resumable. */
+export const AMPLE_BUFFER_BYTES = 64 * MIB;
+
+export interface GatewayRunOptions {
+  readonly gateways: number;
+  readonly applications: number;
+  readonly needsPassword: boolean;
+  readonly quorumTimeoutMs: number;
+  readonly bufferBytes: number;
+  /** The memory for the clients of a replica. */
+  readonly clientsBytes: number;
+  /** The replies that the cluster keeps for one gateway. The smaller size holds a single long reply. */
+  readonly keptBytes: number;
+  /** The fraction of values that are longer than the initial credit. */
+  readonly longShare: number;
+  readonly linkDelayMeanMs: number;
+  readonly thinkMeanMs: number;
+  readonly faultGapMeanMs: number;
+}
+
+export function drawGatewayRunOptions(random: Random): GatewayRunOptions {
+  return {
+    gateways: random.integer(1, 2),
+    applications: random.integer(3, 6),
+    needsPassword: random.chance(0.3),
+    quorumTimeoutMs: random.pick([3_000, 30_000, 30_000]),
+    bufferBytes: random.pick([128 * KIB, AMPLE_BUFFER_BYTES, AMPLE_BUFFER_BYTES]),
+    clientsBytes: random.pick([MIB, 512 * MIB]),
+    keptBytes: random.pick([40 * KIB, 64 * MIB]),
+    longShare: random.pick([0, 0.02, 0.15]),
+    linkDelayMeanMs: random.pick([0.2, 3, 15]),
+    thinkMeanMs: random.pick([30, 200]),
+    faultGapMeanMs: random.pick([200, 600, 2_000]),
+  };
+}
+
+export interface GatewayWorld {
+  readonly time: Time;
+  readonly trace: Trace;
+  readonly cluster: Cluster;
+  readonly ports: RedisPorts;
+  readonly options: GatewayRunOptions;
+  /** Counts an event for the totals. */
+  readonly count: (kind: string) => void;
+}

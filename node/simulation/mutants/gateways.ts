@@ -1,0 +1,129 @@
+/** Mutants of the gateway, of its links, and of resumable connections and their sessions. */
+import type { Mutant } from './mutant.ts';
+
+const CORE: readonly Mutant[] = [
+  {
+    name: 'incomplete output kept across a move',
+    file: 'gateway/core/connection.ts',
+    replace: 'this.#buffers.output.rewind();',
+    by: '',
+    why: 'the application gets the beginning of a reply twice',
+  },
+  {
+    name: 'input of an open transaction dropped',
+    file: 'gateway/core/connection.ts',
+    replace: 'input.forget(checkpoint.replayFrom);',
+    by: 'input.forget(checkpoint.answered);',
+    why: 'a connection cannot move between MULTI and EXEC',
+  },
+  {
+    name: 'resumption without the state',
+    file: 'gateway/core/connection.ts',
+    replace: 'state: this.#state,',
+    by: "state: '',",
+    why: 'the connection gets a new session, in which its unanswered writes run again',
+  },
+  {
+    name: 'renewal omits open connections',
+    file: 'gateway/core/gateway.ts',
+    replace: 'last[1] = number;',
+    by: 'continue;',
+    why: 'the sessions of open connections end',
+  },
+];
+
+const SERVER: readonly Mutant[] = [
+  {
+    name: 'lost link ends its sessions',
+    file: 'src/resp/gateway/gateway-link.ts',
+    replace: "stream.close('link-lost')",
+    by: "stream.close('closed')",
+    why: 'connections close although they could resume',
+  },
+  {
+    name: 'session ends before the last confirmation',
+    file: 'src/resp/gateway/link-stream.ts',
+    replace: 'this.#endReason !== undefined && this.isDelivered()',
+    by: 'this.#endReason !== undefined && output.isEmpty',
+    why: 'the last replies of a connection are lost with its link',
+  },
+  {
+    name: 'write overtakes an unconfirmed read',
+    file: 'src/resp/resumable/resumable-connection.ts',
+    replace: 'if (!isHarmless) this.#barrier = position;',
+    by: '',
+    why: 'the read cannot be repeated, because it would see the write',
+  },
+  {
+    name: 'reads count as harmless to repeat',
+    file: 'src/resp/resumable/resumable-connection.ts',
+    replace: "reply.route === 'server' && HARMLESS_COMMANDS",
+    by: "reply.route !== 'server' || HARMLESS_COMMANDS",
+    why: 'in GET k; DEL k, the repeated GET returns nil',
+  },
+  {
+    name: 'write before the session is confirmed',
+    file: 'src/resp/resumable/checkpoint-writer.ts',
+    replace: 'return this.#stream.confirmed >= this.#announcement;',
+    by: 'return true;',
+    why: 'a resumption opens another session, and the write runs twice',
+  },
+  {
+    name: 'lost WATCH forgotten',
+    file: 'src/resp/resumable/connection-state.ts',
+    replace: 'transaction.hasLostWatches = state.isWatching;',
+    by: '',
+    why: 'a transaction runs although its watched key has changed',
+  },
+];
+
+const SESSIONS: readonly Mutant[] = [
+  {
+    name: 'requests of a session not chained',
+    file: 'src/kv/execution/session-request.ts',
+    replace: 'if (session.executed === tag.previous) return session;',
+    by: 'if (session.executed < tag.position) return session;',
+    why: 'a write overtakes an earlier one that was lost or had no room for its reply',
+  },
+  {
+    name: 'old replica not fenced',
+    file: 'src/kv/commands/internal/gateways.ts',
+    replace: 'Number(attempt), gateways.nextNumber());',
+    by: 'Number(attempt), session.handle);',
+    why: 'the old replica executes requests of a connection that has moved',
+  },
+  {
+    name: 'reply freed before its confirmation',
+    file: 'src/kv/execution/session-request.ts',
+    replace: 'gateways.confirm(session, tag.confirmed);',
+    by: 'gateways.confirm(session, tag.previous);',
+    why: 'a resumed pipeline finds only its last reply',
+  },
+  {
+    name: 'write without room not rolled back',
+    file: 'src/kv/execution/session-request.ts',
+    replace: 'units.rollBack();',
+    by: 'units.commit();',
+    why: 'the write runs again when there is room for its reply',
+  },
+  {
+    name: 'sessions not restored from a snapshot',
+    file: 'src/kv/store-restorer.ts',
+    replace: 'this.#gateways.restore(item);',
+    by: 'void item;',
+    why: 'a replica that starts from a snapshot skips writes that the others execute',
+  },
+  {
+    name: 'sessions never expire',
+    file: 'src/replica/replica.ts',
+    replace: 'parts.gatewayExpiry.tick(tickedAtMs);',
+    by: '',
+    why: 'dead gateways use up the memory for sessions',
+  },
+];
+
+export const GATEWAY_MUTANTS: readonly Mutant[] = [...CORE, ...SERVER, ...SESSIONS].map(withGateways);
+
+function withGateways(mutant: Mutant): Mutant {
+  return { ...mutant, name: `gateway: ${mutant.name}`, subject: 'gateways' };
+}
