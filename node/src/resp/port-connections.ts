@@ -90,7 +90,11 @@ export class GatewayConnection extends Connection {
     // The credentials of a resumed connection may only be waiting to be checked.
     else if (reason === 'unauthenticated' && !this.#stream.isAttached)
       this.interrupt('this replica could not authenticate the connection in time');
-    else super.cut(reason, why);
+    else if (reason === 'memory' || reason === 'unread-answers') {
+      // A move frees the memory too. Only the gateway knows whether its application has stopped reading.
+      this.#stream.detach('this replica needs the memory of the connection');
+      super.cut(reason, why && `${why}. Its gateway may resume it`);
+    } else super.cut(reason, why);
   }
 
   override closed(): void {

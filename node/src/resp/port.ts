@@ -147,12 +147,10 @@ export class RespPort implements ConnectionOwner, LinkHost {
 
   acceptStream(stream: LinkStream, sessions: SessionsApi): Connection | undefined {
     if (!this.#admits()) return undefined;
-    const { remoteAddress, localAddress } = stream.opening;
-    const connection = new GatewayConnection(
-      { stream, sessions, renumber: this.#renumber },
-      this.#newClient(remoteAddress, localAddress),
-      this,
-    );
+    const { remoteAddress, localAddress, gateway } = stream.opening;
+    const client = this.#newClient(remoteAddress, localAddress);
+    this.unauthenticated.noteGateway(client, gateway);
+    const connection = new GatewayConnection({ stream, sessions, renumber: this.#renumber }, client, this);
     this.#add(connection);
     connection.start();
     return connection;

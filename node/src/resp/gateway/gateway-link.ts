@@ -38,6 +38,7 @@ export interface LinkOwner {
 export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   /** This link's part of `LinkMemory.bufferedBytes`. */
   bufferedBytes = 0;
+  readonly remoteHost: string;
   readonly #transport: ClientTransport;
   readonly #owner: LinkOwner;
   readonly #description: string;
@@ -61,6 +62,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   constructor(transport: ClientTransport, request: LinkRequest, address: string, owner: LinkOwner) {
     this.#transport = transport;
     this.#owner = owner;
+    this.remoteHost = address.replace(/:\d+$/, '');
     this.#description = `${request.name} at ${address}`;
     this.#gateway = gatewayId(request.key);
     this.#timeoutMs = request.timeoutMs;
@@ -230,7 +232,8 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     const change = bytes - this.bufferedBytes;
     this.bufferedBytes = bytes;
     memory.bufferedBytes += change;
-    if (change > 0 && memory.bufferedBytes > memory.limitBytes) this.#owner.freeMemory();
+    if (change <= 0) return;
+    while (memory.bufferedBytes > memory.limitBytes) this.#owner.freeMemory();
   }
 }
 

@@ -111,11 +111,13 @@ test('10,000 busy streams have at most a quarter of the client memory beyond the
   }
 });
 
-test('links with incomplete frames are closed when they buffer too much together', () => {
+test('when links buffer too much together, those without an authenticated stream are closed first', () => {
   const world = new VirtualPort();
   const good = world.connect();
+  good.open(1, 'PING\r\n');
+  good.send('\u0001\0\0\u0010');
   const links = Array.from({ length: 20 }, () => world.connect(`${LINK_REQUEST}\u0001\0\0\u0010`));
-  assert.equal(links.filter(({ isOutputEnded }) => !isOutputEnded).length, 7);
+  assert.equal(links.filter(({ isOutputEnded }) => !isOutputEnded).length, 6);
   assert.equal(good.isOutputEnded, false);
 });
 
@@ -131,7 +133,7 @@ test('the link of a silent gateway is closed, but not because the replica has st
 });
 
 test('with passwords, an idle link stays usable, but grants nothing and shows no members', () => {
-  const world = new VirtualPort(4);
+  const world = new VirtualPort(12);
   world.connect('ACL SETUSER default >secret\r\n');
   const link = world.connect();
   link.open(1, 'GET k\r\n');
@@ -147,10 +149,16 @@ test('with passwords, an idle link stays usable, but grants nothing and shows no
   assert.match(link.outputOf(3), /^-NOAUTH/);
   assert.equal(link.statuses.filter(({ members }) => members !== undefined).length, 1);
 
-  const links = [link, world.connect(), world.connect(), world.connect()];
+  const links = [
+    link,
+    world.connect(LINK_REQUEST, '127.0.0.2'),
+    world.connect(),
+    world.connect(),
+    world.connect(),
+  ];
   assert.deepEqual(
     links.map(({ isOutputEnded }) => isOutputEnded),
-    [false, true, false, false],
+    [false, false, true, false, false],
   );
 });
 
@@ -192,4 +200,29 @@ test('a replica that stops refuses new streams, and then detaches the others', (
     [link.statuses.at(-1)?.isServing, link.isOutputEnded, link.outputOf(2)],
     [false, true, ''],
   );
+});
+
+test('unauthenticated streams displace neither direct clients nor the streams of other gateways', () => {
+  const world = new VirtualPort(40);
+  world.connect('ACL SETUSER default >secret\r\n');
+  const [direct, good, flood] = [
+    world.connect(''),
+    world.connect(LINK_REQUEST.replace('0000', '1111')),
+    world.connect(),
+  ];
+  good.open(1, '');
+  for (let stream = 1; stream <= 50; stream += 1) flood.open(stream, '');
+  direct.send('AUTH secret\r\n');
+  good.frames.data(1, 0, 'AUTH secret\r\n');
+  good.send();
+  assert.deepEqual([direct.text, good.outputOf(1), flood.fieldsOf('end').length], ['+OK\r\n', '+OK\r\n', 41]);
+});
+
+test('a stream that gets no credit while reply memory is needed is detached, so that its session survives', () => {
+  const world = new VirtualPort();
+  world.connect('SETRANGE k 999999 x\r\n');
+  const link = world.connect();
+  link.open(1, 'GET k\r\n'.repeat(40));
+  idle(world, link, 35);
+  assert.deepEqual([link.fieldsOf('detach').length, link.fieldsOf('end')], [1, []]);
 });

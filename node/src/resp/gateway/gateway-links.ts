@@ -50,12 +50,15 @@ export class GatewayLinks implements LinkOwner {
     this.#links.delete(link);
   }
 
+  /** Links without a password go first, so that they cannot displace those that serve applications. */
   freeMemory(): void {
-    const largest = this.#links
-      .values()
-      .reduce((one, other) => (other.bufferedBytes > one.bufferedBytes ? other : one));
+    const buffering = [...this.#links].filter(({ bufferedBytes }) => bufferedBytes > 0);
+    const unauthenticated = buffering.filter(({ isAuthenticated }) => !isAuthenticated);
+    const largest = (unauthenticated.length > 0 ? unauthenticated : buffering).reduce((most, each) =>
+      each.bufferedBytes > most.bufferedBytes ? each : most,
+    );
     largest.cut(
-      `all links together buffer more than ${this.memory.limitBytes} bytes, and this one buffers the most, ${largest.bufferedBytes} bytes`,
+      `all links together buffer more than ${this.memory.limitBytes} bytes, and this one buffers ${largest.bufferedBytes} bytes`,
     );
   }
 
@@ -71,15 +74,18 @@ export class GatewayLinks implements LinkOwner {
   }
 
   /**
-   * A link to a follower may never carry a stream, so it has no deadline for authentication. Instead, such
-   * links may use only half of the port's connections.
+   * A link to a follower may never carry a stream, so it has no deadline for authentication. Only the number
+   * of such links is limited, at the expense of the host that has the most.
    */
   #limitUnauthenticated(): void {
-    const max = Math.ceil(this.host.clientsMax / 2);
+    const { max } = this.host.unauthenticated;
     if (this.#links.size < max || !this.host.needsPassword) return;
     const links = [...this.#links].filter((link) => !link.isAuthenticated);
-    if (links.length >= max)
-      links[0]?.cut(`it is the oldest of ${max} links on which no client has authenticated`);
+    if (links.length < max) return;
+    const [oldest] = Map.groupBy(links, ({ remoteHost }) => remoteHost)
+      .values()
+      .reduce((most, each) => (each.length > most.length ? each : most));
+    oldest?.cut(`no client has authenticated on ${max} links, and its host has the most of them`);
   }
 
   #tickLater(): void {

@@ -17,7 +17,7 @@ export interface LinkHost {
   readonly loop: EventLoop;
   readonly observer: Observer | undefined;
   readonly memory: { readonly limitBytes: number };
-  readonly clientsMax: number;
+  readonly unauthenticated: { readonly max: number };
   /** Whether a new client has to authenticate. */
   readonly needsPassword: boolean;
   /** Runs the callback when the current event has been handled. */

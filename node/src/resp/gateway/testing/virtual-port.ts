@@ -57,9 +57,9 @@ export class VirtualPort {
     );
   }
 
-  connect(firstInput = LINK_REQUEST): TestSocket {
+  connect(firstInput = LINK_REQUEST, host = '127.0.0.1'): TestSocket {
     const socket = new TestSocket(this.loop);
-    this.port.accept(socket, '127.0.0.1:40000', '127.0.0.1:6379');
+    this.port.accept(socket, `${host}:40000`, '127.0.0.1:6379');
     socket.send(firstInput);
     return socket;
   }
