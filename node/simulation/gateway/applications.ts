@@ -41,7 +41,12 @@ export class Applications {
     const rules = ['on', `>${PASSWORD}`, '~*', '&*', '+@all', '-flushall'];
     connection.send(USERS.map((user) => fixed(['ACL', 'SETUSER', user, ...rules])));
     this.#needsPassword = this.#world.options.needsPassword;
-    if (this.#needsPassword) connection.send([fixed(['ACL', 'SETUSER', 'default', `>${PASSWORD}`])]);
+    // A connection cannot resume after it has replaced its own password.
+    if (this.#needsPassword)
+      connection.send([
+        fixed(['AUTH', 'alice', PASSWORD]),
+        fixed(['ACL', 'SETUSER', 'default', `>${PASSWORD}`]),
+      ]);
     connection.onIdle = () => connection.abort();
     return connection;
   }

@@ -13,6 +13,7 @@ export const DATABASES = ['0', '1'];
 export const QUEUE = 'jobs';
 export const CHANNEL = 'news';
 
+const ABORTED = '-EXECABORT Transaction discarded because of previous errors.';
 const COUNT_AND_PAD = "return redis.call('INCR', KEYS[1]) .. string.rep('.', ARGV[1])";
 /** A wait may seem this much shorter than its timeout, because clocks drift. */
 const CLOCK_TOLERANCE = 0.85;
@@ -130,8 +131,10 @@ export class Program {
     ];
   }
 
-  /** `fails` says whether `EXEC` had to return nil, given its reply. */
-  #transaction(fails: (reply: Value) => boolean = () => false): Request[] {
+  /**
+   * Given the reply to `EXEC`, `failure` returns the reply that is due if the transaction must not have run.
+   */
+  #transaction(failure?: (reply: Value) => Value | undefined): Request[] {
     const inner = [this.#readCounter(), this.increment(), this.#append()];
     return [
       fixed(['MULTI']),
@@ -139,7 +142,10 @@ export class Program {
       {
         words: ['EXEC'],
         invariant: 'RunsExactlyOnce',
-        expect: (reply) => (fails(reply) ? null : inner.map(({ expect }) => expect(null))),
+        expect(reply) {
+          const due = failure?.(reply);
+          return due === undefined ? inner.map(({ expect }) => expect(null)) : due;
+        },
         inDoubt: () => inner.forEach(({ inDoubt }) => inDoubt?.()),
       },
     ];
@@ -150,7 +156,8 @@ export class Program {
     const keys = this.#keys;
     const { record } = this.#connection;
     const { moves } = record;
-    let watched = 0;
+    /** It stays undefined if `WATCH` is refused. */
+    let watched: number | undefined;
     const watch = (): Value => {
       watched = keys.counter;
       return 'OK';
@@ -158,7 +165,11 @@ export class Program {
     return [
       { ...fixed(['WATCH', this.#counter]), expect: watch },
       this.#random.chance(0.4) ? this.increment() : this.#readCounter(),
-      ...this.#transaction((reply) => keys.counter !== watched || (reply === null && record.moves > moves)),
+      ...this.#transaction((reply) => {
+        if (reply === null && record.moves > moves) return null;
+        if (watched === undefined) return ABORTED;
+        return keys.counter === watched ? undefined : null;
+      }),
     ];
   }
 

@@ -115,9 +115,9 @@ const SESSIONS: readonly Mutant[] = [
   },
   {
     name: 'sessions never expire',
-    file: 'src/replica/replica.ts',
-    replace: 'parts.gatewayExpiry.tick(tickedAtMs);',
-    by: '',
+    file: 'src/replica/resumable/gateway-expiry.ts',
+    replace: 'silentMs < gateway.timeoutMs + GATEWAY_GRACE_MS',
+    by: 'true',
     why: 'dead gateways use up the memory for sessions',
   },
 ];

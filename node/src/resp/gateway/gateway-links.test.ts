@@ -220,9 +220,9 @@ test('unauthenticated streams displace neither direct clients nor the streams of
 
 test('a stream that gets no credit while reply memory is needed is detached, so that its session survives', () => {
   const world = new VirtualPort();
-  world.connect('SETRANGE k 999999 x\r\n');
+  world.connect('SETRANGE k 59999 x\r\n');
   const link = world.connect();
-  link.open(1, 'GET k\r\n'.repeat(40));
+  link.open(1, 'GET k\r\n'.repeat(500));
   idle(world, link, 35);
   assert.deepEqual([link.fieldsOf('detach').length, link.fieldsOf('end')], [1, []]);
 });
