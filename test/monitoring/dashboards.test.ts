@@ -93,6 +93,7 @@ async function whenAllIsWell(scene: DashboardScene): Promise<void> {
   await scene.shows(CLUSTER, 'Failed commands', (share) => share === 0);
   await scene.shows(CLUSTER, 'Spare voters', (count) => count === 1, ONE_CLUSTER);
   await scene.shows(CLUSTER, 'Backup size', (bytes) => bytes > 0);
+  await scene.shows(CLUSTER, 'Available gateways', (count) => count === 1);
   await scene.shows(FLEET, 'Clusters', (count) => count === 1);
   await scene.shows(FLEET, 'Unreachable replicas', (count) => count === 0);
   await scene.shows(OPERATOR, 'Leader', (count) => count === 1);
@@ -202,6 +203,7 @@ async function whenTheOperatorFails(scene: DashboardScene): Promise<void> {
 async function withoutAQuorum(scene: DashboardScene): Promise<void> {
   await scene.demo.kill(0);
   await scene.demo.kill(1);
+  await scene.shows(CLUSTER, 'Available gateways', (count) => count === 0);
   await scene.looks(
     CLUSTER,
     {

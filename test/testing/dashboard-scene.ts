@@ -20,6 +20,7 @@ import { ObservedOperator } from './observed-operator.ts';
 import { poll } from './poll.ts';
 import { Prometheus, type ScrapeTarget, type Series } from './prometheus.ts';
 import { RealCluster } from './real-cluster.ts';
+import { RealGateway } from './real-gateway.ts';
 import { RespConnection } from './resp-connection.ts';
 
 export const OPERATOR_NAMESPACE = 'paxoskv-system';
@@ -63,6 +64,10 @@ export class DashboardScene {
       archiverOf(t, demo, 'shop', 'demo'),
       archiverOf(t, single, 'stage', 'single'),
     ]);
+    const gateways = [
+      await gatewayOf(t, demo, 'shop', 'demo'),
+      await gatewayOf(t, single, 'stage', 'single'),
+    ];
     const ofOperator = {
       address: `127.0.0.1:${operator.port}`,
       labels: { namespace: OPERATOR_NAMESPACE, pod: OPERATOR_POD },
@@ -70,6 +75,7 @@ export class DashboardScene {
     const prometheus = await Prometheus.start(t, [
       { name: 'replicas', honorsLabels: false, targets: replicas },
       { name: 'archivers', honorsLabels: false, targets: archivers },
+      { name: 'gateways', honorsLabels: false, targets: gateways },
       { name: 'operator', honorsLabels: true, targets: [ofOperator] },
     ]);
     for (const cluster of [demo, single]) {
@@ -81,7 +87,9 @@ export class DashboardScene {
     }
     await poll('every target has answered', async () => {
       const [answering] = await prometheus.now('sum(up)');
-      return answering?.values[0] === replicas.length + archivers.length + 1 ? true : undefined;
+      return answering?.values[0] === replicas.length + archivers.length + gateways.length + 1
+        ? true
+        : undefined;
     });
     const scene = new DashboardScene(demo, operator, prometheus);
     await scene.window();
@@ -255,6 +263,17 @@ async function archiverOf(
   await archiver.caughtUp();
   const labels = { namespace, pod: `${name}-archiver`, container: 'archiver', paxoskv_dev_cluster: name };
   return { address: new URL(archiver.url).host, labels };
+}
+
+async function gatewayOf(
+  t: TestContext,
+  cluster: RealCluster,
+  namespace: string,
+  name: string,
+): Promise<ScrapeTarget> {
+  const { adminPort } = await RealGateway.start(cluster, { t });
+  const labels = { namespace, pod: `${name}-gateway`, container: 'gateway', paxoskv_dev_cluster: name };
+  return { address: `127.0.0.1:${adminPort}`, labels };
 }
 
 async function watch(t: TestContext, cluster: RealCluster, index: number): Promise<void> {

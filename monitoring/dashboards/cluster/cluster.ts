@@ -15,6 +15,7 @@ import { commands } from './commands.ts';
 import { commitLatency } from './commit-latency.ts';
 import { data } from './data.ts';
 import { disk } from './disk.ts';
+import { gateways } from './gateways.ts';
 import { leadership } from './leadership.ts';
 import { messages } from './messages.ts';
 import { overview } from './overview.ts';
@@ -70,6 +71,7 @@ export const cluster: DashboardLayout = {
       messages,
       data,
       backups,
+      gateways,
       { title: 'Processes', panels: [...processPanels(ofPods, 'paxoskv_memory_limit_bytes'), heap] },
     ].map(({ title, panels }) => ({ title, panels, isCollapsed: true })),
   ],
