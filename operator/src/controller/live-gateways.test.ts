@@ -54,6 +54,10 @@ function objectsOf({ server }: ControlledCluster): string[] {
   );
 }
 
+function areAdmitted({ server }: ControlledCluster): boolean {
+  return JSON.stringify(server.get(NETWORK_POLICY, DEMO)).includes('gateway-of');
+}
+
 suite('gateways', { concurrency: true }, () => {
   test('are added, updated and removed without a change to the replicas', async (t) => {
     const cluster = await running(t, undefined, { tls: { managed: true } });
@@ -74,6 +78,7 @@ suite('gateways', { concurrency: true }, () => {
       cluster.secret('demo-gateway-binding')?.['uri'],
       `rediss://default:${cluster.secret('demo-auth')?.['password']}@demo-gateway.shop.svc:6379`,
     );
+    await eventually('the replicas admit the gateways', () => areAdmitted(cluster));
     await cluster.patch({ gateway: { quorumTimeoutSeconds: 60 } });
     await reports(cluster, /^False GatewaysUpdating/);
     await schedule(cluster, 3, 3, 1);
@@ -83,6 +88,7 @@ suite('gateways', { concurrency: true }, () => {
       () => `no gateway is in ${objectsOf(cluster).join()}`,
       () => objectsOf(cluster).length === count,
     );
+    await eventually('the replicas admit no gateways', () => !areAdmitted(cluster));
     await reports(cluster, /^True NotAskedFor/);
     assert.deepEqual(ofReplicas(), before);
   });
@@ -126,6 +132,7 @@ suite('gateways', { concurrency: true }, () => {
     });
     await cluster.patch({ gateway: {} });
     await cluster.event('ApplyRefused', /^NetworkPolicy demo-gateway/);
+    assert.ok(!areAdmitted(cluster));
     assert.equal(cluster.server.find(DAEMON_SET, GATEWAY), undefined);
   });
 

@@ -1,12 +1,16 @@
 /** Reads the gateways of one cluster, and finds out whether they can get the settings of the spec. */
 import type { GatewayState } from '../desired/desired-state-input.ts';
+import { CLUSTER_LABEL } from '../desired/labels.ts';
+import { ALLOW_PLAINTEXT_OPTION, CERTIFICATE_OPTION } from '../desired/mounts.ts';
 import { gatewayBindingName, gatewayName } from '../desired/names.ts';
 import { GENERATION_ANNOTATION } from '../desired/owned-object.ts';
-import { DAEMON_SET, SECRET } from '../kube/builtin-kinds.ts';
+import type { TlsObstacle } from '../desired/tls-transition.ts';
+import { DAEMON_SET, NETWORK_POLICY, SECRET } from '../kube/builtin-kinds.ts';
 import type { Observed, ObservedGateways } from '../plan/observed.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { CachedObjects, LooseObject } from './cluster-objects.ts';
 import type { GatewayCertificates } from './gateway-certificates.ts';
+import { templateSpec } from './pod-specs.ts';
 import { dataOf } from './secret-data.ts';
 
 /** The first cluster version with resumable connections. Its images are the first with the gateway. */
@@ -43,7 +47,9 @@ export function observeGateways(
   const { name, namespace, generation } = cluster.metadata;
   const daemonSet = cached.find(DAEMON_SET, { namespace, name: gatewayName(name) });
   const exist = daemonSet !== undefined;
-  if (cluster.spec.gateway === undefined) return { state: { exist } };
+  const policy = cached.find(NETWORK_POLICY, { namespace, name: gatewayName(name) });
+  const havePolicy = policy?.metadata.labels?.[CLUSTER_LABEL] === name;
+  if (cluster.spec.gateway === undefined) return { state: { exist, havePolicy } };
   const obstacle =
     (cached.isForbidden(DAEMON_SET, namespace) ? NO_PERMISSION : undefined) ??
     certificateObstacle(fault) ??
@@ -59,11 +65,32 @@ export function observeGateways(
     observed: { status, isCurrent, obstacle },
     state: {
       exist,
+      havePolicy,
       managedSecret,
       rollout: obstacle === undefined && clusterId !== undefined ? { clusterId, generation } : undefined,
       outdated: bound && { acceptsTls: 'tls-uri' in bound, acceptsPlaintext: bound['ssl'] !== 'true' },
     },
   };
+}
+
+/** Says why the replicas must keep accepting both TLS and plaintext, although the spec asks for only one. */
+export function gatewayTlsObstacle(
+  cached: CachedObjects,
+  { metadata, spec }: PaxosCluster,
+): TlsObstacle | undefined {
+  const live = cached.find(DAEMON_SET, { namespace: metadata.namespace, name: gatewayName(metadata.name) });
+  if (live === undefined || spec.gateway === undefined) return undefined;
+  const status: DaemonSetStatus = live['status'] ?? {};
+  const isRolledOut =
+    status.observedGeneration === live.metadata.generation &&
+    (status.updatedNumberScheduled ?? 0) >= (status.desiredNumberScheduled ?? 0);
+  const args = templateSpec(live).containers?.[0]?.args ?? [];
+  const hasTls = args.some((arg) => arg.startsWith(`--${CERTIFICATE_OPTION}=`));
+  const canFollow = args.includes(ALLOW_PLAINTEXT_OPTION) || hasTls === (spec.tls !== undefined);
+  if (isRolledOut && canFollow) return undefined;
+  const message =
+    'the replicas accept both TLS and plaintext until all gateways do: see the condition GatewaysReady';
+  return { message, needsPerson: false };
 }
 
 function readDaemonSet(

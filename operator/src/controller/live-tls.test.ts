@@ -9,7 +9,7 @@ import { desiredObjects } from '../desired/desired-objects.ts';
 import { podTemplate } from '../desired/pod-template.ts';
 import { inputExample } from '../desired/testing/input-example.ts';
 import { trustedSecretName } from '../desired/tls-settings.ts';
-import { SECRET } from '../kube/builtin-kinds.ts';
+import { DAEMON_SET, SECRET } from '../kube/builtin-kinds.ts';
 import { KubeApi } from '../kube/kube-api.ts';
 import { parsePaxosCluster, type PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { LooseObject } from './cluster-objects.ts';
@@ -30,15 +30,16 @@ interface Situation {
   readonly wanted: Tls;
   readonly template: Tls;
   readonly pods: readonly Tls[];
+  readonly gateway?: object;
   readonly release?: string;
   readonly status?: object;
   readonly annotations?: object;
 }
 
-function clusterOf({ wanted, release = '0.3.0', status, annotations }: Situation): PaxosCluster {
+function clusterOf({ wanted, gateway, release = '0.3.0', status, annotations }: Situation): PaxosCluster {
   const parsed = parsePaxosCluster({
     metadata: { name: 'demo', namespace, uid: 'u-1', resourceVersion: '1', annotations },
-    spec: { tls: wanted, backup: BACKUP, monitoring: MONITORING },
+    spec: { tls: wanted, gateway, backup: BACKUP, monitoring: MONITORING },
     status: {
       clusterId: 'c'.repeat(32),
       members: [{ id: 'a'.repeat(12), role: 'Leader', ready: true, version: release }],
@@ -163,6 +164,31 @@ suite('turning TLS on and off', () => {
       assert.equal(binding?.['ssl'], String(scheme === 'rediss'));
       assert.equal(auth?.['tls-uri'], binding['tls-uri']);
     });
+
+  test('keeps both protocols until every gateway can use the remaining one', async () => {
+    for (const [wanted, ofGateways, updated, isHeld] of [
+      [ONLY, undefined, 3, true],
+      [ONLY, BOTH, 2, true],
+      [ONLY, BOTH, 3, false],
+      [undefined, ONLY, 3, true],
+      [undefined, undefined, 3, false],
+    ] as const) {
+      const operator = withBinding();
+      const daemonSet = desiredObjects(inputExample({ tls: ofGateways, gateway: {} })).find(
+        ({ kind }) => kind === 'DaemonSet',
+      );
+      assert.ok(daemonSet);
+      const status = { observedGeneration: 1, desiredNumberScheduled: 3, updatedNumberScheduled: updated };
+      operator.server.create(DAEMON_SET, { ...daemonSet, status });
+      const { tls } = await operator.observe({ wanted, gateway: {}, template: BOTH, pods: [BOTH] });
+      assert.equal(
+        tls.pods?.allowPlaintext === true,
+        isHeld,
+        JSON.stringify({ wanted, ofGateways, updated }),
+      );
+      assert.equal(tls.obstacle !== undefined, isHeld);
+    }
+  });
 
   test('ignores a volume named tls that a webhook has injected', async () => {
     const pod = podOf(undefined);

@@ -21,6 +21,7 @@ import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import { NODE_IMAGE } from '../resource/release.ts';
 import type { TlsStatus } from '../resource/status/tls.ts';
 import type { CachedObjects, LooseObject } from './cluster-objects.ts';
+import { gatewayTlsObstacle } from './live-gateways.ts';
 import type { ManagedCertificate, ManagedCertificates } from './managed-certificates.ts';
 import type { NamedSecrets } from './named-secrets.ts';
 import { type PodSpec, podSpec, podSpecs, secretVolumes, type Workload } from './pod-specs.ts';
@@ -139,6 +140,7 @@ export class LiveTls {
         isObserved && pods.length >= replicasOf(statefulSet) && this.#cluster.status.recovery?.done !== false,
       certificateObstacle: await this.#certificateObstacle(lacking),
       releaseObstacle: releaseObstacle(this.#cluster),
+      gatewayObstacle: gatewayTlsObstacle(this.#tools.cached, this.#cluster),
     });
   }
 

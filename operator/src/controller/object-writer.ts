@@ -143,7 +143,7 @@ export class ObjectWriter {
       const isFirst = kindOf(object) === STATEFUL_SET && objects.statefulSet === undefined;
       if (isFirst && refusals.length > 0) continue;
       const { kind, metadata } = object;
-      // Gateways without their policy would let every pod reach the replicas.
+      // Gateways start only after the policies that protect them and admit them to the replicas.
       if (kind === DAEMON_SET.kind && refusals.some((each) => each.kind === NETWORK_POLICY.kind)) continue;
       const what = { kind, name: metadata.name };
       note(

@@ -18,8 +18,8 @@ export function podSpec(pod: LooseObject): PodSpec {
   return pod['spec'] ?? {};
 }
 
-function templateSpec(statefulSet: LooseObject): PodSpec {
-  return (statefulSet['spec'] as { template?: { spec?: PodSpec } } | undefined)?.template?.spec ?? {};
+export function templateSpec(workload: LooseObject): PodSpec {
+  return (workload['spec'] as { template?: { spec?: PodSpec } } | undefined)?.template?.spec ?? {};
 }
 
 /** The pod spec in the template of the existing StatefulSet. */

@@ -58,6 +58,8 @@ export interface DesiredStateInput {
 export interface GatewayState {
   /** Whether their DaemonSet exists, even if it is being deleted. */
   readonly exist: boolean;
+  /** Whether their NetworkPolicy exists. */
+  readonly havePolicy?: boolean;
   /** Undefined while the gateways cannot get the settings of the spec. The DaemonSet then stays as it is. */
   readonly rollout?: GatewayRollout | undefined;
   /** The name of the existing Secret with their managed certificate. */

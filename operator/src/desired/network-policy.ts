@@ -37,7 +37,6 @@ export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> 
   const pods = podSelector(metadata.name);
   const archiver = { podSelector: { matchLabels: archivePodSelector(metadata.name, 'archiver') } };
   const gateways = { podSelector: { matchLabels: gatewayPodSelector(metadata.name) } };
-  const hasGateways = spec.gateway !== undefined || input.gateways?.exist === true;
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -50,7 +49,8 @@ export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> 
         ...allow(clients, [...CLIENT_PORTS, ...sentinelPorts(spec)]),
         ...allow(adminPeers(input), ['admin']),
         ...allow(spec.backup === undefined ? [] : [archiver], ['admin']),
-        ...allow(hasGateways ? [gateways] : [], ['redis']),
+        // Without their own policy, the gateways would let every pod in.
+        ...allow(input.gateways?.havePolicy === true ? [gateways] : [], ['redis']),
       ],
     },
   };

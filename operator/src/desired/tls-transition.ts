@@ -18,6 +18,8 @@ export interface TlsSituation {
   readonly certificateObstacle: TlsObstacle | undefined;
   /** Why pods may not know the option that allows plaintext. */
   readonly releaseObstacle: TlsObstacle | undefined;
+  /** Why gateways could not reach pods that accept only the wanted protocol. */
+  readonly gatewayObstacle?: TlsObstacle | undefined;
 }
 
 export interface TlsObstacle {
@@ -32,12 +34,15 @@ export interface TlsChoice {
 }
 
 export function chooseTls(situation: TlsSituation): TlsChoice {
-  const { template, certificateObstacle, releaseObstacle } = situation;
+  const { template, certificateObstacle, releaseObstacle, gatewayObstacle } = situation;
   const settings = nextSettings(situation);
   const isNewSecret = settings !== undefined && settings.secretName !== template?.secretName;
   const isNewOption = settings?.allowPlaintext === true && template?.allowPlaintext !== true;
+  const dropsProtocol = template?.allowPlaintext === true && settings?.allowPlaintext !== true;
   const obstacle =
-    (isNewOption ? releaseObstacle : undefined) ?? (isNewSecret ? certificateObstacle : undefined);
+    (isNewOption ? releaseObstacle : undefined) ??
+    (isNewSecret ? certificateObstacle : undefined) ??
+    (dropsProtocol ? gatewayObstacle : undefined);
   return obstacle === undefined ? { settings } : { settings: template, obstacle };
 }
 

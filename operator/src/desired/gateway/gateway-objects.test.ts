@@ -9,6 +9,7 @@ type Labels = Readonly<Record<string, string>>;
 
 const SPEC = { ...FULL_SPEC, readService: {}, gateway: { clientCertificateSecretName: 'mine' } };
 const INPUT = inputExample(SPEC);
+const RUNNING = { gateways: { exist: true, havePolicy: true } };
 const REDIS = [{ port: 6379, protocol: 'TCP' }];
 
 function find(kind: string, name = 'demo-gateway', input = INPUT): OwnedObject | undefined {
@@ -67,7 +68,7 @@ test('only the allowed clients reach the gateways, which reach only the Redis po
     from: [{ namespaceSelector: {} }],
     ports: REDIS,
   });
-  const closed = inputExample({ gateway: {}, networkPolicy: { clients: [] } });
+  const closed = inputExample({ gateway: {}, networkPolicy: { clients: [] } }, RUNNING);
   assert.doesNotMatch(JSON.stringify(find('NetworkPolicy', undefined, closed)), /6379/);
   const matchLabels = { 'paxoskv.dev/gateway-of': 'demo', 'app.kubernetes.io/component': 'gateway' };
   assert.deepEqual(specOf(find('NetworkPolicy', 'demo', closed)).ingress.at(-1), {
@@ -77,7 +78,7 @@ test('only the allowed clients reach the gateways, which reach only the Redis po
 });
 
 test('the policies stay until removed gateways have stopped', () => {
-  const stopping = inputExample({}, { gateways: { exist: true } });
+  const stopping = inputExample({}, RUNNING);
   const surplus = surplusObjects(stopping).filter(({ name }) => name.includes('gateway'));
   assert.deepEqual(
     surplus.map(({ kind }) => kind),
