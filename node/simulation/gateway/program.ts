@@ -59,7 +59,7 @@ export class Program {
     return this.#random.pick<() => Request[]>([
       () => [this.increment()],
       () => [this.#readCounter(), this.increment()],
-      () => [this.#script(), this.#script()],
+      () => this.#scripts(),
       () => [this.#append(), this.#append()],
       () => [this.#append(), ...this.#readAndDelete()],
       () => this.#readAndDelete(),
@@ -96,9 +96,17 @@ export class Program {
     return { words: ['GET', this.#counter], invariant: 'ReplayIsFaithful', expect };
   }
 
-  #script(): Request {
+  /**
+   * With a small budget, the first reply leaves room to run the second script, but not to keep its
+   * reply.
+   */
+  #scripts(): Request[] {
+    const isLong = this.#random.chance(this.#world.options.longShare);
+    return (isLong ? [3_000, 20_000] : [0, 0]).map((bytes) => this.#script('.'.repeat(bytes)));
+  }
+
+  #script(padding: string): Request {
     const increment = this.increment();
-    const padding = this.#padding(30_000);
     return {
       ...increment,
       words: ['EVAL', COUNT_AND_PAD, '1', this.#counter, String(padding.length)],

@@ -88,9 +88,14 @@ const SESSIONS: readonly Mutant[] = [
   {
     name: 'old replica not fenced',
     file: 'src/kv/commands/internal/gateways.ts',
-    replace: 'Number(attempt), gateways.nextNumber());',
-    by: 'Number(attempt), session.handle);',
+    replace: 'return attach(store, session, Number(attempt), gateways.nextNumber());',
+    by: 'return session.handle;',
     why: 'the old replica executes requests of a connection that has moved',
+    // The chain of positions also rejects the second copy of a request, which hides most effects of this bug.
+    seenBy: {
+      file: 'simulation/cluster/resumable-sessions.test.ts',
+      name: 'a paused replica that wakes up takes nothing for a connection that has moved, which keeps its turn',
+    },
   },
   {
     name: 'reply freed before its confirmation',
