@@ -72,6 +72,9 @@ export const LOGGED_REQUESTS: readonly string[] = requests(`
   kv.in 1 #SET $KEY $A; kv.in 1 #kv.exec 0 0 500*(#SET,2,new,v); kv.in.read 1 #EXISTS $NAMES; kv.select 1
   kv.user.manage absent ''; kv.acl.deluser DELUSER user $NAMES
 
+  kv.gateway.open g 1 1 default 7 30000; kv.gateway.resume g 1 2 default 1 0; kv.gateway.confirm 500*(2,9)
+  kv.gateway.renew g 1 1 1; kv.gateway.end g 1 2 0; kv.gateway.drop g 0
+
   kv.logmessages 1; kv.publish 0 $KEY $A
   kv.subscribers $SUBSCRIBERS; kv.subscribers shard $A 1; EVAL $PUBLISHER 0 c1; EVAL $PUBLISHER 0 $KEY
   kv.pubsub CHANNELS *1; kv.pubsub SHARDCHANNELS *1; kv.pubsub NUMSUB $NAMES $A; kv.pubsub NUMPAT
