@@ -20,7 +20,9 @@ const RUSH_MS = 250;
 /** Only a failing test reaches this timeout. */
 const RESTART_MS_MAX = 180_000;
 
-const missing = await installAll(GATEWAY_PROGRAMS.map(({ language }) => language));
+const chosen = new RegExp(process.env['PAXOSKV_TEST_PROGRAMS'] ?? '', 'i');
+const programs = GATEWAY_PROGRAMS.filter(({ name }) => chosen.test(name));
+const missing = await installAll(programs.map(({ language }) => language));
 const skip = [...missing.values()].find((reason) => reason !== undefined) ?? false;
 
 test(`programs behind a gateway, through ${FAULTS} each of ${SIGNALS.join(', ')}`, { skip }, async (t) => {
@@ -28,7 +30,7 @@ test(`programs behind a gateway, through ${FAULTS} each of ${SIGNALS.join(', ')}
   const gateway = await RealGateway.start(cluster, { t });
   const operator = new RealOperator(cluster);
   let isRush = false;
-  const runs = GATEWAY_PROGRAMS.map((program) => new ProgramRun(program, gateway.port, () => isRush));
+  const runs = programs.map((program) => new ProgramRun(program, gateway.port, () => isRush));
   t.after(() => {
     for (const run of runs) run.stop();
   });
@@ -62,8 +64,8 @@ test(`programs behind a gateway, through ${FAULTS} each of ${SIGNALS.join(', ')}
     const { name, guarantee } = run.program;
     await t.test(`${name} ${guarantee.title}, without a failed request or an exit`, async (each) => {
       await run.drain(0);
-      assert(run.failures === 0 && run.exits === 0, `${run.figures}\n${run.output}`);
       each.diagnostic(`${run.figures}; ${guarantee.check(run, 0)}`);
+      assert(run.failures === 0 && run.exits === 0, `${run.figures}\n${run.output}`);
     });
   }
   await t.test('only the programs have closed connections', async (each) => {

@@ -115,7 +115,11 @@ export const DEFAULT_QUEUES: readonly Program[] = [
 
 /** The programs that are tested behind a gateway, also without any setting but the address. */
 export const GATEWAY_PROGRAMS: readonly Program[] = [
-  ...[...DEFAULT_QUEUES, HUEY].map((program) => ({ ...program, guarantee: EVERY_JOB_ONCE })),
+  ...[...DEFAULT_QUEUES, HUEY].map((program) => ({
+    ...program,
+    ...(program.name === 'RQ' ? python('rq_patient') : {}),
+    guarantee: EVERY_JOB_ONCE,
+  })),
   { name: 'ioredis', ...node('counter'), guarantee: EXACT_COUNTER },
   { name: 'redis-py', ...python('counter'), guarantee: EXACT_COUNTER },
   { name: 'go-redis', ...go('counter'), guarantee: EXACT_COUNTER },
