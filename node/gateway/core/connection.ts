@@ -11,6 +11,7 @@ import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from 
 import {
   DRAIN_QUIET_MS,
   EXHAUSTED_UNREAD_MS_MAX,
+  ORPHANS_MAX,
   RESUME_BACKOFF,
   SETTLE_MS,
   STAY_BACKOFF,
@@ -26,8 +27,10 @@ export interface ConnectionContext {
   readonly options: GatewayOptions;
   readonly replicas: Replicas;
   readonly budget: BufferBudget;
-  /** The connections in the order of their numbers. Each removes itself when its socket closes. */
+  /** The connections in the order of their numbers. Each removes itself when it is over. */
   readonly connections: Set<Connection>;
+  /** The connections whose sockets have closed, but whose last requests have yet to run. */
+  readonly orphans: Set<Connection>;
   /** How long memory has been exhausted without any request being answered. */
   stuckMs: number;
 }
@@ -134,8 +137,14 @@ export class Connection implements StreamOwner, BufferUser {
     this.#settle();
   }
 
+  /** As in Redis, the requests that have arrived still run, up to the first one that blocks. */
   closed(): void {
-    this.destroy('application', 'the application closed it');
+    const { orphans } = this.#context;
+    if (!this.isOpen || !this.#mayOutliveSocket || orphans.size >= ORPHANS_MAX)
+      return this.destroy('application', 'the application closed it');
+    orphans.add(this);
+    this.#buffers.output.close();
+    this.finish();
   }
 
   // --- Events of the stream ---------------------------------------------------------------------
@@ -161,6 +170,8 @@ export class Connection implements StreamOwner, BufferUser {
     } else {
       output.complete(bytes);
       this.#adopt(checkpoint);
+      if (output.isClosed && !this.#mayOutliveSocket)
+        return this.end('application', 'the application closed it');
     }
     this.#buffers.regulate();
   }
@@ -265,6 +276,10 @@ export class Connection implements StreamOwner, BufferUser {
     this.#socket.destroy();
   }
 
+  get #mayOutliveSocket(): boolean {
+    return this.hasUnanswered && !this.#checkpoint.isBlocked && this.#checkpoint.isResumable;
+  }
+
   #leaveUnusableReplica(elapsedMs: number): void {
     const { usable } = this.#context.replicas;
     const isStranded =
@@ -331,12 +346,13 @@ export class Connection implements StreamOwner, BufferUser {
   #settle(): void {
     if (this.isOpen || this.#buffers.output.unreadBytes > 0) return this.#buffers.regulate();
     this.#release();
-    this.#socket.end();
+    if (!this.#buffers.output.isClosed) this.#socket.end();
   }
 
   #release(): void {
     this.#phase = 'closed';
     this.#buffers.release();
     this.#context.connections.delete(this);
+    this.#context.orphans.delete(this);
   }
 }

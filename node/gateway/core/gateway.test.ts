@@ -164,6 +164,30 @@ test('a blocked connection that the application has closed is not resumed', () =
   assert.equal(second.streams.size, 0);
 });
 
+test('requests outlive their socket and their replica, until one of them blocks', () => {
+  const bench = new GatewayBench();
+  const [first, second] = bench.replicas;
+  const application = bench.connect('abcd');
+  application.connection.closed();
+  first.send(1, 'A', 1);
+  first.link.closed();
+  assert.partialDeepStrictEqual(second.stream(1), { input: 'bcd', signals: ['finish'] });
+  second.send(1, 'B', 2, { isBlocked: true });
+  assert.deepEqual(second.stream(1).signals, ['finish', 'close']);
+  assert.deepEqual([application.output, bench.gateway.budget.usedBytes], ['', 0]);
+});
+
+test('without a quorum, connections without a socket are limited in number and time', () => {
+  const bench = new GatewayBench({ quorumTimeoutMs: 200 });
+  bench.report({ hasQuorum: false });
+  for (let round = 0; round < 2; round += 1) {
+    for (let count = 0; count < 1_001; count += 1) bench.connect('a').connection.closed();
+    assert.equal(bench.gateway.connections.size, 1_000);
+    bench.pass(200);
+    assert.equal(bench.gateway.connections.size, 0);
+  }
+});
+
 test('another cluster is used only if it has replaced the first one at an endpoint', () => {
   for (const clusterId of [undefined, 'ours']) {
     const bench = new GatewayBench({ clusterId });

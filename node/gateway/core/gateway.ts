@@ -31,7 +31,7 @@ export class Gateway implements LinkListener {
   constructor(options: GatewayOptions) {
     this.budget = new BufferBudget(options.bufferBytes);
     const { replicas, connections, budget } = this;
-    this.#context = { options, replicas, connections, budget, stuckMs: 0 };
+    this.#context = { options, replicas, connections, orphans: new Set(), budget, stuckMs: 0 };
     this.#identity = new ClusterIdentity(options.clusterId, options.quorumTimeoutMs);
   }
 

@@ -10,6 +10,7 @@ export class HeldOutput {
   /** The size of the write that filled the socket, or 0 while the socket takes more. */
   #socketBytes = 0;
   #isAheadOfCheckpoint = false;
+  #isClosed = false;
 
   constructor(socket: ApplicationSocket) {
     this.#socket = socket;
@@ -18,6 +19,10 @@ export class HeldOutput {
   /** True if the application gets output that another replica would send again. */
   get isAheadOfCheckpoint(): boolean {
     return this.#isAheadOfCheckpoint;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
 
   /** The memory of the output after the last checkpoint. */
@@ -68,12 +73,19 @@ export class HeldOutput {
     this.#socketBytes = 0;
   }
 
+  /** Discards all present and future output, because the socket has closed. */
+  close(): void {
+    this.#isClosed = true;
+    this.clear();
+  }
+
   writable(): void {
     this.#socketBytes = 0;
     this.#deliver();
   }
 
   #release(): void {
+    if (this.#isClosed) return this.clear();
     this.#incomplete.moveTo(this.#deliverable);
     this.#deliver();
   }

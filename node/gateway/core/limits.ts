@@ -41,6 +41,9 @@ export const MOVES_PER_TICK_MAX = 100;
 /** The delay before a connection is resumed again when its streams keep failing. */
 export const RESUME_BACKOFF: BackoffPolicy = { initialMs: TICK_MS, maxMs: 400, jitter: 'none' };
 
+/** This many connections may outlive their sockets. The limit on connections counts only sockets. */
+export const ORPHANS_MAX = 1_000;
+
 /** An application is not read while this much of its input waits to be sent. It is one read of a socket. */
 export const UNSENT_BYTES_MAX = 64 * KIB;
 
