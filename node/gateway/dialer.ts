@@ -125,7 +125,8 @@ export class Dialer {
   }
 }
 
-function problemOf({ version, isServing, hasQuorum }: LinkStatus): string | undefined {
+function problemOf({ cluster, version, isServing, hasQuorum }: LinkStatus): string | undefined {
+  if (cluster === '') return 'it is starting, or has not joined a cluster yet';
   if (version > 0 && version < SINCE.resumableSessions)
     return `the cluster version is ${version}, but gateways need ${SINCE.resumableSessions}. Finish the upgrade of the cluster`;
   if (!isServing) return 'it is not serving clients';

@@ -69,6 +69,13 @@ test(
   },
 );
 
+test('a replica that has no cluster yet is not reported as outdated', async (t) => {
+  const cluster = await RealCluster.startUnjoined(t, 1);
+  const gateway = await RealGateway.start(cluster, { t, awaitsReadiness: false });
+  await gateway.logged(/has not joined a cluster yet/);
+  assert.doesNotMatch(gateway.output, /upgrade/);
+});
+
 test('a connection survives the replacement of the only endpoint by a new member', async (t) => {
   const cluster = await RealCluster.start(t, 1);
   const added = await RealCluster.startUnjoined(t, 1);
