@@ -24,7 +24,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
   area('local'),
   area('http'),
   area('security', 'openssl', 'redis'),
-  area('gateway', 'git history', 'openssl'),
+  area('gateway', 'cgroups', 'git history', 'openssl'),
   area('released'),
   area('upgrade', 'git history', 'redis'),
   area('redis', 'redis', 'redis 8', 'valkey'),

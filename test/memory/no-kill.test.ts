@@ -7,8 +7,7 @@
 import { rmSync } from 'node:fs';
 import { after, test, type TestContext } from 'node:test';
 import { parseArgs } from 'node:util';
-import { THOROUGH } from '../../node/src/testing/thorough.ts';
-import { CgroupUnavailable, MemoryCgroup } from './testing/cgroup.ts';
+import { reasonToSkip } from './testing/cgroup.ts';
 import { GROWTH_CASES } from './testing/growth-cases.ts';
 import { buildProgram, LimitedCluster } from './testing/limited-cluster.ts';
 import { Trial } from './testing/trial.ts';
@@ -25,16 +24,6 @@ const limits = positionals.length === 0 ? LIMITS_MIB : positionals.map(Number);
 const loadMs = Number(values.seconds) * 1000;
 if (![...limits, loadMs].every((number) => number > 0))
   throw new Error('The limits, in MiB, and --seconds must be positive numbers.');
-
-function reasonToSkip(): string | false {
-  try {
-    new MemoryCgroup(`paxoskv-${process.pid}`, 256 * MIB).remove();
-    return false;
-  } catch (error) {
-    if (THOROUGH || !(error instanceof CgroupUnavailable)) throw error;
-    return `SKIPPED, nothing was tested: ${error.message}`;
-  }
-}
 
 const skip = reasonToSkip();
 let program: string | undefined;

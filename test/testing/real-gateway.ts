@@ -15,6 +15,8 @@ export interface GatewayChoices {
   /** The test at whose end the gateway is closed. If the test fails, the gateway's output is printed. */
   readonly t?: TestContext;
   readonly args?: readonly string[];
+  /** The command that runs the gateway, without its options. */
+  readonly program?: readonly string[];
   readonly port?: number;
   /** If false, `start` waits only until the gateway listens. */
   readonly awaitsReadiness?: boolean;
@@ -32,10 +34,11 @@ export class RealGateway {
     cluster: Pick<RealCluster, 'addresses'> | readonly number[],
     choices: GatewayChoices = {},
   ): Promise<RealGateway> {
-    const { t, args = [], awaitsReadiness = true } = choices;
+    const { t, args = [], program = [process.execPath, GATEWAY_PROGRAM], awaitsReadiness = true } = choices;
     const ports = 'addresses' in cluster ? cluster.addresses.map(({ redisPort }) => redisPort) : cluster;
     const endpoints = `--endpoints=${ports.map((port) => `127.0.0.1:${port}`).join(',')}`;
     const gateway = new RealGateway(choices.port ?? (await freePort()), await freePort(), [
+      ...program,
       endpoints,
       ...args,
     ]);
@@ -53,17 +56,11 @@ export class RealGateway {
     return gateway;
   }
 
-  private constructor(port: number, adminPort: number, args: readonly string[]) {
+  private constructor(port: number, adminPort: number, [file, ...args]: readonly string[]) {
     this.port = port;
     this.adminPort = adminPort;
-    const command = [
-      GATEWAY_PROGRAM,
-      `--port=${port}`,
-      `--admin-port=${adminPort}`,
-      '--exit-with-parent',
-      ...args,
-    ];
-    this.#child = spawn(process.execPath, command, { env: { PAXOSKV_LOG_FORMAT: 'text', ...process.env } });
+    const command = [...args, `--port=${port}`, `--admin-port=${adminPort}`, '--exit-with-parent'];
+    this.#child = spawn(file as string, command, { env: { PAXOSKV_LOG_FORMAT: 'text', ...process.env } });
     this.#closed = once(this.#child, 'close');
     for (const stream of [this.#child.stdout, this.#child.stderr])
       stream.setEncoding('utf8').on('data', (text: string) => (this.#output += text));

@@ -3,6 +3,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { THOROUGH } from '../../../node/src/testing/thorough.ts';
 
 const ROOT = '/sys/fs/cgroup';
 
@@ -11,7 +12,7 @@ const FILES = {
   2: { limit: 'memory.max', swap: 'memory.swap.max', events: 'memory.events' },
 } as const;
 
-export class CgroupUnavailable extends Error {}
+class CgroupUnavailable extends Error {}
 
 export class MemoryCgroup {
   readonly #directory: string;
@@ -79,6 +80,17 @@ export class MemoryCgroup {
 
   #file(name: string): string {
     return path.join(this.#directory, name);
+  }
+}
+
+/** Returns false if cgroups can be created. A thorough run fails without them. */
+export function reasonToSkip(): string | false {
+  try {
+    new MemoryCgroup(`paxoskv-${process.pid}`, 256 * 2 ** 20).remove();
+    return false;
+  } catch (error) {
+    if (THOROUGH || !(error instanceof CgroupUnavailable)) throw error;
+    return `SKIPPED, nothing was tested: ${error.message}`;
   }
 }
 

@@ -17,7 +17,7 @@ const SAMPLE_MS = 20;
 /** Lays the program out as in the image, without the memory that stripping types at startup would take. */
 export function buildProgram(): string {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-program-'));
-  for (const part of ['src', 'lib', 'console']) {
+  for (const part of ['src', 'lib', 'console', 'gateway']) {
     const [from, to] = [path.join(ROOT, 'node', part), path.join(directory, 'dist', part)];
     execFileSync(process.execPath, ['--no-warnings', path.join(ROOT, 'scripts/strip-types.ts'), from, to]);
   }
