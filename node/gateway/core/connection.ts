@@ -11,6 +11,7 @@ import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from 
 import {
   DRAIN_QUIET_MS,
   EXHAUSTED_UNREAD_MS_MAX,
+  FAILED_ATTEMPTS_MAX,
   ORPHANS_MAX,
   RESUME_BACKOFF,
   SETTLE_MS,
@@ -60,6 +61,8 @@ export class Connection implements StreamOwner, BufferUser {
   #attempt = 0;
   /** The streams in a row that ended before `SETTLE_MS`. */
   #shortStreams = 0;
+  /** The longer streams that replicas have detached since the last reply, for example for lack of memory. */
+  #failedAttempts = 0;
   /** The time since a stream was opened or lost. */
   #sinceChangeMs = 0;
   /** The attempts in a row to follow the leader, which may be refusing connections. */
@@ -180,6 +183,10 @@ export class Connection implements StreamOwner, BufferUser {
     // A client that closes a blocked connection has given up, and an element taken for it would be lost.
     if (this.#hasInputEnded && this.#checkpoint.isBlocked)
       return this.end('application', 'the application closed it');
+    const wasRunning = this.hasUnanswered && !this.isWaiting && !this.#checkpoint.isBlocked;
+    if (reason === 'detached' && wasRunning && this.#sinceChangeMs >= SETTLE_MS) this.#failedAttempts += 1;
+    if (this.#failedAttempts >= FAILED_ATTEMPTS_MAX)
+      return this.end('replica', `a request failed ${FAILED_ATTEMPTS_MAX} times in a row (${detail})`);
     const obstacle = this.#obstacleToMoving();
     if (obstacle !== undefined)
       return this.end('not_resumable', `it lost its replica (${detail}) while ${obstacle}`);
@@ -292,6 +299,7 @@ export class Connection implements StreamOwner, BufferUser {
     if (checkpoint.answered > this.#checkpoint.answered) {
       this.#waitedMs = 0;
       this.#quietMs = 0;
+      this.#failedAttempts = 0;
       this.#blockedAtMs = undefined;
       this.#blockedMs = 0;
       this.#context.stuckMs = 0;

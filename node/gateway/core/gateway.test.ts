@@ -138,6 +138,26 @@ test('a connection that every replica detaches is retried slowly, and not for ev
   assert.ok(bench.replicas.every(({ streams }) => streams.size < 50));
 });
 
+test('a request that always fails after a while closes its connection, but a blocked one keeps moving', () => {
+  for (const [isBlocked, closings] of [
+    [false, ['replica']],
+    [true, []],
+  ] as const) {
+    const bench = new GatewayBench();
+    bench.connect('a');
+    for (let attempt = 0; attempt < 10; attempt += 1) {
+      assert.equal(bench.closings.length, 0);
+      for (const replica of bench.replicas)
+        if (replica.streams.size > 0)
+          replica.send(replica.streams.size, '', 0, { isBlocked, isPinned: true });
+      bench.pass(2_000);
+      const current = bench.replicas.map(({ link, streams }) => ({ link, stream: streams.size }));
+      for (const { link, stream } of current) link.detach(stream, 'out of memory');
+    }
+    assert.deepEqual(bench.closings, closings);
+  }
+});
+
 test('a drain continues at the next replica, and waits until the application has its replies', () => {
   const bench = new GatewayBench();
   const [first, second] = bench.replicas;

@@ -24,6 +24,9 @@ export const SILENCE_MS_MAX = 10_000;
 /** A connection stays at a working replica at least this long, so that it does not chase an election. */
 export const SETTLE_MS = 1_000;
 
+/** A request that this many replicas in a row have worked on and given up would fail everywhere. */
+export const FAILED_ATTEMPTS_MAX = 10;
+
 /** A connection that the leader keeps refusing, for example at its limit of clients, stays ever longer. */
 export const STAY_BACKOFF: BackoffPolicy = { initialMs: SETTLE_MS, maxMs: 300_000, jitter: 'none' };
 
