@@ -184,8 +184,9 @@ test(
       return client.ask('SET', `key ${(keys += 1)}`, value);
     };
     // One log is full when its fifth segment begins, and the others when their sixth begins.
-    while (keys < 110) assert.equal(await add([]), '+OK\r\n');
-    while (keys < 148) assert.equal(await add(disks.slice(first, first + 1)), '+OK\r\n');
+    for (let count = 0; count < 110; count += 1) assert.equal(await add([]), '+OK\r\n');
+    for (let count = 110; count < 148; count += 1)
+      assert.equal(await add(disks.slice(first, first + 1)), '+OK\r\n');
     await poll('writes are refused', async () => (await add(disks))?.startsWith('-MISCONF '));
     assert.equal(await client.ask('DEL', 'key 1'), ':1\r\n');
     await poll('it has caught up', async () => (await asSeenByLeader(cluster, first)).lagSlots === 0);
