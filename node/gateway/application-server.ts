@@ -1,9 +1,9 @@
 /** The Redis port of the gateway. It connects the sockets of applications to the core. */
 import type { Server, Socket } from 'node:net';
-import { hostAndPort, unmappedAddress } from '../lib/addresses.ts';
 import type { ConnectionLimiter } from '../src/net/connection-limits.ts';
 import { SocketTransport } from '../src/resp/connection/socket-transport.ts';
-import { createSocketServer } from '../src/resp/socket-server.ts';
+import { TOO_MANY_CLIENTS } from '../src/resp/limits.ts';
+import { addressText, createSocketServer } from '../src/resp/socket-server.ts';
 import type { Tls } from '../src/tls/tls.ts';
 import type { ClosingSockets } from './closing-sockets.ts';
 import type { ApplicationSocket } from './core/gateway-io.ts';
@@ -11,8 +11,6 @@ import type { Gateway } from './core/gateway.ts';
 import { ALLOWANCE_BYTES } from './core/limits.ts';
 import { GarbageLimit } from './garbage-limit.ts';
 import type { Counters } from './metrics.ts';
-
-const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 
 export interface ApplicationServerOptions {
   readonly gateway: Gateway;
@@ -65,8 +63,8 @@ class AcceptedSocket implements ApplicationSocket {
   readonly #closing: ClosingSockets;
 
   constructor(socket: Socket, noteSent: (bytes: number) => void, closing: ClosingSockets) {
-    this.remoteAddress = hostAndPort(unmappedAddress(socket.remoteAddress ?? '?'), socket.remotePort ?? 0);
-    this.localAddress = hostAndPort(unmappedAddress(socket.localAddress ?? '?'), socket.localPort ?? 0);
+    this.remoteAddress = addressText(socket.remoteAddress, socket.remotePort);
+    this.localAddress = addressText(socket.localAddress, socket.localPort);
     this.transport = new SocketTransport(socket);
     this.#noteSent = noteSent;
     this.#closing = closing;

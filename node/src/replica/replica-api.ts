@@ -7,7 +7,7 @@ import type { Admission } from '../flow/fair-queue.ts';
 import type { Halt } from '../../lib/admin-api/halt.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
-import type { Reply } from '../redis/reply.ts';
+import { ErrorReply, type Reply } from '../redis/reply.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Broker } from '../pubsub/broker.ts';
@@ -34,6 +34,16 @@ export function failureText({ kind, reason }: Failure): string {
   return kind === 'notDone'
     ? `${reason}; this request was not executed, but an earlier attempt may have been`
     : `${reason}; the write may or may not take effect`;
+}
+
+/**
+ * The first word tells the client what happened. Some clients automatically retry after Redis's
+ * `CLUSTERDOWN`, which is safe because this request was not executed. The guarantee covers only this attempt:
+ * an earlier one, which the client abandoned or lost with its connection, may have been executed.
+ */
+export function failureReply(failure: Failure): ErrorReply {
+  const code = failure.kind === 'notDone' ? 'CLUSTERDOWN' : 'UNKNOWNOUTCOME';
+  return new ErrorReply(`${code} ${failureText(failure)}`);
 }
 
 export type Outcome = Reply | Failure;

@@ -1,7 +1,7 @@
 /** The server for Redis clients: the sockets of one port, from listening to shutting down. */
 import type { AddressInfo, Server } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { hostAndPort, hostToBind, unmappedAddress } from '../../lib/addresses.ts';
+import { hostToBind } from '../../lib/addresses.ts';
 import { REAL_LOOP } from '../flow/event-loop.ts';
 import { UNSENT_BYTES_MIN } from '../flow/memory/limits.ts';
 import { ConnectionLimiter } from '../net/connection-limits.ts';
@@ -13,7 +13,7 @@ import { closeIdleClients } from './connection/idle-timeout.ts';
 import { SocketTransport } from './connection/socket-transport.ts';
 import { CLIENTS_MAX, CLOSE_SWEEP_MS, CLOSE_TIMEOUT_MS, TOO_MANY_CLIENTS } from './limits.ts';
 import { RespPort, type RespPortOptions } from './port.ts';
-import { createSocketServer } from './socket-server.ts';
+import { addressText, createSocketServer } from './socket-server.ts';
 
 /**
  * The number of connections that the kernel accepts while the process is busy. This is Redis's default for
@@ -128,9 +128,4 @@ export class RespServer extends RespPort {
     for (const connection of connections) connection.closeGracefully(elapsedMs);
     for (const connection of connections) connection.closeIfAbandoned();
   }
-}
-
-export function addressText(host: string | undefined, port: number | undefined): string {
-  if (host === undefined || port === undefined) return '?:0';
-  return hostAndPort(unmappedAddress(host), port);
 }

@@ -1,6 +1,7 @@
 /** Creates the TCP or TLS server of a port that speaks the Redis protocol. */
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createSecureServer } from 'node:tls';
+import { hostAndPort, unmappedAddress } from '../../lib/addresses.ts';
 import type { PortName } from '../tls/plaintext-connections.ts';
 import type { Tls } from '../tls/tls.ts';
 
@@ -30,4 +31,10 @@ export function createSocketServer(
   tls.guard(server, port, TLS_REQUIRED);
   server.on('secureConnection', accept);
   return server;
+}
+
+/** Formats one end of a socket as CLIENT LIST does. A socket that has closed has no address. */
+export function addressText(host: string | undefined, port: number | undefined): string {
+  if (host === undefined || port === undefined) return '?:0';
+  return hostAndPort(unmappedAddress(host), port);
 }

@@ -11,8 +11,8 @@ import { type KeptReply, keptReplies, NO_HANDLE, type ResumableSession } from '.
 import { replyOfText } from '../../kv/state/reply-text.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { ErrorReply } from '../../redis/reply.ts';
-import { Failure, failureText, type Outcome, type ReplicaApi, type ReplySink } from '../replica-api.ts';
+import type { ErrorReply } from '../../redis/reply.ts';
+import { Failure, failureReply, type Outcome, type ReplicaApi, type ReplySink } from '../replica-api.ts';
 import { isSpaceFailure } from '../space-failures.ts';
 import { QueuedRequest, type RequestOwner } from './queued-request.ts';
 import { type AttachedSession, SessionLoss } from './sessions-api.ts';
@@ -187,7 +187,7 @@ export class LocalSession implements AttachedSession, RequestOwner {
     if (stored === undefined || outcome === FENCED) return this.noteFenced();
     // Resuming the connection would not help, so the client gets the error of a direct connection.
     if (outcome instanceof Failure && isSpaceFailure(outcome))
-      return this.attempted(request, new ErrorReply(`CLUSTERDOWN ${failureText(outcome)}`));
+      return this.attempted(request, failureReply(outcome));
     if (outcome instanceof Failure)
       return this.fail(isFirst ? outcome : new Failure('unknown', outcome.reason));
     if (outcome === OUT_OF_TURN && isFirst && !this.#isDraining) return this.fail(BROKEN_CHAIN);

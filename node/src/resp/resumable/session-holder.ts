@@ -2,8 +2,8 @@
 import { authenticate } from '../../auth/passwords.ts';
 import { catchUp } from '../../auth/replica-as-user.ts';
 import { usersOf } from '../../kv/acl/users.ts';
-import { ErrorReply } from '../../redis/reply.ts';
-import { Failure, failureText } from '../../replica/replica-api.ts';
+import type { ErrorReply } from '../../redis/reply.ts';
+import { Failure, failureReply } from '../../replica/replica-api.ts';
 import {
   type AttachedSession,
   type Attachment,
@@ -80,7 +80,7 @@ export class SessionHolder {
   }
 
   /**
-   * Attaches this session, or a new one if the id is null. It does nothing while an attachment is under way.
+   * Attaches this session, or a new one if the id is null. It does nothing during another attachment.
    * `done` is called when there is a session or a `refusal`.
    */
   attach(sessionId: number | null, user: string, answered: number, done: () => void): void {
@@ -169,7 +169,7 @@ export class SessionHolder {
 
   /** Moving would not help, and reads need no session. */
   #refuse(failure: Failure): void {
-    this.refusal = new ErrorReply(`CLUSTERDOWN ${failureText(failure)}`);
+    this.refusal = failureReply(failure);
     this.#caller.server.loop.after(REOPEN_DELAY_MS, () => (this.refusal = undefined));
   }
 

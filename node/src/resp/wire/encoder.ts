@@ -20,7 +20,7 @@ import {
   Status,
 } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
-import { Failure, failureText } from '../../replica/replica-api.ts';
+import { Failure, failureReply } from '../../replica/replica-api.ts';
 import { Confirmations, membersOf, NoReply, Pushes, RawReply, Verbatim } from './client-reply.ts';
 import type { Aggregate, ClientReply, Protocol } from './client-reply.ts';
 
@@ -47,7 +47,7 @@ export function encodePush(elements: readonly Reply[], protocol: Protocol): stri
 export function encodeReply(reply: ClientReply, protocol: Protocol): string {
   if (typeof reply === 'string') return encodeBulk(reply);
   if (reply instanceof Status) return encodeStatus(reply);
-  if (reply instanceof Failure) return encodeFailure(reply);
+  if (reply instanceof Failure) return encodeError(failureReply(reply).message);
   if (reply instanceof Pushes) return reply.encoded;
   if (reply instanceof Confirmations) return reply.pushes.map((push) => encodePush(push, protocol)).join('');
   if (reply instanceof NoReply) return '';
@@ -110,15 +110,4 @@ function encodeDouble({ value, isCoordinate }: Double, protocol: Protocol): stri
 /** An error must be a single line, even if it quotes client input that contains line breaks. */
 function encodeError(message: string): string {
   return `-${message.replace(LINE_ENDS, ' ')}\r\n`;
-}
-
-/**
- * The first word tells the client what happened. Some clients automatically retry after Redis's
- * `CLUSTERDOWN`, which is safe because this request was not executed. The guarantee covers only this attempt:
- * an earlier one, which the client abandoned or lost with its connection, may have been executed.
- */
-function encodeFailure(failure: Failure): string {
-  return encodeError(
-    `${failure.kind === 'notDone' ? 'CLUSTERDOWN' : 'UNKNOWNOUTCOME'} ${failureText(failure)}`,
-  );
 }
