@@ -6,6 +6,7 @@ import path from 'node:path';
 import type { EventData } from 'node:test';
 import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
+import { isGroup } from './test-groups.ts';
 
 const SLOWEST_FILES_SHOWN = 5;
 
@@ -74,7 +75,8 @@ class Report {
     // The subtest that failed has been reported already.
     if (Reflect.get(error, 'failureType') === 'subtestsFailed') return undefined;
     const name = [...this.#names.slice(0, data.nesting), data.name].join(' › ');
-    const place = `${fileOf(data)}${fileOf(data) === fileOf({ file: data.file }) ? `:${data.line}` : ''}`;
+    const [entry, source] = [fileOf(data), fileOf({ file: data.file })];
+    const place = entry === source || isGroup(entry) ? `${source}:${data.line}` : entry;
     const heading = `${name} (${place}, ${seconds(durationMs)})`;
     this.#failures.push(`\n✖ ${heading}\n${indented(this.#errorText(data))}`);
     return heading;

@@ -15,6 +15,7 @@ import { run } from 'node:test';
 import { dot, junit, spec, tap } from 'node:test/reporters';
 import { shareCompileCache } from './compile-cache.ts';
 import { hasOwnScript, startsClusters, testFiles } from './test-files.ts';
+import { grouped } from './test-groups.ts';
 import { slowestFirst } from './test-order.ts';
 import summaryReporter from './test-reporter.ts';
 
@@ -73,7 +74,7 @@ process.chdir(root);
 shareCompileCache();
 // `node --test` would sort the files by name.
 const events = run({
-  files: slowestFirst(files),
+  files: filters.length === 0 ? grouped(slowestFirst(files)) : slowestFirst(files),
   concurrency: Number(optionValue('--test-concurrency') ?? defaultConcurrency()),
   timeout: TEST_TIMEOUT_MS,
   execArgv: options.filter((option) => !RUNNER_OPTION.test(option)),
