@@ -38,6 +38,7 @@ export function faultsOfSource(file: string, text: string): string[] {
   return [
     ...faultsOfImports(file, code),
     ...faultsOfPurity(file, code),
+    ...faultsOfAccessors(file, code),
     ...faultsOfSize(file, text),
     ...faultsOfComments(file, text),
     ...faultsOfName(file),
@@ -62,6 +63,15 @@ export function faultsOfDocument(file: string, text: string): string[] {
     ...faultsOfWidth(file, text),
     ...faultsOfText(file, text),
   ];
+}
+
+/** V8 never inlines a private accessor: it calls into its runtime for each use. */
+function faultsOfAccessors(file: string, code: string): string[] {
+  if (!/^node\/(?:src|gateway)\//.test(file)) return [];
+  return Array.from(
+    code.matchAll(/^ +[gs]et (#\w+)/gm),
+    ([, name]) => `${file} has the private accessor ${name}, which is slow: make it a method`,
+  );
 }
 
 /** Tables, headings, code and lines that consist of one long word may have any width. */

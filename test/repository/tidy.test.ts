@@ -111,6 +111,12 @@ test('faultsOfSource() finds what is not pure, but neither in comments nor in te
   );
 });
 
+test('faultsOfSource() finds private accessors in a server', () => {
+  assert.deepEqual(faultsOfSource('node/src/kv/a.ts', 'class A {\n  get #b() {}\n  get c() {}\n}\n'), [
+    'node/src/kv/a.ts has the private accessor #b, which is slow: make it a method',
+  ]);
+});
+
 test('faultsOfSource() finds long functions and drawers', () => {
   const long = `class A {\n  async run(\n    x: number,\n  ): Promise<void> {\n${'    x();\n'.repeat(70)}  }\n}\n`;
   assert.deepEqual(faultsOfSource('bench/a.ts', long), [

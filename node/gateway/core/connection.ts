@@ -143,7 +143,7 @@ export class Connection implements StreamOwner, BufferUser {
   /** As in Redis, the requests that have arrived still run, up to the first one that blocks. */
   closed(): void {
     const { orphans } = this.#context;
-    if (!this.isOpen || !this.#mayOutliveSocket || orphans.size >= ORPHANS_MAX)
+    if (!this.isOpen || !this.#mayOutliveSocket() || orphans.size >= ORPHANS_MAX)
       return this.destroy('application', 'the application closed it');
     orphans.add(this);
     this.#buffers.output.close();
@@ -173,7 +173,7 @@ export class Connection implements StreamOwner, BufferUser {
     } else {
       output.complete(bytes);
       this.#adopt(checkpoint);
-      if (output.isClosed && !this.#mayOutliveSocket)
+      if (output.isClosed && !this.#mayOutliveSocket())
         return this.end('application', 'the application closed it');
     }
     this.#buffers.regulate();
@@ -283,7 +283,7 @@ export class Connection implements StreamOwner, BufferUser {
     this.#socket.destroy();
   }
 
-  get #mayOutliveSocket(): boolean {
+  #mayOutliveSocket(): boolean {
     return this.hasUnanswered && !this.#checkpoint.isBlocked && this.#checkpoint.isResumable;
   }
 

@@ -207,8 +207,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     // No run checks which writes are refused while disks are full, and every run ends with free space.
     name: 'leader looks at its own disk only',
     file: 'src/replica/health/disk-monitor.ts',
-    replace: 'return this.#staysFull || this.#lacksQuorumWithSpace;',
-    by: 'return this.#staysFull;',
+    replace: 'return this.#staysFull() || this.#lacksQuorumWithSpace();',
+    by: 'return this.#staysFull();',
     why: 'writes use up the last segments of the followers, so that no delete can be chosen any more',
     seenBy: {
       file: 'src/replica/health/disk-monitor.test.ts',

@@ -61,8 +61,8 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
   {
     name: 'copy hears only from a quorum',
     file: QUARANTINE,
-    replace: 'this.#unheard.length === 0',
-    by: 'this.#unheard.length <= 1',
+    replace: 'this.#unheard().length === 0',
+    by: 'this.#unheard().length <= 1',
     why: 'the copy votes below a ballot that it promised to a voter that it has not heard from',
     seenBy: { file: TESTS, name: 'a copy answers no leader until every voter has reported its promise' },
   },

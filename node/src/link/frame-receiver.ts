@@ -81,7 +81,7 @@ export class FrameReceiver implements SocketReader {
     const slab = this.#slab;
     let wantsMore = true;
     while (this.#used < end) {
-      const header = this.#isBetweenFrames ? readHeader(slab, this.#used, end, !this.#isClient) : undefined;
+      const header = this.#isBetweenFrames() ? readHeader(slab, this.#used, end, !this.#isClient) : undefined;
       if (header === undefined) return this.#passOn(end);
       const { payloadStart, payloadBytes } = header;
       const frameEnd = payloadStart + payloadBytes;
@@ -107,7 +107,7 @@ export class FrameReceiver implements SocketReader {
   }
 
   /** True if `ws` has processed all of its input, and that input ended at a message boundary. */
-  get #isBetweenFrames(): boolean {
+  #isBetweenFrames(): boolean {
     const webSocket = this.#webSocket;
     const { _receiver: receiver } = webSocket as WebSocketInternals;
     if (webSocket.readyState !== webSocket.OPEN || this.#socket.readableLength > 0) return false;

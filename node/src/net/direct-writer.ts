@@ -27,17 +27,17 @@ export class DirectWriter {
 
   /** `text` has one character per byte. */
   write(text: string): void {
-    if (text.length > TEXT_BUFFER.length || !this.#isIdle) this.#socket.write(text, 'latin1');
+    if (text.length > TEXT_BUFFER.length || !this.#isIdle()) this.#socket.write(text, 'latin1');
     else this.writeBytes(TEXT_BUFFER, TEXT_BUFFER.latin1Write(text, 0));
   }
 
   /** Writes the first `length` bytes. The caller may reuse the buffer as soon as the call returns. */
   writeBytes(buffer: Buffer, length: number): void {
-    const written = this.#isIdle ? this.#writeAtOnce(buffer, length) : 0;
+    const written = this.#isIdle() ? this.#writeAtOnce(buffer, length) : 0;
     if (written < length) this.#socket.write(Buffer.from(buffer.subarray(written, length)));
   }
 
-  get #isIdle(): boolean {
+  #isIdle(): boolean {
     return this.#descriptor >= 0 && this.#socket.writable && this.#socket.writableLength === 0;
   }
 

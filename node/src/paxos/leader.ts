@@ -264,7 +264,7 @@ export class Leader {
       this.reads.add(id, from);
       return this.startReadRound(nowMs, out);
     }
-    if (this.#hasUnannounced) this.#sendHeartbeats(nowMs, out);
+    if (this.#hasUnannounced()) this.#sendHeartbeats(nowMs, out);
     out.send(from, { kind: 'readIndexReply', id, index: this.#acceptor.chosen });
   }
 
@@ -279,7 +279,7 @@ export class Leader {
       return;
     }
     // Only as many members are asked as a quorum needs. If one of them is slow, the next tick asks all.
-    if (this.#hasUnannounced || !this.#isQuorumWith(this.#lastReadQuorum)) this.#sendHeartbeats(nowMs, out);
+    if (this.#hasUnannounced() || !this.#isQuorumWith(this.#lastReadQuorum)) this.#sendHeartbeats(nowMs, out);
     else this.#sendRound(this.#lastReadQuorum, nowMs, out);
     this.reads.begin(this.#round, this.#acceptor.chosen);
     this.#finishReads(nowMs, out);
@@ -290,7 +290,11 @@ export class Leader {
     this.#transferIfRemoved(nowMs, out);
     this.#stream.onTick(this.#last, nowMs, out);
     const readsWaitForFew = (this.reads.roundInFlight ?? 0) > this.#roundToAll;
-    if (nowMs - this.#heartbeatAtMs >= this.#timing.heartbeatMs || this.#hasUnannounced || readsWaitForFew) {
+    if (
+      nowMs - this.#heartbeatAtMs >= this.#timing.heartbeatMs ||
+      this.#hasUnannounced() ||
+      readsWaitForFew
+    ) {
       this.#sendHeartbeats(nowMs, out);
     }
   }
@@ -502,7 +506,7 @@ export class Leader {
   }
 
   /** True if slots have been chosen that the members have not been notified of. */
-  get #hasUnannounced(): boolean {
+  #hasUnannounced(): boolean {
     return this.#announced < this.#acceptor.chosen;
   }
 

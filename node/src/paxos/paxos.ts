@@ -176,7 +176,7 @@ export class Paxos {
   get supportedLeader(): ReplicaId | undefined {
     if (this.#role.kind === 'leading') return this.#self;
     const { round, replica } = this.#acceptor.promised;
-    return round === 0 || replica === this.#self || !this.#mayAnswerLeader ? undefined : replica;
+    return round === 0 || replica === this.#self || !this.#mayAnswerLeader() ? undefined : replica;
   }
 
   /**
@@ -298,7 +298,7 @@ export class Paxos {
   #start(out: StepBuilder): void {
     this.#started = true;
     if (this.#acceptor.confirmPromise(out)) this.#awaitSync(out);
-    if (this.#resumesAlone) return this.#election.expire(this.#nowMs);
+    if (this.#resumesAlone()) return this.#election.expire(this.#nowMs);
     this.#leaderStickiness.start(this.#options.startedAtMs ?? this.#nowMs, this.#acceptor.promised);
     this.#delayElection();
   }
@@ -307,7 +307,7 @@ export class Paxos {
    * True for a sole voter whose last promise was to itself. It has no leader to wait for, and any lease that
    * it granted to another replica ended with that promise.
    */
-  get #resumesAlone(): boolean {
+  #resumesAlone(): boolean {
     const { promised, configurations, chosen } = this.#acceptor;
     const isSoleVoter = configurations.isQuorumFrom(chosen + 1, new Set([this.#self]));
     return isSoleVoter && promised.replica === this.#self && this.#quarantine === undefined;
@@ -341,7 +341,7 @@ export class Paxos {
     if (!this.#acceptor.configurations.known)
       return this.#catchUp.askAll(this.#linked, this.#nowMs, this.#acceptor, out);
     // The voters that a quarantined replica waits for may have been replaced since its directory was copied.
-    if (!this.#mayVote && this.leader === undefined)
+    if (!this.#mayVote() && this.leader === undefined)
       this.#catchUp.askAll(this.#linked, this.#nowMs, this.#acceptor, out);
     this.#catchUp.onTick(this.#nowMs, this.#acceptor, out);
     if (this.#role.kind === 'preparing' && this.#nowMs >= this.#role.repeatAtMs)
@@ -428,11 +428,11 @@ export class Paxos {
   }
 
   /** False while this replica may have forgotten a promise. It then follows a leader without answering. */
-  get #mayVote(): boolean {
+  #mayVote(): boolean {
     return this.#quarantine?.knowsPromises ?? true;
   }
 
-  get #mayAnswerLeader(): boolean {
+  #mayAnswerLeader(): boolean {
     return this.#quarantine?.mayAnswerLeader ?? true;
   }
 
@@ -481,7 +481,7 @@ export class Paxos {
   #onPreVote(from: ReplicaId, ballot: Ballot, out: StepBuilder): void {
     const granted =
       this.#role.kind !== 'leading' &&
-      this.#mayVote &&
+      this.#mayVote() &&
       !this.#leaderStickiness.discourages(this.#nowMs) &&
       compareBallots(ballot, this.#acceptor.promised) > 0 &&
       this.#acceptor.mayPromiseTo(from);
@@ -523,7 +523,7 @@ export class Paxos {
   #onPrepare(from: ReplicaId, message: Prepare, out: StepBuilder): void {
     if (!this.#acceptor.mayPromiseTo(from)) return;
     this.#roundSeen = Math.max(this.#roundSeen, message.ballot.round);
-    if (!this.#mayVote) return;
+    if (!this.#mayVote()) return;
     // This replica may be unable to campaign itself, as when its promotion is not in force yet.
     if (this.#quarantine !== undefined && !isUnanimous(message)) return out.send(from, QUARANTINE_PROBE);
     const order = compareBallots(message.ballot, this.#acceptor.promised);
@@ -541,7 +541,7 @@ export class Paxos {
   #leadIfPromised(preparing: Preparing, out: StepBuilder): void {
     // A quarantined replica has learned of voters that it has not heard from, so it may have used this ballot
     // before.
-    if (!this.#mayVote) return this.#follow(undefined, out);
+    if (!this.#mayVote()) return this.#follow(undefined, out);
     const recovered = this.#campaign.outcome(preparing, this.#nowMs, out);
     if (recovered === undefined) return;
     const leader = new Leader(this.#options, preparing.ballot, recovered, this.#acceptor, this.#nowMs);
@@ -568,7 +568,7 @@ export class Paxos {
   #onAccept(from: ReplicaId, message: Accept, out: StepBuilder): void {
     if (!this.#admitLeader(from, message.ballot, out)) return;
     this.#quarantine?.noteLeader(message.ballot, message.chosen);
-    if (!this.#mayAnswerLeader) return this.#learnWithoutVoting(from, message, out);
+    if (!this.#mayAnswerLeader()) return this.#learnWithoutVoting(from, message, out);
     let gap = false;
     for (const entry of message.entries) {
       if (this.#acceptor.accept(entry, out) === 'gap') gap = true;
@@ -584,7 +584,7 @@ export class Paxos {
   #onHeartbeat(from: ReplicaId, message: Heartbeat, out: StepBuilder): void {
     if (!this.#admitLeader(from, message.ballot, out)) return;
     this.#quarantine?.noteLeader(message.ballot, message.chosen);
-    if (!this.#mayAnswerLeader) return this.#learnWithoutVoting(from, message, out);
+    if (!this.#mayAnswerLeader()) return this.#learnWithoutVoting(from, message, out);
     this.#learnFromLeader(from, message, out);
     const reply = {
       kind: 'heartbeatReply',
@@ -636,10 +636,10 @@ export class Paxos {
     // A leader sends on a new link immediately. If there is no leader, as after a restart of all replicas,
     // waiting for a whole timeout gains nothing. If the leader's link is only late, the replicas that hear
     // the leader refuse the pre-vote.
-    else if (this.#seeksLeader && this.#reachesQuorum) this.#election.shorten(this.#nowMs);
+    else if (this.#seeksLeader && this.#reachesQuorum()) this.#election.shorten(this.#nowMs);
   }
 
-  get #reachesQuorum(): boolean {
+  #reachesQuorum(): boolean {
     return this.configurations.isQuorumFrom(this.chosen + 1, new Set([this.#self, ...this.#linked]));
   }
 
@@ -686,7 +686,7 @@ export class Paxos {
       return;
     }
     // The leader counts the ballot as this replica's answer to a heartbeat.
-    const namesBallot = this.configurations.version >= SINCE.ballotsInReads && this.#mayAnswerLeader;
+    const namesBallot = this.configurations.version >= SINCE.ballotsInReads && this.#mayAnswerLeader();
     const promised = namesBallot ? this.promised : BALLOT_NONE;
     this.#remoteReads.ask(id, this.leader, promised, this.patientMs, out);
   }

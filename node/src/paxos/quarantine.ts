@@ -77,12 +77,12 @@ export class Quarantine {
   }
 
   get status(): QuarantineStatus {
-    return { unheard: this.#unheard, needsNewSlot: this.#needsNewSlot };
+    return { unheard: this.#unheard(), needsNewSlot: this.#needsNewSlot };
   }
 
   /** True when the promised ballot is at least as high as any that the directory has forgotten. */
   get knowsPromises(): boolean {
-    return this.#acceptor.configurations.known && this.#unheard.length === 0;
+    return this.#acceptor.configurations.known && this.#unheard().length === 0;
   }
 
   /** True if the directory names no other voter. The cluster may have grown since the copy was made. */
@@ -119,7 +119,7 @@ export class Quarantine {
    */
   awaitsOnlyRemoved(nowMs: number): boolean {
     const { configurations, chosen } = this.#acceptor;
-    const unheard = this.#unheard;
+    const unheard = this.#unheard();
     return (
       unheard.length > 0 &&
       unheard.every((id) => !configurations.isVoterFrom(chosen + 1, id)) &&
@@ -129,7 +129,7 @@ export class Quarantine {
 
   /** This replica has promised a ballot above any that the unheard voters could have used. */
   noteRoundsSkipped(): void {
-    for (const id of this.#unheard) this.#heard.add(id);
+    for (const id of this.#unheard()) this.#heard.add(id);
   }
 
   awaits(peer: ReplicaId): boolean {
@@ -165,7 +165,7 @@ export class Quarantine {
     this.#startedMs ??= nowMs;
     if (nowMs - this.#askedAtMs >= this.#timing.heartbeatMs) {
       this.#askedAtMs = nowMs;
-      for (const id of this.#unheard) out.send(id, QUARANTINE_PROBE);
+      for (const id of this.#unheard()) out.send(id, QUARANTINE_PROBE);
     }
     if (nowMs < this.#startedMs + this.#timing.leaseMs) return false;
     return this.#isForced || (this.knowsPromises && !this.#needsNewSlot);
@@ -179,7 +179,7 @@ export class Quarantine {
    * A voter that is being removed counts until its removal is complete, because it may still be elected. From
    * then on, a quorum refuses it: see `Acceptor.mayPromiseTo`.
    */
-  get #unheard(): ReplicaId[] {
+  #unheard(): ReplicaId[] {
     const { configurations, settled } = this.#acceptor;
     return configurations.otherVotersFrom(settled + 1, this.#self).filter((id) => this.awaits(id));
   }

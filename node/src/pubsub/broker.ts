@@ -117,7 +117,7 @@ export class Broker {
   /**
    * The enabled classes of keyspace notifications. Empty while no client of this replica could receive one.
    */
-  get #eventClasses(): string {
+  #eventClasses(): string {
     const { channel, pattern } = this.subscriptions.localCounts;
     return channel + pattern === 0 ? '' : eventClassesOf(this.#store.state.definitions);
   }
@@ -126,7 +126,7 @@ export class Broker {
     this.tracking.keysMax =
       Number(settingOf(this.#store.state.definitions, 'tracking-table-max-keys')) || Number.POSITIVE_INFINITY;
     this.#store.effects.recordsKeys =
-      this.#isMonitored || this.tracking.clients > 0 || this.#eventClasses !== '';
+      this.#isMonitored || this.tracking.clients > 0 || this.#eventClasses() !== '';
   }
 
   readonly #takeEffects = (effects: readonly Effect[]): void => {
@@ -134,10 +134,10 @@ export class Broker {
     // A subscriber behind a gateway has a position, and must receive everything after it.
     const isSilent = this.#log.isReplaying() && this.logged.readers.size === 0;
     if (isSilent && !this.logged.isOn) return;
-    for (const message of messagesOf(effects, this.#eventClasses)) {
+    for (const message of messagesOf(effects, this.#eventClasses())) {
       this.logged.record(message);
       if (!isSilent && this.deliver(message)) this.#log.delivered();
     }
-    if (this.#eventClasses !== '' && effects.some(({ kind }) => kind === 'overflow')) this.missedMessages();
+    if (this.#eventClasses() !== '' && effects.some(({ kind }) => kind === 'overflow')) this.missedMessages();
   };
 }

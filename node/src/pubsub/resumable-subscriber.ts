@@ -99,7 +99,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
    * If this returns false, the connection must be closed.
    */
   replay(from: MessagePosition): boolean {
-    const missed = this.#isResumable ? this.#broker.logged.history.after(from) : undefined;
+    const missed = this.#isResumable() ? this.#broker.logged.history.after(from) : undefined;
     if (missed === undefined) return false;
     this.#matchSteps = 0;
     this.#moveTo(from);
@@ -117,7 +117,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
    * unknown. It shares the limit on steps with `replay`.
    */
   mayHaveMissed(from: MessagePosition, names: readonly string[]): boolean {
-    const messages = this.#isResumable ? this.#broker.logged.history.after(from) : undefined;
+    const messages = this.#isResumable() ? this.#broker.logged.history.after(from) : undefined;
     const added = new Set(names);
     const isMissed = (message: ChannelMessage): boolean => {
       const matches = this.#matches(message, REPLAY_STEPS_MAX);
@@ -130,7 +130,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   }
 
   receive(message: ChannelMessage, pattern: string | undefined): void {
-    if (!this.#isResumable) return this.#output.send(message, [pattern], this.bookmark);
+    if (!this.#isResumable()) return this.#output.send(message, [pattern], this.bookmark);
     const position = this.#broker.logged.position();
     // The broker calls once for each match, and the first call handles them all.
     if (position !== this.#position)
@@ -139,7 +139,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
 
   advance(): void {
     const position = this.#broker.logged.position();
-    if (this.#isResumable && position !== this.#position) this.#output.sendBookmark(this.#moveTo(position));
+    if (this.#isResumable() && position !== this.#position) this.#output.sendBookmark(this.#moveTo(position));
   }
 
   invalidate(keys: readonly string[] | null): void {
@@ -150,7 +150,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
     this.#output.missedMessages();
   }
 
-  get #isResumable(): boolean {
+  #isResumable(): boolean {
     return this.#position !== undefined && this.#savedBytes <= SAVED_NAMES_BYTES_MAX;
   }
 
@@ -167,7 +167,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
   }
 
   #save(): SavedSubscriptions | undefined {
-    if (!this.#isResumable) return undefined;
+    if (!this.#isResumable()) return undefined;
     const { slot, count } = this.#position as MessagePosition;
     this.#topics ??= TOPIC_KINDS.flatMap((kind) =>
       Array.from(this.#names[kind].keys(), (name): Topic => [kind, name]),

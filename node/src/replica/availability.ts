@@ -55,7 +55,7 @@ export class Availability implements AvailabilityApi, RoutingApi {
   get hasQuorum(): boolean {
     const { core, pendingWrites } = this.#options;
     // A leader may still be known although no write reaches a quorum, for example if most disks hang.
-    return core.leader !== undefined && !(pendingWrites.hasExpired && this.#isStalled);
+    return core.leader !== undefined && !(pendingWrites.hasExpired && this.#isStalled());
   }
 
   get busyPeers(): readonly ReplicaId[] {
@@ -87,7 +87,7 @@ export class Availability implements AvailabilityApi, RoutingApi {
     for (const listener of this.#cutOffListeners) listener(beforeMs);
   }
 
-  get #isStalled(): boolean {
+  #isStalled(): boolean {
     return Number.isFinite(this.#options.stalls.lateBeforeMs);
   }
 
@@ -102,7 +102,7 @@ export class Availability implements AvailabilityApi, RoutingApi {
   #reviewStart(nowMs: number): void {
     const { core, readiness } = this.#options;
     this.#firstTickMs ??= nowMs;
-    const isStuck = this.#isStalled && nowMs - this.#firstTickMs >= START_GRACE_MS;
+    const isStuck = this.#isStalled() && nowMs - this.#firstTickMs >= START_GRACE_MS;
     if (!readiness.wasCaughtUp && core.role !== 'unjoined' && !isStuck) return;
     this.isStarting = false;
     for (const listener of this.#startListeners) listener();

@@ -137,7 +137,7 @@ export class Replica implements Turn {
     if (lifecycle.isClosed) return;
     this.#drainInbox();
     this.#options.noteLeader?.(core.supportedLeader);
-    if (this.#needsFullTurn || core.leader !== this.#lastLeader || this.#mustApply) this.#fullTurn();
+    if (this.#needsFullTurn || core.leader !== this.#lastLeader || this.#mustApply()) this.#fullTurn();
     else this.#shortTurn();
   }
 
@@ -145,7 +145,7 @@ export class Replica implements Turn {
    * Applying several slots together is cheaper, so a follower postpones applying as long as no client waits
    * for it. The slots are applied with the next tick at the latest.
    */
-  get #mustApply(): boolean {
+  #mustApply(): boolean {
     const { core, applier, applyLoop, clients } = this.#parts;
     if (applier.applied === core.chosen) return false;
     const isAwaited = clients.awaitsChanges || this.#options.storeListener?.isWatched === true;

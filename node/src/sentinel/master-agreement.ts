@@ -49,7 +49,7 @@ export class MasterAgreement {
   }
 
   readonly arrange = (status: ReplicaStatus): Arrangement => {
-    const kind = this.#wanted;
+    const kind = this.#wanted();
     if (kind !== 'single-master') return { kind };
     // A replica of an older release always claims to be a master.
     const setting = findSetting(TOPOLOGY_SETTING);
@@ -62,7 +62,7 @@ export class MasterAgreement {
 
   /** Must be called every `REVIEW_INTERVAL_MS`. */
   review(): void {
-    if (this.#wanted !== 'single-master') return;
+    if (this.#wanted() !== 'single-master') return;
     const { replica, queries } = this.#options;
     const status = replica.status();
     const named = this.named(status);
@@ -81,7 +81,7 @@ export class MasterAgreement {
   }
 
   /** Only a Sentinel port that names single replicas shows that clients do not use a load balancer. */
-  get #wanted(): Arrangement['kind'] {
+  #wanted(): Arrangement['kind'] {
     const { replica, sentinel } = this.#options;
     const value = settingOf(replica.definitions, TOPOLOGY_SETTING);
     if (value === 'standalone' || value === 'multi-master') return value;

@@ -139,7 +139,7 @@ export class WriteAheadLog {
     this.#current = recovery.current;
     this.#end = recovery.end;
     this.#sequence = recovery.sequence;
-    const usedBytes = (): number => this.#reservedBytes;
+    const usedBytes = (): number => this.#reservedBytes();
     this.#pool = new SegmentPool(files, options.segmentBytes, recovery, usedBytes, this.#onPoolReady);
     this.#index = recovery.index;
     const reader = new LogReader(files, recovery.index);
@@ -191,12 +191,12 @@ export class WriteAheadLog {
   get exhausted(): boolean {
     if (this.#writer.shortage !== undefined) return true;
     if (!this.full) return false;
-    const left = (this.#current?.bytes ?? 0) - this.#reservedBytes;
+    const left = (this.#current?.bytes ?? 0) - this.#reservedBytes();
     return left < this.#options.segmentBytes * RESERVED_SHARE;
   }
 
   /** The offset that the current segment would reach if all pending records were written to it. */
-  get #reservedBytes(): number {
+  #reservedBytes(): number {
     return (this.#writing?.batch.end ?? this.#end) + this.#buffer.bytes;
   }
 

@@ -40,7 +40,7 @@ export class GrowingRequests {
   /** Returns true if the holder may read more input. Otherwise its `resume` is called later. */
   mayGrow(holder: GrowingHolder): boolean {
     this.#growing.add(holder);
-    if (holder === this.#oldest || this.#hasRoom) return true;
+    if (holder === this.#oldest() || this.#hasRoom()) return true;
     this.#waiting.add(holder);
     this.#watchOldest();
     return false;
@@ -48,7 +48,7 @@ export class GrowingRequests {
 
   /** Called when the holder no longer has a large request. */
   end(holder: GrowingHolder): void {
-    if (holder === this.#oldest) this.#timeout?.renew();
+    if (holder === this.#oldest()) this.#timeout?.renew();
     if (!this.#growing.delete(holder)) return;
     this.#waiting.delete(holder);
     this.#resumeSome();
@@ -62,18 +62,18 @@ export class GrowingRequests {
     this.#timeout = undefined;
   }
 
-  get #oldest(): GrowingHolder | undefined {
+  #oldest(): GrowingHolder | undefined {
     return this.#growing.values().next().value;
   }
 
-  get #hasRoom(): boolean {
-    return this.#all.bytes - (this.#oldest?.memoryBytes ?? 0) <= this.#shareBytes;
+  #hasRoom(): boolean {
+    return this.#all.bytes - (this.#oldest()?.memoryBytes ?? 0) <= this.#shareBytes;
   }
 
   #resumeSome(): void {
-    const oldest = this.#oldest;
+    const oldest = this.#oldest();
     if (oldest === undefined) return;
-    for (const holder of this.#hasRoom ? this.#waiting : [oldest]) {
+    for (const holder of this.#hasRoom() ? this.#waiting : [oldest]) {
       if (this.#waiting.delete(holder)) holder.resume();
     }
   }
@@ -81,8 +81,8 @@ export class GrowingRequests {
   /** The oldest request loses its place if its client sends too slowly while others wait. */
   #watchOldest(): void {
     this.#timeout ??= this.#timeouts.start(TIMEOUTS.growth, {
-      position: () => this.#oldest?.memoryBytes ?? 0,
-      isExcused: () => this.#oldest?.isInFlight === true,
+      position: () => this.#oldest()?.memoryBytes ?? 0,
+      isExcused: () => this.#oldest()?.isInFlight === true,
       overdue: (timeout) => {
         this.#skipIdle();
         timeout.renew();
@@ -93,7 +93,7 @@ export class GrowingRequests {
   /** Idle holders are skipped together, or each would delay the others for an interval. */
   #skipIdle(): void {
     for (let left = this.#growing.size; left > 0; left -= 1) {
-      const holder = this.#oldest as GrowingHolder;
+      const holder = this.#oldest() as GrowingHolder;
       if (this.#waiting.has(holder) || holder.isInFlight) return;
       this.#growing.delete(holder);
       this.#growing.add(holder);

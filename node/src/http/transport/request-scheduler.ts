@@ -163,10 +163,10 @@ export class RequestScheduler {
   /** Whether time is left for handling requests in this turn. */
   #hasTime(): boolean {
     this.#openTurn();
-    return this.#mayBegin;
+    return this.#mayBegin();
   }
 
-  get #mayBegin(): boolean {
+  #mayBegin(): boolean {
     return this.#gate?.isOpen !== false && performance.now() < this.#turnEndMs;
   }
 
@@ -185,7 +185,7 @@ export class RequestScheduler {
     const ready = this.#ready;
     this.#ready = [];
     let next = 0;
-    while (next < ready.length && this.#mayBegin) {
+    while (next < ready.length && this.#mayBegin()) {
       const queue = ready[next] as ConnectionQueue;
       next += 1;
       queue.isReady = false;

@@ -59,18 +59,18 @@ export class CollectionRecord {
       this.keyspace.collections.update(
         this.#record,
         value,
-        elementMemory(this.#type, value) - this.#memoryBefore,
+        elementMemory(this.#type, value) - this.#memoryBefore(),
       );
   }
 
-  get #memoryBefore(): number {
+  #memoryBefore(): number {
     return this.value === undefined ? 0 : elementMemory(this.#type, this.value);
   }
 
   /** Deletes the key. Call it last, when no element is left and all sequences are abandoned. */
   remove(): void {
     if (this.#record !== undefined)
-      return this.keyspace.collections.removeEmptied(this.#record, this.#memoryBefore);
+      return this.keyspace.collections.removeEmptied(this.#record, this.#memoryBefore());
     const replaced = this.keyspace.find(this.key);
     if (replaced !== undefined) this.keyspace.remove(replaced);
   }

@@ -50,12 +50,12 @@ export class ListElements {
   }
 
   get length(): number {
-    return this.#entries.length;
+    return this.#entries().length;
   }
 
   /** The element at a position below `length`. */
   get(position: number): string {
-    return textOf(this.#entries.get(position));
+    return textOf(this.#entries().get(position));
   }
 
   /** Iterates from a position in the given direction. The list must not change during the iteration. */
@@ -65,12 +65,12 @@ export class ListElements {
 
   /** Like `from`, but leaves it to the caller to read long elements. */
   peekFrom(position: number, direction: 1 | -1 = 1): Iterable<StoredEntry> {
-    return this.#entries.from(position, direction);
+    return this.#entries().from(position, direction);
   }
 
   /** Returns the elements in the range [from, to). */
   slice(from: number, to: number): string[] {
-    return this.#packed?.slice(from, to) ?? textsOf(this.#entries.slice(from, to));
+    return this.#packed?.slice(from, to) ?? textsOf(this.#entries().slice(from, to));
   }
 
   /** The size of a large list's elements, as counted in the data size. */
@@ -86,15 +86,15 @@ export class ListElements {
   insert(position: number, element: string): void {
     this.#isChanged = true;
     this.#makeRoom(element);
-    this.#entries.insert(position, element);
+    this.#entries().insert(position, element);
     if (this.#packed === undefined) this.#bytes += bytesOf(element);
   }
 
   replace(position: number, element: string): void {
     this.#isChanged = true;
     this.#makeRoom(element);
-    if (this.#packed === undefined) this.#bytes += bytesOf(element) - bytesOf(this.#entries.get(position));
-    this.#entries.replace(position, element);
+    if (this.#packed === undefined) this.#bytes += bytesOf(element) - bytesOf(this.#entries().get(position));
+    this.#entries().replace(position, element);
   }
 
   /** Removes the elements in the range [from, to). */
@@ -102,7 +102,7 @@ export class ListElements {
     if (from >= to) return;
     this.#isChanged = true;
     if (this.#sequence !== undefined) this.#bytes -= this.#bytesRemoved(this.#sequence, from, to);
-    this.#entries.remove(from, to);
+    this.#entries().remove(from, to);
   }
 
   /** Writes the changes, or deletes the key if the list is empty. This is the last call on the list. */
@@ -120,7 +120,7 @@ export class ListElements {
     this.#record.save(value);
   }
 
-  get #entries(): PackedEntries | Sequence {
+  #entries(): PackedEntries | Sequence {
     return (this.#packed ?? this.#sequence) as PackedEntries | Sequence;
   }
 

@@ -55,20 +55,20 @@ export class Quota {
 
   /** Whether any database has a key that its policy may evict. */
   get canEvict(): boolean {
-    return this.#evictingDatabases.some(({ storage }) => this.#canEvictFrom(storage));
+    return this.#evictingDatabases().some(({ storage }) => this.#canEvictFrom(storage));
   }
 
   /** Estimates the data that eviction could free, as if keys with an expiry time had the average size. */
   get evictableBytes(): number {
     let bytes = 0;
-    for (const { storage } of this.#evictingDatabases)
+    for (const { storage } of this.#evictingDatabases())
       bytes += estimateEvictableBytes(this.#state.definitions, storage);
     return bytes;
   }
 
   /** The data that eviction cannot free. It is slower than `evictableBytes`, but more exact. */
   get keptBytes(): number {
-    return this.usedBytes - this.#measureEvictable(this.#evictingDatabases);
+    return this.usedBytes - this.#measureEvictable(this.#evictingDatabases());
   }
 
   /**
@@ -138,7 +138,7 @@ export class Quota {
   }
 
   /** Includes all databases that have keys to evict, in an order that may differ between replicas. */
-  get #evictingDatabases(): readonly { readonly storage: DatabaseStorage }[] {
+  #evictingDatabases(): readonly { readonly storage: DatabaseStorage }[] {
     const { mayEvict, policy, databasePolicies } = evictionSettingsOf(this.#state.definitions);
     if (!mayEvict) return [];
     const { databases } = this.#owner;

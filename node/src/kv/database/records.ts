@@ -124,14 +124,14 @@ export class Records {
 
   /** The ID of the record with the earliest expiry time, either its own or that of a hash field. */
   get firstDue(): number | undefined {
-    return this.#dueFirst.first;
+    return this.#dueFirst().first;
   }
 
   get firstDueMs(): number | undefined {
-    return this.#dueFirst.firstDueMs;
+    return this.#dueFirst().firstDueMs;
   }
 
-  get #dueFirst(): ExpiryHeap {
+  #dueFirst(): ExpiryHeap {
     return this.#fieldExpiry.isDueBefore(this.#expiry) ? this.#fieldExpiry : this.#expiry;
   }
 

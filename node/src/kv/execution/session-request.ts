@@ -121,7 +121,7 @@ export class SessionRequest {
     units.rollBack();
     effects.dropFrom(this.#effectsMark);
     // The element is offered to the next client.
-    const wait = this.#code === INTERNAL.takeForWait ? this.#wait : undefined;
+    const wait = this.#code === INTERNAL.takeForWait ? this.#wait() : undefined;
     if (wait !== undefined) state.waits.end(wait, refusal);
     return refusal;
   }
@@ -130,15 +130,15 @@ export class SessionRequest {
   #record(reply: Reply): ErrorReply | undefined {
     if (reply === UNKEPT_READ || reply instanceof NoRoom) return reply;
     if (reply === WAITING) {
-      const { process, number, ticket } = this.#wait as Wait;
+      const { process, number, ticket } = this.#wait() as Wait;
       this.#session.wait = { position: this.#position, process, number, ticket };
       return undefined;
     }
-    if (this.#code === INTERNAL.takeForWait && this.#wait === undefined) return undefined;
+    if (this.#code === INTERNAL.takeForWait && this.#wait() === undefined) return undefined;
     const shown = withoutDenials(reply, ignore);
     if (this.kind === 'read')
       return this.#keep(shown, Math.min(this.#roomBytes, KEPT_READ_BYTES_MAX)) ? undefined : UNKEPT_READ;
-    if (this.#keep(shown, this.#isReversible ? this.#roomBytes : Infinity)) return undefined;
+    if (this.#keep(shown, this.#isReversible() ? this.#roomBytes : Infinity)) return undefined;
     const neededBytes = replyTextLength(shown);
     if (neededBytes <= this.#replyBytesMax) return new NoRoom(neededBytes);
     const error = new ErrorReply(
@@ -157,12 +157,12 @@ export class SessionRequest {
     return true;
   }
 
-  get #isReversible(): boolean {
+  #isReversible(): boolean {
     return this.kind !== 'plain' || (this.#changesOnlyKeys && this.#store.state.revision === this.#revision);
   }
 
   /** The wait that `kv.wait.begin` or `kv.wait.take` names. */
-  get #wait(): Wait | undefined {
+  #wait(): Wait | undefined {
     return this.#store.state.waits.get(this.args[0] as string, this.args[1] as string);
   }
 }

@@ -101,16 +101,16 @@ export class UsageMarks {
 
   /** The counter loses 1 for each minute without a use. */
   #counterOf(mark: number): number {
-    const minutes = (this.#minute - (mark >>> 8)) & MINUTES_MASK;
+    const minutes = (this.#minute() - (mark >>> 8)) & MINUTES_MASK;
     return Math.max(0, (mark & COUNTER_MAX) - (minutes > MINUTES_MASK - SKEW_MAX ? 0 : minutes));
   }
 
-  get #minute(): number {
+  #minute(): number {
     return Math.floor(this.#source.nowMs / MINUTE_MS) & MINUTES_MASK;
   }
 
   #frequencyMark(counter: number): number {
-    return ((this.#minute << 8) | counter) >>> 0;
+    return ((this.#minute() << 8) | counter) >>> 0;
   }
 
   #newMark(): number {

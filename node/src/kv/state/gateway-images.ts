@@ -66,15 +66,20 @@ export class GatewaysRestorer {
     else if (kind === 'session') this.#session = this.#restoreSession(fields);
     else if (kind === 'piece') this.#pieces += first;
     else if (kind === 'wait')
-      this.#owner.wait = { position: Number(first), process: second, number: third, ticket: Number(fourth) };
+      this.#owner().wait = {
+        position: Number(first),
+        process: second,
+        number: third,
+        ticket: Number(fourth),
+      };
     else {
       assert(kind === 'reply', 'snapshot-is-whole: the items of gateways have known kinds');
-      this.#table.keep(this.#owner, Number(first), this.#pieces + second);
+      this.#table.keep(this.#owner(), Number(first), this.#pieces + second);
       this.#pieces = '';
     }
   }
 
-  get #owner(): ResumableSession {
+  #owner(): ResumableSession {
     return this.#session ?? assert.fail('snapshot-is-whole: a reply or a wait follows its session');
   }
 

@@ -75,17 +75,17 @@ export class Bootstrap {
   /** The intent that a replica without a cluster sends in its hello. */
   get intent(): Intent {
     if (!this.#options.isEmpty()) return { initialMembers: [], joins: false };
-    if (this.#joins) return { initialMembers: this.#pledge.named, joins: true };
+    if (this.#joins()) return { initialMembers: this.#pledge.named, joins: true };
     return { initialMembers: this.#pledge.answer(this.#options.clock.nowMs()), joins: false };
   }
 
-  get #joins(): boolean {
+  #joins(): boolean {
     return this.#options.peers.length === 0;
   }
 
   /** Called when another replica has probed this one. */
   onProbed({ intent }: Hello): void {
-    if (!this.#joins || intent?.joins !== false || !intent.initialMembers.includes(this.#options.self))
+    if (!this.#joins() || intent?.joins !== false || !intent.initialMembers.includes(this.#options.self))
       return;
     this.#pledge.follow(intent.initialMembers, this.#options.clock.nowMs());
   }
@@ -99,7 +99,7 @@ export class Bootstrap {
     const { peers, addresses, isEmpty, self } = this.#options;
     if (!isEmpty()) return;
     const others = peers.filter((peer) => !samePeer(peer, addresses)).length;
-    if (this.#joins) {
+    if (this.#joins()) {
       this.#notify(
         'fresh',
         `empty data directory; waiting to be added to a cluster: ${addCommand(self, addresses)}`,

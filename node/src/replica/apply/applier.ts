@@ -277,7 +277,7 @@ export class Applier {
    * and among a million of them each deletion takes ten times as long as a write.
    */
   *#expire(): Generator<undefined, void> {
-    const steps = this.#store.expiry.expireInSteps(this.#stampMs, this.#expireKeysMax);
+    const steps = this.#store.expiry.expireInSteps(this.#stampMs, this.#expireKeysMax());
     while (steps.next().done !== true) {
       if (this.#isTurnOver?.() !== true) continue;
       this.#store.effects.release();
@@ -285,7 +285,7 @@ export class Applier {
     }
   }
 
-  get #expireKeysMax(): number {
+  #expireKeysMax(): number {
     return this.#expireKeysMaxOverride ?? this.#store.rules.expireKeysMax;
   }
 

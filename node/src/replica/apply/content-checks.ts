@@ -77,7 +77,7 @@ export class ContentChecks {
   constructor(replica: CheckedReplica, options: ContentCheckOptions) {
     this.#replica = replica;
     this.#options = options;
-    this.#dueAtMs = options.clock.nowMs() + this.#intervalMs;
+    this.#dueAtMs = options.clock.nowMs() + this.#intervalMs();
   }
 
   /** The newest finished check, if it describes the current store. */
@@ -115,7 +115,7 @@ export class ContentChecks {
     const { core } = this.#replica;
     if (core.role !== 'leader' || this.#open.length > 0 || clock.nowMs() < this.#dueAtMs) return;
     if (core.configurations.version < SINCE.contentChecks) return;
-    this.#dueAtMs = clock.nowMs() + Math.min(RETRY_MS, this.#intervalMs);
+    this.#dueAtMs = clock.nowMs() + Math.min(RETRY_MS, this.#intervalMs());
     // `begin` schedules the next check. After a failure, the time above applies.
     this.request(() => undefined);
   }
@@ -131,7 +131,7 @@ export class ContentChecks {
     if (this.#open.length === OPEN_CHECKS_MAX) this.#open.splice(1, 1)[0]?.snapshot.close();
     const beganAtMs = this.#options.clock.nowMs();
     this.#open.push({ snapshot, digest: new ContentDigest(), beganAtMs, bytes: 0, longestStepMs: 0 });
-    this.#dueAtMs = beganAtMs + this.#intervalMs;
+    this.#dueAtMs = beganAtMs + this.#intervalMs();
     this.#queueStep();
     for (const begun of this.#waiting.splice(0)) begun(snapshot.slot);
   }
@@ -145,7 +145,7 @@ export class ContentChecks {
     for (const begun of this.#waiting.splice(0)) begun(new Failure('unknown', reason));
   }
 
-  get #intervalMs(): number {
+  #intervalMs(): number {
     const { verifyIntervalMs = 0 } = this.#options;
     return verifyIntervalMs === 0 ? Number.POSITIVE_INFINITY : verifyIntervalMs;
   }

@@ -70,36 +70,36 @@ export class DiskMonitor implements LogSpace {
     const { log, pendingWrites, self } = this.#options;
     if (!log.full) return;
     // The replica keeps running, and writes that were never proposed can safely be refused as not done.
-    if (log.exhausted && this.#core.role === 'leader' && this.#staysFull) {
+    if (log.exhausted && this.#core.role === 'leader' && this.#staysFull()) {
       pendingWrites.refuseUnsubmitted(LEADER_DISK_FULL);
     }
     if (nowMs - this.#retriedAtMs < SPACE_RETRY_MS) return;
     this.#retriedAtMs = nowMs;
     // The disk that filled up first lacks the last entries. Once the data has stopped growing, a little more
     // space lets this replica vote again, and receive the deletions that free its disk.
-    log.retrySpace(this.#lacksQuorumWithSpace && this.#core.role !== 'leader');
+    log.retrySpace(this.#lacksQuorumWithSpace() && this.#core.role !== 'leader');
     if (this.#core.configurations.version < SINCE.fullDisks) return;
-    for (const id of this.#members) if (id !== self) this.#outbox.send(id, { kind: 'full' });
+    for (const id of this.#members()) if (id !== self) this.#outbox.send(id, { kind: 'full' });
   }
 
   /** True while only deletes may be proposed, because the leader's disk or too many other disks are full. */
   get full(): boolean {
-    return this.#staysFull || this.#lacksQuorumWithSpace;
+    return this.#staysFull() || this.#lacksQuorumWithSpace();
   }
 
-  get #staysFull(): boolean {
+  #staysFull(): boolean {
     return this.#options.log.full && !this.#options.expectsSuccessor();
   }
 
   /** True if the member's disk is full, although the members that have space are a quorum. */
   isFullInMinority(member: ReplicaId): boolean {
-    return this.#isFull(member) && !this.#lacksQuorumWithSpace;
+    return this.#isFull(member) && !this.#lacksQuorumWithSpace();
   }
 
   /** If most disks are full, all replicas stay ready, because they still serve reads. */
   get unreadyReasons(): readonly string[] {
     const { watchdog, log } = this.#options;
-    if (!watchdog.isHung || this.#lacksQuorumWithSpace) return [];
+    if (!watchdog.isHung || this.#lacksQuorumWithSpace()) return [];
     return [log.full ? 'its disk is full' : DISK_HUNG];
   }
 
@@ -114,22 +114,22 @@ export class DiskMonitor implements LogSpace {
    */
   get blocksCluster(): boolean {
     const { role, leader } = this.#core;
-    return role === 'leader' ? this.full : leader === undefined && this.#lacksQuorumWithSpace;
+    return role === 'leader' ? this.full : leader === undefined && this.#lacksQuorumWithSpace();
   }
 
   /** The members whose disks are known to be full, which may include this replica. */
   get fullMembers(): ReplicaId[] {
-    return this.#members.filter((id) => this.#isFull(id));
+    return this.#members().filter((id) => this.#isFull(id));
   }
 
-  get #lacksQuorumWithSpace(): boolean {
+  #lacksQuorumWithSpace(): boolean {
     if (this.#reportedAtMs.size === 0 && !this.#options.log.full) return false;
     const { configurations, chosen } = this.#core;
-    const withSpace = new Set(this.#members.filter((id) => !this.#isFull(id)));
+    const withSpace = new Set(this.#members().filter((id) => !this.#isFull(id)));
     return configurations.known && !configurations.isQuorumFrom(chosen + 1, withSpace);
   }
 
-  get #members(): ReplicaId[] {
+  #members(): ReplicaId[] {
     return this.#core.configurations.membersFrom(this.#core.chosen + 1).map(({ id }) => id);
   }
 
@@ -154,7 +154,7 @@ export class DiskMonitor implements LogSpace {
   mustWait({ kind }: PeerMessage): boolean {
     if (kind !== 'heartbeatReply') return kind === 'fetch' && this.isBacklogged;
     const { watchdog, supports } = this.#options;
-    if (!watchdog.isHung || this.#lacksQuorumWithSpace) return false;
+    if (!watchdog.isHung || this.#lacksQuorumWithSpace()) return false;
     return supports(this.#core.promised.replica) < SINCE.diskProbes;
   }
 

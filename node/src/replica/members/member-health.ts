@@ -49,7 +49,9 @@ export class MemberHealth {
 
   /** The members that respond, lack only slots that may be in flight, and whose disks keep up. */
   get caughtUp(): ReadonlySet<ReplicaId> {
-    const ids = this.#members.map(({ id }) => id).filter((id) => this.#isNear(id));
+    const ids = this.#members()
+      .map(({ id }) => id)
+      .filter((id) => this.#isNear(id));
     const usualMs = this.quorumLatencyMs(new Set(ids));
     const limitMs = Math.min(Math.max(LATENCY_MS_MAX, DISK_SLOWER_FACTOR * usualMs), DISK_HUNG_MS);
     const { disk } = this.#options;
@@ -85,12 +87,12 @@ export class MemberHealth {
     this.#leadership = leadership;
     if (leadership === undefined) return;
     this.#idleMs = leadership.last === this.#last ? this.#idleMs + passedMs : 0;
-    for (const { id } of this.#members) this.#advance(leadership, id, passedMs);
+    for (const { id } of this.#members()) this.#advance(leadership, id, passedMs);
     this.#last = leadership.last;
     if (this.#idleMs >= DISK_PROBE_MS) this.#probe(leadership);
   }
 
-  get #members(): readonly Member[] {
+  #members(): readonly Member[] {
     return this.#core.configurations.latest?.members ?? [];
   }
 
@@ -130,7 +132,7 @@ export class MemberHealth {
       return turn.wake();
     }
     disk.probe();
-    for (const { id } of this.#members) {
+    for (const { id } of this.#members()) {
       const confirmed = leadership.diskOf(id);
       const timer = this.#timers.get(id);
       if (confirmed === undefined || timer === undefined) continue;

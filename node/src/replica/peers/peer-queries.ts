@@ -35,17 +35,17 @@ export class PeerQueries implements PeerQueryApi {
   }
 
   get peers(): readonly ReplicaId[] {
-    return this.#mayAsk ? [...this.#connected] : [];
+    return this.#mayAsk() ? [...this.#connected] : [];
   }
 
-  get #mayAsk(): boolean {
+  #mayAsk(): boolean {
     return !this.#isClosed && this.#core.configurations.version >= SINCE.peerQueries;
   }
 
   ask(peer: ReplicaId, words: readonly string[], done: OpenQuery['done']): void {
     this.#lastId += 1;
     const id = this.#lastId;
-    if (this.#mayAsk && this.#outbox.send(peer, { kind: 'query', id, words }))
+    if (this.#mayAsk() && this.#outbox.send(peer, { kind: 'query', id, words }))
       this.#open.set(id, { peer, sentMs: this.#core.patientMs, done });
     else done(undefined);
   }

@@ -53,7 +53,7 @@ export class MessageRelay {
     this.#options = options;
     this.#peers = {
       send: (peer, message) => {
-        if (peer !== self) return this.#isSupportedByCluster && outbox.send(peer, message);
+        if (peer !== self) return this.#isSupportedByCluster() && outbox.send(peer, message);
         this.receive(self, message);
         return true;
       },
@@ -89,13 +89,13 @@ export class MessageRelay {
     for (const message of batch.messages) this.broker.deliver(message);
   }
 
-  get #isSupportedByCluster(): boolean {
+  #isSupportedByCluster(): boolean {
     return this.#core.configurations.version >= SINCE.messages;
   }
 
   publish(message: ChannelMessage, sink: ReplySink, token: number): void {
     // A replica that has no configuration yet queues the message.
-    if (this.#isSupportedByCluster || this.#core.configurations.latest === undefined)
+    if (this.#isSupportedByCluster() || this.#core.configurations.latest === undefined)
       this.#pending.add(message, sink, token);
     else sink.settle(token, new Failure('notDone', VERSION_TOO_LOW));
   }

@@ -122,7 +122,7 @@ export class Connection implements DispatcherOwner, TransportListener {
     return {
       isWaiting: this.#dispatcher.isWaiting,
       request: this.#parser.bytes,
-      input: this.#inputBytes,
+      input: this.#inputBytes(),
       transaction: this.#dispatcher.heldBytes,
       output: this.#output.heldBytes,
       replies: this.#replies.length,
@@ -214,7 +214,7 @@ export class Connection implements DispatcherOwner, TransportListener {
     const closing = (this.#closing ??= new GracefulClose());
     const isIdle = this.#ending
       ? this.#transport.isOutputFinished
-      : this.#output.isEmpty && this.#isBetweenRequests;
+      : this.#output.isEmpty && this.#isBetweenRequests();
     closing.sweep(elapsedMs, isIdle);
     if (this.#transport.isOutputEnded) return;
     if (this.#dispatcher.cancelWait() || closing.endsNow) this.drain();
@@ -227,9 +227,9 @@ export class Connection implements DispatcherOwner, TransportListener {
   }
 
   /** True unless the client is in the middle of a request, a pipeline or a transaction. */
-  get #isBetweenRequests(): boolean {
+  #isBetweenRequests(): boolean {
     const { queuedCommands, watchedKeys } = this.client.transaction;
-    return !this.#stalled && this.#inputBytes === 0 && queuedCommands < 0 && watchedKeys === 0;
+    return !this.#stalled && this.#inputBytes() === 0 && queuedCommands < 0 && watchedKeys === 0;
   }
 
   replied(): void {
@@ -257,10 +257,10 @@ export class Connection implements DispatcherOwner, TransportListener {
     } while (this.#canContinue());
     this.#working = false;
     this.#accountMemory();
-    if (!this.#stalled || this.#ending || this.#mayReadAhead) this.#transport.resumeInput();
+    if (!this.#stalled || this.#ending || this.#mayReadAhead()) this.#transport.resumeInput();
   }
 
-  get #inputBytes(): number {
+  #inputBytes(): number {
     return this.#parser.heldBytes + this.#backlog.bytes;
   }
 
@@ -268,7 +268,7 @@ export class Connection implements DispatcherOwner, TransportListener {
    * Requests are often much smaller than their replies, so they may fit when the replies no longer do. The
    * connection's own replies do not count against them: see `ClientMemory` on the largest user.
    */
-  get #mayReadAhead(): boolean {
+  #mayReadAhead(): boolean {
     const { memory } = this.#server;
     return this.#output.isDeadlocked && memory.bytes - this.#output.memoryBytes < memory.limitBytes;
   }
@@ -280,12 +280,12 @@ export class Connection implements DispatcherOwner, TransportListener {
     this.#dispatcher.responder.arrivedMs = this.#server.loop.nowMs();
     this.client.lastRequestAtMs = this.#server.clock();
     this.#server.diagnostics.input.add(chunk.length);
-    const isReadAhead = this.#stalled && this.#mayReadAhead;
+    const isReadAhead = this.#stalled && this.#mayReadAhead();
     if (isReadAhead || this.#backlog.bytes > 0) this.#backlog.add(chunk.latin1Slice());
     else this.#parser.feed(chunk);
     if (this.#stalled) {
       // A blocked client's socket stays readable, so that a disconnect is noticed.
-      const isWatched = this.#dispatcher.isWaiting && this.#inputBytes <= WAITING_INPUT_BYTES_MAX;
+      const isWatched = this.#dispatcher.isWaiting && this.#inputBytes() <= WAITING_INPUT_BYTES_MAX;
       if (!isReadAhead && !isWatched) this.#transport.pauseInput();
       this.#accountMemory();
     } else this.work();
@@ -305,7 +305,7 @@ export class Connection implements DispatcherOwner, TransportListener {
         if (parsed === 'more') {
           this.#dispatcher.skipEmptyInput();
           if (this.#fetchInput()) continue;
-          if (this.#closing?.endsAfterPipeline === true && this.#isBetweenRequests) this.#ending = true;
+          if (this.#closing?.endsAfterPipeline === true && this.#isBetweenRequests()) this.#ending = true;
           return;
         }
         if (parsed === 'error') {
@@ -318,7 +318,7 @@ export class Connection implements DispatcherOwner, TransportListener {
           continue;
         }
       }
-      if (this.#refusesPops && this.#dispatcher.isBlockingPop) {
+      if (this.#refusesPops() && this.#dispatcher.isBlockingPop) {
         this.#ending = true;
         return;
       }
@@ -331,7 +331,7 @@ export class Connection implements DispatcherOwner, TransportListener {
   }
 
   /** See `GracefulClose`. Also, a client that has left during a move would lose the element. */
-  get #refusesPops(): boolean {
+  #refusesPops(): boolean {
     if (this.#closing !== undefined) return true;
     return this.#inputEnded && this.#resumable?.hasMoved === true && !this.#resumable.isReplaying;
   }
@@ -376,7 +376,7 @@ export class Connection implements DispatcherOwner, TransportListener {
   #accountMemory(): void {
     if (this.#closed) return;
     const waitingBytes = this.#hasWaitingRequest ? this.#parser.bytes : 0;
-    this.#backpressure.account(this.#inputBytes + waitingBytes + this.#dispatcher.heldBytes);
+    this.#backpressure.account(this.#inputBytes() + waitingBytes + this.#dispatcher.heldBytes);
     this.#output.account();
     // No event announces that memory has stopped being scarce, and a blocked client causes no further ones.
     if (this.#canContinue()) this.workLater();

@@ -316,7 +316,7 @@ export class ReplyQueue {
 
   /** Keeps later pushes from overtaking this reply, even if earlier replies are still unknown. */
   keepAheadOfPushes({ token }: PendingReply): void {
-    if (((token - this.#first) & TOKEN_MASK) >= this.#repliesAheadOfPushes)
+    if (((token - this.#first) & TOKEN_MASK) >= this.#repliesAheadOfPushes())
       this.#pushToken = (token + 1) & TOKEN_MASK;
   }
 
@@ -324,7 +324,7 @@ export class ReplyQueue {
    * Adds a push. It is sent after the replies that are ready now, and before those that are still in flight.
    */
   push(encoded: string, bookmark?: Bookmark): void {
-    let ahead = this.#repliesAheadOfPushes;
+    let ahead = this.#repliesAheadOfPushes();
     while (ahead < this.#length && this.#ring[(this.#first + ahead) & (this.#ring.length - 1)]?.done === true)
       ahead += 1;
     this.#pushToken = (this.#first + ahead) & TOKEN_MASK;
@@ -347,7 +347,7 @@ export class ReplyQueue {
     this.#grew(encoded.length);
   }
 
-  get #repliesAheadOfPushes(): number {
+  #repliesAheadOfPushes(): number {
     const ahead = (this.#pushToken - this.#first) & TOKEN_MASK;
     return ahead > this.#length ? 0 : ahead;
   }

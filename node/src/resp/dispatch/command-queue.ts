@@ -53,7 +53,7 @@ export class CommandQueue implements Iterable<Queued> {
     this.bytes += bytes;
     this.hasLocal ||= command.data === undefined;
     if (command.data?.code === INTERNAL.select) this.selected = Number(args[0]);
-    if (command.data !== undefined && this.#isLong && this.#pack(command.data.code, args)) return;
+    if (command.data !== undefined && this.#isLong() && this.#pack(command.data.code, args)) return;
     this.#endPack();
     this.#entries.push({ code: command.data?.code ?? LOCAL, args });
     this.#overheadBytes += QUEUED_COMMAND_BYTES + DECODED_ARGUMENT_BYTES * args.length;
@@ -78,7 +78,7 @@ export class CommandQueue implements Iterable<Queued> {
    * must understand it, and a session recognizes a retried transaction by its encoding, even after an
    * upgrade.
    */
-  get #isLong(): boolean {
+  #isLong(): boolean {
     return this.#commands.length > VERSION_3_COMMAND_KEYS_MAX || this.bytes > OLDER_REQUEST_BYTES_MAX;
   }
 

@@ -61,7 +61,7 @@ export class RequestRouter {
   }
 
   /** A read follows pending writes through the log. A repeated one takes the way that it took before. */
-  get #readsInLog(): boolean {
+  #readsInLog(): boolean {
     return this.#parts.replies.writes > 0 || this.#resumable?.isKept === true;
   }
 
@@ -80,7 +80,7 @@ export class RequestRouter {
     // As in Redis, no further request is executed while the client is blocked.
     const mayBlock = waiting !== undefined || plan !== undefined;
     if (mayBlock) this.#awaitOutcome();
-    const asRead = access === 'read' && !this.#readsInLog;
+    const asRead = access === 'read' && !this.#readsInLog();
     // A stale read is answered immediately, which rules out long reads: they take many turns.
     if (asRead && this.#caller.client.readOnly && walk === undefined && !mayBlock) {
       const reply = this.#responder.open(name, 'server');
@@ -250,7 +250,7 @@ export class RequestRouter {
 
   /** Sends a read whose outcome the connection needs. It follows earlier writes through the log. */
   #ask(name: string, { code, args }: QueuedCommand, finish: (outcome: ClientReply) => ClientReply): void {
-    const reply = this.#responder.open(name, this.#readsInLog ? 'write' : 'read');
+    const reply = this.#responder.open(name, this.#readsInLog() ? 'write' : 'read');
     reply.finish = finish;
     if (reply.route === 'read') this.#access.replica.read(code, args, this.#responder, reply.token);
     else this.#write(code, args, reply.token);

@@ -79,9 +79,9 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
     const { bounds, replies } = this.#server.memory;
     if (replies.isWaiting(this)) return true;
     if (this.#readsLater)
-      return this.#isScarce || this.heldBytes + this.#replies.expectedBytes > bounds.unreadBytes;
-    if (this.#isUnread) return true;
-    return this.#replies.heldBytes + this.#replies.expectedBytes > (this.#isScarce ? 0 : bounds.aheadBytes);
+      return this.#isScarce() || this.heldBytes + this.#replies.expectedBytes > bounds.unreadBytes;
+    if (this.#isUnread()) return true;
+    return this.#replies.heldBytes + this.#replies.expectedBytes > (this.#isScarce() ? 0 : bounds.aheadBytes);
   }
 
   /** Whether the client seems to be blocked in writing, while its requests wait for it to read. */
@@ -135,7 +135,11 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
 
   grew(): void {
     // A burst of messages for many subscribers may not fit into memory until the end of the turn.
-    if (this.#replies.isPushNext && this.#isScarce && this.transport.unsentBytes + this.#encoded.bytes === 0)
+    if (
+      this.#replies.isPushNext &&
+      this.#isScarce() &&
+      this.transport.unsentBytes + this.#encoded.bytes === 0
+    )
       this.#write(takeReplies(this.#replies, UNSENT_BYTES_MIN, this.#server, () => false));
     this.account();
   }
@@ -177,30 +181,30 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
     this.#server.memory.replies.remove(this);
   }
 
-  get #isScarce(): boolean {
+  #isScarce(): boolean {
     return this.#server.memory.replies.isScarceFor(this);
   }
 
   /** The bytes that the socket may still buffer. It is negative if the socket holds more. */
-  get #room(): number {
-    const unsentBytes = this.#isScarce ? UNSENT_BYTES_MIN : this.#server.memory.bounds.unsentBytes;
+  #room(): number {
+    const unsentBytes = this.#isScarce() ? UNSENT_BYTES_MIN : this.#server.memory.bounds.unsentBytes;
     return unsentBytes - this.transport.unsentBytes;
   }
 
-  get #isUnread(): boolean {
-    return this.#encoded.bytes >= this.#room;
+  #isUnread(): boolean {
+    return this.#encoded.bytes >= this.#room();
   }
 
   #sendSome(): boolean {
     this.#awaitsRoom = false;
-    while (this.#encoded.bytes > 0 && this.#room > 0) this.#owner.write(this.#encoded.take() as Buffer);
-    if (this.#room <= 0) return this.#encodeAhead();
+    while (this.#encoded.bytes > 0 && this.#room() > 0) this.#owner.write(this.#encoded.take() as Buffer);
+    if (this.#room() <= 0) return this.#encodeAhead();
     const endBytes = this.#server.diagnostics.output.bytes + SENT_BYTES_MAX;
     for (;;) {
-      const room = this.#room;
+      const room = this.#room();
       const text = this.#take(room);
       this.#write(text);
-      if (this.#replies.ready() === undefined || this.#room <= 0) return false;
+      if (this.#replies.ready() === undefined || this.#room() <= 0) return false;
       // A stream returns less text than there is room for when it has worked for long enough in this turn.
       if (text.length < room || this.#server.diagnostics.output.bytes >= endBytes) return true;
     }
@@ -217,7 +221,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
     if (!this.#readsLater || next === undefined) return false;
     const isNeeded =
       this.#replies.length >= OUTSTANDING_REQUESTS_MAX
-        ? this.heldBytes <= bounds.unreadBytes && !this.#isScarce
+        ? this.heldBytes <= bounds.unreadBytes && !this.#isScarce()
         : next.stream?.isReading === true && this.heldBytes < bounds.aheadBytes && bytes < limitBytes / 4;
     if (!isNeeded) return false;
     const text = this.#take(STREAMED_BYTES_MAX);
@@ -252,7 +256,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
 
   #watchReading(): void {
     const rule = this.#readsLater ? TIMEOUTS.unreadReplies : TIMEOUTS.readingPause;
-    this.#waitForReading(this.#isUnread ? rule : undefined);
+    this.#waitForReading(this.#isUnread() ? rule : undefined);
   }
 
   #waitForReading(rule: TimeoutRule | undefined): void {

@@ -46,7 +46,7 @@ export class Authority {
       '-addext',
       'keyUsage=critical,keyCertSign,cRLSign',
       '-keyout',
-      this.#keyFile,
+      this.#keyFile(),
       '-out',
       this.file,
     );
@@ -62,7 +62,7 @@ export class Authority {
     const purposes = usage === '' ? '' : `extendedKeyUsage=${usage}\n`;
     writeFileSync(extensions, `basicConstraints=CA:FALSE\nsubjectAltName=${names}\n${purposes}`);
     this.#openssl('req', ...KEY, '-subj', `/CN=issued ${this.#issued}`, '-keyout', key, '-out', request);
-    const signer = ['-CA', this.file, '-CAkey', this.#keyFile, '-CAcreateserial'];
+    const signer = ['-CA', this.file, '-CAkey', this.#keyFile(), '-CAcreateserial'];
     this.#openssl(
       'x509',
       '-req',
@@ -88,7 +88,7 @@ export class Authority {
     return readFileSync(this.file);
   }
 
-  get #keyFile(): string {
+  #keyFile(): string {
     return path.join(this.directory, 'ca.key');
   }
 

@@ -174,11 +174,11 @@ export class PageHistory {
   reclaim(copiesMax: number, bytesMax = KEPT_PAGE_BYTES_MAX): boolean {
     const oldest = this.#open[0];
     this.#bytesMax = bytesMax;
-    if (this.#bytes > bytesMax && this.#unused === undefined && oldest !== this.#beforeWrite) {
+    if (this.#bytes > bytesMax && this.#unused() === undefined && oldest !== this.#beforeWrite) {
       for (const reader of this.#readers) if (reader.moment === oldest) reader.lose();
     }
     for (let left = copiesMax; left > 0; left -= 1) {
-      const copy = this.#unused;
+      const copy = this.#unused();
       if (copy === undefined) return false;
       this.#bytes -= copy.bytes;
       if (copy.id !== NONE) this.#free(copy);
@@ -195,7 +195,7 @@ export class PageHistory {
     this.#heap.remove(id);
   }
 
-  get #unused(): Copy | undefined {
+  #unused(): Copy | undefined {
     const copy = this.#first;
     return copy !== undefined && !this.#isOpen(copy.moment) ? copy : undefined;
   }

@@ -93,12 +93,12 @@ export class Stream {
   }
 
   get length(): number {
-    return this.#packed?.length ?? this.#entries.length;
+    return this.#packed?.length ?? this.#entries().length;
   }
 
   /** How many entries have a lower id. */
   countBefore(id: StreamId): number {
-    if (this.#packed === undefined) return this.#entries.find(comparison(id)).position;
+    if (this.#packed === undefined) return this.#entries().find(comparison(id)).position;
     // An entry begins with its id.
     const position = this.#packed.findIndex((entry) => entry >= id);
     return position === -1 ? this.#packed.length : position;
@@ -111,7 +111,9 @@ export class Stream {
   }
 
   has(id: StreamId): boolean {
-    return this.#packed?.some((entry) => entry.startsWith(id)) ?? this.#entries.find(comparison(id)).isFound;
+    return (
+      this.#packed?.some((entry) => entry.startsWith(id)) ?? this.#entries().find(comparison(id)).isFound
+    );
   }
 
   entry(id: StreamId): StreamEntry | undefined {
@@ -120,13 +122,13 @@ export class Stream {
 
   at(position: number): StreamEntry | undefined {
     if (position < 0 || position >= this.length) return undefined;
-    return this.#entryOf(this.#packed?.[position] ?? this.#entries.get(position));
+    return this.#entryOf(this.#packed?.[position] ?? this.#entries().get(position));
   }
 
   /** Iterates from a position in the given direction. The stream must not change during the iteration. */
   *from(position: number, direction: 1 | -1): Generator<StreamEntry> {
     if (this.#packed === undefined)
-      for (const entry of this.#entries.from(position, direction)) yield this.#entryOf(entry);
+      for (const entry of this.#entries().from(position, direction)) yield this.#entryOf(entry);
     else
       for (let at = position; at >= 0 && at < this.#packed.length; at += direction)
         yield this.#entryOf(this.#packed[at] as string);
@@ -142,10 +144,10 @@ export class Stream {
   bytesBetween(from: number, to: number): number {
     if (this.#packed !== undefined)
       return this.#packed.slice(from, to).reduce((sum, entry) => sum + entry.length, 0);
-    const { length } = this.#entries;
+    const { length } = this.#entries();
     // Measure either the range or the rest, whichever has fewer entries.
-    if (to - from <= length / 2) return this.#entries.bytesBetween(from, to);
-    const others = this.#entries.bytesBetween(0, from) + this.#entries.bytesBetween(to, length);
+    if (to - from <= length / 2) return this.#entries().bytesBetween(from, to);
+    const others = this.#entries().bytesBetween(0, from) + this.#entries().bytesBetween(to, length);
     return this.#bytes - length * ENTRY_BYTES - others;
   }
 
@@ -162,7 +164,7 @@ export class Stream {
       }
       this.#spread(this.#packed);
     }
-    this.#entries.insert(this.#entries.length, entry);
+    this.#entries().insert(this.#entries().length, entry);
     this.#bytes += bytesOf(entry);
   }
 
@@ -182,7 +184,7 @@ export class Stream {
       return;
     }
     this.#bytes -= this.bytesBetween(from, to) + (to - from) * ENTRY_BYTES;
-    this.#entries.remove(from, to);
+    this.#entries().remove(from, to);
   }
 
   get groupCount(): number {
@@ -211,7 +213,7 @@ export class Stream {
       this.#groupRows = undefined;
     }
     if (this.length === 0 && this.#packed === undefined && this.#groupRows === undefined) {
-      this.#entries.abandon();
+      this.#entries().abandon();
       this.#packed = [];
     }
     const bytes = this.#bytes + (this.#groupRows?.bytes ?? 0);
@@ -221,13 +223,13 @@ export class Stream {
   #value(bytes: number): string {
     const own = this.lastId + this.highestDeletedId + eightBytes(this.added);
     if (this.#packed !== undefined) return packedValue(own + this.#packed.map(withLength).join(''));
-    const { root } = this.#entries;
+    const { root } = this.#entries();
     const rows = this.#groupRows;
     if (rows === undefined) return placesValue({ bytes, roots: [root], own });
     return placesValue({ bytes, roots: [root, rows.sequence.root], own: own + eightBytes(rows.bytes) });
   }
 
-  get #entries(): Sequence {
+  #entries(): Sequence {
     return this.#sequence as Sequence;
   }
 

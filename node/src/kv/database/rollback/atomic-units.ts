@@ -69,12 +69,12 @@ export class AtomicUnits implements AtomicUnitLimits {
     return this.#isInScript;
   }
 
-  get #isInUnit(): boolean {
+  #isInUnit(): boolean {
     return this.#isInScript || this.#transaction !== undefined;
   }
 
   get rollsBackAtLimit(): boolean {
-    return this.#isInUnit && this.#shared.state.rules.rollsBackAtLimit;
+    return this.#isInUnit() && this.#shared.state.rules.rollsBackAtLimit;
   }
 
   get memoryBudgetBytes(): number {
@@ -127,7 +127,7 @@ export class AtomicUnits implements AtomicUnitLimits {
   }
 
   roomBelow(ceiling: Ceiling): number {
-    return this.#isInUnit ? Infinity : this.#quota.roomBelow(ceiling);
+    return this.#isInUnit() ? Infinity : this.#quota.roomBelow(ceiling);
   }
 
   /** Raises the ceiling of the current transaction or script, because it takes jobs from a queue. */
