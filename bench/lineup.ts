@@ -11,13 +11,13 @@ import { otherCheckout, paxoskv, paxoskvWithFewKeys } from './systems/paxoskv.ts
 import { redis } from './systems/redis.ts';
 import { valkey, valkeyAlone } from './systems/valkey.ts';
 
-export type Purpose = 'loads' | 'restart' | 'bullmq';
+export type Purpose = 'loads' | 'restart' | 'queue';
 
-const PEER_SYSTEMS: Readonly<Record<Purpose, Partial<Record<Peer, () => System>>>> = {
-  loads: { etcd, valkey, redis },
-  restart: { redis },
-  // BullMQ never sends `WAITAOF`, so replicas of Valkey would not make its jobs more durable.
-  bullmq: { valkey: valkeyAlone },
+const PEER_SYSTEMS: Readonly<Record<Purpose, Partial<Record<Peer, readonly (() => System)[]>>>> = {
+  loads: { etcd: [etcd], valkey: [valkey], redis: [redis] },
+  // The servers compete for the cores while they load their data, so both systems must have three.
+  restart: { valkey: [valkey] },
+  queue: { valkey: [valkey, valkeyAlone] },
 };
 
 export class Lineup {
@@ -70,8 +70,8 @@ export class Lineup {
       paxoskv(),
       ...(against === undefined ? [] : [otherCheckout(against)]),
       ...(gateway && purpose !== 'restart' ? [paxoskvWithGateway()] : []),
-      ...(besideFewKeys && purpose !== 'bullmq' ? [paxoskvWithFewKeys()] : []),
-      ...peers.flatMap((peer) => PEER_SYSTEMS[purpose][peer]?.() ?? []),
+      ...(besideFewKeys && purpose !== 'queue' ? [paxoskvWithFewKeys()] : []),
+      ...peers.flatMap((peer) => PEER_SYSTEMS[purpose][peer] ?? []).map((create) => create()),
     ];
   }
 

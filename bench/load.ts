@@ -1,4 +1,4 @@
-import { RATE_LIMITER, type RedisCommand, TYPE_READS, TYPE_WRITES } from './redis-commands.ts';
+import { MIXED_WRITES, RATE_LIMITER, type RedisCommand, TYPE_READS, TYPE_WRITES } from './redis-commands.ts';
 
 /**
  * A workload: one operation that is repeated by `clients` connections, each with `pipeline` requests in
@@ -12,6 +12,8 @@ export interface Load {
   readonly pipeline: number;
   /** The default is `VALUE_BYTES`. */
   readonly valueBytes?: number;
+  /** The default is database 0. */
+  readonly database?: number;
   /** Sends all requests to one follower instead of the leader. */
   readonly at?: 'follower';
   /**
@@ -73,6 +75,7 @@ export const LOAD_GROUPS = {
   ]),
   values: [withValues('16B', 16), withValues('4KiB', 4 * 1024), withValues('1MiB', 1024 * 1024)],
   types: [...besidePlain('put', TYPE_WRITES), ...besidePlain('get', TYPE_READS)],
+  mixed: [{ ...load('put', 50, 16), name: 'mixed_c50_p16', command: MIXED_WRITES, database: 1 }],
   scripts: besidePlain('put', [RATE_LIMITER]),
   curve: CURVE_CLIENTS.map((clients) => load('put', clients)),
 } as const satisfies Readonly<Record<string, readonly Load[]>>;
@@ -84,6 +87,7 @@ export const RECORDED_LOADS: readonly Load[] = [
   ...LOAD_GROUPS.put,
   ...LOAD_GROUPS.get,
   ...LOAD_GROUPS.follower,
+  ...LOAD_GROUPS.mixed,
   ...LOAD_GROUPS.values.filter(({ name }) => name === 'put_c50_1MiB'),
   ...[...LOAD_GROUPS.types, ...LOAD_GROUPS.scripts].filter(({ command }) =>
     RECORDED_COMMANDS.includes(command?.name ?? ''),

@@ -5,10 +5,10 @@
 import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { optionsOrExit } from '../node/lib/cli/command-line.ts';
-import { BULLMQ_LOADS, bullmqVersion, measureBullmq } from './bullmq.ts';
 import { drawCurves } from './curve-chart.ts';
 import { curvesOf } from './curves.ts';
 import { describeGateway } from './gateway-report.ts';
+import { measureJobRates, queueLoads } from './job-rates.ts';
 import { Lineup } from './lineup.ts';
 import { LOAD_GROUPS } from './load.ts';
 import { RECORDED_FILE, regenerateDocuments } from './manual/files.ts';
@@ -17,6 +17,7 @@ import { parseBenchOptions } from './options.ts';
 import { measureOutages, type Outage, type OutageTimes } from './outage.ts';
 import { describeScenarios } from './overload/scenario-report.ts';
 import { measureScenarios, type ScenarioFigures } from './overload/scenarios.ts';
+import { QUEUE_PROGRAMS } from './queues.ts';
 import { ratiosOf } from './ratios.ts';
 import { describeResults, plain, resultsRecord } from './report.ts';
 
@@ -57,16 +58,25 @@ async function measureAll(): Promise<Figures> {
       // Failovers come first, because the loads change the stored data.
       figures.outageTimes = await measureOutages(systems, failovers, rounds, progress);
       figures.measurements = await measure(systems, loads, keys, rounds, runSeconds, progress);
-      figures.scenarioFigures = await measureScenarios(systems, scenarios, rounds, scenarioSeconds, progress);
+      // The scenarios write to all servers of a system, which the replicas of Valkey refuse.
+      const writable = systems.filter(({ name }) => name !== 'valkey');
+      figures.scenarioFigures = await measureScenarios(
+        writable,
+        scenarios,
+        rounds,
+        scenarioSeconds,
+        progress,
+      );
     });
   }
-  if (options.bullmq) {
-    const jobRates = await measureBullmq(
-      (work) => lineup.with('bullmq', 0, work),
+  for (const queue of options.queues) {
+    const jobRates = await measureJobRates(
+      queue,
+      (work) => lineup.with('queue', 0, work),
       options.jobs,
       rounds,
       progress,
-    ).catch(withoutResults('bullmq'));
+    ).catch(withoutResults(queue));
     figures.measurements = new Map([...figures.measurements, ...jobRates]);
   }
   const restarts: Outage[] = outages.filter((outage) => outage === 'restart');
@@ -91,9 +101,10 @@ function withoutResults(name: string): (error: unknown) => never[] {
 async function report({ measurements, outageTimes, scenarioFigures }: Figures): Promise<void> {
   const { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds } = options;
   const { settings } = lineup;
-  const loads = [...options.loads, ...(options.bullmq ? BULLMQ_LOADS : [])];
+  const loads = [...options.loads, ...options.queues.flatMap(queueLoads)];
   const ratios = ratiosOf(measurements, loads, outageTimes);
-  const versions = { ...lineup.versions, bullmq: options.bullmq ? await bullmqVersion() : undefined };
+  const versions = { ...lineup.versions };
+  for (const queue of options.queues) versions[queue] = await QUEUE_PROGRAMS[queue].version();
   const setting = { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds, settings, versions };
   const record = {
     ...resultsRecord(measurements, ratios, setting, outageTimes),

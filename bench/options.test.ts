@@ -19,7 +19,7 @@ test('parseBenchOptions() measures writes, reads, BullMQ and a restart by defaul
   const { put, get, follower, values } = LOAD_GROUPS;
   assert.deepEqual(options.loads, [...put, ...get, ...follower, values[2]]);
   assert.deepEqual([options.outages, options.rounds, options.runSeconds], [['restart'], 3, 4]);
-  assert.deepEqual([options.bullmq, options.jobs, options.restartKeys], [true, 8_000, 1_000_000]);
+  assert.deepEqual([options.queues, options.jobs, options.restartKeys], [['bullmq'], 8_000, 1_000_000]);
   assert.deepEqual(
     [options.peers, options.against, options.record],
     [['etcd', 'valkey', 'redis'], undefined, false],
@@ -37,7 +37,10 @@ test('parseBenchOptions() supports --quick', () => {
 test('parseBenchOptions() measures a fixed set of loads with --record', () => {
   const options = parsed('--record');
   assert.deepEqual(options.loads, RECORDED_LOADS);
-  assert.deepEqual([options.record, options.bullmq, options.outages], [true, true, ['restart', 'failover']]);
+  assert.deepEqual(
+    [options.record, options.queues, options.outages],
+    [true, ['bullmq', 'sidekiq'], ['restart', 'failover']],
+  );
   assert.deepEqual([options.rounds, options.runSeconds], [3, 1.5]);
   assert.throws(() => parsed('--record', '--only', 'put'), /--only cannot be combined with --record/);
   assert.throws(() => parsed('--record', '--quick'), /--record measures a fixed set of loads/);

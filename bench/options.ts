@@ -7,6 +7,7 @@ import { type Environment, refuseOptionsOfNpm } from '../node/lib/cli/npm-option
 import { KEYS, type Load, LOAD_GROUPS, QUICK_LOADS, RECORDED_LOADS } from './load.ts';
 import { type Outage, OUTAGES } from './outage.ts';
 import { type Scenario, SCENARIOS } from './overload/scenarios.ts';
+import { type Queue, QUEUES } from './queues.ts';
 import { SUPERVISOR_FILE } from './systems/paxoskv.ts';
 
 const PEERS = ['etcd', 'valkey', 'redis'] as const;
@@ -19,8 +20,8 @@ export interface BenchOptions {
   readonly scenarios: readonly Scenario[];
   /** How long each load of a scenario lasts. */
   readonly scenarioSeconds: number;
-  readonly bullmq: boolean;
-  /** The number of jobs in one run of BullMQ. */
+  readonly queues: readonly Queue[];
+  /** The number of jobs in one run of a queue. */
   readonly jobs: number;
   /** The absolute path of another checkout of PaxosKV. */
   readonly against: string | undefined;
@@ -57,7 +58,7 @@ const ROUNDS_MAX = 100;
 /** The largest key range that redis-benchmark supports. */
 const KEYS_MAX = 1_000_000_000;
 
-type Group = keyof typeof LOAD_GROUPS | Outage | Scenario | 'bullmq';
+type Group = keyof typeof LOAD_GROUPS | Outage | Scenario | Queue;
 
 const GROUPS: Readonly<Record<Group, string>> = {
   put: 'writes: 1, 50 and 1,000 clients, and 50 with pipelines of 16',
@@ -66,9 +67,11 @@ const GROUPS: Readonly<Record<Group, string>> = {
   connections: '5,000 connections compared with 50',
   values: 'writes of 16 B, 4 KiB and 1 MiB, 50 clients',
   types: 'HSET, LPUSH, SADD, ZADD and XADD compared with SET; HGET, LRANGE and ZRANGE with GET',
+  mixed: 'pipelines of different writes with TTLs, in database 1; needs valkey-benchmark',
   scripts: 'EVALSHA of a rate limiter with five calls',
   curve: 'writes from 1 to 1,000 clients: latency against throughput, as an SVG in data/ (5 minutes)',
-  bullmq: 'BullMQ jobs compared with one Valkey: the first and the fourth run on a new cluster',
+  bullmq: 'BullMQ jobs compared with one and three Valkeys: the first and the fourth run on new servers',
+  sidekiq: 'the same for Sidekiq',
   restart: 'all servers restart with a million keys: time until a write is acknowledged',
   failover: 'the leader is killed: time until a write is acknowledged',
   overload: 'one, two and ten times the capacity: goodput, errors, elections and memory (5 minutes)',
@@ -79,7 +82,7 @@ const DEFAULT_ONLY = 'put,get,follower,put_c50_1MiB,bullmq,restart';
 const SHORTCUTS = {
   quick: QUICK_LOADS.map(({ name }) => name),
   types: ['types'],
-  record: [...RECORDED_LOADS.map(({ name }) => name), 'bullmq', ...OUTAGES],
+  record: [...RECORDED_LOADS.map(({ name }) => name), ...QUEUES, ...OUTAGES],
 };
 
 const ABOUT = `Compares PaxosKV with etcd, Valkey and redis-server: npm run bench -- [options]
@@ -123,7 +126,7 @@ const SPECS: readonly OptionSpec[] = [
     help: 'number of stored keys; without --peers, PaxosKV with 1,000 keys is also measured',
     fallback: String(KEYS),
   },
-  { name: 'jobs', value: 'N', help: 'jobs in one run of BullMQ', fallback: '8000' },
+  { name: 'jobs', value: 'N', help: 'jobs in one run of a queue', fallback: '8000' },
   {
     name: 'record',
     help: "measure the manual's loads, save bench/results/recorded.json and update the manual",
@@ -161,7 +164,7 @@ export function parseBenchOptions(
     outages: OUTAGES.filter((outage) => names.includes(outage)),
     scenarios: SCENARIOS.filter((scenario) => names.includes(scenario)),
     scenarioSeconds: line.has('seconds') ? runSeconds : SCENARIO_SECONDS,
-    bullmq: names.includes('bullmq'),
+    queues: QUEUES.filter((queue) => names.includes(queue)),
     jobs: line.integer('jobs', 1, JOBS_MAX),
     against: checkoutOf(line.text('against'), environment),
     gateway: line.has('gateway'),

@@ -1,9 +1,13 @@
 /** Drives a server that speaks RESP with Redis's own load generator. */
+import path from 'node:path';
 import { type Load, VALUE_BYTES } from './load.ts';
 import { runTool } from './processes.ts';
 import type { LoadResult } from './system.ts';
 
 export const REDIS_BENCHMARK = 'redis-benchmark';
+/** The tests take the server from the same variable. Its load generator is installed beside it. */
+export const VALKEY_SERVER = process.env['PAXOSKV_TEST_VALKEY'] || 'valkey-server';
+export const VALKEY_BENCHMARK = path.join(path.dirname(VALKEY_SERVER), 'valkey-benchmark');
 
 export async function runRedisBenchmark(
   port: number,
@@ -11,13 +15,16 @@ export async function runRedisBenchmark(
   operations: number,
   keys: number,
 ): Promise<LoadResult> {
-  const values = { '-n': operations, '-P': load.pipeline, '--precision': 3 };
+  const sequenceLength = load.command?.sequenceLength ?? 1;
+  // Only Valkey's successor of the generator can send a sequence of commands.
+  const program = sequenceLength === 1 ? REDIS_BENCHMARK : VALKEY_BENCHMARK;
+  const values = { '-n': operations, '-P': load.pipeline / sequenceLength, '--precision': 3 };
   const command = load.command?.words('x'.repeat(VALUE_BYTES)) ?? [
     '-t',
     load.operation === 'put' ? 'set' : 'get',
   ];
   return parseRedisBenchmark(
-    await runTool(REDIS_BENCHMARK, [...generatorOptions(port, load, keys, values), ...command]),
+    await runTool(program, [...generatorOptions(port, load, keys, values), ...command]),
   );
 }
 
@@ -33,6 +40,7 @@ export function generatorOptions(
     '-d': load.valueBytes ?? VALUE_BYTES,
     '-r': keys,
     '-c': load.clients,
+    '--dbnum': load.database ?? 0,
     ...more,
   };
   return ['--csv', ...Object.entries(values).flat().map(String)];

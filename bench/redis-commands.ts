@@ -10,6 +10,8 @@ type Words = (value: string) => readonly string[];
 export interface RedisCommand {
   readonly name: string;
   readonly words: Words;
+  /** The number of commands in `words`, if there are several. Semicolons separate them. */
+  readonly sequenceLength?: number;
   /**
    * A command that creates the data to read before the first run. It is sent `timesPerKey` times for each
    * key, but at least a few hundred times.
@@ -31,6 +33,22 @@ export const TYPE_WRITES: readonly RedisCommand[] = [
   { name: 'zadd', words: zadd },
   { name: 'xadd', words: (value) => ['XADD', 'stream', '*', 'field', value] },
 ];
+
+/** What a web application writes for one request: a cached page, a counter and a session. */
+export const MIXED_WRITES: RedisCommand = {
+  name: 'mixed',
+  sequenceLength: 4,
+  words: (value) =>
+    [
+      `SET page:${RANDOM} ${value} EX 3600`,
+      `INCR views:${RANDOM}`,
+      // Both commands get the same random number.
+      `HSET session:__rand_1st__ page ${RANDOM}`,
+      'EXPIRE session:__rand_1st__ 3600',
+    ]
+      .join(' ; ')
+      .split(' '),
+};
 
 export const TYPE_READS: readonly RedisCommand[] = [
   // Three random writes per field create 95% of the fields.

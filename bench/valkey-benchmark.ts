@@ -4,7 +4,7 @@
  */
 import type { Load } from './load.ts';
 import { runTool } from './processes.ts';
-import { generatorOptions, parseRedisBenchmark } from './redis-benchmark.ts';
+import { generatorOptions, parseRedisBenchmark, VALKEY_BENCHMARK } from './redis-benchmark.ts';
 import type { LoadResult } from './system.ts';
 
 /** The primary and one replica have synced the write, which is a majority of three. There is no timeout. */
@@ -15,15 +15,15 @@ const WAIT_FOR_MAJORITY = ['WAITAOF', '1', '1', '0'];
  * the generator takes the time of the first reply of a pipeline.
  */
 export async function runAwaitedWrites(
-  program: string,
   port: number,
   load: Load,
   seconds: number,
   keys: number,
 ): Promise<LoadResult> {
   const write = load.command?.words('__data__') ?? ['SET', 'key:__rand_int__', '__data__'];
-  const sequence = [String(load.pipeline), ...write, ';', ...WAIT_FOR_MAJORITY];
+  const length = load.pipeline / (load.command?.sequenceLength ?? 1);
+  const sequence = [...Array.from({ length }, () => [...write, ';']).flat(), ...WAIT_FOR_MAJORITY];
   const args = [...generatorOptions(port, load, keys, { '--duration': seconds }), '--', ...sequence];
-  const commandsPerSecond = parseRedisBenchmark(await runTool(program, args)).operationsPerSecond;
+  const commandsPerSecond = parseRedisBenchmark(await runTool(VALKEY_BENCHMARK, args)).operationsPerSecond;
   return { operationsPerSecond: (commandsPerSecond * load.pipeline) / (load.pipeline + 1) };
 }

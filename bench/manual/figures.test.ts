@@ -50,7 +50,7 @@ test('a table has the medians and their ratio, and only the rows and columns tha
 
 test('a part is empty if the run lacks its figures', () => {
   const empty = Object.entries(performanceParts(RUN)).flatMap(([name, text]) => (text === '' ? [name] : []));
-  assert.deepEqual(empty, ['cpu', 'commands', 'bullmq', 'restart']);
+  assert.deepEqual(empty, ['cpu', 'commands', 'queues', 'restart']);
 });
 
 test('every load that --record measures appears in a table', () => {
@@ -81,8 +81,8 @@ test('the chart has the points of the tables, and omits the other checkout', () 
 
 test('the README gives the rate of BullMQ as a share of that on Valkey', () => {
   const measurements = {
-    bullmq_cold: { paxoskv: rounds(100), valkey_alone: rounds(1_000) },
-    bullmq_warm: { paxoskv: rounds(500), valkey_alone: rounds(2_000) },
+    bullmq_cold: { paxoskv: rounds(100), valkey: rounds(1_000) },
+    bullmq_warm: { paxoskv: rounds(500), valkey: rounds(2_000) },
   };
   assert.match(readmeParts({ ...RUN, measurements })['bullmq'] ?? '', /\s10%[^]*\s25%/);
   assert.equal(readmeParts(RUN)['bullmq'], '');

@@ -27,6 +27,7 @@ const WRITES = {
   put_c50: 'Writes, 50 clients',
   put_c1000: 'Writes, 1,000 clients',
   put_c50_p16: 'Writes, 50 clients, pipelines of 16',
+  mixed_c50_p16: 'Mixed writes with TTLs, 50 clients, pipelines of 16',
   put_c50_1MiB: 'Writes of 1 MiB, 50 clients',
 };
 const READS = {
@@ -41,6 +42,12 @@ const COMMANDS = {
   hget_c50: '`HGET`',
   zadd_c50: '`ZADD`',
   evalsha_c50: '`EVALSHA` of a rate limiter that calls five commands',
+};
+const JOBS = {
+  bullmq_cold: 'BullMQ, first run on new servers',
+  bullmq_warm: 'BullMQ, fourth run',
+  sidekiq_cold: 'Sidekiq, first run on new servers',
+  sidekiq_warm: 'Sidekiq, fourth run',
 };
 
 /** The generated parts of README.md, by the name in their markers. */
@@ -59,13 +66,13 @@ export function readmeParts(run: RecordedRun): Record<string, string> {
 function bullmqComparison(run: RecordedRun): string {
   const [cold, warm] = ['bullmq_cold', 'bullmq_warm'].map((load) => {
     const ours = median(run, load, 'paxoskv', 'operationsPerSecond');
-    const theirs = median(run, load, 'valkey_alone', 'operationsPerSecond');
+    const theirs = median(run, load, 'valkey', 'operationsPerSecond');
     return ours === undefined || !theirs ? undefined : Math.round((100 * ours) / theirs);
   });
   if (cold === undefined || warm === undefined) return '';
   return wordWrap(
-    `Scripts cost more, because every replica executes them. BullMQ reaches ${cold}% of its rate on a single ` +
-      `Valkey when the servers have just started, and ${warm}% once they have warmed up.`,
+    `Scripts cost more, because every replica executes them. BullMQ reaches ${cold}% of its rate on three ` +
+      `Valkeys when the servers have just started, and ${warm}% once they have warmed up.`,
     PAGE_COLUMNS,
   );
 }
@@ -93,13 +100,9 @@ export function performanceParts(run: RecordedRun): Record<string, string> {
       columnsOf(run, ['paxoskv', 'etcd', 'valkey'], ['leaderCpuUsPerOperation', 'cpuUsPerOperation']),
     ),
     commands: commands === '' ? '' : `## Types and scripts\n\n${introduced(commandsSetting, commands)}`,
-    bullmq: introduced(
+    queues: introduced(
       `Each run adds ${count(run.jobs)} jobs in batches, and one worker processes several jobs at a time:`,
-      markdownTable(
-        'Jobs per second',
-        { bullmq_cold: 'First run on new servers', bullmq_warm: 'Fourth run' },
-        rates(['paxoskv', 'valkey_alone']),
-      ),
+      markdownTable('Jobs per second', JOBS, rates(['paxoskv', 'valkey', 'valkey_alone'])),
     ),
     failover: outageTable(run, 'failover', "The leader's process is killed"),
     restart: outageTable(run, 'restart', `All servers restart with ${count(run.restartKeys)} keys`),
@@ -152,7 +155,7 @@ function ratioColumn(run: RecordedRun, other: ShownSystem): Column<string> {
 }
 
 function outageTable(run: RecordedRun, outage: Outage, label: string): string {
-  const columns = (['paxoskv', 'etcd', 'redis'] as const).map((system) => ({
+  const columns = (['paxoskv', 'etcd', 'valkey'] as const).map((system) => ({
     title: TITLES[system],
     cell() {
       const milliseconds = medianOf(run.outagesMs[outage]?.[system] ?? []);
@@ -170,6 +173,7 @@ function method({ machine, versions = {}, keys, rounds, runSeconds }: RecordedRu
     Valkey: versions.valkey,
     Redis: versions.redis,
     BullMQ: versions.bullmq,
+    Sidekiq: versions.sidekiq,
   }).flatMap(([name, version]) => (version === undefined ? [] : [`${name} ${version}`]));
   const gigabytes = Math.round(machine.memoryBytes / 1e9);
   return [

@@ -1,6 +1,7 @@
 /** The run from which the manual's figures are generated. */
 import type { Measurement, Measurements } from '../measure.ts';
 import type { Outage } from '../outage.ts';
+import type { Queue } from '../queues.ts';
 import type { SystemName } from '../system.ts';
 
 type BySystem<T> = Readonly<Partial<Record<SystemName, readonly T[]>>>;
@@ -13,7 +14,7 @@ export interface RecordedRun {
     readonly memoryBytes: number;
     readonly node: string;
   };
-  readonly versions?: Readonly<Partial<Record<SystemName | 'bullmq', string>>>;
+  readonly versions?: Readonly<Partial<Record<SystemName | Queue, string>>>;
   readonly keys: number;
   readonly restartKeys: number;
   readonly jobs: number;

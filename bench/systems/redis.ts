@@ -1,6 +1,5 @@
 /** One unreplicated server of Redis, or of a program with the same options. */
 import { fill } from '../fill.ts';
-import { untilWritten } from '../outage.ts';
 import { REDIS_BENCHMARK, runRedisBenchmark } from '../redis-benchmark.ts';
 import type { System } from '../system.ts';
 import { programVersion } from '../versions.ts';
@@ -21,10 +20,6 @@ export function redis(program = 'redis-server'): System {
     pids: () => server.pids(),
     run: (load, operations, keys) => runRedisBenchmark(server.port, load, operations, keys),
     redisPorts: async () => [server.port],
-    async restart() {
-      await server.restart();
-      return await untilWritten(() => fill(server.port, 1));
-    },
     stop: () => server.stop(),
   };
 }

@@ -26,8 +26,6 @@ export class SyncedServer {
       '--appendonly': 'yes',
       '--appendfsync': 'always',
       '--save': '',
-      // A rewrite in the middle of a run would distort the measurement.
-      '--auto-aof-rewrite-percentage': 0,
       ...settings,
     };
     this.#args = Object.entries(values).flat().map(String);
@@ -38,9 +36,8 @@ export class SyncedServer {
     });
   }
 
-  /** Resolves when the new process has been created, which is before it accepts commands. */
-  async restart(): Promise<void> {
-    await this.stop();
+  /** Starts a stopped server with its data. It does not wait until the server accepts commands. */
+  startAgain(): void {
     this.#process = new ServerProcess(this.#program, this.#args);
   }
 

@@ -1,43 +1,50 @@
 /** Valkey, alone or with three synced copies of the data. */
 import path from 'node:path';
 import { fill } from '../fill.ts';
+import { untilWritten } from '../outage.ts';
 import { until } from '../processes.ts';
-import { REDIS_BENCHMARK, runRedisBenchmark } from '../redis-benchmark.ts';
+import { REDIS_BENCHMARK, runRedisBenchmark, VALKEY_BENCHMARK, VALKEY_SERVER } from '../redis-benchmark.ts';
 import type { System } from '../system.ts';
 import { runAwaitedWrites } from '../valkey-benchmark.ts';
 import { programVersion } from '../versions.ts';
 import { redis } from './redis.ts';
 import { REDIS_CLI, SyncedServer } from './synced-server.ts';
 
-/** The tests take the server from the same variable. Its load generator is installed beside it. */
-const SERVER = process.env['PAXOSKV_TEST_VALKEY'] || 'valkey-server';
-const GENERATOR = path.join(path.dirname(SERVER), 'valkey-benchmark');
-
 export function valkeyAlone(): System {
-  return { ...redis(SERVER), name: 'valkey_alone', setting: 'one valkey-server, appendfsync always' };
+  return { ...redis(VALKEY_SERVER), name: 'valkey_alone', setting: 'one valkey-server, appendfsync always' };
 }
 
 export function valkey(): System {
-  const primary = new SyncedServer(SERVER);
-  const replicas = [new SyncedServer(SERVER), new SyncedServer(SERVER)] as const;
+  const primary = new SyncedServer(VALKEY_SERVER);
+  const replicas = [new SyncedServer(VALKEY_SERVER), new SyncedServer(VALKEY_SERVER)] as const;
   const servers = [primary, ...replicas];
+  const untilReplicated = (): Promise<true> =>
+    until('both replicas of Valkey are online', async () => {
+      const online = (await primary.ask('INFO', 'replication')).match(/state=online/g);
+      const states = await Promise.all(replicas.map((replica) => replica.ask('INFO', 'persistence')));
+      // A replica has no complete file until the rewrite that follows its synchronization has ended.
+      const isBusy = /^(?:loading|aof_rewrite_in_progress|aof_rewrite_scheduled):1/m.test(states.join('\n'));
+      return online?.length === replicas.length && !isBusy ? true : undefined;
+    });
+  const stop = async (): Promise<void> => {
+    // A primary that stops first waits for its replicas.
+    await Promise.all(replicas.map((replica) => replica.stop()));
+    await primary.stop();
+  };
   return {
     name: 'valkey',
-    needs: [SERVER, GENERATOR, REDIS_CLI, REDIS_BENCHMARK],
+    needs: [VALKEY_SERVER, VALKEY_BENCHMARK, REDIS_CLI, REDIS_BENCHMARK],
     setting:
       'a primary and two replicas, appendfsync always, WAITAOF 1 1 after writes; reads are not linearizable',
     hasFollowers: true,
-    version: () => programVersion(SERVER),
+    version: () => programVersion(VALKEY_SERVER),
     async start(directory, keys) {
       await primary.start(path.join(directory, 'primary'), { '--repl-diskless-sync-delay': 0 });
       for (const [index, replica] of replicas.entries()) {
         const settings = { '--replicaof': `127.0.0.1 ${primary.port}` };
         await replica.start(path.join(directory, `replica-${index}`), settings);
       }
-      await until('both replicas of Valkey are online', async () => {
-        const online = (await primary.ask('INFO', 'replication')).match(/state=online/g);
-        return online?.length === replicas.length ? true : undefined;
-      });
+      await untilReplicated();
       await fill(primary.port, keys);
     },
     pids: () => servers.flatMap((server) => server.pids()),
@@ -45,11 +52,15 @@ export function valkey(): System {
       const { port } = load.at === 'follower' ? replicas[0] : primary;
       return runRedisBenchmark(port, load, operations, keys);
     },
-    writeFor: (load, seconds, keys) => runAwaitedWrites(GENERATOR, primary.port, load, seconds, keys),
-    async stop() {
-      // A primary that stops first waits for its replicas.
-      await Promise.all(replicas.map((replica) => replica.stop()));
-      await primary.stop();
+    writeFor: (load, seconds, keys) => runAwaitedWrites(primary.port, load, seconds, keys),
+    redisPorts: async () => servers.map(({ port }) => port),
+    async restart() {
+      await stop();
+      for (const server of servers) server.startAgain();
+      const milliseconds = await untilWritten(() => fill(primary.port, 1));
+      await untilReplicated();
+      return milliseconds;
     },
+    stop,
   };
 }
