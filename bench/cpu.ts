@@ -1,5 +1,5 @@
 /** Reads the CPU time of processes from /proc. It is unknown on systems other than Linux. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 
 /** Linux reports in hundredths of a second on every architecture that Node.js runs on. */
@@ -9,7 +9,10 @@ const QUIET_SAMPLES_MAX = 50;
 /** Idle servers use a tick now and then. */
 const QUIET_SECONDS_MAX = 1.5 / TICKS_PER_SECOND;
 
-/** The total seconds in user and system mode of all threads of the given processes. */
+/**
+ * The total seconds in user and system mode of all threads of the given processes, and of their children that
+ * have exited.
+ */
 export function cpuSeconds(pids: readonly number[]): number | undefined {
   if (process.platform !== 'linux') return undefined;
   let ticks = 0;
@@ -18,19 +21,25 @@ export function cpuSeconds(pids: readonly number[]): number | undefined {
 }
 
 /**
- * Waits a few seconds at most until the processes are idle. Followers and snapshots that are behind would
- * otherwise take the processors from the system whose turn is next.
+ * Waits a few seconds at most until the processes are idle. Followers, snapshots and rewrites of
+ * append-only files would otherwise take the processors from the system whose turn is next.
  */
 export async function untilQuiet(pids: readonly number[]): Promise<void> {
   for (let sample = 0; sample < QUIET_SAMPLES_MAX; sample += 1) {
     const before = cpuSeconds(pids) ?? 0;
     await pause(QUIET_SAMPLE_MS);
-    if ((cpuSeconds(pids) ?? 0) - before < QUIET_SECONDS_MAX) return;
+    if ((cpuSeconds(pids) ?? 0) - before < QUIET_SECONDS_MAX && !pids.some(hasChild)) return;
   }
 }
 
-/** Adds fields 14 and 15. The second field is a name in parentheses that may contain any character. */
+/** Redis and Valkey rewrite their files in a child process. Not every kernel lists children. */
+function hasChild(pid: number): boolean {
+  const file = `/proc/${pid}/task/${pid}/children`;
+  return existsSync(file) && readFileSync(file, 'latin1') !== '';
+}
+
+/** Adds fields 14 to 17. The second field is a name in parentheses that may contain any character. */
 export function ticksOf(stat: string): number {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return Number(fields[11]) + Number(fields[12]);
+  return fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
 }

@@ -12,7 +12,7 @@ import type { System, SystemName } from './system.ts';
 import { redis } from './systems/redis.ts';
 
 test('ticksOf() adds user and system time behind a name with spaces and parentheses', () => {
-  assert.equal(ticksOf('42 (a (b) c) S 1 42 42 0 -1 4194304 100 0 0 0 250 50 0 0 20 0 11 0'), 300);
+  assert.equal(ticksOf('42 (a (b) c) S 1 42 42 0 -1 4194304 100 0 0 0 250 50 7 2 20 0 11 0'), 309);
 });
 
 test('cpuSeconds() sees the work of a process', { skip: process.platform !== 'linux' }, () => {
