@@ -11,8 +11,10 @@ import { SLOW_FILES } from './test-order.ts';
 const FOLDERS: readonly string[] = [
   'node/src/codec/',
   'node/src/flow/',
+  'node/src/kv/collections/',
   'node/src/kv/commands/',
   'node/src/kv/database/',
+  'node/src/kv/work/',
   'node/src/kv/',
   'node/src/lua/',
   'node/src/paxos/',
