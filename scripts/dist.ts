@@ -2,7 +2,7 @@
  * Builds `dist`, which an installed package runs, because Node.js does not strip types under `node_modules`.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { javaScriptOf } from './strip-types.ts';
 
@@ -35,8 +35,8 @@ export function writeDist(): void {
     path.join(DIST, 'client'),
   ];
   execFileSync('tsc', ['--project', path.join(SOURCES, 'client'), ...declarations], { stdio: 'inherit' });
-  cpSync(path.join(SOURCES, 'console'), path.join(DIST, 'console'), {
-    recursive: true,
-    filter: (file) => path.basename(file) !== 'tsconfig.json',
+  // The bundles replace the entry modules of the servers. The other programs still import single modules.
+  execFileSync(process.execPath, [path.join(import.meta.dirname, 'build-servers.ts'), DIST], {
+    stdio: 'inherit',
   });
 }

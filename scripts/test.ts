@@ -13,6 +13,7 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { run } from 'node:test';
 import { dot, junit, spec, tap } from 'node:test/reporters';
+import { bundledFile } from '../node/bin/program-file.mjs';
 import { shareCompileCache } from './compile-cache.ts';
 import { hasOwnScript, startsClusters, testFiles } from './test-files.ts';
 import { grouped } from './test-groups.ts';
@@ -72,6 +73,8 @@ if (reporter === undefined) {
 
 process.chdir(root);
 shareCompileCache();
+// Otherwise each of the first test files would build the replica.
+if (files.some(startsClusters)) bundledFile('src/main');
 // `node --test` would sort the files by name.
 const events = run({
   files: filters.length === 0 ? grouped(slowestFirst(files)) : slowestFirst(files),

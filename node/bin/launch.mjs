@@ -2,9 +2,12 @@
  * Starts a program with this Node.js if it is new enough, and otherwise with a newer one. This folder is
  * plain JavaScript without dependencies, for whatever Node.js the machine has.
  */
-import { existsSync } from 'node:fs';
 import module from 'node:module';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { bundledFile, programFile } from './program-file.mjs';
+
+const { existsSync } = module.createRequire(import.meta.url)('node:fs');
 
 /** As `config.oldestNode` in package.json says. */
 const [MAJOR, MINOR] = [24, 12];
@@ -15,14 +18,11 @@ const EXIT_USAGE = 2;
  * @param {string} program its file below `node`, without the extension
  * @param {object} [options]
  * @param {() => void} [options.prepare] runs first, once the version of Node.js is known to be new enough
+ * @param {boolean} [options.isBundled] whether `scripts/build-servers.ts` builds the program
  * @param {boolean} [options.endsWithNpm] whether the program ends when the npm that started it is gone
  */
-export async function launch(name, program, { prepare, endsWithNpm = false } = {}) {
-  // Checkouts have the sources, images and installed packages have `dist`.
-  const file = [`../${program}.ts`, `../../dist/${program}.js`]
-    .map((each) => new URL(each, import.meta.url))
-    .find((each) => existsSync(each));
-  if (file === undefined) {
+export async function launch(name, program, { prepare, isBundled = false, endsWithNpm = false } = {}) {
+  if (!existsSync(programFile(program))) {
     fail(
       name,
       'this installation was not built, because npm was not allowed to run its scripts',
@@ -36,7 +36,7 @@ export async function launch(name, program, { prepare, endsWithNpm = false } = {
   prepare?.();
   if (process.env.PAXOSKV_LAUNCHER_PID !== undefined) (await import('./relay.mjs')).endWithLauncher();
   enableCompileCache();
-  await import(file.href);
+  await import(pathToFileURL(isBundled ? bundledFile(program) : programFile(program)).href);
   // Otherwise Node.js would write the cache at exit, which never happens if the replica is killed.
   module.flushCompileCache();
 }

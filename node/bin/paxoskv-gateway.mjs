@@ -10,4 +10,7 @@ const FLAGS = [
   '--heap-growing-percent=20',
 ];
 
-await launch('paxoskv-gateway', 'gateway/main', { prepare: () => applyRuntimeSettings(FLAGS) });
+await launch('paxoskv-gateway', 'gateway/main', {
+  isBundled: true,
+  prepare: () => applyRuntimeSettings(FLAGS),
+});

@@ -3,4 +3,4 @@
 import { launch } from './launch.mjs';
 import { applyRuntimeSettings } from './replica-runtime.mjs';
 
-await launch('paxoskv-replica', 'src/main', { prepare: applyRuntimeSettings });
+await launch('paxoskv-replica', 'src/main', { isBundled: true, prepare: applyRuntimeSettings });

@@ -2,8 +2,8 @@
  * The settings of Node.js and of the C library with which a replica stays within its memory budget. Both read
  * them only when the process starts, so the launchers have to make them. A setting of the user is kept.
  */
-import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { bundledFile } from './program-file.mjs';
 
 const MIB = 1024 * 1024;
 
@@ -29,14 +29,11 @@ export function applyRuntimeSettings(ownFlags = []) {
 
 /**
  * The module is loaded late, because this file is also imported by a Node.js that is too old for it.
- * Checkouts have the sources, while images and installed packages have `dist`.
  *
  * @returns {number}
  */
 function systemLimitBytes() {
-  const source = '../lib/memory-limit.ts';
-  const file = existsSync(new URL(source, import.meta.url)) ? source : '../../dist/lib/memory-limit.js';
-  return createRequire(import.meta.url)(file).memoryLimitBytes();
+  return createRequire(import.meta.url)(bundledFile('lib/memory-limit')).memoryLimitBytes();
 }
 
 /**

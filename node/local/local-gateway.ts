@@ -1,9 +1,7 @@
 /** The gateway that `npm start -- --gateway-port PORT` runs in front of its cluster. */
-import path from 'node:path';
+import { bundledFile } from '../../node/bin/program-file.mjs';
 import type { Addresses } from '../src/paxos/configuration.ts';
 import type { TlsSettings } from '../src/tls/tls.ts';
-
-const GATEWAY_PROGRAM = path.join(import.meta.dirname, '../gateway/main.ts');
 
 /** Returns the arguments of Node.js. The gateway uses the certificate of the replicas on both sides. */
 export function gatewayCommand(
@@ -23,7 +21,7 @@ export function gatewayCommand(
     'cluster-key-file': tls?.key,
   };
   return [
-    GATEWAY_PROGRAM,
+    bundledFile('gateway/main'),
     ...Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}=${value}`])),
     ...(tls?.allowsPlaintext === true ? ['--tls-allow-plaintext'] : []),
     '--exit-with-parent',

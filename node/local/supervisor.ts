@@ -1,6 +1,8 @@
 /** Starts and stops the replicas of a cluster on this machine, one process each. */
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
+// This path is also right from `dist/local`.
+import { bundledFile } from '../../node/bin/program-file.mjs';
 import { credentialArguments, type CredentialFiles } from '../src/process/options/credential-options.ts';
 import { sentinelArguments, type SentinelChoice } from '../src/process/options/sentinel-options.ts';
 import { InvalidInput } from '../lib/errors.ts';
@@ -34,8 +36,8 @@ export interface SupervisorOptions {
   readonly environment?: Readonly<Record<string, string>> | undefined;
 }
 
-/** The path of the replica program. */
-export const REPLICA_PROGRAM = path.join(import.meta.dirname, '../src/main.ts');
+/** The path of the bundled replica. In a checkout, it is built first if the sources have changed. */
+export const REPLICA_PROGRAM = bundledFile('src/main');
 
 export class Supervisor {
   /** The addresses of each replica, by index. */

@@ -76,7 +76,7 @@ import { LogPrinter } from './storage/log-printer.ts';
 import { requireKnownVersionAtStart } from './process/stored-version.ts';
 import { PORT_NAMES } from './tls/plaintext-connections.ts';
 import { missingPackagesText } from './trace/missing-packages.ts';
-import type { TracingParts } from './trace/open-tracing.ts';
+import { openTracing, type TracingParts } from './trace/open-tracing.ts';
 import type { TracesChoice } from './process/options/traces-options.ts';
 import { WatchHub } from './watch/watch-hub.ts';
 import { watchLimitsFor } from './watch/limits.ts';
@@ -279,17 +279,16 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
   );
 }
 
-async function traces(choice: TracesChoice): Promise<TracingParts> {
-  const { openTracing } = await import('./trace/open-tracing.ts').catch((error: unknown) => {
-    const text = missingPackagesText(error);
-    if (text === undefined) throw error;
-    return end(EXIT_USAGE, 'bad-option', text);
-  });
+function traces(choice: TracesChoice): Promise<TracingParts> {
   return openTracing({
     ...choice,
     release: PAXOSKV_VERSION,
     random: Math.random,
     lost: (text) => notice('traces-lost', text),
+  }).catch((error: unknown) => {
+    const text = missingPackagesText(error);
+    if (text === undefined) throw error;
+    return end(EXIT_USAGE, 'bad-option', text);
   });
 }
 

@@ -12,7 +12,7 @@ import type { Halt } from '../../node/lib/admin-api/halt.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { archiveDirectory, RunningArchiver } from '../paxosctl/archive/testing/running-archiver.ts';
 import { addressesFor, jsonOf, paxosctl, paxosctlAt, type Said, succeeded } from '../testing/paxosctl.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, REPLICA_SOURCE } from '../testing/real-cluster.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';
 
 const BUGS = new URL('../testing/apply-bugs.ts', import.meta.url).href;
@@ -57,7 +57,10 @@ async function startNew(t: TestContext, command: (target: string, address: strin
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   const portBase = await freePortBase(1);
   const said = succeeded(await command(path.join(directory, 'replica-0'), addressesFor(portBase, 1)));
-  return { said, cluster: await RealCluster.start(t, 1, { directory, portBase, environment }) };
+  return {
+    said,
+    cluster: await RealCluster.start(t, 1, { program: REPLICA_SOURCE, directory, portBase, environment }),
+  };
 }
 
 function recover(t: TestContext, directory: string, id: string, ...options: readonly string[]) {
@@ -73,7 +76,7 @@ async function clusterId(cluster: RealCluster): Promise<string> {
 }
 
 test('no replica can apply a transaction: they halt, and one directory founds a new cluster', async (t) => {
-  const cluster = await RealCluster.start(t, 3, { environment });
+  const cluster = await RealCluster.start(t, 3, { program: REPLICA_SOURCE, environment });
   const id = await clusterId(cluster);
   const leader = await cluster.leader();
   // The first script of a replica is admitted alone, but the whole pipeline below must reach the log.
@@ -177,6 +180,7 @@ test('no replica can apply a transaction: they halt, and one directory founds a 
 
 test('one replica fails in a long write: the others go on, and the tools say to replace it', async (t) => {
   const cluster = await RealCluster.start(t, 3, {
+    program: REPLICA_SOURCE,
     environment: { ...environment, APPLY_BUGS_ONLY_IN: 'replica-1' },
   });
   const to = archiveDirectory();
@@ -225,7 +229,7 @@ test('one replica fails in a long write: the others go on, and the tools say to 
 });
 
 test('a watch sees no part of the failed command, and --skip drops a command by its number', async (t) => {
-  const cluster = await RealCluster.start(t, 1, { environment });
+  const cluster = await RealCluster.start(t, 1, { program: REPLICA_SOURCE, environment });
   const id = await clusterId(cluster);
   await ask(cluster, 0, 'SET old 1');
   const watch = await fetch(`http://127.0.0.1:${cluster.address(0).httpPort}/v1/watch?prefix=half`);
@@ -246,7 +250,7 @@ test('a watch sees no part of the failed command, and --skip drops a command by 
 });
 
 test('expiry fails: the new cluster does not inherit the expired key', async (t) => {
-  const cluster = await RealCluster.start(t, 1, { environment });
+  const cluster = await RealCluster.start(t, 1, { program: REPLICA_SOURCE, environment });
   const id = await clusterId(cluster);
   await ask(
     cluster,
@@ -270,7 +274,7 @@ test('expiry fails: the new cluster does not inherit the expired key', async (t)
 });
 
 test('commands exhaust the heap: the replica finds the first, and recover drops only those that are named', async (t) => {
-  const cluster = await RealCluster.start(t, 1, { environment });
+  const cluster = await RealCluster.start(t, 1, { program: REPLICA_SOURCE, environment });
   const id = await clusterId(cluster);
   await ask(cluster, 0, 'SET old 1');
   await send(cluster, 0, 'SET before 1', 'INCR bug:heap', 'SET bug:heap:2 1', 'SET after 1');

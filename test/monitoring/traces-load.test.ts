@@ -88,7 +88,7 @@ test('every span that is lost is counted, at once and when the replica ends', as
 
 test('requests that are not traced because too many are at that moment are counted', async () => {
   const lost: string[] = [];
-  const traces = openTracing({
+  const traces = await openTracing({
     url: `http://127.0.0.1:${await freePort()}/v1/traces`,
     sampling: { ratio: 1, followsParent: true },
     attributes: {},

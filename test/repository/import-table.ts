@@ -269,13 +269,22 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/lib/memory': [],
 
   // The thread that reports a busy replica as alive, to peers and probes.
-  'node/src/liveness': ['node/src/net/socket-handles.ts', 'type node/src/paxos/ballot.ts', 'node:'],
+  'node/src/liveness': [
+    'node/lib/installed-files.ts',
+    'node/src/net/socket-handles.ts',
+    'type node/src/paxos/ballot.ts',
+    'node:',
+  ],
 
   // Wait helpers for the tests of any folder.
   'node/src/testing': ['node:'],
 
   // Log messages; the operator uses it, too.
-  'node/lib/logging': ['node/lib/control-characters.ts', 'node/lib/errors.ts'],
+  'node/lib/logging': [
+    'node/lib/source-positions.ts',
+    'node/lib/control-characters.ts',
+    'node/lib/errors.ts',
+  ],
 
   // The delays between retries, for any program.
   'node/lib/retry': [],
@@ -342,6 +351,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // Request tracing.
   'node/src/trace': [
+    'node/lib/installed-files.ts',
     'type node/src/replica/writes/pending-writes.ts',
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
@@ -420,6 +430,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/admin': [
+    'node/lib/installed-files.ts',
     'node/lib/addresses.ts',
     'node/lib/control-characters.ts',
     'node/lib/admin-api/',
@@ -538,7 +549,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Never shipped, and imported by nothing that is.
   'node/simulation': ['node/src/', 'node/gateway/core/', 'node/lib/', 'node:'],
   // Programs of their own, shipped with the replica.
-  'node/local': ['node/src/', 'node/lib/', 'node:'],
+  'node/local': ['node/bin/program-file.mjs', 'node/src/', 'node/lib/', 'node:'],
   // The gateway loads little of the replica and no package, so that it stays small.
   'node/gateway': [
     'node/gateway/core/',
@@ -598,8 +609,10 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/',
     'operator/src/resource/',
     'operator/src/controller/cluster-objects.ts',
+    'node/bin/program-file.mjs',
     'scripts/generate/',
     'js-yaml',
+    'rolldown',
     'node:',
   ],
   // The demo installs PaxosKV with the code of the end-to-end stories.

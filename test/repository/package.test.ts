@@ -22,9 +22,10 @@ const imports = [...sources].flatMap(([file, text]) =>
 );
 
 test('the package has each file that it imports', () => {
-  const missing = imports.filter(
-    ({ file, target }) => target.startsWith('.') && !sources.has(path.join(file, '..', target)),
-  );
+  // The launchers are shipped as they are, beside `dist`.
+  const missing = imports
+    .filter(({ target }) => !target.startsWith('../../node/bin/'))
+    .filter(({ file, target }) => target.startsWith('.') && !sources.has(path.join(file, '..', target)));
   assert.deepEqual(missing, []);
 });
 

@@ -14,12 +14,12 @@ import { describeCluster } from '../../node/local/messages.ts';
 import type { CredentialFiles } from '../../node/src/process/options/credential-options.ts';
 import { Authority, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
+import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 
 const HOST = '127.0.0.1';
 const CURL = '/usr/bin/curl';
-const REPLICA = path.join(import.meta.dirname, '../../node/src/main.ts');
 const LOCAL = path.join(import.meta.dirname, '../../node/local/main.ts');
 const run = promisify(execFile);
 
@@ -214,7 +214,7 @@ test(
       ],
     ];
     for (const [options, message] of cases) {
-      for (const program of [REPLICA, LOCAL]) {
+      for (const program of [REPLICA_PROGRAM, LOCAL]) {
         const all = [program, '--dir', path.join(directory, 'data'), ...options];
         const { status, stderr, stdout } = spawnSync(process.execPath, all, { encoding: 'utf8' });
         assert.equal(status, 2, stderr);

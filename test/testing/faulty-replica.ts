@@ -6,6 +6,7 @@
 import fs from 'node:fs';
 import { registerHooks } from 'node:module';
 import { Socket } from 'node:net';
+import { bundledFile, programFile } from '../../node/bin/program-file.mjs';
 
 /** What a file `<directory>.faults.json` may hold. */
 export interface Faults {
@@ -55,7 +56,7 @@ Date.now = () => rightNow() + (faults.clockAheadMs ?? 0);
 const rightLimit = process.constrainedMemory.bind(process);
 // Only the metric gets the false limit. If the budget followed it, the quota would prevent the alerts.
 process.constrainedMemory = () =>
-  faults.memoryLimitMiB === undefined || new Error('caller').stack?.includes('process-gauges') !== true
+  faults.memoryLimitMiB === undefined || new Error('caller').stack?.includes('Gauge.collect') !== true
     ? rightLimit()
     : faults.memoryLimitMiB * 2 ** 20;
 
@@ -136,4 +137,5 @@ for (const option of faults.options ?? []) {
   process.argv = process.argv.filter((argument) => argument.split('=')[0] !== name);
   process.argv.push(option);
 }
-await import(faults.program ?? '../../node/src/main.ts');
+// The release can be replaced only in the sources.
+await import(faults.program ?? (release === undefined ? bundledFile : programFile)('src/main'));

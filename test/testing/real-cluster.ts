@@ -76,6 +76,9 @@ export interface ClusterChoices {
 /** Replicas with the smallest memory budget: 16 MiB for a request, and 65,536 commands in a transaction. */
 export const SMALL_REPLICAS: ClusterChoices = { environment: { NODE_OPTIONS: '--max-old-space-size=128' } };
 
+/** The replica as separate modules, for tests that patch its classes. Other tests run the bundle. */
+export const REPLICA_SOURCE = path.join(import.meta.dirname, '../../node/src/main.ts');
+
 export class RealCluster {
   readonly directory: string;
   readonly addresses: readonly Addresses[];

@@ -2,6 +2,7 @@
  * The logger of a process. Errors go to standard error, and everything else to standard output. Node.js
  * warnings and crashes are logged too.
  */
+import { withSourcePositions } from '../source-positions.ts';
 import { scheduleInBackground } from './log-throttle.ts';
 import { Logger } from './logger.ts';
 import type { LoggingOptions } from './logging-options.ts';
@@ -34,5 +35,5 @@ export function processLogger({ format, level }: LoggingOptions): Logger {
 /** Returns the stack trace on one line. */
 export function stackText(error: unknown): string {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return text.replaceAll(/\s*\n\s*/g, ' ');
+  return withSourcePositions(text).replaceAll(/\s*\n\s*/g, ' ');
 }

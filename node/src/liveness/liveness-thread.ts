@@ -4,6 +4,7 @@
  */
 import type { Duplex } from 'node:stream';
 import { Worker } from 'node:worker_threads';
+import { LIVENESS_PROGRAM } from '../../lib/installed-files.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { PortStream } from './port-stream.ts';
 import { PROGRESS_COUNTER } from './progress-counter.ts';
@@ -39,7 +40,7 @@ export class LivenessThread {
    */
   constructor(onFailure: (error: Error) => void) {
     const { NODE_COMPILE_CACHE } = process.env;
-    this.#worker = new Worker(new URL('./thread-main.ts', import.meta.url), {
+    this.#worker = new Worker(LIVENESS_PROGRAM, {
       workerData: this.#shared,
       // Modules that are preloaded into the replica, such as agents, must not run here.
       execArgv: [],

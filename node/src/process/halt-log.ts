@@ -1,12 +1,13 @@
 /** The log messages about entries that cannot be applied and reads that fail. */
 import { haltText, PROCESS_DIED, stepText } from '../../lib/admin-api/halt.ts';
+import { withSourcePositions } from '../../lib/source-positions.ts';
 import type { TrailRecord } from './apply-trail.ts';
 import type { ReplicaEvent } from '../events/replica-events.ts';
 import type { ApplyFailure, ErrorDetails } from '../replica/apply/apply-failure.ts';
 import { mebibytesText } from '../replica/writes/memory-agreement.ts';
 
 export function haltedEvent({ halt, details }: ApplyFailure): ReplicaEvent {
-  const stack = halt.error === PROCESS_DIED ? '' : ` Stack: ${details.frames}`;
+  const stack = halt.error === PROCESS_DIED ? '' : ` Stack: ${withSourcePositions(details.frames)}`;
   const text =
     `halted: ${haltText(halt)}: ${details.message}. This replica no longer votes or serves clients; only its admin port responds. ` +
     'Run paxosctl status. If another replica has applied this slot, restart this one, and replace it if it halts again. ' +
@@ -23,6 +24,6 @@ export function interruptedEvent(record: TrailRecord, limitBytes: number): Repli
 }
 
 export function readFailedEvent(command: string, { message, frames }: ErrorDetails): ReplicaEvent {
-  const text = `the read ${command} failed with an internal error: ${message}. No data was changed. Please report this bug. Stack: ${frames}`;
+  const text = `the read ${command} failed with an internal error: ${message}. No data was changed. Please report this bug. Stack: ${withSourcePositions(frames)}`;
   return { kind: 'notice', name: 'read-failed', text };
 }

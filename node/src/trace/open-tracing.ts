@@ -1,7 +1,7 @@
 /** Connects the recording of request traces to their export. */
 import { type ReplicaId, replicaText } from '../paxos/ballot.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
-import { ExportedTraces, isSampled, type Sampling } from './exported-traces.ts';
+import type { ExportedTraces, Sampling } from './exported-traces.ts';
 import { Tracing } from './traced-replica.ts';
 
 export interface OpenTracingOptions {
@@ -21,11 +21,13 @@ export interface TracingParts {
   close(done: () => void): void;
 }
 
-export function openTracing(options: OpenTracingOptions): TracingParts {
+/** Loads OpenTelemetry, and rejects if it is not installed. */
+export async function openTracing(options: OpenTracingOptions): Promise<TracingParts> {
+  const exporter = await import('./exported-traces.ts');
   const { sampling, random } = options;
   let exported: ExportedTraces | undefined;
   const tracing = new Tracing({
-    isSampled: (traceparent) => isSampled(traceparent, sampling, random),
+    isSampled: (traceparent) => exporter.isSampled(traceparent, sampling, random),
     onTrace: (trace) => exported?.record(trace),
     onUntraced: () => exported?.countUntraced(),
     nowMs: () => performance.now(),
@@ -33,7 +35,7 @@ export function openTracing(options: OpenTracingOptions): TracingParts {
   return {
     traceHook: tracing.traceHook,
     around: (replica, id) => {
-      exported = new ExportedTraces({ ...options, replica: replicaText(id) });
+      exported = new exporter.ExportedTraces({ ...options, replica: replicaText(id) });
       return tracing.around(replica);
     },
     close: (done) => (exported === undefined ? done() : exported.close(done)),

@@ -1,5 +1,5 @@
 /** Three replicas, started as the image starts them, each in a memory cgroup of its own. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,6 +7,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { freePortBase } from '../../../node/local/free-ports.ts';
 import { addressesOf } from '../../../node/local/options.ts';
+import { REPLICA_PROGRAM } from '../../../node/local/supervisor.ts';
 import type { Addresses } from '../../../node/src/paxos/configuration.ts';
 import { MemoryCgroup } from './cgroup.ts';
 
@@ -14,13 +15,10 @@ const ROOT = path.join(import.meta.dirname, '../../..');
 const REPLICAS = 3;
 const SAMPLE_MS = 20;
 
-/** Lays the program out as in the image, without the memory that stripping types at startup would take. */
+/** Lays the bundled servers out as in the image. */
 export function buildProgram(): string {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-program-'));
-  for (const part of ['src', 'lib', 'console', 'gateway']) {
-    const [from, to] = [path.join(ROOT, 'node', part), path.join(directory, 'dist', part)];
-    execFileSync(process.execPath, ['--no-warnings', path.join(ROOT, 'scripts/strip-types.ts'), from, to]);
-  }
+  cpSync(path.join(REPLICA_PROGRAM, '../..'), path.join(directory, 'dist'), { recursive: true });
   for (const file of ['node/bin', 'package.json'])
     cpSync(path.join(ROOT, file), path.join(directory, file), { recursive: true });
   symlinkSync(path.join(ROOT, 'node_modules'), path.join(directory, 'node_modules'));

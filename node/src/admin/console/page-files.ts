@@ -6,9 +6,9 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Request, Response } from 'express';
+import { CONSOLE_FOLDER } from '../../../lib/installed-files.ts';
 import { notFound, sendProblem } from '../../http/transport/problem.ts';
 
-const FOLDER = path.join(import.meta.dirname, '../../../console');
 const FIRST = 'page.html';
 
 const TYPES: Readonly<Record<string, string>> = {
@@ -59,8 +59,8 @@ export class PageFiles {
   readonly #files: ReadonlyMap<string, PageFile>;
 
   constructor() {
-    const names = readdirSync(FOLDER).filter((name) => path.extname(name) in TYPES);
-    const texts = names.map((name) => readFileSync(path.join(FOLDER, name), 'utf8'));
+    const names = readdirSync(CONSOLE_FOLDER).filter((name) => path.extname(name) in TYPES);
+    const texts = names.map((name) => readFileSync(path.join(CONSOLE_FOLDER, name), 'utf8'));
     this.name = hashOf(texts.join('\0'));
     this.#files = new Map(names.map((name, index) => [name, this.#fileOf(name, texts[index] ?? '')]));
   }

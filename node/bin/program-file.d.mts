@@ -1,0 +1,2 @@
+export function programFile(program: string): string;
+export function bundledFile(program: string): string;
