@@ -29,7 +29,7 @@ export class ArgumentCursor {
     const start = this.offset + LENGTH_BYTES;
     this.skip(1);
     let number = 0;
-    for (let at = start; at < this.offset; at += 1)
+    for (let at = start; at < this.offset && at < this.#bundle.length; at += 1)
       number = number * 10 + (this.#bundle[at] as number) - DIGIT_ZERO;
     return number;
   }

@@ -203,6 +203,27 @@ test('what has been sealed stays as it is while the writer continues, also beyon
   assert.deepEqual([commands, reader.args], [30, [large]]);
 });
 
+function skipName(code: number, args: { skip(count: number): void }): number {
+  if (code === 300) args.skip(1);
+  return 0;
+}
+
+test('short arguments that differ in one byte or only in length are not mistaken for each other', () => {
+  const args: string[] = [];
+  for (let length = 0; length <= 66; length += 1) {
+    const zeros = '\0'.repeat(length);
+    args.push(zeros, zeros);
+    for (let at = 0; at < length; at += 1)
+      args.push(`${zeros.slice(0, at)}\xff${zeros.slice(at + 1)}`, zeros, '');
+  }
+  const writer = new BundleWriter(1);
+  writer.add(2, args);
+  const header = { tag: { round: 1, replica: 1 }, stampMs: 1, number: 1, expire: false };
+  const reader = new BatchReader(encodeBatch(header, [writer.seal(1)]).bytes);
+  assert.ok(reader.nextBundle() && reader.nextCommand());
+  assert.deepEqual(reader.args, args);
+});
+
 test('looking ahead finds the short keys of all bundles, part by part, and leaves the commands to be read', () => {
   const writer = new BundleWriter(1);
   const commands: [number, string[]][] = [
@@ -220,7 +241,7 @@ test('looking ahead finds the short keys of all bundles, part by part, and leave
   const keys: string[] = [];
   while (reader.nextBundle()) {
     for (const command of commands) {
-      if (reader.hasUnseenKeys) keys.push(...reader.likelyKeys((code) => (code === 300 ? 1 : 0)));
+      if (reader.hasUnseenKeys) keys.push(...reader.likelyKeys(skipName).keys);
       reader.nextCommand();
       assert.deepEqual([reader.code, reader.args], command);
     }
@@ -267,10 +288,7 @@ test('a session tag belongs to one command, and everything that walks a bundle s
   const header = { tag: { round: 1, replica: 1 }, stampMs: 0, number: 1, expire: false };
   const reader = new BatchReader(encodeBatch(header, [bundle]).bytes);
   reader.nextBundle();
-  assert.deepEqual(
-    reader.likelyKeys(() => 0),
-    ['first', 'second'],
-  );
+  assert.deepEqual(reader.likelyKeys(() => 0).keys, ['first', 'second']);
   const read: unknown[] = [];
   while (reader.nextCommand()) read.push([reader.sessionTag, reader.code, ...reader.args]);
   assert.deepEqual(read, [

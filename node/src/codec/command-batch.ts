@@ -31,6 +31,7 @@ import {
   writeUint32,
   writeUint48,
 } from './bytes.ts';
+import { RECENT_ARGUMENT_BYTES_MAX, recentArgument } from './recent-arguments.ts';
 import {
   readSessionTag,
   SESSION_TAG_BYTES,
@@ -58,6 +59,8 @@ const ONE_BYTE_CODES = 256;
  * enough to report that they are too old.
  */
 const FIRST_BOOKKEEPING_CODE = 221;
+const BOOKKEEPING_CODE_DIGITS = 3;
+const DIGIT_ZERO = 0x30;
 const NOP_CODE = 205;
 /** A longer argument is unlikely to be a key. */
 const LIKELY_KEY_BYTES_MAX = 128;
@@ -207,21 +210,33 @@ export function someCommand(
 ): boolean {
   const args = new ArgumentCursor(bundle);
   for (let offset = BUNDLE_HEADER_BYTES; offset < bundle.length; offset = args.offset) {
-    offset = afterTag(bundle, offset);
-    const code = codeAt(bundle, offset);
-    args.offset = offset + codeBytesAt(bundle, offset) + 4;
-    args.remaining = readUint32(bundle, args.offset - 4);
-    if (test(code === NOP_CODE && args.remaining > 0 ? args.nextNumber() : code, args)) return true;
+    if (test(enterCommand(bundle, offset, args), args)) return true;
     args.skip(args.remaining);
   }
   return false;
 }
 
+/** Returns the code of the command at `offset`, and moves the cursor to its first argument. */
+function enterCommand(bytes: Uint8Array, offset: number, args: ArgumentCursor): number {
+  const start = afterTag(bytes, offset);
+  const code = codeAt(bytes, start);
+  args.offset = start + codeBytesAt(bytes, start) + 4;
+  // The bound keeps a corrupt count from causing a long loop.
+  args.remaining = Math.min(readUint32(bytes, args.offset - 4), bytes.length);
+  return code === NOP_CODE && args.remaining > 0 ? args.nextNumber() : code;
+}
+
 /** The argument that begins at `offset`, read as a decimal code; NaN if it is none. */
 function numberAt(bundle: Uint8Array, offset: number): number {
   const length = offset + 4 > bundle.length ? 0 : readUint32(bundle, offset);
-  if (length !== String(FIRST_BOOKKEEPING_CODE).length) return Number.NaN;
-  return Number(String.fromCharCode(...bundle.subarray(offset + 4, offset + 4 + length)));
+  if (length !== BOOKKEEPING_CODE_DIGITS) return Number.NaN;
+  let code = 0;
+  for (let at = offset + 4; at < offset + 4 + length; at += 1) {
+    const digit = (bundle[at] ?? 0) - DIGIT_ZERO;
+    if (digit < 0 || digit > 9) return Number.NaN;
+    code = code * 10 + digit;
+  }
+  return code;
 }
 
 export function encodeBatch(header: BatchHeader, bundles: readonly Uint8Array[]): CommandsValue {
@@ -258,6 +273,12 @@ function copyIntoBatch(bundles: readonly Uint8Array[]): CommandsValue {
   return value;
 }
 
+/** The keys of the next commands, and the database of each. */
+export interface LikelyKeys {
+  readonly keys: readonly string[];
+  readonly databases: readonly number[];
+}
+
 /**
  * Iterates over a batch. `nextBundle` moves to the next bundle, and `nextCommand` loads the bundle's next
  * command into `code` and `args`. Throws `Corruption` on invalid bytes.
@@ -271,6 +292,7 @@ export class BatchReader {
   args: string[] = [];
   sessionTag: SessionTag | undefined;
   readonly #source: Buffer;
+  readonly #view: DataView;
   #offset = BATCH_HEADER_BYTES;
   #bundleEnd = BATCH_HEADER_BYTES;
   /** The keys that `likelyKeys` has found and their offsets, so that these arguments are not copied again. */
@@ -280,7 +302,9 @@ export class BatchReader {
   #lookedTo = 0;
 
   constructor(bytes: Uint8Array) {
-    this.#source = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    const { buffer, byteOffset, length } = bytes;
+    this.#source = bytes instanceof Buffer ? bytes : Buffer.from(buffer, byteOffset, length);
+    this.#view = new DataView(buffer, byteOffset, length);
     if (bytes.length < BATCH_HEADER_BYTES || bytes[0] !== BATCH_VERSION) {
       throw new Corruption(`a batch has version ${bytes[0]}, this replica reads ${BATCH_VERSION}`);
     }
@@ -313,25 +337,34 @@ export class BatchReader {
     const codeBytes = codeBytesAt(source, this.#offset);
     this.#requireBytes(codeBytes + 4, this.#bundleEnd);
     this.code = codeAt(source, this.#offset);
-    const count = readUint32(source, this.#offset + codeBytes);
+    let count = this.#view.getUint32(this.#offset + codeBytes, true);
     this.#offset += codeBytes + 4;
     this.#requireBytes(count * 4, this.#bundleEnd);
-    const args: string[] = [];
-    for (let index = 0; index < count; index += 1) {
-      this.#requireBytes(4, this.#bundleEnd);
-      const length = readUint32(source, this.#offset);
-      const start = this.#offset + 4;
-      this.#offset = start;
-      this.#requireBytes(length, this.#bundleEnd);
-      if (this.#nextKey < this.#keys.length && this.#keyStarts[this.#nextKey] === start) {
-        args.push(this.#keys[this.#nextKey] as string);
-        this.#nextKey += 1;
-      } else args.push(source.latin1Slice(start, start + length));
-      this.#offset = start + length;
+    if (this.code === NOP_CODE && count > 0) {
+      this.code = numberAt(source, this.#offset);
+      this.#nextArgument();
+      count -= 1;
     }
-    if (this.code === NOP_CODE && args.length > 0) this.code = Number(args.shift());
+    // oxlint-disable-next-line unicorn/no-new-array -- The argument is the length.
+    const args = new Array<string>(count);
+    for (let index = 0; index < count; index += 1) args[index] = this.#nextArgument();
     this.args = args;
     return true;
+  }
+
+  #nextArgument(): string {
+    this.#requireBytes(4, this.#bundleEnd);
+    const length = this.#view.getUint32(this.#offset, true);
+    this.#requireBytes(4 + length, this.#bundleEnd);
+    const start = this.#offset + 4;
+    const end = start + length;
+    this.#offset = end;
+    if (this.#nextKey < this.#keys.length && this.#keyStarts[this.#nextKey] === start) {
+      this.#nextKey += 1;
+      return this.#keys[this.#nextKey - 1] as string;
+    }
+    if (length <= RECENT_ARGUMENT_BYTES_MAX) return recentArgument(this.#source, this.#view, start, end);
+    return this.#source.latin1Slice(start, end);
   }
 
   #readTag(): SessionTag {
@@ -348,9 +381,12 @@ export class BatchReader {
 
   /**
    * Looks ahead through the next commands, across bundles, and returns each one's likely key if it is short.
+   * `skipToKey` advances the cursor to that key, and returns its database.
    */
-  likelyKeys(keyIndexOf: (code: number) => number): readonly string[] {
+  likelyKeys(skipToKey: (code: number, args: ArgumentCursor) => number): LikelyKeys {
     const source = this.#source;
+    const args = new ArgumentCursor(source);
+    const databases: number[] = [];
     const keys: string[] = [];
     const starts: number[] = [];
     let offset = this.#offset;
@@ -362,23 +398,22 @@ export class BatchReader {
         offset += BUNDLE_HEADER_BYTES;
         continue;
       }
-      offset = afterTag(source, offset);
-      const keyIndex = keyIndexOf(codeAt(source, offset));
-      offset += codeBytesAt(source, offset) + 4;
-      const count = readUint32(source, offset - 4);
-      for (let index = 0; index < count && offset < source.length; index += 1) {
-        const start = offset + 4;
-        offset = start + readUint32(source, offset);
-        if (index !== keyIndex || offset > Math.min(source.length, start + LIKELY_KEY_BYTES_MAX)) continue;
-        keys.push(source.latin1Slice(start, offset));
+      const database = skipToKey(enterCommand(source, offset, args), args);
+      const start = args.offset + 4;
+      args.skip(1);
+      if (args.offset >= start && args.offset <= Math.min(source.length, start + LIKELY_KEY_BYTES_MAX)) {
+        keys.push(source.latin1Slice(start, args.offset));
         starts.push(start);
+        databases.push(database);
       }
+      args.skip(args.remaining);
+      ({ offset } = args);
     }
     this.#keys = keys;
     this.#keyStarts = starts;
     this.#nextKey = 0;
     this.#lookedTo = offset;
-    return keys;
+    return { keys, databases };
   }
 
   #requireBytes(bytes: number, end: number): void {

@@ -188,3 +188,6 @@ export const DATABASES_MAX = 1024;
  * as absent.
  */
 export const EXPIRE_KEYS_MAX = 2_500;
+
+/** Prefetching gains nothing with fewer keys, because their index stays in the processor's cache. */
+export const PREFETCH_KEYS_MIN = 20_000;

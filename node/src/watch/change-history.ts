@@ -89,7 +89,7 @@ export class ChangeHistory {
     kind: ChangeKind,
     key: string,
     value: string,
-    previous: string | undefined,
+    previous: string | Uint8Array | undefined,
     revision: number,
     createRevision: number,
     version: number,
@@ -185,7 +185,10 @@ export class ChangeHistory {
   /** Returns the chunk for the next event. */
   #chunkFor(revision: number): HistoryChunk {
     const last = this.#chunks.at(-1);
-    if (last !== undefined && !last.isFull) return last;
+    return last === undefined || last.isFull ? this.#addChunk(revision) : last;
+  }
+
+  #addChunk(revision: number): HistoryChunk {
     const bytesMax = Math.ceil(this.#bytesMax / CHUNKS);
     const free = this.#dropOldest(revision);
     const chunk =

@@ -3,7 +3,7 @@
  * would each live for seconds, so the garbage collector would copy them twice and retain several times their
  * size.
  */
-import { reportedBytes } from '../kv/database/changes/change-listener.ts';
+import { lasting, reportedBytes } from '../kv/database/changes/change-listener.ts';
 import { VALUE_TYPES, type ValueType } from '../kv/heap/value-type.ts';
 import { ChangeEvent, type ChangeKind } from './change-event.ts';
 import type { LongChange } from './long-values.ts';
@@ -82,7 +82,7 @@ export class HistoryChunk {
     kind: ChangeKind,
     key: string,
     value: string,
-    previous: string | undefined,
+    previous: string | Uint8Array | undefined,
     revision: number,
     createRevision: number,
     version: number,
@@ -96,14 +96,16 @@ export class HistoryChunk {
     this.count += 1;
     this.bytes += textBytes + EVENT_BYTES;
     numbers[at + REVISION] = revision;
-    numbers[at + TAG] =
-      database * TAGS_PER_DATABASE + VALUE_TYPES.indexOf(type) * KINDS.length + KINDS.indexOf(kind);
+    // Searching the lists takes a call each, which the most common values can do without.
+    const typeIndex = type === VALUE_TYPES[0] ? 0 : VALUE_TYPES.indexOf(type);
+    const kindIndex = kind === KINDS[0] ? 0 : KINDS.indexOf(kind);
+    numbers[at + TAG] = database * TAGS_PER_DATABASE + typeIndex * KINDS.length + kindIndex;
     if (this.#textsEnd + textBytes > this.#texts.length) {
       this.#overflow = new ChangeEvent(
         kind,
         key,
         value,
-        previous,
+        lasting(previous),
         revision,
         createRevision,
         version,
@@ -164,8 +166,9 @@ export class HistoryChunk {
   }
 
   /** Returns where the text ends. */
-  #write(text: string): number {
-    if (text !== '') this.#texts.latin1Write(text, this.#textsEnd, text.length);
+  #write(text: string | Uint8Array): number {
+    if (typeof text !== 'string') this.#texts.set(text, this.#textsEnd);
+    else if (text.length > 0) this.#texts.latin1Write(text, this.#textsEnd, text.length);
     this.#textsEnd += text.length;
     return this.#textsEnd;
   }

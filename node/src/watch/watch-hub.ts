@@ -16,7 +16,13 @@
  *
  * A watch sees one database. It cannot pass a swap of that database, and ends there as compacted.
  */
-import type { ChangeListener, RemovalReason, ReportedValue } from '../kv/database/changes/change-listener.ts';
+import {
+  type ChangeListener,
+  lasting,
+  type PreviousValue,
+  type RemovalReason,
+  type ReportedValue,
+} from '../kv/database/changes/change-listener.ts';
 import type { StoreListener } from '../kv/store.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
 import type { Store } from '../kv/store.ts';
@@ -126,7 +132,7 @@ export class WatchHub implements ChangeListener, StoreListener {
   put(
     key: string,
     value: ReportedValue,
-    previous: ReportedValue | undefined,
+    previous: PreviousValue,
     revision: number,
     createRevision: number,
     version: number,
@@ -134,7 +140,7 @@ export class WatchHub implements ChangeListener, StoreListener {
     type: ValueType,
     database: number,
   ): void {
-    if (typeof value === 'string' && typeof previous !== 'object')
+    if (typeof value === 'string' && (typeof previous !== 'object' || previous instanceof Uint8Array))
       return this.#note(
         'put',
         key,
@@ -147,7 +153,7 @@ export class WatchHub implements ChangeListener, StoreListener {
         type,
         database,
       );
-    const long = { value, previous };
+    const long = { value, previous: lasting(previous) };
     this.#note(
       'put',
       key,
@@ -230,7 +236,7 @@ export class WatchHub implements ChangeListener, StoreListener {
     kind: ChangeKind,
     key: string,
     value: string,
-    previous: string | undefined,
+    previous: string | Uint8Array | undefined,
     revision: number,
     createRevision: number,
     version: number,
@@ -262,7 +268,7 @@ export class WatchHub implements ChangeListener, StoreListener {
       kind,
       key,
       value,
-      previous,
+      lasting(previous),
       revision,
       createRevision,
       version,

@@ -35,7 +35,7 @@ const DATABASES_PER_WORK = 16;
 export class Databases implements DatabaseDirectory {
   readonly #owner: DatabaseOwner;
   readonly #hashSeed: number;
-  readonly #byIndex = new Map<number, NumberedDatabase>();
+  readonly #byIndex: (NumberedDatabase | undefined)[] = [];
   readonly #totals = new RecordTotals();
   #all: readonly NumberedDatabase[] = [];
   #selected: NumberedDatabase;
@@ -83,14 +83,14 @@ export class Databases implements DatabaseDirectory {
 
   /** Returns a database. Its changes become part of the current transaction or script. */
   open(index: number): NumberedDatabase {
-    const database = this.#byIndex.get(index) ?? this.#create(index);
+    const database = this.#byIndex[index] ?? this.#create(index);
     if (this.#journal !== undefined) this.#cover(database.storage, this.#journal);
     return database;
   }
 
   /** Returns a database for inspection only. Undefined means that it is empty. */
   find(index: number): NumberedDatabase | undefined {
-    return this.#byIndex.get(index);
+    return this.#byIndex[index];
   }
 
   keyspaceOf(index: number): Keyspace {
@@ -120,8 +120,7 @@ export class Databases implements DatabaseDirectory {
   }
 
   endJournal(): void {
-    for (const storage of this.#covered) storage.useJournal(undefined);
-    this.#covered.length = 0;
+    while (this.#covered.length > 0) this.#covered.pop()?.useJournal(undefined);
     this.#journal = undefined;
   }
 
@@ -180,7 +179,7 @@ export class Databases implements DatabaseDirectory {
   }
 
   #register(database: NumberedDatabase): void {
-    this.#byIndex.set(database.storage.index, database);
-    this.#all = [...this.#byIndex.values()].toSorted((one, other) => one.storage.index - other.storage.index);
+    this.#byIndex[database.storage.index] = database;
+    this.#all = this.#byIndex.filter((each) => each !== undefined);
   }
 }

@@ -11,7 +11,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
 import type { AtomicUnits } from './rollback/atomic-units.ts';
 import type { ChangeFeed } from './changes/change-feed.ts';
-import type { RemovalReason, ReportedValue } from './changes/change-listener.ts';
+import type { PreviousValue, RemovalReason, ReportedValue } from './changes/change-listener.ts';
 import type { Effects } from './changes/effects.ts';
 import { isAbsent } from './record-expiry.ts';
 import type { SharedParts } from './shared-parts.ts';
@@ -61,10 +61,10 @@ export class RecordWriter {
       this.remove(present, 'expired');
     } else if (present !== undefined) {
       if (!(present instanceof LongStringRecord)) this.#work.charge(present.valueBytes / COPIED_BYTES);
-      const previous = this.#previousOf(present);
+      const previous = this.#overwrittenOf(present);
       this.#storage.releaseElements(present);
-      this.#replaceValue(present, stored, value, expiresAtMs);
       this.#reportChange(present, type, text ?? this.#reported(stored, value), previous, expiresAtMs);
+      this.#replaceValue(present, stored, value, expiresAtMs);
       return;
     }
     const revision = state.takeRevision();
@@ -86,9 +86,8 @@ export class RecordWriter {
 
   /** Replaces the value of a record. The caller is responsible for the elements of the old value. */
   overwrite(record: KeyRecord, type: ValueType, value: string, expiresAtMs: number): void {
-    const previous = this.#previousOf(record);
+    this.#reportChange(record, type, this.#reported(type, value), this.#overwrittenOf(record), expiresAtMs);
     this.#replaceValue(record, type, value, expiresAtMs);
-    this.#reportChange(record, type, this.#reported(type, value), previous, expiresAtMs);
   }
 
   #replaceValue(record: KeyRecord, type: StoredType, value: string, expiresAtMs: number): void {
@@ -209,6 +208,14 @@ export class RecordWriter {
     return record instanceof LongStringRecord ? this.#versionAt(record.place) : record.value;
   }
 
+  /** Like `#previousOf`, but without a copy. The change must be reported before the heap changes. */
+  #overwrittenOf(record: KeyRecord): PreviousValue {
+    const isWhole = record.type === 'string' && !(record instanceof LongStringRecord);
+    return isWhole && this.#changes.keepsValues
+      ? this.#storage.records.heap.valueViewOf(record.id)
+      : this.#previousOf(record);
+  }
+
   #versionAt(place: PiecesPlace): ReportedValue {
     return this.#storage.records.stringVersions.current(place, this.#storage.journal);
   }
@@ -218,13 +225,13 @@ export class RecordWriter {
     record: KeyRecord,
     type: ValueType,
     value: ReportedValue,
-    previous: ReportedValue | undefined,
+    previous: PreviousValue,
     expiresAtMs: number,
   ): void {
     const { key, createRevision, version } = record;
     const { index: database } = this.#storage;
     if (this.#effects.recordsKeys) this.#effects.add({ kind: 'changed', database, key, type });
-    const { revision } = this.#state;
+    const revision = this.#state.takeRevision();
     this.#changes.sink?.put(
       key,
       value,

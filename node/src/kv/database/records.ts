@@ -19,13 +19,10 @@ import type { StoredType, ValueType } from '../heap/value-type.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { type PiecesPlace, StringPieces } from './strings/string-pieces.ts';
 import { StringVersions } from './strings/string-versions.ts';
-import { RECORD_BYTES } from '../limits.ts';
+import { PREFETCH_KEYS_MIN, RECORD_BYTES } from '../limits.ts';
 
 /** Each change frees this many ids that were kept for closed readers, which takes a few microseconds. */
 const RECLAIMED_PER_CHANGE = 4;
-
-/** The index of fewer keys stays in the processor's cache. */
-const PREFETCH_KEYS_MIN = 20_000;
 
 const NONE = -1;
 
@@ -191,7 +188,8 @@ export class Records {
 
   /** See `KeyIndex.prefetch`. */
   prefetch(keys: readonly string[]): void {
-    this.#index.prefetch(keys);
+    const ids = this.#index.prefetch(keys);
+    if (this.#expiry.size >= PREFETCH_KEYS_MIN) this.#expiry.prefetch(ids);
   }
 
   /** Does some of the deferred maintenance of the indexes and the heap. Returns whether more remains. */

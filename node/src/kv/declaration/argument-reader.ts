@@ -119,16 +119,22 @@ export class ArgumentReader {
     rules?: OptionRules<Readers>,
   ): Options<Readers> {
     const options: Record<string, unknown> = {};
-    for (;;) {
+    const start = this.#position;
+    while (this.remaining > 0) {
       // No property of Object.prototype is in upper case.
       const keyword = asKeyword(this.peek());
       const read = readers[keyword];
-      if (read === undefined) return options as Options<Readers>;
-      if (rules?.exclusive !== undefined && conflicts(keyword, options, rules.exclusive))
+      if (read === undefined) break;
+      if (
+        this.#position > start &&
+        rules?.exclusive !== undefined &&
+        conflicts(keyword, options, rules.exclusive)
+      )
         refuse(SYNTAX_ERROR);
       this.#position += 1;
       options[keyword] = read(this);
     }
+    return options as Options<Readers>;
   }
 }
 

@@ -74,6 +74,10 @@ export class Evictor {
 
   /** Whether the data is over a limit, and has keys that may be evicted. */
   get isDue(): boolean {
+    return evictionSettingsOf(this.#store.state.definitions).mayEvict && this.#exceedsLimit();
+  }
+
+  #exceedsLimit(): boolean {
     const store = this.#store;
     return reachedLimits(store).some((limit) => excessBytes(store, limit) > 0);
   }

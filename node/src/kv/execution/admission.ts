@@ -33,12 +33,15 @@ export class Admission implements AdmissionChecks {
   }
 
   refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined {
-    const { rules, definitions } = this.#state;
+    const { rules } = this.#state;
     const { growthRefusal, fullDatabases } = this.#units;
     if (growthRefusal !== undefined && growsData(knownCommand(code), args, rules, this.#units.refusesMoves))
       return growthRefusal;
-    if (fullDatabases === undefined) return undefined;
-    const grown = grownDatabases({ code, args }, databaseCountOf(definitions));
-    return grown.some((database) => fullDatabases.has(database)) ? OUT_OF_MEMORY : undefined;
+    return fullDatabases === undefined ? undefined : this.#refuseGrowthOf(fullDatabases, code, args);
+  }
+
+  #refuseGrowthOf(full: ReadonlySet<number>, code: number, args: readonly string[]): ErrorReply | undefined {
+    const grown = grownDatabases({ code, args }, databaseCountOf(this.#state.definitions));
+    return grown.some((database) => full.has(database)) ? OUT_OF_MEMORY : undefined;
   }
 }

@@ -194,10 +194,16 @@ export class Executor implements NestedExecutor {
     // A read may name a database beyond `Rules.databasesMax`, and then finds it empty.
     if (database >= databaseCountOf(state.definitions)) return NO_SUCH_DATABASE;
     const command = knownCommand(code);
-    return (
-      refuseArguments(command, args, rules) ??
-      databases.within(database, () => this.#perform(command, args, context, mayPause))
-    );
+    const refusal = refuseArguments(command, args, rules);
+    if (refusal !== undefined) return refusal;
+    // This is `Databases.within` without a closure.
+    const previous = databases.selected.storage.index;
+    databases.select(database);
+    try {
+      return this.#perform(command, args, context, mayPause);
+    } finally {
+      databases.select(previous);
+    }
   }
 
   /**

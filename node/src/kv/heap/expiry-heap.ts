@@ -1,21 +1,25 @@
 /**
- * A binary min-heap of the records that have an expiry time or fields with one, ordered by (expiry time,
+ * A min-heap of the records that have an expiry time or fields with one, ordered by (expiry time,
  * key). The key breaks ties, so that all replicas expire keys in the same order. Each record stores its
  * position, so it is moved or removed as soon as its expiry time changes, and no stale entries accumulate.
  */
+import { keepRead } from './cache-lines.ts';
 import { NumberList } from './number-list.ts';
 import type { RecordHeap } from './record-heap.ts';
 
 /** Limits the sampling of expiry times to a few microseconds, however many keys have one. */
 const SAMPLES_MAX = 100;
 
+/**
+ * Each move of an entry writes to its record, which misses the CPU cache. With four children per entry, three
+ * quarters of the entries have none, and need not move when their TTL is renewed.
+ */
+const CHILDREN = 4;
+
 export class ExpiryHeap {
   readonly #heap: RecordHeap;
-  readonly #ids = new NumberList();
-  /**
-   * Parallel to the ids, because reading an expiry time from its record would miss the CPU cache each time.
-   */
-  readonly #deadlines = new NumberList();
+  /** Pairs of an id and its expiry time. Reading the time from the record would miss the CPU cache. */
+  readonly #entries = new NumberList();
 
   constructor(heap: RecordHeap) {
     this.#heap = heap;
@@ -23,36 +27,40 @@ export class ExpiryHeap {
 
   /** The ID of the record that expires first. */
   get first(): number | undefined {
-    return this.#ids.length === 0 ? undefined : this.#ids.get(0);
+    return this.size === 0 ? undefined : this.at(0);
   }
 
   /** The expiry time of the record that is due first. */
   get firstDueMs(): number | undefined {
-    return this.#ids.length === 0 ? undefined : this.#deadlines.get(0);
+    return this.size === 0 ? undefined : this.#deadlineAt(0);
   }
 
   get size(): number {
-    return this.#ids.length;
+    return this.#entries.length >>> 1;
   }
 
   /** Whether this heap has a record that is due before all of the other's. */
   isDueBefore(other: ExpiryHeap): boolean {
     if (this.size === 0) return false;
-    return other.size === 0 || other.#isDueBefore(this.#ids.get(0), this.#deadlines.get(0), 0);
+    return other.size === 0 || other.#isDueBefore(this.at(0), this.#deadlineAt(0), 0);
   }
 
   /** The id at a position below `size`. Only position 0 is the same on all replicas. */
   at(position: number): number {
-    return this.#ids.get(position);
+    return this.#entries.get(position * 2) | 0;
+  }
+
+  #deadlineAt(position: number): number {
+    return this.#entries.get(position * 2 + 1);
   }
 
   /** The mean of the records' own expiry times, from at most 100 samples, or 0 if there are none. */
   get meanDeadlineMs(): number {
-    const step = Math.ceil(this.#ids.length / SAMPLES_MAX);
+    const step = Math.ceil(this.size / SAMPLES_MAX);
     let sum = 0;
     let count = 0;
-    for (let index = 0; index < this.#ids.length; index += step) {
-      const deadline = this.#heap.expiresAtMsOf(this.#ids.get(index));
+    for (let index = 0; index < this.size; index += step) {
+      const deadline = this.#heap.expiresAtMsOf(this.at(index));
       if (deadline === 0) continue;
       sum += deadline;
       count += 1;
@@ -62,13 +70,28 @@ export class ExpiryHeap {
 
   /** Inserts or repositions a record. A hash may be due before its own expiry time because of its fields. */
   place(id: number, deadline = this.#heap.expiresAtMsOf(id)): void {
-    let position = this.#heap.duePositionOf(id);
+    const position = this.#heap.duePositionOf(id);
     if (position < 0) {
-      position = this.#ids.length;
-      this.#ids.push(id);
-      this.#deadlines.push(deadline);
-    } else if (this.#deadlines.get(position) === deadline) return;
-    this.#sink(id, deadline, this.#rise(id, deadline, position));
+      this.#entries.push(id);
+      this.#entries.push(deadline);
+      return this.#put(id, deadline, this.#rise(id, deadline, this.size - 1));
+    }
+    const before = this.#deadlineAt(position);
+    if (deadline > before) this.#sink(id, deadline, position);
+    else if (deadline < before) this.#put(id, deadline, this.#rise(id, deadline, position));
+  }
+
+  /** Loads the entries of these records and their children into the CPU cache. Negative ids are skipped. */
+  prefetch(ids: Int32Array): void {
+    const last = this.size - 1;
+    let read = 0;
+    for (let index = 0; index < ids.length; index += 1) {
+      const id = ids[index] as number;
+      const position = id < 0 ? -1 : this.#heap.duePositionOf(id);
+      if (position < 0 || position > last) continue;
+      read ^= this.at(position) ^ this.at(Math.min(last, position * CHILDREN + CHILDREN / 2));
+    }
+    keepRead(read);
   }
 
   /** Does nothing if the record is not in the heap. */
@@ -76,8 +99,8 @@ export class ExpiryHeap {
     const hole = this.#heap.duePositionOf(id);
     if (hole < 0) return;
     this.#heap.setDuePosition(id, -1);
-    const last = this.#ids.pop();
-    const deadline = this.#deadlines.pop();
+    const deadline = this.#entries.pop();
+    const last = this.#entries.pop() | 0;
     if (last !== id) this.#sink(last, deadline, this.#rise(last, deadline, hole));
   }
 
@@ -85,9 +108,9 @@ export class ExpiryHeap {
   #rise(id: number, deadline: number, from: number): number {
     let position = from;
     while (position > 0) {
-      const parent = (position - 1) >>> 1;
+      const parent = ((position - 1) / CHILDREN) | 0;
       if (!this.#isDueBefore(id, deadline, parent)) break;
-      this.#put(this.#ids.get(parent), this.#deadlines.get(parent), position);
+      this.#put(this.at(parent), this.#deadlineAt(parent), position);
       position = parent;
     }
     return position;
@@ -96,31 +119,27 @@ export class ExpiryHeap {
   #sink(id: number, deadline: number, from: number): void {
     let position = from;
     for (;;) {
-      let child = 2 * position + 1;
-      if (child >= this.#ids.length) break;
-      const right = child + 1;
-      if (
-        right < this.#ids.length &&
-        this.#isDueBefore(this.#ids.get(right), this.#deadlines.get(right), child)
-      ) {
-        child = right;
-      }
+      let child = CHILDREN * position + 1;
+      const end = Math.min(this.size, child + CHILDREN);
+      if (child >= end) break;
+      for (let other = child + 1; other < end; other += 1)
+        if (this.#isDueBefore(this.at(other), this.#deadlineAt(other), child)) child = other;
       if (this.#isDueBefore(id, deadline, child)) break;
-      this.#put(this.#ids.get(child), this.#deadlines.get(child), position);
+      this.#put(this.at(child), this.#deadlineAt(child), position);
       position = child;
     }
     this.#put(id, deadline, position);
   }
 
   #put(id: number, deadline: number, position: number): void {
-    this.#ids.set(position, id);
-    this.#deadlines.set(position, deadline);
+    this.#entries.set(position * 2, id);
+    this.#entries.set(position * 2 + 1, deadline);
     this.#heap.setDuePosition(id, position);
   }
 
   #isDueBefore(id: number, deadline: number, other: number): boolean {
-    const otherDeadline = this.#deadlines.get(other);
+    const otherDeadline = this.#deadlineAt(other);
     if (deadline !== otherDeadline) return deadline < otherDeadline;
-    return this.#heap.compareKeys(id, this.#ids.get(other)) < 0;
+    return this.#heap.compareKeys(id, this.at(other)) < 0;
   }
 }

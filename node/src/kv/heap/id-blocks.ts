@@ -1,5 +1,6 @@
 /** The blocks of an `IdOrder`: runs of ids with their marks, stored outside the JavaScript heap. */
 import assert from 'node:assert/strict';
+import { CACHE_LINE_WORDS, keepRead } from './cache-lines.ts';
 
 /** Adding and removing shift half a block on average. */
 export const BLOCK = 128;
@@ -109,6 +110,17 @@ export class IdBlocks {
 
   setMark(block: number, position: number, mark: number): void {
     (this.#marks[block >>> BLOCKS_SHIFT] as Int32Array)[startOf(block) + position] = mark;
+  }
+
+  /** Loads a block into the CPU cache. A binary search would wait for its cache lines one after the other. */
+  prefetch(block: number): void {
+    const ids = this.#ids[block >>> BLOCKS_SHIFT] as Int32Array;
+    const marks = this.#marks[block >>> BLOCKS_SHIFT] as Int32Array;
+    const start = startOf(block);
+    let read = 0;
+    for (let at = start; at < start + BLOCK; at += CACHE_LINE_WORDS)
+      read ^= (ids[at] as number) ^ (marks[at] as number);
+    keepRead(read);
   }
 
   /** Counts the adjacent entries that have equal marks. */

@@ -338,6 +338,7 @@ export class IdOrder<Place extends string | number> {
 
   #countBefore(index: number, place: Place): number {
     const block = this.#order[index] as number;
+    this.#blocks.prefetch(block);
     const start = this.#starts[index] as Place;
     const common = this.#blocks.common(block);
     let low = 0;

@@ -4,7 +4,9 @@
  * pause. A table may have any size, so that its memory closely follows the number of keys.
  */
 import assert from 'node:assert/strict';
-import type { RecordHeap } from './record-heap.ts';
+import { keepRead } from './cache-lines.ts';
+import { keyWords } from './key-words.ts';
+import { PREFETCHED_RECORDS_MAX, type RecordHeap } from './record-heap.ts';
 
 /** The minimum number of slots, small enough for an empty store. */
 const PLACES_MIN = 64;
@@ -23,13 +25,12 @@ const MOVED_PER_TIDY = 4096;
 /** Caps a reservation, whose count comes from a file that may be corrupt. The table can still grow later. */
 const RESERVED_KEYS_MAX = 50_000_000;
 
-/** With more keys, the prefetched records would evict each other from the CPU cache. */
-const PREFETCHED_KEYS_MAX = 512;
-
 /** An entry is a hash followed by the id plus 1, so 0 marks an empty slot. */
 const EMPTY = 0;
 /** A tombstone: the entry was removed, and probing continues past it. */
 const GONE = -1;
+/** The cached key has not been looked up since the table changed. */
+const UNKNOWN = -2;
 
 export class KeyIndex {
   readonly #heap: RecordHeap;
@@ -44,18 +45,19 @@ export class KeyIndex {
   /** Whether a key was removed since the last table that suited the number of keys was created. */
   #hasRemoved = false;
   /** Caches the last lookup, because a command looks up the same key several times. */
-  #key: string | undefined;
+  #key = '';
   #hash = 0;
-  #id: number | undefined;
+  #id = UNKNOWN;
   /** The prefetched keys with their hashes, and the one that is likely to be looked up next. */
   #expectedKeys: readonly string[] = [];
-  readonly #expectedHashes = new Int32Array(PREFETCHED_KEYS_MAX);
+  readonly #expectedHashes = new Int32Array(PREFETCHED_RECORDS_MAX);
   #expected = 0;
-  readonly #guesses = new Int32Array(PREFETCHED_KEYS_MAX);
+  readonly #guesses = new Int32Array(PREFETCHED_RECORDS_MAX);
 
   constructor(heap: RecordHeap, seed: number) {
     this.#heap = heap;
     this.#seed = seed;
+    this.#select('');
   }
 
   get size(): number {
@@ -68,14 +70,20 @@ export class KeyIndex {
   }
 
   hash(key: string): number {
-    if (key === this.#key) return this.#hash;
+    if (key !== this.#key) this.#select(key);
+    return this.#hash;
+  }
+
+  /** Makes this the cached key, and returns its `keyWords`. */
+  #select(key: string): Int32Array {
+    const words = keyWords(key);
     this.#key = key;
-    this.#id = undefined;
+    this.#id = UNKNOWN;
     if (this.#expected < this.#expectedKeys.length && key === this.#expectedKeys[this.#expected]) {
       this.#hash = this.#expectedHashes[this.#expected] as number;
       this.#expected += 1;
-    } else this.#hash = seededHash(key, this.#seed);
-    return this.#hash;
+    } else this.#hash = seededHash(words, key.length, this.#seed);
+    return words;
   }
 
   /** Sizes an empty index for the number of keys that are about to be added. */
@@ -86,17 +94,23 @@ export class KeyIndex {
   /**
    * Loads the records of these keys into the CPU cache. A lookup among millions of keys causes three
    * dependent cache misses. Here each stage runs for all keys in a tight loop, so that the misses overlap.
+   * Returns the probable ids, with a negative number for each absent key, until the next call.
    */
-  prefetch(keys: readonly string[]): void {
-    const expected = keys.filter(
-      (key, index) => index === 0 || (index < PREFETCHED_KEYS_MAX && key !== keys[index - 1]),
-    );
-    const count = expected.length;
+  prefetch(keys: readonly string[]): Int32Array {
     const hashes = this.#expectedHashes;
     const ids = this.#guesses;
     const entries = this.#entries;
-    for (let index = 0; index < count; index += 1)
-      hashes[index] = seededHash(expected[index] as string, this.#seed);
+    const expected: string[] = [];
+    let previous = this.#hash;
+    for (let index = 0; index < Math.min(keys.length, PREFETCHED_RECORDS_MAX); index += 1) {
+      const key = keys[index] as string;
+      const hash = seededHash(keyWords(key), key.length, this.#seed);
+      // A repeated key is still cached when its turn comes.
+      if (hash === previous) continue;
+      hashes[expected.length] = previous = hash;
+      expected.push(key);
+    }
+    const count = expected.length;
     // This loop has no branch that depends on the loaded data.
     for (let index = 0; index < count; index += 1)
       ids[index] = entries[homeOf(entries, hashes[index] as number)] as number;
@@ -109,21 +123,24 @@ export class KeyIndex {
     this.#heap.prefetch(ids, count);
     this.#expectedKeys = expected;
     this.#expected = 0;
-    this.#key = undefined;
+    return ids.subarray(0, count);
   }
 
   /** Returns the id of the key's record, or −1 if there is none. */
   find(key: string): number {
-    const hash = this.hash(key);
-    if (this.#id !== undefined) return this.#id;
-    const id = this.#search(this.#entries, key, hash);
-    this.#id = id !== GONE || this.#before === undefined ? id : this.#search(this.#before, key, hash);
+    if (key !== this.#key) return this.#lookUp(this.#select(key));
+    return this.#id === UNKNOWN ? this.#lookUp(keyWords(key)) : this.#id;
+  }
+
+  #lookUp(words: Int32Array): number {
+    const id = this.#search(this.#entries, words);
+    this.#id = id !== GONE || this.#before === undefined ? id : this.#search(this.#before, words);
     return this.#id;
   }
 
   /** The key must not be in the index yet. */
   add(id: number, hash: number): void {
-    this.#id = undefined;
+    this.#id = UNKNOWN;
     this.#moveSome();
     this.#insert(id, hash);
     this.#size += 1;
@@ -136,15 +153,14 @@ export class KeyIndex {
     const entries = this.#entries;
     let read = 0;
     for (const hash of hashes) read ^= entries[homeOf(entries, hash)] as number;
-    // Store the result, or the compiler would eliminate the reads.
-    this.#guesses[0] = read;
+    keepRead(read);
     for (let index = 0; index < ids.length; index += 1)
       this.add(ids[index] as number, hashes[index] as number);
   }
 
   /** The record must be in the index. */
   remove(id: number, hash: number): void {
-    this.#id = undefined;
+    this.#id = UNKNOWN;
     const end = this.#end(this.#entries, id, hash);
     if (end === EMPTY) this.#used -= 1;
     else if (end === undefined && this.#before !== undefined) this.#end(this.#before, id, hash);
@@ -164,11 +180,13 @@ export class KeyIndex {
     return this.#before !== undefined;
   }
 
-  #search(entries: Int32Array, key: string, hash: number): number {
+  #search(entries: Int32Array, words: Int32Array): number {
+    const hash = this.#hash;
     for (let at = homeOf(entries, hash); ; at = after(entries, at)) {
       const id = entries[at + 1] as number;
       if (id === EMPTY) return GONE;
-      if (id !== GONE && entries[at] === hash && this.#heap.hasKey(id - 1, key)) return id - 1;
+      if (id !== GONE && entries[at] === hash && this.#heap.hasKey(id - 1, words, this.#key.length))
+        return id - 1;
     }
   }
 
@@ -249,25 +267,17 @@ function after(entries: Int32Array, at: number): number {
  * HalfSipHash-1-3 of a key. A client that does not know the seed cannot choose keys that collide. The hash is
  * not part of the replicated state: each process has its own seed.
  */
-function seededHash(key: string, seed: number): number {
+function seededHash(words: Int32Array, length: number, seed: number): number {
   let v0 = seed;
   let v1 = ~seed;
   let v2 = 0x6c796765 ^ seed;
   let v3 = 0x74656462 ^ ~seed;
-  const { length } = key;
-  const whole = length & ~3;
-  for (let index = 0; index <= whole + 12; index += 4) {
+  const whole = length >>> 2;
+  for (let index = 0; index <= whole + 3; index += 1) {
     let word = 0;
-    if (index < whole) {
-      word =
-        key.charCodeAt(index) |
-        (key.charCodeAt(index + 1) << 8) |
-        (key.charCodeAt(index + 2) << 16) |
-        (key.charCodeAt(index + 3) << 24);
-    } else if (index === whole) {
-      word = length << 24;
-      for (let rest = index; rest < length; rest += 1) word |= key.charCodeAt(rest) << ((rest - index) * 8);
-    } else if (index === whole + 4) v2 ^= 0xff;
+    if (index < whole) word = words[index] as number;
+    else if (index === whole) word = (words[index] as number) ^ (length << 24);
+    else if (index === whole + 1) v2 ^= 0xff;
     v3 ^= word;
     v0 = (v0 + v1) | 0;
     v1 = ((v1 << 5) | (v1 >>> 27)) ^ v0;

@@ -55,6 +55,25 @@ export class RecordAddresses {
     return (chunk[entry] as number) - 1;
   }
 
+  /**
+   * Writes the slab number and the unit of each id that is not negative into `addresses`, and returns how
+   * many words that took. The loop is short, so that its cache misses overlap.
+   */
+  resolveAll(ids: Int32Array, count: number, addresses: Int32Array): number {
+    const chunks = this.#chunks;
+    let end = 0;
+    for (let index = 0; index < count; index += 1) {
+      const id = ids[index] as number;
+      if (id < 0) continue;
+      const chunk = chunks[id >>> CHUNK_SHIFT] as Int32Array;
+      const entry = entryOf(chunk, id);
+      addresses[end] = (chunk[entry] as number) - 1;
+      addresses[end + 1] = chunk[entry + 1] as number;
+      end += 2;
+    }
+    return end;
+  }
+
   /** The ID must be allocated. */
   set(id: number, slab: number, unit: number): void {
     const chunk = this.#chunks[id >>> CHUNK_SHIFT] as Int32Array;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { THOROUGH } from '../../testing/thorough.ts';
+import { keyWords } from './key-words.ts';
 import { RecordHeap } from './record-heap.ts';
 
 /** A seeded random number generator, so that runs are reproducible. */
@@ -69,7 +70,7 @@ test('RecordHeap holds what a map holds through many changes of any size, and li
     if (step % 64 === 0) {
       const id = ids[draw(ids.length)] as number;
       const record = expected.get(id) as { key: string; value: string };
-      assert.ok(heap.hasKey(id, record.key));
+      assert.ok(heap.hasKey(id, keyWords(record.key), record.key.length));
       assert.equal(heap.valueOf(id), record.value);
     }
     if (step === steps - tenth - 1) {
@@ -88,7 +89,7 @@ test('RecordHeap holds what a map holds through many changes of any size, and li
 function assertDense(heap: RecordHeap, expected: Map<number, { key: string; value: string }>): void {
   let bytes = 0;
   for (const [id, { key, value }] of expected) {
-    assert.ok(heap.hasKey(id, key));
+    assert.ok(heap.hasKey(id, keyWords(key), key.length));
     assert.equal(heap.valueOf(id), value);
     bytes += 64 + Math.ceil((key.length + value.length) / 8) * 8;
   }
@@ -212,4 +213,32 @@ test('over its budget RecordHeap leaves a value enough room that short appends d
   );
   for (const id of ids) heap.append(id, 'fits behind the value');
   assert.equal(heap.capacityBytes, trimmed);
+});
+
+test('keys of any length are told apart by each end, whatever value follows them', () => {
+  const heap = new RecordHeap();
+  for (const length of [1, 2, 3, 4, 5, 8, 9, 16_383, 16_384, 16_385]) {
+    const rest = '\xff'.repeat(length - 1);
+    const id = heap.allocate(`${rest}\xff`, 0, 0, 1, 1, 1, 0, length);
+    heap.setValue(id, 'value');
+    const keys = [`${rest}\xff`, `${rest}\0`, `\0${rest}`, rest, `${rest}\xffv`];
+    assert.deepEqual(
+      keys.map((key) => heap.hasKey(id, keyWords(key), key.length)),
+      [true, false, false, false, false],
+    );
+  }
+});
+
+test('gaps stay within the slack, and are given back when it is withdrawn', () => {
+  const heap = new RecordHeap();
+  heap.slackBytes = 256 * 1024;
+  for (let index = 0; index < 5_000; index += 1) {
+    const id = heap.addPage('p'.repeat(192), 1);
+    if (index % 20 !== 0) heap.remove(id);
+  }
+  const liveBytes = 250 * 256;
+  assert.ok(heap.capacityBytes > 3 * liveBytes && heap.capacityBytes < 1.1 * (liveBytes + heap.slackBytes));
+  heap.slackBytes = 0;
+  while (heap.tidy());
+  assert.ok(heap.capacityBytes < 1.25 * liveBytes);
 });

@@ -12,13 +12,16 @@
  * space, and compaction removes most of it.
  */
 import assert from 'node:assert/strict';
+import { CACHE_LINE_BYTES, CACHE_LINE_WORDS, keepRead } from './cache-lines.ts';
 import { KeyRecord } from './key-record.ts';
+import { TAIL_MASKS } from './key-words.ts';
 import { RecentGaps } from './recent-gaps.ts';
 import { RecordAddresses } from './record-addresses.ts';
 import { STORED_TYPES, type StoredType } from './value-type.ts';
 
 /** Everything is aligned to units of 8 bytes. */
-const UNIT = 8;
+const UNIT_SHIFT = 3;
+const UNIT = 1 << UNIT_SHIFT;
 
 /** The offsets of the doubles at the start of a record's header, in units. */
 const CREATE_REVISION = 0;
@@ -98,15 +101,18 @@ const MOVED_PER_CHANGE = WASTE_SHARE;
  */
 const MOVED_UNITS_MAX = 65_536;
 
-/** On x64 and most arm64 processors. */
-const CACHE_LINE_BYTES = 64;
-const CACHE_LINE_WORDS = CACHE_LINE_BYTES / 4;
 /** Covers a header, a key and a short value. The CPU prefetches longer records by itself. */
-const PREFETCHED_WORDS = 6 * CACHE_LINE_WORDS;
+const PREFETCHED_LINES = 6;
+const PREFETCHED_WORDS = PREFETCHED_LINES * CACHE_LINE_WORDS;
+
+/** With more records, the prefetched ones would evict each other from the CPU cache. */
+export const PREFETCHED_RECORDS_MAX = 512;
+const PREFETCHED_ADDRESSES = new Int32Array(2 * PREFETCHED_RECORDS_MAX);
 
 const NONE = -1;
 
 class Slab {
+  readonly memory: ArrayBuffer;
   readonly bytes: Buffer;
   readonly view: DataView;
   readonly numbers: Float64Array;
@@ -125,6 +131,7 @@ class Slab {
 
   constructor(units: number, isOwn: boolean) {
     const memory = new ArrayBuffer(units * UNIT);
+    this.memory = memory;
     this.bytes = Buffer.from(memory);
     this.view = new DataView(memory);
     this.numbers = new Float64Array(memory);
@@ -132,11 +139,18 @@ class Slab {
     this.units = units;
     this.isOwn = isOwn;
   }
+
+  /** Copying from this view takes half as long as `Buffer.copy` or `subarray`. */
+  range(start: number, length: number): Uint8Array {
+    return new Uint8Array(this.memory, start, length);
+  }
 }
 
 export class RecordHeap {
   /** The target for the maximum memory of the records. */
   budgetBytes = Number.POSITIVE_INFINITY;
+  /** Gaps, room and empty slabs may take this much memory, however small the heap is. */
+  slackBytes = 0;
   #slabs: (Slab | undefined)[] = [];
   readonly #freeSlabs: number[] = [];
   #newest = NONE;
@@ -159,8 +173,12 @@ export class RecordHeap {
   #emptiedTo = 0;
   /** Whether the current compaction trims the room of the records that it moves. */
   #trims = false;
-  /** The unit at which the most recently looked-up record starts. */
+  /** The record that was looked up or placed last, and its address. A command uses it many times in a row. */
+  #id = NONE;
+  #slab = 0;
   #unit = 0;
+  /** The number of records. */
+  #count = 0;
   /** See `locate`. */
   start = 0;
   end = 0;
@@ -187,6 +205,7 @@ export class RecordHeap {
     createSequence: number,
   ): number {
     const id = this.#addresses.take();
+    this.#count += 1;
     const units = unitsFor(key.length + valueBytes);
     const slab = key === '' ? this.#reserve(id, units) : this.#reserveGap(id, units);
     const unit = this.#unit;
@@ -200,7 +219,7 @@ export class RecordHeap {
     slab.words[word + KEY_BYTES] = key.length;
     slab.words[word + VALUE_BYTES] = valueBytes;
     slab.words[word + HASH] = hash;
-    slab.bytes.latin1Write(key, unit * UNIT + HEADER_BYTES, key.length);
+    if (key !== '') slab.bytes.latin1Write(key, unit * UNIT + HEADER_BYTES, key.length);
     this.#moveSome(units);
     return id;
   }
@@ -232,6 +251,8 @@ export class RecordHeap {
       this.#gaps.add(words[unit * 2 + UNITS] as number, { slab: number, serial, unit });
     this.#release(number, unit);
     this.#addresses.free(id);
+    this.#count -= 1;
+    this.#id = NONE;
   }
 
   /** Announces that whole slabs are being filled and emptied, so that some empty ones are worth keeping. */
@@ -269,20 +290,27 @@ export class RecordHeap {
    * skipped.
    */
   prefetch(ids: Int32Array, count: number): void {
+    const addresses = PREFETCHED_ADDRESSES;
+    const end = this.#addresses.resolveAll(ids, count, addresses);
+    const slabs = this.#slabs;
+    const typicalWords = Math.min(PREFETCHED_WORDS, Math.ceil((2 * this.#live) / (this.#count + 1))) | 0;
+    const step = (typicalWords / PREFETCHED_LINES) | 0;
     let read = 0;
-    for (let index = 0; index < count; index += 1) {
-      const id = ids[index] as number;
-      if (id >= 0) read ^= this.#addresses.slabOf(id);
+    for (let at = 0; at < end; at += 2) {
+      const { words } = slabs[addresses[at] as number] as Slab;
+      const first = (addresses[at + 1] as number) * 2;
+      if (first + PREFETCHED_LINES * step >= words.length) continue;
+      // Without an inner loop, the processor overlaps the cache misses of more records.
+      read ^=
+        (words[first] as number) ^
+        (words[first + step] as number) ^
+        (words[first + 2 * step] as number) ^
+        (words[first + 3 * step] as number) ^
+        (words[first + 4 * step] as number) ^
+        (words[first + 5 * step] as number) ^
+        (words[first + 6 * step] as number);
     }
-    for (let index = 0; index < count; index += 1) {
-      const id = ids[index] as number;
-      if (id < 0) continue;
-      const { words } = this.#slabOf(id);
-      const end = Math.min(words.length, this.#unit * 2 + PREFETCHED_WORDS);
-      for (let word = this.#unit * 2; word < end; word += CACHE_LINE_WORDS) read ^= words[word] as number;
-    }
-    // Store the result, or the compiler would eliminate the reads.
-    this.#unit = read;
+    keepRead(read);
   }
 
   /** Prefetches a value of `parts` parts, each of which gives the start of the next. */
@@ -292,7 +320,7 @@ export class RecordHeap {
     const step = Math.max(CACHE_LINE_BYTES, ((end - start) / parts) | 0);
     let read = 0;
     for (let at = start; at < end; at += step) read ^= bytes[at] as number;
-    this.#unit = read;
+    keepRead(read);
   }
 
   keyOf(id: number): string {
@@ -327,12 +355,14 @@ export class RecordHeap {
     return slab.bytes.latin1Slice(base + start, base + end);
   }
 
+  /** Returns a view of the value, which is valid until the next change. */
+  valueViewOf(id: number): Uint8Array {
+    return this.#locate(id).range(this.start, this.end - this.start);
+  }
+
   /** Writes the value into `target`, from `position` on. */
   copyValue(id: number, target: Buffer, position: number): void {
-    const slab = this.#slabOf(id);
-    const word = this.#unit * 2;
-    const start = this.#unit * UNIT + HEADER_BYTES + (slab.words[word + KEY_BYTES] as number);
-    slab.bytes.copy(target, position, start, start + (slab.words[word + VALUE_BYTES] as number));
+    target.set(this.valueViewOf(id), position);
   }
 
   keyBytesOf(id: number): number {
@@ -408,7 +438,8 @@ export class RecordHeap {
 
   /** Returns false if the ID has been freed or reused for another record. */
   isSame(id: number, createSequence: number, modifyRevision: number): boolean {
-    if (this.#addresses.slabOf(id) === NONE) return false;
+    if (id !== this.#id) this.#lookUp(id);
+    if (this.#slab === NONE) return false;
     const slab = this.#slabOf(id);
     return (
       slab.numbers[this.#unit + CREATE_SEQUENCE] === createSequence &&
@@ -448,14 +479,15 @@ export class RecordHeap {
     return length - otherLength;
   }
 
-  hasKey(id: number, key: string): boolean {
-    const slab = this.#slabOf(id);
-    if (slab.words[this.#unit * 2 + KEY_BYTES] !== key.length) return false;
-    const start = this.#unit * UNIT + HEADER_BYTES;
-    for (let index = 0; index < key.length; index += 1) {
-      if (slab.bytes[start + index] !== key.charCodeAt(index)) return false;
-    }
-    return true;
+  /** `key` holds the `keyWords` of a key of this length. */
+  hasKey(id: number, key: Int32Array, length: number): boolean {
+    const { words } = this.#slabOf(id);
+    if (words[this.#unit * 2 + KEY_BYTES] !== length) return false;
+    const start = (this.#unit + HEADER_UNITS) * 2;
+    const whole = length >>> 2;
+    for (let index = 0; index < whole; index += 1) if (words[start + index] !== key[index]) return false;
+    const mask = TAIL_MASKS[length & 3] as number;
+    return mask === 0 || ((words[start + whole] as number) & mask) === key[whole];
   }
 
   setValue(id: number, value: string): void {
@@ -463,7 +495,7 @@ export class RecordHeap {
     const keyBytes = slab.words[this.#unit * 2 + KEY_BYTES] as number;
     const units = unitsFor(keyBytes + value.length);
     const room = slab.words[this.#unit * 2 + UNITS] as number;
-    const fits = units <= room && room - units <= room / GAPS_SHARE;
+    const fits = units <= room && (room - units) * GAPS_SHARE <= room;
     const target = fits ? slab : this.#resize(id, slab, units, keyBytes);
     const unit = this.#unit;
     this.#setValueBytes(target, value.length);
@@ -537,6 +569,7 @@ export class RecordHeap {
     const from = this.#unit;
     const units = slab.words[from * 2 + UNITS] as number;
     const copied = this.#addresses.take();
+    this.#count += 1;
     this.#fill(this.#reserve(copied, units), slab, from, units * UNIT);
     this.#moveSome(units);
     return copied;
@@ -544,9 +577,14 @@ export class RecordHeap {
 
   /** Sets `#unit`, too. */
   #slabOf(id: number): Slab {
-    const number = this.#addresses.slabOf(id);
+    if (id !== this.#id) this.#lookUp(id);
+    return this.#slabs[this.#slab] as Slab;
+  }
+
+  #lookUp(id: number): void {
+    this.#id = id;
+    this.#slab = this.#addresses.slabOf(id);
     this.#unit = this.#addresses.unit;
-    return this.#slabs[number] as Slab;
   }
 
   /** Allocates space for a record and stores its new address. Also sets `#unit`. */
@@ -589,6 +627,8 @@ export class RecordHeap {
     slab.words[unit * 2 + ID] = id;
     slab.words[unit * 2 + UNITS] = units;
     this.#addresses.set(id, number, unit);
+    this.#id = id;
+    this.#slab = number;
     this.#unit = unit;
     return slab;
   }
@@ -612,7 +652,7 @@ export class RecordHeap {
     const word = this.#unit * 2;
     const id = target.words[word + ID] as number;
     const units = target.words[word + UNITS] as number;
-    source.bytes.copy(target.bytes, this.#unit * UNIT, from * UNIT, from * UNIT + bytes);
+    target.bytes.set(source.range(from * UNIT, bytes), this.#unit * UNIT);
     target.words[word + ID] = id;
     target.words[word + UNITS] = units;
     this.#addRoom(target, roomOf(target, this.#unit));
@@ -620,6 +660,7 @@ export class RecordHeap {
 
   /** Sets the value length of the record at `#unit`. */
   #setValueBytes(slab: Slab, bytes: number): void {
+    if (slab.words[this.#unit * 2 + VALUE_BYTES] === bytes) return;
     const before = roomOf(slab, this.#unit);
     slab.words[this.#unit * 2 + VALUE_BYTES] = bytes;
     this.#addRoom(slab, roomOf(slab, this.#unit) - before);
@@ -655,7 +696,8 @@ export class RecordHeap {
       this.#spares.push(slab);
       this.#spareUnits += slab.units;
     }
-    const smallMax = this.#expectsTurnover ? Math.min(SPARE_UNITS_MAX, this.#taken / SPARE_SHARE) : 0;
+    const turnoverMax = this.#expectsTurnover ? Math.min(SPARE_UNITS_MAX, this.#taken / SPARE_SHARE) : 0;
+    const smallMax = Math.max(turnoverMax, this.slackBytes / UNIT / SPARE_SHARE);
     const unitsMax = this.#taken >= LARGE_FROM_UNITS ? LARGE_SLAB_UNITS : smallMax;
     if (this.#spareUnits > unitsMax) this.#expectsTurnover = false;
     while (this.#spareUnits > unitsMax) this.#spareUnits -= (this.#spares.shift() as Slab).units;
@@ -672,7 +714,7 @@ export class RecordHeap {
   #release(number: number, unit: number): void {
     const slab = this.#slabs[number] as Slab;
     const units = slab.words[unit * 2 + UNITS] as number;
-    this.#addRoom(slab, -roomOf(slab, unit));
+    this.#addRoom(slab, 0 - roomOf(slab, unit));
     slab.live -= units;
     this.#live -= units;
     if (slab.live === 0 && number !== this.#newest) this.#dropSlab(number);
@@ -715,6 +757,7 @@ export class RecordHeap {
 
   /** Chooses the slab with the most gap space for compaction, once the gaps exceed their limit. */
   #chooseSlab(): boolean {
+    if ((this.#taken - this.#live + this.#room + this.#spareUnits) * UNIT < this.slackBytes) return false;
     const newest = this.#slabs[this.#newest];
     if (newest !== undefined && newest.units > SLAB_UNITS_MIN && this.#taken < this.#takenAtNewest / 2) {
       // The heap has shrunk so much that the unused end of the newest slab is too large.
@@ -732,7 +775,8 @@ export class RecordHeap {
     if (gaps <= this.#taken / (trims ? WASTE_SHARE : GAPS_SHARE)) return false;
     if (isSparse) this.#changeNewest(NONE);
     let largest = 0;
-    for (const [number, slab] of this.#slabs.entries()) {
+    for (let number = 0; number < this.#slabs.length; number += 1) {
+      const slab = this.#slabs[number];
       if (slab === undefined || slab.isOwn || number === this.#newest) continue;
       if (gapsIn(slab, trims) <= largest) continue;
       largest = gapsIn(slab, trims);
@@ -745,7 +789,7 @@ export class RecordHeap {
 }
 
 function unitsFor(contentBytes: number): number {
-  return HEADER_UNITS + Math.ceil(contentBytes / UNIT);
+  return HEADER_UNITS + ((contentBytes + UNIT - 1) >>> UNIT_SHIFT);
 }
 
 /** Adds about an eighth, rounding to one of eight sizes per power of two so that gaps can be reused. */
@@ -762,7 +806,7 @@ function unitsNeeded({ words }: Slab, unit: number): number {
 /** The space that the record at that unit can release. */
 function roomOf(slab: Slab, unit: number): number {
   const needed = unitsNeeded(slab, unit);
-  const kept = slab.words[unit * 2 + KEY_BYTES] === 0 ? 0 : Math.floor(needed / KEPT_ROOM_SHARE);
+  const kept = slab.words[unit * 2 + KEY_BYTES] === 0 ? 0 : (needed / KEPT_ROOM_SHARE) | 0;
   return Math.max(0, (slab.words[unit * 2 + UNITS] as number) - needed - kept);
 }
 

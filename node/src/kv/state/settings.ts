@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import { DUMP_FORMAT_SETTING, DUMP_FORMATS } from '../dump/dump-format.ts';
-import type { ReadonlyDefinitions } from './definitions.ts';
+import { type ReadonlyDefinitions, settingsReader } from './definitions.ts';
 import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import {
   type DatabaseSetting,
@@ -197,9 +197,9 @@ export function settingOf(definitions: ReadonlyDefinitions, name: string): strin
 }
 
 /** The configured number of databases. Those other than 0 can be used only from cluster version 4 on. */
-export function databaseCountOf(definitions: ReadonlyDefinitions): number {
-  return Number(settingOf(definitions, DATABASES_SETTING));
-}
+export const databaseCountOf: (definitions: ReadonlyDefinitions) => number = settingsReader((texts) =>
+  Number(texts.get(DATABASES_SETTING) ?? findSetting(DATABASES_SETTING)?.initial),
+);
 
 type Values = Omit<Setting, 'since'>;
 

@@ -4,6 +4,7 @@
  *     user, proof, code, then the command's own arguments
  */
 import type { QueuedCommand } from './multi-exec.ts';
+import { leadingNumber, withLeading, withoutLeading } from './wrapped-arguments.ts';
 
 /** Identifies a client. It accompanies each write, and is valid only while the user accepts the proof. */
 export interface Login {
@@ -13,9 +14,14 @@ export interface Login {
 }
 
 export function encodeAsUser({ user, proof }: Login, code: number, args: readonly string[]): string[] {
-  return [user, proof, String(code), ...args];
+  return withLeading([user, proof, `${code}`], args);
 }
 
 export function decodeAsUser(args: readonly string[]): Login & QueuedCommand {
-  return { user: args[0] as string, proof: args[1] as string, code: Number(args[2]), args: args.slice(3) };
+  return {
+    user: args[0] as string,
+    proof: args[1] as string,
+    code: leadingNumber(args[2]),
+    args: withoutLeading(3, args),
+  };
 }

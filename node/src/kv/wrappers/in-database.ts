@@ -7,6 +7,7 @@
  */
 import { INTERNAL } from './internal-codes.ts';
 import type { QueuedCommand } from './multi-exec.ts';
+import { leadingNumber, withLeading, withoutLeading } from './wrapped-arguments.ts';
 
 export interface CommandInDatabase extends QueuedCommand {
   readonly database: number;
@@ -22,7 +23,7 @@ export function inDatabase(
   if (database === 0) return { code, args };
   return {
     code: access === 'read' ? INTERNAL.readInDatabase : INTERNAL.inDatabase,
-    args: [String(database), String(code)].concat(args),
+    args: withLeading([`${database}`, `${code}`], args),
   };
 }
 
@@ -31,7 +32,7 @@ export function namesDatabase(code: number): boolean {
 }
 
 export function decodeInDatabase(args: readonly string[]): CommandInDatabase {
-  return { database: Number(args[0]), code: Number(args[1]), args: args.slice(2) };
+  return { database: leadingNumber(args[0]), code: leadingNumber(args[1]), args: withoutLeading(2, args) };
 }
 
 /** Undoes `inDatabase`. */
@@ -41,5 +42,5 @@ export function withoutDatabase(code: number, args: readonly string[]): CommandI
 
 /** Like `withoutDatabase` for callers that need only the code, which does not copy the arguments. */
 export function codeInDatabase(code: number, args: readonly string[]): number {
-  return namesDatabase(code) ? Number(args[1]) : code;
+  return namesDatabase(code) ? leadingNumber(args[1]) : code;
 }

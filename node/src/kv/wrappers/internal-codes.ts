@@ -77,11 +77,3 @@ export const SCRIPT_CODES = {
 export function runsScript(code: number): boolean {
   return code >= SCRIPT_CODES.eval && code <= SCRIPT_CODES.callReadOnly;
 }
-
-/**
- * Returns the index of the argument that is typically a key. A script's first key follows its name and key
- * count.
- */
-export function likelyKeyIndex(code: number): number {
-  return runsScript(code) ? 2 : 0;
-}

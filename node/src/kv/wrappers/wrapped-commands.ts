@@ -1,10 +1,11 @@
 /** Some commands of the log wrap others. Whatever needs to look inside of them goes through this table. */
 import { decodeAsUser } from './as-user-command.ts';
 import { decodeTxn } from './conditional-txn.ts';
-import { type CommandInDatabase, decodeInDatabase, withoutDatabase } from './in-database.ts';
+import { type CommandInDatabase, decodeInDatabase, namesDatabase, withoutDatabase } from './in-database.ts';
 import { INTERNAL } from './internal-codes.ts';
 import { type Commands, decodeTransaction, type QueuedCommand } from './multi-exec.ts';
 import { commandOfOnce } from './session-command.ts';
+import { leadingNumber } from './wrapped-arguments.ts';
 
 type Unwrap = (args: readonly string[]) => Commands;
 
@@ -19,10 +20,13 @@ const WRAPPERS: ReadonlyMap<number, Unwrap> = new Map<number, Unwrap>([
   [INTERNAL.beginWait, (args) => [commandOfWait(args)]],
 ]);
 
+/** Every command is looked up here, and an array is faster than the map. */
+const IS_WRAPPER = Array.from({ length: Math.max(...WRAPPERS.keys()) + 1 }, (_, code) => WRAPPERS.has(code));
+
 const NONE: readonly QueuedCommand[] = [];
 
 export function isWrapper(code: number): boolean {
-  return WRAPPERS.has(code);
+  return code < IS_WRAPPER.length && IS_WRAPPER[code] === true;
 }
 
 /** The commands directly inside this one, which may be wrappers themselves. Empty for an ordinary command. */
@@ -36,6 +40,28 @@ export function clientCommand(code: number, args: readonly string[]): CommandInD
     return withoutDatabase(code, args);
   const inner = code === INTERNAL.once ? commandOfOnce(args) : decodeAsUser(args);
   return clientCommand(inner.code, inner.args);
+}
+
+/**
+ * The number of arguments that the wrapper for a user, a session or a database adds. The last of them is the
+ * code of the wrapped command. It is 0 for any other command.
+ */
+export function leadingArguments(code: number): number {
+  if (namesDatabase(code)) return 2;
+  if (code === INTERNAL.asUser || code === INTERNAL.readAsUser) return 3;
+  return code === INTERNAL.once ? 4 : 0;
+}
+
+/** The index at which the arguments of `clientCommand` begin. Unless it is 0, its code precedes them. */
+export function clientArgumentsStart(code: number, args: readonly string[]): number {
+  let start = 0;
+  for (
+    let count = leadingArguments(code);
+    count > 0;
+    count = leadingArguments(leadingNumber(args[start - 1]))
+  )
+    start += count;
+  return start;
 }
 
 /**

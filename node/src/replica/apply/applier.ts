@@ -17,12 +17,13 @@ import type { ApplierState } from '../../snapshot/format/header.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { type Context } from '../../kv/declaration/command.ts';
 import type { DigestHistory } from '../../kv/state/digest-history.ts';
-import { INTERNAL, likelyKeyIndex } from '../../kv/wrappers/internal-codes.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { SessionLimits } from '../../kv/state/session-limits.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE, type Ballot, compareBallots, type Slot } from '../../paxos/ballot.ts';
 import type { Entry } from '../../paxos/entry.ts';
 import { type ApplyFailure, applyFailure, type ApplyGate, type ApplyStep } from './apply-failure.ts';
+import { prefetchKeys } from './key-prefetch.ts';
 import { type ReadFailed, ReadGuard } from '../reads/read-guard.ts';
 import { UNPAUSED_WORK_MAX } from '../limits.ts';
 import type { PendingBundle } from '../writes/pending-writes.ts';
@@ -358,8 +359,7 @@ export class Applier {
   }
 
   #nextCommand(batch: BatchReader): boolean {
-    if (this.#store.storage.records.gainsByPrefetch && batch.hasUnseenKeys)
-      this.#store.storage.records.prefetch(batch.likelyKeys(likelyKeyIndex));
+    prefetchKeys(this.#store, batch);
     return batch.nextCommand();
   }
 

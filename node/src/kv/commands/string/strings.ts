@@ -53,10 +53,9 @@ export const STRING_COMMANDS: readonly Command[] = [
     versionOfArguments: (args) => (hasKeyword(args, 2, VALUE_CONDITIONS) ? SINCE.newerOptions : 0),
     notifications: (args) => setNotifications(args[0], hasKeyword(args, 2, EXPIRY_KEYWORDS)),
     run(keyspace, args, context) {
-      const [key, value] = args;
-      requireLength(keyspace, value.length);
+      requireLength(keyspace, args[1].length);
       if (args.length > 2) return setWithOptions(keyspace, args, context);
-      keyspace.put(key, value, 0);
+      keyspace.put(args[0], args[1], 0);
       return OK;
     },
   }),
@@ -283,7 +282,7 @@ function setWithOptions(keyspace: Keyspace, args: Arguments<2>, { nowMs }: Conte
   const [key, value] = args;
   const options = keyspace.rules.readSetOptions(args);
   const deadline = deadlineOf(options, nowMs, 'set');
-  const record = keyspace.find(key);
+  const record = (options.NX ?? options.XX ?? options.KEEPTTL) === undefined ? undefined : keyspace.find(key);
   const previous = options.GET === true ? keyspace.getString(key) : null;
   const isPrevented = record === undefined ? options.XX : options.NX;
   if (isPrevented === true || !meetsConditionOf(keyspace, key, options)) return previous;
@@ -293,6 +292,7 @@ function setWithOptions(keyspace: Keyspace, args: Arguments<2>, { nowMs }: Conte
 }
 
 function meetsConditionOf(keyspace: Keyspace, key: string, options: SetOptions): boolean {
+  if ((options.IFEQ ?? options.IFNE ?? options.IFDEQ ?? options.IFDNE) === undefined) return true;
   for (const condition of VALUE_CONDITIONS) {
     const operand = options[condition];
     if (operand !== undefined)

@@ -19,6 +19,17 @@ export interface LongValue {
 
 export type ReportedValue = string | LongValue;
 
+/** An overwritten string may be reported as a view of its record, which is valid only during the call. */
+export type PreviousValue = ReportedValue | Uint8Array | undefined;
+
+/** Returns a previous value in a form that may be kept after the call. */
+export function lasting<Value>(previous: Value | Uint8Array): Value | string {
+  return previous instanceof Uint8Array ? latin1Slice.call(previous) : previous;
+}
+
+// oxlint-disable-next-line typescript/unbound-method -- It accepts any view of bytes as its receiver.
+const { latin1Slice } = Buffer.prototype as Buffer;
+
 export type RemovalReason = 'deleted' | 'expired' | 'evicted';
 
 /** The memory that a listener needs to keep the values of one change. */
@@ -37,7 +48,7 @@ export interface ChangeSink {
   put(
     key: string,
     value: ReportedValue,
-    previous: ReportedValue | undefined,
+    previous: PreviousValue,
     revision: number,
     createRevision: number,
     version: number,

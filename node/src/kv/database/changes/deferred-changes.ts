@@ -2,14 +2,29 @@
  * Buffers the changes of a transaction or a script until it commits, so that a listener never sees one that
  * is rolled back.
  */
-import { type ChangeListener, type ChangeSink, reportedBytes } from './change-listener.ts';
+import type { ValueType } from '../../heap/value-type.ts';
+import {
+  type ChangeListener,
+  type ChangeSink,
+  lasting,
+  type PreviousValue,
+  type RemovalReason,
+  type ReportedValue,
+  reportedBytes,
+} from './change-listener.ts';
 
-type Put = Parameters<ChangeListener['put']>;
-type Removal = Parameters<ChangeListener['removed']>;
-type Change = Put | Removal | readonly [key: undefined, kind: 'cleared' | 'swapped', database: number];
-
-/** The length distinguishes a `Put` from a `Removal`. */
-const PUT_LENGTH: Put['length'] = 9;
+/** The arguments of a call of `ChangeSink`. Those that the call does not have are empty. */
+interface Change {
+  readonly kind: 'put' | RemovalReason | 'cleared' | 'swapped';
+  readonly key: string;
+  readonly value: ReportedValue;
+  readonly previous: ReportedValue | undefined;
+  readonly createRevision: number;
+  readonly version: number;
+  readonly expiresAtMs: number;
+  readonly type: ValueType;
+  readonly database: number;
+}
 
 /** The memory of a buffered change without its key and values. */
 const CHANGE_BYTES = 160;
@@ -33,45 +48,89 @@ export class DeferredChanges implements ChangeSink {
     return this.#keys !== undefined;
   }
 
-  put(...change: Put): void {
-    const [key, value, previous, revision] = change;
-    this.#add(change, revision, key.length + reportedBytes(value, previous));
+  put(
+    key: string,
+    value: ReportedValue,
+    previous: PreviousValue,
+    revision: number,
+    createRevision: number,
+    version: number,
+    expiresAtMs: number,
+    type: ValueType,
+    database: number,
+  ): void {
+    this.#add(
+      {
+        kind: 'put',
+        key,
+        value,
+        previous: lasting(previous),
+        createRevision,
+        version,
+        expiresAtMs,
+        type,
+        database,
+      },
+      revision,
+    );
   }
 
-  removed(...change: Removal): void {
-    const [key, previous, revision] = change;
-    // The pieces of a long string stay in the heap until the commit, whether they are reported or not.
-    this.#add(change, revision, key.length + reportedBytes('', previous));
+  /** The pieces of a long string stay in the heap until the commit, whether they are reported or not. */
+  removed(
+    key: string,
+    previous: ReportedValue,
+    revision: number,
+    reason: RemovalReason,
+    type: ValueType,
+    database: number,
+  ): void {
+    this.#add(withoutValue(reason, key, previous, type, database), revision);
   }
 
   cleared(revision: number, database: number): void {
-    this.#add([undefined, 'cleared', database], revision, 0);
+    this.#add(withoutValue('cleared', '', '', 'string', database), revision);
   }
 
   swapped(revision: number, database: number): void {
-    this.#add([undefined, 'swapped', database], revision, 0);
+    this.#add(withoutValue('swapped', '', '', 'string', database), revision);
   }
 
   deliver(): void {
     const listener = this.#listener;
-    for (const [database, keys] of this.#keys ?? []) listener.skipped(this.#revision, [...keys], database);
+    const revision = this.#revision;
+    this.#keys?.forEach((keys, database) => listener.skipped(revision, [...keys], database));
     for (const change of this.#changes) {
-      if (change[0] === undefined) listener[change[1]](this.#revision, change[2]);
-      else if (change.length === PUT_LENGTH) listener.put(...change);
-      else listener.removed(...change);
+      const { kind, key, value, previous, createRevision, version, expiresAtMs, type, database } = change;
+      if (kind === 'put')
+        listener.put(key, value, previous, revision, createRevision, version, expiresAtMs, type, database);
+      else if (kind === 'cleared' || kind === 'swapped') listener[kind](revision, database);
+      else listener.removed(key, previous ?? '', revision, kind, type, database);
     }
   }
 
-  #add(change: Change, revision: number, bytes: number): void {
+  /** All changes of a transaction or a script have the same revision. */
+  #add(change: Change, revision: number): void {
     this.#revision = revision;
-    this.#bytes += CHANGE_BYTES + bytes;
+    this.#bytes += CHANGE_BYTES + change.key.length + reportedBytes(change.value, change.previous);
     this.#changes.push(change);
-    if (this.#bytes <= this.#listener.revisionBytesMax) return;
-    this.#keys ??= new Map();
-    const keys = this.#keys;
-    for (const dropped of this.#changes.splice(0)) {
-      const database = dropped.at(-1) as number;
-      keys.set(database, (keys.get(database) ?? new Set()).add(dropped[0]));
+    if (this.#bytes > this.#listener.revisionBytesMax) this.#dropValues();
+  }
+
+  #dropValues(): void {
+    const keys = (this.#keys ??= new Map<number, Set<string | undefined>>());
+    for (const { kind, key, database } of this.#changes.splice(0)) {
+      const isAllKeys = kind === 'cleared' || kind === 'swapped';
+      keys.set(database, (keys.get(database) ?? new Set()).add(isAllKeys ? undefined : key));
     }
   }
+}
+
+function withoutValue(
+  kind: Change['kind'],
+  key: string,
+  previous: ReportedValue,
+  type: ValueType,
+  database: number,
+): Change {
+  return { kind, key, value: '', previous, createRevision: 0, version: 0, expiresAtMs: 0, type, database };
 }

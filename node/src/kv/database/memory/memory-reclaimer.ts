@@ -14,6 +14,14 @@ import type { DatabaseStorage } from '../storage.ts';
  */
 const MEMORY_TO_SIZE_MAX = 1.07;
 
+/**
+ * A queue holds little data and replaces all of it constantly. Without an allowance for gaps, compaction
+ * would move dozens of records for each job, most of them just before they are deleted.
+ */
+const SLACK_BYTES_MAX = 4 * 1024 * 1024;
+/** The gaps take at most this share of the memory for old pages. */
+const SLACK_SHARE = 1 / 32;
+
 export class MemoryReclaimer {
   readonly #databases: Databases;
   readonly #changes: ChangeFeed;
@@ -38,10 +46,12 @@ export class MemoryReclaimer {
 
   /**
    * Does one step, and returns whether more remains to be done. The oldest long reads fail once the pages
-   * that are kept for them exceed `keptBytesMax`.
+   * that are kept for them exceed `keptBytesMax`, less the small part of it that the heaps may leave as gaps.
    */
   reclaim(keptBytesMax?: number): boolean {
     const { all } = this.#databases;
+    const slackBytes = Math.min(SLACK_BYTES_MAX, Math.floor((keptBytesMax ?? 0) * SLACK_SHARE));
+    const pagesBytesMax = keptBytesMax === undefined ? undefined : keptBytesMax - slackBytes;
     let hasMore = false;
     let hasViews = false;
     let capacityBytes = 0;
@@ -52,7 +62,8 @@ export class MemoryReclaimer {
         storage.openViews.length + storage.closedViews.length === 0
       )
         continue;
-      hasMore = this.#reclaimIn(storage, keptBytesMax) || hasMore;
+      storage.records.heap.slackBytes = Math.floor(slackBytes / all.length);
+      hasMore = this.#reclaimIn(storage, pagesBytesMax) || hasMore;
       hasViews ||= storage.openViews.length > 0;
       capacityBytes += storage.records.heap.capacityBytes;
     }
