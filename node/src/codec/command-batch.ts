@@ -112,7 +112,7 @@ export class BundleWriter {
     offset += codeBytes + 4;
     for (const arg of args) {
       writeUint32(target, offset, arg.length);
-      target.latin1Write(arg, offset + 4);
+      writeArgument(target, offset + 4, arg);
       offset += 4 + arg.length;
     }
     this.#offset = offset;
@@ -146,6 +146,14 @@ export class BundleWriter {
     this.#target.copy(grown, 0, 0, this.#offset);
     this.#target = grown;
   }
+}
+
+/** Up to this length, copying an argument in a loop is faster than calling into Node.js. */
+const SHORT_ARGUMENT_BYTES_MAX = 10;
+
+function writeArgument(target: Buffer, offset: number, arg: string): void {
+  if (arg.length > SHORT_ARGUMENT_BYTES_MAX) target.latin1Write(arg, offset);
+  else for (let index = 0; index < arg.length; index += 1) target[offset + index] = arg.charCodeAt(index);
 }
 
 /** The batches that were allocated around long bundles, until `encodeBatch` takes them. */

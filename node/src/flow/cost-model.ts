@@ -4,7 +4,7 @@
  * did in proportion to their size. Predictions affect only when a request is admitted, never its result.
  */
 import { runsScript } from '../kv/wrappers/internal-codes.ts';
-import { clientCommand } from '../kv/wrappers/wrapped-commands.ts';
+import { clientArgumentsStart } from './client-arguments.ts';
 import { COST_BYTES, KNOWN_SCRIPTS_MAX, WINDOW_COST } from './limits.ts';
 
 /**
@@ -20,7 +20,7 @@ export type WorkListener = (code: number, args: readonly string[], work: number)
 
 /** The work that requests of one kind have recently done for each unit of their size. */
 class Ratio {
-  value: number;
+  value = 1;
 
   constructor(value: number) {
     this.value = value;
@@ -32,17 +32,23 @@ class Ratio {
 }
 
 export class CostModel {
-  readonly #commands = new Map<number, Ratio>();
+  /** By code. */
+  readonly #commands: (Ratio | undefined)[] = [];
   readonly #scripts = new Map<string, Ratio>();
 
   /** The work that a request is expected to do, without the cost of its bytes. */
-  expectedWork(sentCode: number, sentArgs: readonly string[]): number {
-    const { code, args } = clientCommand(sentCode, sentArgs);
-    const size = sizeOf(args);
-    if (!runsScript(code)) return size * (this.#commands.get(code)?.value ?? 1);
-    const known = this.#scripts.get(scriptName(args));
+  expectedWork(sentCode: number, args: readonly string[]): number {
+    const start = clientArgumentsStart(sentCode, args);
+    const code = start === 0 ? sentCode : Number(args[start - 1]);
+    const size = sizeOf(args) - start / 2;
+    if (runsScript(code)) return this.#expectedOfScript(code, args[start], size);
+    return size * (this.#commands[code]?.value ?? 1);
+  }
+
+  #expectedOfScript(code: number, script: string | undefined, size: number): number {
+    const known = this.#scripts.get(scriptName(script));
     if (known !== undefined) return size * known.value;
-    return Math.max(WINDOW_COST / NEW_SCRIPTS_MAX, size * (this.#commands.get(code)?.value ?? WINDOW_COST));
+    return Math.max(WINDOW_COST / NEW_SCRIPTS_MAX, size * (this.#commands[code]?.value ?? WINDOW_COST));
   }
 
   /** The expected work of a request, plus the cost of its bytes. */
@@ -51,18 +57,19 @@ export class CostModel {
   }
 
   /** Records the work that a request has done. */
-  learn(sentCode: number, sentArgs: readonly string[], work: number): void {
-    const { code, args } = clientCommand(sentCode, sentArgs);
-    const sample = work / sizeOf(args);
+  learn(sentCode: number, args: readonly string[], work: number): void {
+    const start = clientArgumentsStart(sentCode, args);
+    const code = start === 0 ? sentCode : Number(args[start - 1]);
+    const sample = work / (sizeOf(args) - start / 2);
     if (runsScript(code)) {
-      const name = scriptName(args);
+      const name = scriptName(args[start]);
       const known = this.#scripts.get(name);
       if (known !== undefined) return known.learn(sample);
       this.#addScript(name, sample);
     }
     // For scripts, this is the prediction for those that have not run yet.
-    const ratio = this.#commands.get(code);
-    if (ratio === undefined) this.#commands.set(code, new Ratio(Math.max(1, sample)));
+    const ratio = this.#commands[code];
+    if (ratio === undefined) this.#commands[code] = new Ratio(Math.max(1, sample));
     else ratio.learn(sample);
   }
 
@@ -82,12 +89,12 @@ export function sizeOf(args: readonly string[]): number {
 /** The cost of carrying these arguments. */
 export function costOfBytes(args: readonly string[]): number {
   let bytes = 0;
-  for (const arg of args) bytes += arg.length;
+  for (let index = 0; index < args.length; index += 1) bytes += (args[index] as string).length;
   return bytes / COST_BYTES;
 }
 
 /** The first argument is the text of a script, its SHA-1 hash, or the name of a function. */
-function scriptName([script = '']: readonly string[]): string {
+function scriptName(script = ''): string {
   if (script.length <= SCRIPT_NAME_BYTES_MAX) return script;
   return `${script.length} ${script.slice(-SCRIPT_NAME_BYTES_MAX)}`;
 }

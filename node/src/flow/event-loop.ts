@@ -1,4 +1,5 @@
 /** The time and the timers of the code that serves clients. The simulator supplies virtual ones. */
+import { performance } from 'node:perf_hooks';
 import { sliceEndMs } from './time-slice.ts';
 
 export interface EventLoop {

@@ -10,7 +10,7 @@ export class Share {
   /** Called when it is the client's turn. It must submit its requests before it returns. */
   readonly resume: () => void;
   /** The virtual time up to which this client has been served. */
-  servedUntil: number;
+  servedUntil = 0;
   /** The client's rank among those that wait, or undefined if it is not waiting. */
   waitsAt: number | undefined = undefined;
   /** The expected cost of the requests with which it waits. */
@@ -75,11 +75,15 @@ export class FairQueue {
       this.#admitted = share;
       return true;
     }
-    // The cap ranks an expensive request behind the light clients without making it wait for many rounds.
-    share.expectedCost = Math.min(expectedCost?.() ?? 0, CREDIT_COST);
-    if (!isResumed) this.#limitCredit(share);
-    this.#enqueue(share);
+    this.#beginWait(share, expectedCost?.() ?? 0);
     return false;
+  }
+
+  #beginWait(share: Share, expectedCost: number): void {
+    // The cap ranks an expensive request behind the light clients without making it wait for many rounds.
+    share.expectedCost = Math.min(expectedCost, CREDIT_COST);
+    if (share !== this.#resumed) this.#limitCredit(share);
+    this.#enqueue(share);
   }
 
   /** Charges the client for what its request cost beyond its size. Call it when the reply arrives. */

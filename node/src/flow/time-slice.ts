@@ -3,6 +3,7 @@
  * commands that they answer themselves, and on HTTP requests. Such work never waits for the replica, so
  * without a limit it could keep the replica from its turn. All ports share one slice, as they share the loop.
  */
+import { performance } from 'node:perf_hooks';
 import { CLIENT_SLICE_MS } from './limits.ts';
 
 /** The end of the current pass's slice, or undefined if nothing has asked for it in this pass. */

@@ -84,9 +84,9 @@ export class ClientService implements ReplicaApi {
 
   read(code: number, args: readonly string[], sink: ReplySink, token: number): void {
     if (this.#options.lifecycle.isClosed) return this.#refuse(sink, token);
-    const { clock, flow, pendingReads, waitingReads, turn } = this.#options;
+    const { admission, flow, pendingReads, waitingReads, turn } = this.#options;
     flow.noteSubmitted(flow.reads, args);
-    const sinceMs = waitingSinceMs(sink, token, clock.nowMs());
+    const sinceMs = waitingSinceMs(sink, token, admission.arrivalClock.nowMs());
     pendingReads.add(code, args, waitingReads.wrapSink(code, args, sink), token, sinceMs);
     turn.wakeForReads();
   }
@@ -193,9 +193,10 @@ export class ClientService implements ReplicaApi {
     pendingReads.refuseQueued(nowMs, NO_LEADER);
   }
 
-  /** Asks the core for one read index that covers all queued reads. */
+  /** Asks the core for one read index that covers all queued reads. Called in every turn. */
   startReadRound(): void {
-    const { pendingReads, core, clock, turn } = this.#options;
+    const { pendingReads, admission, core, clock, turn } = this.#options;
+    admission.arrivalClock.advance();
     if (!pendingReads.hasQueued || core.leader === undefined) return;
     const nowMs = clock.nowMs();
     turn.step({ kind: 'read', id: pendingReads.startRound(nowMs), nowMs });

@@ -113,6 +113,11 @@ export class ReplyMemory {
     };
   }
 
+  /** True while replies use so little memory that it is scarce for no holder, and no short reply has to wait. */
+  get isAmple(): boolean {
+    return this.pool.bytes <= this.#limitBytes / 8;
+  }
+
   get isOverLimit(): boolean {
     return this.pool.bytes > this.#limitBytes && this.pool.bytesBesideLargest > this.#limitBytes;
   }

@@ -91,7 +91,10 @@ export class WaitingReads {
    */
   wrapSink(code: number, args: readonly string[], sink: ReplySink): ReplySink {
     const plan = commandByCode(code)?.watching?.(args);
-    if (plan === undefined) return sink;
+    return plan === undefined ? sink : this.#blockingSink(code, args, plan, sink);
+  }
+
+  #blockingSink(code: number, args: readonly string[], plan: WatchPlan, sink: ReplySink): ReplySink {
     const awaitsQuorum = !this.#options.availability.isCutOff;
     let state: 'new' | 'blocked' | 'gone' = 'new';
     let waiting: WaitingRead | undefined;

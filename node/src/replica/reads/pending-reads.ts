@@ -7,8 +7,8 @@ import type { Store } from '../../kv/store.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { ReadReady } from '../../paxos/message.ts';
 import { CostModel, type WorkListener } from '../../flow/cost-model.ts';
-import { READ_WORK_MAX } from '../limits.ts';
 import { NO_QUORUM } from '../quorum-failures.ts';
+import { PREFETCHED_READS, prefetchKeys } from './prefetch-keys.ts';
 import { ReadGuard } from './read-guard.ts';
 import { Failure, handOver, type Outcome, type ReplySink } from '../replica-api.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
@@ -24,7 +24,7 @@ interface Read {
 }
 
 interface ReadRound {
-  reads: readonly Read[];
+  reads: Read[];
   readonly startedAtMs: number;
   /** The time at which the first of its clients began to wait. */
   sinceMs: number;
@@ -128,10 +128,12 @@ export class PendingReads {
    * and leave the window, so that they delay no other client.
    */
   run(applied: Slot, store: Store, context: Context, workEnd = Number.POSITIVE_INFINITY): boolean {
-    if (this.#awaitingApply.length > 0) this.#release(applied, store);
+    if (this.#awaitingApply.length > 0) this.#release(applied);
+    if (this.#runnable.length === 0) return false;
     const skipped: Read[] = [];
     let next = 0;
     for (; next < this.#runnable.length && store.work.total <= workEnd; next += 1) {
+      if (next % PREFETCHED_READS === 0) prefetchKeys(store, this.#runnable, next);
       const read = this.#runnable[next] as Read;
       if (read.sink.lacksRoom?.(read.token) === true) {
         skipped.push(read);
@@ -140,20 +142,16 @@ export class PendingReads {
       } else this.#runOne(read, store, context);
     }
     this.#executed += next - skipped.length;
-    this.#runnable = skipped.concat(this.#runnable.slice(next));
+    this.#runnable = next === this.#runnable.length ? skipped : skipped.concat(this.#runnable.slice(next));
     return this.#runnable.length > skipped.length;
   }
 
-  #release(applied: Slot, store: Store): void {
+  #release(applied: Slot): void {
     const waiting: ReadRound[] = [];
     for (const batch of this.#awaitingApply) {
-      if (batch.index > applied) {
-        waiting.push(batch);
-        continue;
-      }
-      for (const read of batch.reads) this.#runnable.push(read);
-      if (store.storage.records.gainsByPrefetch && batch.reads.length > 1)
-        store.storage.records.prefetch(batch.reads.slice(0, READ_WORK_MAX).map(({ args }) => args[0] ?? ''));
+      if (batch.index > applied) waiting.push(batch);
+      else if (this.#runnable.length === 0) this.#runnable = batch.reads;
+      else for (const read of batch.reads) this.#runnable.push(read);
     }
     this.#awaitingApply = waiting;
   }

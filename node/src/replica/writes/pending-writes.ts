@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { BundleWriter } from '../../codec/command-batch.ts';
 import type { SessionTag } from '../../codec/session-tag.ts';
 import { workExpected } from '../../kv/declaration/command.ts';
-import { commandByCode } from '../../kv/execution/registry.ts';
+import { knownCommand } from '../../kv/execution/registry.ts';
 import { codeInDatabase } from '../../kv/wrappers/in-database.ts';
 import { type Ballot, sameBallot } from '../../paxos/ballot.ts';
 import { Failure, handOver, type Outcome, type ReplySink, waitingSinceMs } from '../replica-api.ts';
@@ -209,8 +209,7 @@ export class PendingWrites {
     this.#sinks.push(sink);
     this.#tokens.push(token);
     this.#count += 1;
-    const command = commandByCode(codeInDatabase(code, args));
-    assert(command !== undefined, 'command-is-known: servers take their commands from the table');
+    const command = knownCommand(codeInDatabase(code, args));
     this.#work += workExpected(command, args.length);
     this.#expectedWork += this.costs.expectedWork(code, args);
     if (!command.grows || command.onlyMoves) {

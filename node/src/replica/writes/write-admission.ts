@@ -5,6 +5,7 @@
  *
  * A large write goes to the `Uploader` instead, whose pieces take the last two steps.
  */
+import { ArrivalClock } from '../../flow/arrival-clock.ts';
 import type { FairQueue } from '../../flow/fair-queue.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
@@ -50,11 +51,13 @@ export class WriteAdmission {
   readonly versionGate: VersionGate;
   readonly waitingClients: WaitingClients;
   readonly uploader: Uploader;
+  readonly arrivalClock: ArrivalClock;
   readonly #options: WriteAdmissionOptions;
 
   constructor(options: WriteAdmissionOptions) {
     const { self, incarnation, clock, core, applier, versionUpgrade, queue, availability } = options;
     this.#options = options;
+    this.arrivalClock = new ArrivalClock(clock);
     this.versionGate = new VersionGate({
       version: () => core.configurations.version,
       hasMemberBelow: (version) =>
@@ -115,10 +118,10 @@ export class WriteAdmission {
   }
 
   readonly #enqueue = (code: number, args: readonly string[], sink: ReplySink, token: number): void => {
-    const { pendingWrites, clock, wake } = this.#options;
+    const { pendingWrites, wake } = this.#options;
     const refusal = this.#refusalOf(code, args);
     if (refusal !== undefined) return sink.settle(token, refusal);
-    pendingWrites.add(code, args, sink, token, clock.nowMs());
+    pendingWrites.add(code, args, sink, token, this.arrivalClock.nowMs());
     wake();
   };
 

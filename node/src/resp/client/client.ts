@@ -45,7 +45,7 @@ export class Client {
   resumableSubscriber: ResumableSubscriber | undefined;
   lastCommand = '';
   /** Wall clock. */
-  lastRequestAtMs: number;
+  lastRequestAtMs = 0;
   transaction = NO_TRANSACTION;
   /** Undefined until the client sends its first pub/sub subscription command. */
   subscriber: SubscriberMode | undefined;

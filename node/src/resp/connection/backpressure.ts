@@ -12,7 +12,7 @@
 import type { CutReason } from '../../events/replica-events.ts';
 import type { MemoryHolder } from '../../flow/memory/client-memory.ts';
 import { GROWING_BYTES_MIN, SLOW_SENDER_MS_MAX } from '../../flow/memory/limits.ts';
-import type { Share } from '../../flow/fair-queue.ts';
+import type { FairQueue, Share } from '../../flow/fair-queue.ts';
 import { CONNECTION_SLICE_MS_MIN } from '../../flow/limits.ts';
 import {
   LARGE_REQUEST_BYTES,
@@ -56,6 +56,8 @@ export class Backpressure implements MemoryHolder {
    * do not read the clock.
    */
   #localRepliesEndMs = 0;
+  readonly #writes: FairQueue;
+  readonly #reads: FairQueue;
   readonly #writeShare: Share;
   readonly #readShare: Share;
   /** True while the connection waits for admission. */
@@ -76,8 +78,10 @@ export class Backpressure implements MemoryHolder {
       connection.work();
       this.#resumedAtMs = this.#server.loop.nowMs();
     };
-    this.#writeShare = server.replica.admission.writes.open(resume);
-    this.#readShare = server.replica.admission.reads.open(resume);
+    this.#writes = server.replica.admission.writes;
+    this.#reads = server.replica.admission.reads;
+    this.#writeShare = this.#writes.open(resume);
+    this.#readShare = this.#reads.open(resume);
     server.memory.add(this);
   }
 
@@ -86,17 +90,29 @@ export class Backpressure implements MemoryHolder {
    * when the client reads.
    */
   mayTake(): boolean {
-    if (this.#awaitsMemory || this.#isYielding || this.#output.isFull) return false;
-    const { length, requestBytes } = this.#replies;
-    if (length >= OUTSTANDING_REQUESTS_MAX || requestBytes >= OUTSTANDING_BYTES_MAX) return false;
+    if (this.#awaitsMemory || this.#output.isFull || !this.#isWithinLimits()) return false;
     return this.#writeShare.waitsAt === undefined && this.#readShare.waitsAt === undefined;
+  }
+
+  /** Like `mayTake`, directly after a request has been taken. It checks only what that can have changed. */
+  mayTakeAnother(): boolean {
+    return this.#isWithinLimits() && !this.#output.holdsTooMuch;
+  }
+
+  #isWithinLimits(): boolean {
+    const { length, requestBytes } = this.#replies;
+    return !this.#isYielding && length < OUTSTANDING_REQUESTS_MAX && requestBytes < OUTSTANDING_BYTES_MAX;
   }
 
   /** Whether the replica admits a request of this kind now. If not, the connection is resumed later. */
   isAdmitted(kind: 'read' | 'write', expectedCost?: () => number): boolean {
-    const { writes, reads } = this.#server.replica.admission;
     const isWrite = kind === 'write';
-    if ((isWrite ? writes : reads).admits(isWrite ? this.#writeShare : this.#readShare, expectedCost))
+    if (
+      (isWrite ? this.#writes : this.#reads).admits(
+        isWrite ? this.#writeShare : this.#readShare,
+        expectedCost,
+      )
+    )
       return true;
     this.#throttledAtMs = Math.min(this.waitingSinceMs, this.#server.loop.nowMs());
     this.#isThrottled = true;
@@ -105,9 +121,8 @@ export class Backpressure implements MemoryHolder {
 
   /** Called when the replica has executed a request. */
   executed(route: Route): void {
-    const { writes, reads } = this.#server.replica.admission;
-    if (route === 'read' || route === 'message') reads.noteAnswered(this.#readShare);
-    else writes.noteAnswered(this.#writeShare);
+    if (route === 'read' || route === 'message') this.#reads.noteAnswered(this.#readShare);
+    else this.#writes.noteAnswered(this.#writeShare);
   }
 
   /**
@@ -220,7 +235,8 @@ export class Backpressure implements MemoryHolder {
    */
   get waitingSinceMs(): number {
     if (this.#throttledAtMs === Number.POSITIVE_INFINITY || this.#isThrottled) return this.#throttledAtMs;
-    if (this.#server.loop.nowMs() - this.#resumedAtMs > RESUMED_MS_MAX)
+    const isResuming = this.#resumedAtMs === Number.POSITIVE_INFINITY;
+    if (!isResuming && this.#server.loop.nowMs() - this.#resumedAtMs > RESUMED_MS_MAX)
       this.#throttledAtMs = Number.POSITIVE_INFINITY;
     return this.#throttledAtMs;
   }

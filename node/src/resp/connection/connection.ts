@@ -295,8 +295,8 @@ export class Connection implements DispatcherOwner, TransportListener {
   #takeRequests(): void {
     this.#stalled = false;
     this.#backpressure.beginTaking();
-    while (!this.#ending) {
-      if (!this.#mayTake()) {
+    for (let isFirst = true; !this.#ending; isFirst = false) {
+      if (!(isFirst ? this.#mayTake() : this.#mayTakeAnother())) {
         this.#stalled = true;
         return;
       }
@@ -338,6 +338,10 @@ export class Connection implements DispatcherOwner, TransportListener {
 
   #mayTake(): boolean {
     return this.#dispatcher.mayDispatch() && this.#backpressure.mayTake();
+  }
+
+  #mayTakeAnother(): boolean {
+    return this.#dispatcher.mayDispatch() && this.#backpressure.mayTakeAnother();
   }
 
   /** Called when the parser has consumed its input. Returns true if the backlog has supplied more. */

@@ -10,7 +10,6 @@ import type { ClientReply, CommandResult, Protocol } from '../wire/client-reply.
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
 import type { ReplyStream } from '../wire/reply-stream.ts';
 import type { LongReplies } from '../../flow/memory/long-replies.ts';
-import type { ReplyNeed } from '../../flow/memory/reply-memory.ts';
 import { COMMANDS } from '../../kv/commands/client-commands.ts';
 import { Failure } from '../../replica/replica-api.ts';
 
@@ -56,7 +55,11 @@ const WRITES_WITH_VALUES: ReadonlySet<string> = new Set([
 
 function returnsValues(name: string, args: readonly string[]): boolean {
   if (name !== 'set') return WRITES_WITH_VALUES.has(name);
-  return args.length > 2 && args.some((arg, index) => index >= 2 && /^get$/i.test(arg));
+  for (let index = 2; index < args.length; index += 1) {
+    const option = args[index] as string;
+    if (option.length === 3 && option.toLowerCase() === 'get') return true;
+  }
+  return false;
 }
 
 function mayBeLong(name: string, args: readonly string[], route: Route): boolean {
@@ -72,7 +75,7 @@ export interface ReplyAccount {
   readonly longReplies: LongReplies;
   grew(): void;
   /** See `ReplyMemory.admits`. */
-  admits(need: ReplyNeed): boolean;
+  admits(bytes: number, isInLog: boolean): boolean;
   /** See `ReplyMemory.reserve`. */
   reserve(bytes: number): void;
   /** See `ReplyMemory.mustWait`. */
@@ -155,12 +158,7 @@ export class ReplyQueue {
   /** Whether there is memory for the reply to a further request. If not, the connection is resumed later. */
   hasRoomFor(name: string, args: readonly string[], isRead: boolean): boolean {
     if (!isRead && !returnsValues(name, args)) return true;
-    return (
-      this.#account?.admits({
-        bytes: this.#bytesToReserve(name, args),
-        isInLog: !isRead || this.#writes > 0,
-      }) ?? true
-    );
+    return this.#account?.admits(this.#bytesToReserve(name, args), !isRead || this.#writes > 0) ?? true;
   }
 
   /** A short reply usually fits into the kernel's buffer, and so needs no memory. */
@@ -243,10 +241,8 @@ export class ReplyQueue {
     requestBytes: number,
     args = NO_ARGUMENTS,
   ): PendingReply {
-    assert(
-      this.#length < OUTSTANDING_REQUESTS_MAX,
-      'reply queue: a connection takes no request beyond its limit',
-    );
+    if (this.#length >= OUTSTANDING_REQUESTS_MAX)
+      assert.fail('reply queue: a connection takes no request beyond its limit');
     if (this.#length === this.#ring.length) this.#grow();
     const token = (this.#first + this.#length) & TOKEN_MASK;
     const reply = this.#ring[token & (this.#ring.length - 1)] as PendingReply;
@@ -275,7 +271,7 @@ export class ReplyQueue {
   at(token: number): PendingReply {
     const reply = this.#ring[token & (this.#ring.length - 1)] as PendingReply;
     const isOpen = reply.token === token && ((token - this.#first) & TOKEN_MASK) < this.#length;
-    assert(isOpen && !reply.done, 'reply queue: a token is settled once');
+    if (!isOpen || reply.done) assert.fail('reply queue: a token is settled once');
     return reply;
   }
 

@@ -2,15 +2,12 @@
  * Encodes the replies that are next in the queue, in order, and no more of them than the socket has room for.
  */
 import { type Bookmark, laterBookmark } from '../../pubsub/resumable-subscriber.ts';
-import { ErrorReply } from '../../redis/reply.ts';
-import type { Observer } from '../../events/replica-events.ts';
-import { Failure } from '../../replica/replica-api.ts';
-import type { ClientReply } from '../wire/client-reply.ts';
 import { encodeReply } from '../wire/encoder.ts';
 import { ReplyStream } from '../wire/reply-stream.ts';
 import { STREAMED_BYTES_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
 import type { ServerContext } from '../server-context.ts';
-import type { PendingReply, ReplyQueue } from './reply-queue.ts';
+import { DoneCommands } from './done-commands.ts';
+import type { ReplyQueue } from './reply-queue.ts';
 
 /**
  * Encodes and removes replies until there are `room` bytes of text. A long reply may be taken only in part.
@@ -22,7 +19,7 @@ export function takeReplies(
   { observer, loop }: Pick<ServerContext, 'observer' | 'loop'>,
   mayStream: (stream: ReplyStream) => boolean,
 ): string {
-  const nowMs = observer === undefined ? 0 : loop.nowMs();
+  const done = observer === undefined ? undefined : new DoneCommands(observer, loop.nowMs());
   let text = '';
   let completeBytes = -1;
   let position = 0;
@@ -38,27 +35,14 @@ export function takeReplies(
         if (!stream.isDone || stream.failure !== undefined) break;
       }
     }
-    if (observer !== undefined && reply.name !== '') observeDone(observer, reply, nowMs);
+    if (reply.name !== '') done?.add(reply);
     completeBytes = text.length;
     position = Math.max(position, reply.position);
     if (reply.bookmark !== undefined) bookmark = laterBookmark(bookmark, reply.bookmark);
     replies.shift();
     reply = replies.ready();
   }
+  done?.report();
   replies.encodingListener?.encoded(text.length, completeBytes, position, bookmark);
   return text;
-}
-
-function observeDone(observer: Observer, reply: PendingReply, nowMs: number): void {
-  observer({
-    kind: 'commandDone',
-    name: reply.name,
-    outcome: reply.stream?.isError === true ? 'error' : outcomeOf(reply.value),
-    durationMs: nowMs - reply.arrivedMs,
-  });
-}
-
-function outcomeOf(value: ClientReply): 'ok' | 'error' | 'notDone' | 'unknown' {
-  if (value instanceof Failure) return value.kind;
-  return value instanceof ErrorReply ? 'error' : 'ok';
 }

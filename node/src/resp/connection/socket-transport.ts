@@ -9,9 +9,18 @@ import type { ClientTransport, TransportListener } from './client-transport.ts';
 export class SocketTransport extends SocketProgress implements ClientTransport {
   readonly #writer = new DirectWriter(this.socket);
   writtenBytes = 0;
+  /**
+   * While these are false, the socket's accessors are not called. They are slow, and needed for each request.
+   */
+  #mayHoldOutput = false;
+  #mayBePaused = true;
+
+  override get unsentBytes(): number {
+    return this.#mayHoldOutput ? this.socket.writableLength : 0;
+  }
 
   get needsDrain(): boolean {
-    return this.socket.writableNeedDrain;
+    return this.#mayHoldOutput && this.socket.writableNeedDrain;
   }
 
   get isOutputEnded(): boolean {
@@ -43,13 +52,17 @@ export class SocketTransport extends SocketProgress implements ClientTransport {
     this.writtenBytes += data.length;
     if (typeof data === 'string') this.#writer.write(data);
     else this.socket.write(data);
+    this.#mayHoldOutput = this.socket.writableLength > 0;
   }
 
   pauseInput(): void {
+    this.#mayBePaused = true;
     this.socket.pause();
   }
 
   resumeInput(): void {
+    if (!this.#mayBePaused) return;
+    this.#mayBePaused = false;
     if (this.socket.isPaused()) this.socket.resume();
   }
 

@@ -3,7 +3,7 @@
  * MONITOR.
  */
 import type { CutReason, ReplicaEvent } from '../../events/replica-events.ts';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply, OK } from '../../redis/reply.ts';
 import { settingOf } from '../../kv/state/settings.ts';
 import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
@@ -50,6 +50,9 @@ export class Diagnostics {
   #secondEndMs = 0;
   #callsOfSecond = 0;
   #callsOfLastSecond = 0;
+  /** A run of equal commands looks up its statistics once. */
+  #lastCommand: string | undefined;
+  #lastStatistics = new CommandStatistics();
 
   constructor(replica: ReplicaApi, clock: () => number) {
     this.#clock = clock;
@@ -105,8 +108,13 @@ export class Diagnostics {
   #count(client: Client, call: Call, reply: ClientReply, microseconds: number): void {
     this.#advanceTo(client.lastRequestAtMs);
     this.#callsOfSecond += 1;
-    const statistics = this.#statisticsOf(call.command);
+    if (call.command !== this.#lastCommand) {
+      this.#lastCommand = call.command;
+      this.#lastStatistics = this.#statisticsOf(call.command);
+    }
+    const statistics = this.#lastStatistics;
     statistics.add(microseconds);
+    if (typeof reply !== 'object' || reply === OK) return;
     if (!(reply instanceof ErrorReply || reply instanceof Failure)) return;
     statistics.failed += 1;
     this.#countError(reply);
@@ -135,6 +143,7 @@ export class Diagnostics {
 
   resetStatistics(): void {
     this.commands.clear();
+    this.#lastCommand = undefined;
     this.errors.clear();
     this.errorReplies = 0;
     this.hits = 0;

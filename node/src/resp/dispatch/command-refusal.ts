@@ -92,12 +92,20 @@ export function refuseData(
   args: readonly string[],
   replica: ReplicaApi,
 ): ErrorReply | undefined {
-  const refusal = refuseKeyCount(
+  const refusal = args.length <= OLDER_COMMAND_KEYS_MAX ? undefined : refuseManyKeys(command, args, replica);
+  return refusal ?? refuseLongKey(command, args);
+}
+
+function refuseManyKeys(
+  command: Command,
+  args: readonly string[],
+  replica: ReplicaApi,
+): ErrorReply | undefined {
+  return refuseKeyCount(
     `'${command.name.toLowerCase()}' names`,
-    args.length <= OLDER_COMMAND_KEYS_MAX ? args.length : countedKeysOf(command, args, replica),
+    countedKeysOf(command, args, replica),
     replica,
   );
-  return refusal ?? refuseLongKey(command, args);
 }
 
 /** The number of argument bytes that the unknown-command error quotes, as in Redis. */

@@ -83,20 +83,24 @@ export class RequestRouter {
     const asRead = access === 'read' && !this.#readsInLog();
     // A stale read is answered immediately, which rules out long reads: they take many turns.
     if (asRead && this.#caller.client.readOnly && walk === undefined && !mayBlock) {
-      const reply = this.#responder.open(name, 'server');
-      const outcome = replica.readStale(sent.code, sent.args, this.#responder, reply.token);
-      this.#responder.settleExecuted(reply, outcome);
-      this.#parts.replies.keepAheadOfPushes(reply);
-      this.#caller.client.tracking?.answeredAtOnce(name, args, outcome);
-      this.#parts.backpressure.repliedLocally();
+      this.#readStale(name, args, sent.code, sent.args);
     } else if (asRead && this.#parts.server.replica.handovers.involves(args[0] ?? '')) {
-      this.#readAfterHandover(name, args[0] ?? '', sent);
+      this.#readAfterHandover(name, args[0] ?? '', sent.code, sent.args);
     } else if (asRead) {
       replica.read(sent.code, sent.args, this.#responder, this.#responder.open(name, 'read').token);
     } else {
       const route = access === 'read' ? 'readInLog' : 'write';
       this.#write(sent.code, sent.args, this.#responder.open(name, route).token);
     }
+  }
+
+  #readStale(name: string, given: readonly string[], code: number, args: readonly string[]): void {
+    const reply = this.#responder.open(name, 'server');
+    const outcome = this.#access.replica.readStale(code, args, this.#responder, reply.token);
+    this.#responder.settleExecuted(reply, outcome);
+    this.#parts.replies.keepAheadOfPushes(reply);
+    this.#caller.client.tracking?.answeredAtOnce(name, given, outcome);
+    this.#parts.backpressure.repliedLocally();
   }
 
   /** A large write is sent in pieces. Later writes would overtake it, so they wait for its outcome. */
@@ -108,7 +112,7 @@ export class RequestRouter {
     this.#access.replica.write(code, args, this.#responder, token);
   }
 
-  #readAfterHandover(name: string, key: string, { code, args }: QueuedCommand): void {
+  #readAfterHandover(name: string, key: string, code: number, args: readonly string[]): void {
     const { replica } = this.#access;
     const { token } = this.#responder.open(name, 'read');
     this.#awaitOutcome();

@@ -110,7 +110,10 @@ const ELEMENT_BYTES = 16;
 /** Returns about how much memory a reply holds. */
 export function memoryOf(reply: ClientReply): number {
   if (typeof reply === 'string') return reply.length;
-  if (reply === OK || reply === null || typeof reply !== 'object') return 0;
+  return typeof reply !== 'object' || reply === null || reply === OK ? 0 : memoryOfObject(reply);
+}
+
+function memoryOfObject(reply: ClientReply): number {
   if (isAggregate(reply)) {
     let bytes = 0;
     for (const element of membersOf(reply)) bytes += ELEMENT_BYTES + memoryOf(element);

@@ -27,6 +27,9 @@ import type { Aggregate, ClientReply, Protocol } from './client-reply.ts';
 const LINE_ENDS = /[\r\n]/g;
 const BIG_NUMBER = /^\([+-]?\d+$/;
 
+/** The headers of short bulk strings, by length. Formatting one costs more than copying such a string. */
+const BULK_HEADERS = Array.from<string | undefined>({ length: 1025 });
+
 /** Whether the pairs of a reply follow one another without a header for each. */
 export function hasFlatPairs(type: Aggregate, protocol: Protocol): boolean {
   return type instanceof MapReply || type instanceof (protocol === 3 ? KeyedReply : PairsReply);
@@ -46,6 +49,7 @@ export function encodePush(elements: readonly Reply[], protocol: Protocol): stri
 /** Encodes a reply as a whole. `reply-pieces.ts` encodes long ones. */
 export function encodeReply(reply: ClientReply, protocol: Protocol): string {
   if (typeof reply === 'string') return encodeBulk(reply);
+  if (typeof reply !== 'object' || reply === null) return appendReply('', reply, protocol);
   if (reply instanceof Status) return encodeStatus(reply);
   if (reply instanceof Failure) return encodeError(failureReply(reply).message);
   if (reply instanceof Pushes) return reply.encoded;
@@ -87,7 +91,14 @@ function encodeStatus(status: Status): string {
 }
 
 function encodeBulk(value: string): string {
-  return `$${value.length}\r\n${value}\r\n`;
+  const { length } = value;
+  const header =
+    length < BULK_HEADERS.length ? (BULK_HEADERS[length] ??= bulkHeader(length)) : bulkHeader(length);
+  return header + value + '\r\n';
+}
+
+function bulkHeader(length: number): string {
+  return `$${length}\r\n`;
 }
 
 /** RESP3 prefixes the text with its format, which is `txt` in all of Redis's replies. */

@@ -16,7 +16,7 @@ import type { ReplyAccount, ReplyQueue } from '../connection/reply-queue.ts';
 import { type TimeoutRule, TIMEOUTS, UNSENT_BYTES_MIN } from '../../flow/memory/limits.ts';
 import type { TimedClient, Timeout } from '../../flow/memory/timeouts.ts';
 import type { LongReplies } from '../../flow/memory/long-replies.ts';
-import type { ReplyHolder, ReplyNeed } from '../../flow/memory/reply-memory.ts';
+import type { ReplyHolder, ReplyMemory } from '../../flow/memory/reply-memory.ts';
 import { takeReplies } from '../connection/reply-writer.ts';
 import type { ServerContext } from '../server-context.ts';
 import { ByteQueue } from './byte-queue.ts';
@@ -39,6 +39,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
   readonly transport: ClientTransport;
   readonly #replies: ReplyQueue;
   readonly #server: ServerContext;
+  readonly #memory: ReplyMemory;
   readonly #owner: OutputOwner;
   /** Encoded replies that the socket has no room for. */
   readonly #encoded = new ByteQueue();
@@ -59,7 +60,8 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
     this.#replies = replies;
     this.#server = server;
     this.#owner = owner;
-    server.memory.replies.add(this);
+    this.#memory = server.memory.replies;
+    this.#memory.add(this);
     replies.reportTo(this, server.memory.bounds.aheadBytes);
   }
 
@@ -76,11 +78,15 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
 
   /** Whether requests must wait, because the client has to read first or long replies are in flight. */
   get isFull(): boolean {
-    const { bounds, replies } = this.#server.memory;
-    if (replies.isWaiting(this)) return true;
+    if (this.#memory.isWaiting(this)) return true;
+    return (!this.#readsLater && this.#isUnread()) || this.holdsTooMuch;
+  }
+
+  /** The part of `isFull` that taking a request can change. */
+  get holdsTooMuch(): boolean {
+    const { bounds } = this.#server.memory;
     if (this.#readsLater)
       return this.#isScarce() || this.heldBytes + this.#replies.expectedBytes > bounds.unreadBytes;
-    if (this.#isUnread()) return true;
     return this.#replies.heldBytes + this.#replies.expectedBytes > (this.#isScarce() ? 0 : bounds.aheadBytes);
   }
 
@@ -130,7 +136,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
     const change = this.heldBytes - this.memoryBytes;
     if (change === 0 || this.#replies.isClosed) return;
     this.memoryBytes += change;
-    this.#server.memory.replies.changed(change);
+    this.#memory.changed(change);
   }
 
   grew(): void {
@@ -145,23 +151,23 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
   }
 
   get longReplies(): LongReplies {
-    return this.#server.memory.replies.longReplies;
+    return this.#memory.longReplies;
   }
 
-  admits(need: ReplyNeed): boolean {
-    return this.#server.memory.replies.admits(this, need);
+  admits(bytes: number, isInLog: boolean): boolean {
+    return (bytes === 0 && this.#memory.isAmple) || this.#memory.admits(this, { bytes, isInLog });
   }
 
   reserve(bytes: number): void {
-    this.#server.memory.replies.reserve(this, bytes);
+    this.#memory.reserve(this, bytes);
   }
 
   mustWait(isInLog: boolean): boolean {
-    return this.#server.memory.replies.mustWait(this, isInLog);
+    return this.#memory.mustWait(this, isInLog);
   }
 
   share(text: string): () => void {
-    return this.#server.memory.replies.share(text);
+    return this.#memory.share(text);
   }
 
   resume(): void {
@@ -178,11 +184,11 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
     this.#waitForReading(undefined);
     this.#replies.close();
     this.#encoded.clear();
-    this.#server.memory.replies.remove(this);
+    this.#memory.remove(this);
   }
 
   #isScarce(): boolean {
-    return this.#server.memory.replies.isScarceFor(this);
+    return !this.#memory.isAmple && this.#memory.isScarceFor(this);
   }
 
   /** The bytes that the socket may still buffer. It is negative if the socket holds more. */
@@ -198,6 +204,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
   #sendSome(): boolean {
     this.#awaitsRoom = false;
     while (this.#encoded.bytes > 0 && this.#room() > 0) this.#owner.write(this.#encoded.take() as Buffer);
+    if (this.#replies.ready() === undefined) return false;
     if (this.#room() <= 0) return this.#encodeAhead();
     const endBytes = this.#server.diagnostics.output.bytes + SENT_BYTES_MAX;
     for (;;) {
@@ -243,7 +250,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
   readonly #mayStream = (stream: ReplyStream): boolean => {
     if (stream.hasBegun || !stream.isReading) return true;
     this.#endStreamIfDone();
-    this.#awaitsRoom = !this.#server.memory.replies.beginStream(this);
+    this.#awaitsRoom = !this.#memory.beginStream(this);
     if (!this.#awaitsRoom) this.#stream = stream;
     return !this.#awaitsRoom;
   };
@@ -251,7 +258,7 @@ export class OutputBuffer implements TimedClient, ReplyHolder, ReplyAccount {
   #endStreamIfDone(): void {
     if (this.#stream?.isDone !== true) return;
     this.#stream = undefined;
-    this.#server.memory.replies.endStream(this);
+    this.#memory.endStream(this);
   }
 
   #watchReading(): void {

@@ -114,6 +114,27 @@ test('random bytes give the same requests or protocol error, wherever the stream
   );
 });
 
+test('a damaged request parses the same in one chunk as byte by byte', () => {
+  const text = request('SET', '', 'ten bytes!') + request('GET', 'k');
+  for (let at = 0; at < text.length; at += 1) {
+    for (const inserted of ['', '0', '9', '-', '*', '$', '\r', '\n', 'x']) {
+      for (const removed of [0, 1]) {
+        const bytes = Buffer.from(text.slice(0, at) + inserted + text.slice(at + removed));
+        assert.deepEqual(parseAll([bytes]), parseAll(Array.from(bytes, (byte) => Buffer.from([byte]))));
+      }
+    }
+  }
+});
+
+test('complete requests keep their words, whatever their number, length and names', () => {
+  const sent = [
+    ...[255, 256, 257].map((length) => Array.from({ length }, (_, index) => 'w'.repeat(index))),
+    ...[32_767, 32_768, 32_769].map((length) => ['ECHO', 'v'.repeat(length)]),
+    ...Array.from({ length: 2_000 }, (_, index) => [`name${index % 1_000}`]),
+  ];
+  assert.deepEqual(parseText(sent.map((each) => request(...each)).join('')), { requests: sent, error: '' });
+});
+
 test('a large bulk string may come in many chunks', () => {
   const value = 'v'.repeat(BULK_BYTES_MAX);
   const bytes = Buffer.from(request('SET', 'k', value) + request('PING'), 'latin1');

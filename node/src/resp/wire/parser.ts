@@ -2,7 +2,7 @@
  * Parses requests: arrays of bulk strings, as client libraries send them, and inline commands, as people type
  * them. The connection asks for one request at a time, and can stop in the middle of a chunk.
  *
- * No byte is parsed twice, however the stream is split: an unfinished request keeps its finished arguments,
+ * Parsing takes linear time, however the stream is split: an unfinished request keeps its finished arguments,
  * and an unfinished bulk string collects its parts until it is complete.
  *
  * The parser skips a request that exceeds a limit and keeps nothing of it. Clients send a whole request
@@ -26,6 +26,8 @@ import {
   type RequestLimits,
 } from '../../replica/request-limits.ts';
 import { OLDER_ARGUMENTS_MAX } from '../../kv/limits.ts';
+import { nameAt, wordAt } from './request-words.ts';
+import { readSmallRequest } from './small-request.ts';
 
 const CR = 13;
 const LF = 10;
@@ -37,6 +39,7 @@ const ZERO = 48;
 const TLS_HANDSHAKE = 22;
 
 const EMPTY = Buffer.alloc(0);
+const NO_ARGUMENTS: string[] = [];
 
 /** V8's memory overhead for a short string and its array slot. */
 const ARGUMENT_BYTES = 32;
@@ -87,7 +90,6 @@ export class RequestParser {
   #missing = 0;
   /** True until the name of the current request is known. */
   #nameMissing = false;
-  #lastName = '';
   /** Length of the bulk string that comes next; -1 when its header comes first. */
   #bulkLength = -1;
   /** Bytes still to come of a bulk string that is skipped. */
@@ -157,10 +159,20 @@ export class RequestParser {
     if (this.error !== '') return 'error';
     while (this.#missing === 0) {
       if (this.#at >= this.#chunk.length) return this.#idle();
+      if (!this.unauthenticated && this.#readSmall()) return 'request';
       const read = this.#chunk[this.#at] === STAR ? this.#beginArray() : this.#readInline();
       if (read !== 'nothing') return read;
     }
     return this.excess === '' ? this.#readBulks() : this.#skipBulks();
+  }
+
+  #readSmall(): boolean {
+    const bytes = readSmallRequest(this.#chunk, this.#at, this);
+    if (bytes === 0) return false;
+    this.#at += bytes;
+    this.bytes = bytes;
+    this.excess = '';
+    return true;
   }
 
   /** Reads `*<count>`. A count below one is ignored, as in Redis. */
@@ -218,7 +230,7 @@ export class RequestParser {
     }
     let text: string;
     if (this.#partsBytes > 0) text = this.#joinParts(start, end);
-    else text = this.#nameMissing ? this.#nameAt(start, end - start) : chunk.latin1Slice(start, end);
+    else text = this.#nameMissing ? nameAt(chunk, start, end) : wordAt(chunk, start, end);
     if (this.#nameMissing) this.name = text;
     else this.args.push(text);
     this.#nameMissing = false;
@@ -226,20 +238,6 @@ export class RequestParser {
     this.#bulkLength = -1;
     this.#missing -= 1;
     return true;
-  }
-
-  /**
-   * Clients repeat commands. Reusing the previous name avoids an allocation, and its hash is already
-   * computed.
-   */
-  #nameAt(start: number, length: number): string {
-    const last = this.#lastName;
-    let same = 0;
-    while (same < last.length && this.#chunk[start + same] === last.charCodeAt(same)) same += 1;
-    if (same === length && same === last.length) return last;
-    const name = this.#chunk.latin1Slice(start, start + length);
-    if (length <= NAME_BYTES_MAX) this.#lastName = name;
-    return name;
   }
 
   /** Skips the rest of a request that is over a limit, except its name. */
@@ -347,7 +345,7 @@ export class RequestParser {
 
   /** Drops the last request, whose memory is no longer accounted for. */
   #idle(): Parsed {
-    this.args = [];
+    this.args = NO_ARGUMENTS;
     return this.#more();
   }
 
