@@ -8,7 +8,7 @@ import {
   spendString,
 } from './budget.ts';
 import { errorAt, type LuaError, operandError } from './call-stack.ts';
-import type { Site } from './site.ts';
+import type { FieldSite, Site } from './site.ts';
 import { callHandler } from './calls.ts';
 import { metamethod } from './metatables.ts';
 import { toNumber, toText } from './numbers.ts';
@@ -37,6 +37,15 @@ export function index(object: LuaValue, key: LuaValue, site?: Site): LuaValue {
     if (value !== undefined || object.metatable === undefined) return value;
   }
   return inherited(object, key, site);
+}
+
+/** Like `index`, for a constant name. */
+export function field(object: LuaValue, access: FieldSite): LuaValue {
+  if (object instanceof LuaTable) {
+    const value = object.field(access);
+    if (value !== undefined || object.metatable === undefined) return value;
+  }
+  return inherited(object, access.name, access.site);
 }
 
 function inherited(start: LuaValue, key: LuaValue, site: Site | undefined): LuaValue {

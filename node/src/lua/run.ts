@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { type BudgetSettings, limits, NO_BUDGET, resetBudget } from './budget.ts';
 import { callStack, STACK_BYTES_MAX } from './call-stack.ts';
+import { substrings } from './shared-strings.ts';
 import type { LuaTable } from './values.ts';
 
 export interface RunSettings extends BudgetSettings {
@@ -18,6 +19,7 @@ export function runLua<Result>(settings: RunSettings, body: () => Result): Resul
   assert(current === undefined, 'run-is-alone: no other run is in progress');
   current = settings;
   limits.wasReached = false;
+  substrings.mayHoldSource = false;
   resetBudget(settings);
   try {
     return body();

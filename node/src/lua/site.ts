@@ -14,3 +14,11 @@ export interface Site {
   readonly left: OperandName | undefined;
   readonly right: OperandName | undefined;
 }
+
+/** An operation that reads a field with a constant name. */
+export interface FieldSite {
+  readonly name: string;
+  /** Where the operation last found its field. This affects only the speed. */
+  place: number;
+  readonly site: Site;
+}

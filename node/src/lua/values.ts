@@ -1,6 +1,6 @@
 /** The values of Lua. `nil` is `undefined`, and a string has one character for each byte. */
 import { spendBytes, spendOverhead, spendScan, spendSteps } from './budget.ts';
-import type { Site } from './site.ts';
+import type { FieldSite, Site } from './site.ts';
 
 export type LuaValue = undefined | boolean | number | string | LuaTable | LuaFunction | LuaOpaque;
 
@@ -61,8 +61,12 @@ const SPARE_PLACES_BYTES = 64;
 const SHORT_ARRAY_LENGTH = 3;
 /** For the spare places of the fields and of their index, and for boxed numbers. */
 const FIELD_OVERHEAD_BYTES = 24;
-/** Up to this many fields, a linear search is faster than a map. */
+/** A table with more fields is charged for an index. */
 const UNINDEXED_FIELDS_MAX = 8;
+/** Up to this many fields with short keys, searching them is faster than building the index. */
+const SEARCHED_FIELDS_MAX = 16;
+/** Looking up a longer key is charged by its length. */
+export const SHORT_KEY_LENGTH_MAX = 64;
 /** V8 hashes longer strings by their length alone, so a lookup may compare all of them. */
 const HASHED_LENGTH_MAX = 16_383;
 const INDEXED_INSERT_STEPS = 16;
@@ -101,6 +105,25 @@ export class LuaTable {
     return place < 0 ? undefined : this.#fields[place + 1];
   }
 
+  /**
+   * Like `get`, for a short name. Most tables that one operation reads have their fields in the same order.
+   */
+  field(access: FieldSite): LuaValue {
+    const fields = this.#fields;
+    const { name, place } = access;
+    if (place < fields.length && fields.length <= 2 * CACHED_FIELDS_MAX && isText(fields[place], name))
+      return fields[place + 1];
+    const found = this.#find(name);
+    if (found < 0) return undefined;
+    access.place = found;
+    return fields[found + 1];
+  }
+
+  /** False if the table has only ever had elements. */
+  get mayHaveFields(): boolean {
+    return this.#fields !== NO_FIELDS;
+  }
+
   /** The key is neither nil nor NaN. */
   set(key: LuaValue, value: LuaValue): void {
     if (this.#isElement(key)) {
@@ -121,7 +144,7 @@ export class LuaTable {
       spendBytes(ELEMENT_BYTES);
       if (this.elements.length < SHORT_ARRAY_LENGTH) spendOverhead(SPARE_PLACES_BYTES);
       this.elements.push(next);
-      const place = this.#find(this.elements.length + 1);
+      const place = this.mayHaveFields ? this.#find(this.elements.length + 1) : -1;
       if (place < 0) return;
       next = this.#fields[place + 1];
       this.#replace(place, undefined);
@@ -181,12 +204,13 @@ export class LuaTable {
 
   #find(key: LuaValue): number {
     const fields = this.#fields;
-    if (typeof key === 'string' && key.length > 64) this.#spendOnLongKey(key.length);
+    if (typeof key === 'string' && key.length > SHORT_KEY_LENGTH_MAX) this.#spendOnLongKey(key.length);
     if (this.#index !== undefined) {
       if (fields.length > 2 * CACHED_FIELDS_MAX) spendSteps(UNCACHED_LOOKUP_STEPS);
       return this.#index.get(key) ?? -1;
     }
-    for (let place = 0; place < fields.length; place += 2) if (fields[place] === key) return place;
+    for (let place = 0; place < fields.length; place += 2)
+      if (typeof key === 'string' ? isText(fields[place], key) : fields[place] === key) return place;
     return -1;
   }
 
@@ -208,17 +232,28 @@ export class LuaTable {
       return;
     }
     spendOverhead(FIELD_OVERHEAD_BYTES);
-    if (4 * this.#removedCount > this.#fields.length) this.#dropRemoved();
+    const isCompacted = 4 * this.#removedCount > this.#fields.length;
+    if (isCompacted) this.#dropRemoved();
+    const before = this.#fields.length;
+    this.#fields.push(key, value);
+    if (before >= 2 * UNINDEXED_FIELDS_MAX)
+      this.#indexFrom(isCompacted || before === 2 * UNINDEXED_FIELDS_MAX ? 0 : before);
+  }
+
+  /** Charges for indexing the fields from `start` on, whether or not the index is worth building yet. */
+  #indexFrom(start: number): void {
     const fields = this.#fields;
-    fields.push(key, value);
-    if (fields.length <= 2 * UNINDEXED_FIELDS_MAX) return;
-    const index = (this.#index ??= new Map<LuaValue, number>());
-    for (let place = 2 * index.size; place < fields.length; place += 2) {
+    let needsIndex = this.#index !== undefined || fields.length > 2 * SEARCHED_FIELDS_MAX;
+    for (let place = start; place < fields.length; place += 2) {
       const added = fields[place];
       spendSteps(INDEXED_INSERT_STEPS);
-      if (typeof added === 'string') this.#spendOnLongKey(added.length);
-      index.set(added, place);
+      if (typeof added !== 'string') continue;
+      this.#spendOnLongKey(added.length);
+      needsIndex ||= added.length > SHORT_KEY_LENGTH_MAX;
     }
+    if (!needsIndex) return;
+    const index = (this.#index ??= new Map<LuaValue, number>());
+    for (let place = 2 * index.size; place < fields.length; place += 2) index.set(fields[place], place);
   }
 
   #dropRemoved(): void {
@@ -226,6 +261,11 @@ export class LuaTable {
     this.#index = undefined;
     this.#removedCount = 0;
   }
+}
+
+/** V8 compares inline only where it has seen nothing but strings. */
+function isText(value: LuaValue, text: string): boolean {
+  return typeof value === 'string' && value === text;
 }
 
 export type Library = Readonly<Record<string, LuaValue | FunctionBody>>;

@@ -33,6 +33,8 @@ export interface StoreScope {
   readonly quota: Quota;
   readonly units: AtomicUnits;
   readonly scripts: ScriptEnvironment;
+  /** See `Effects`. It differs between replicas, so it must not affect a result. */
+  readonly effects: { readonly recordsKeys: boolean };
   readonly commands: CommandLookup;
   readonly admission: AdmissionChecks;
   readonly executor: NestedExecutor;

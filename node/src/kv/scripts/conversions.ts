@@ -1,5 +1,6 @@
 /** Converts between replies and Lua values by the rules of Redis. Both directions use the script's budget. */
 import { spendBytes, spendHeld, spendSteps, spendString } from '../../lua/budget.ts';
+import { detached } from '../../lua/shared-strings.ts';
 import { ELEMENT_BYTES, LuaTable, type LuaValue } from '../../lua/values.ts';
 import { coordinateText, doubleText } from '../../redis/double.ts';
 import {
@@ -24,8 +25,6 @@ const TOO_DEEP = new ErrorReply('ERR reached lua stack limit');
 const ELEMENT_STEPS = 30;
 /** The memory of an array in a reply, including the capacity that V8 reserves. */
 const AGGREGATE_BYTES = 192;
-/** V8 copies shorter substrings. A longer one points into its source and keeps all of it in memory. */
-const SLICE_LENGTH_MIN = 13;
 const INTEGER_END = 2 ** 63;
 
 /** Creates a table with one field, such as `{ok = 'OK'}`. */
@@ -39,45 +38,40 @@ export function luaOfReply(reply: Reply, protocol: ScriptProtocol): LuaValue {
   spendSteps(ELEMENT_STEPS);
   if (typeof reply === 'string') {
     spendString(reply.length);
+    // A short field may be a substring of a page with a large value, for which the script has not paid.
     return detached(reply);
   }
-  if (typeof reply === 'number' || typeof reply === 'bigint') return Number(reply);
+  if (typeof reply === 'number') return reply;
+  if (Array.isArray(reply)) return listOf(reply as readonly Reply[], protocol);
+  if (typeof reply === 'bigint') return Number(reply);
   if (reply === null || reply instanceof NullArray) return protocol === 2 ? false : undefined;
   if (reply instanceof Status) return tagged('ok', reply.text);
   if (reply instanceof ErrorReply) return tagged('err', reply.message);
   if (reply instanceof Resp3Scalar) return reply.inResp2;
-  return protocol === 2 ? luaOfResp2(reply) : luaOfResp3(reply);
+  return (protocol === 2 ? luaOfResp2 : luaOfResp3)(reply as DependsOnProtocol);
 }
 
-/** A short field may be a substring of a page with a large value, for which the script has not paid. */
-export function detached(text: string): string {
-  // To take a substring of a concatenation, V8 first copies its parts into one new string.
-  return text.length < SLICE_LENGTH_MIN ? text : ` ${text}`.slice(1);
-}
-
-type DependsOnProtocol = Double | MapReply | PairsReply | KeyedReply | SetReply | readonly Reply[];
+type DependsOnProtocol = Double | MapReply | PairsReply | KeyedReply | SetReply;
 
 function luaOfResp2(reply: DependsOnProtocol): LuaValue {
-  if (Array.isArray(reply)) return listOf(reply as readonly Reply[], 2);
   if (reply instanceof Double)
     return luaOfReply(reply.isCoordinate ? coordinateText(reply.value) : doubleText(reply.value), 2);
   if (reply instanceof SetReply) return listOf(reply.elements, 2);
-  const { entries } = reply as MapReply;
+  const { entries } = reply;
   if (reply instanceof KeyedReply) return listOf(entries, 2);
   const flat: Reply[] = [];
-  for (const [first, second] of entries) flat.push(first, second);
+  for (const entry of entries) flat.push(entry[0], entry[1]);
   return listOf(flat, 2);
 }
 
 function luaOfResp3(reply: DependsOnProtocol): LuaValue {
-  if (Array.isArray(reply)) return listOf(reply as readonly Reply[], 3);
   if (reply instanceof Double) return tagged('double', reply.value);
   const table = new LuaTable();
   if (reply instanceof SetReply) {
     for (const element of reply.elements) table.set(luaOfReply(element, 3), true);
     return tagged('set', table);
   }
-  const { entries } = reply as MapReply;
+  const { entries } = reply;
   if (reply instanceof PairsReply) return listOf(entries, 3);
   for (const [key, value] of entries) table.set(luaOfReply(key, 3), luaOfReply(value, 3));
   return tagged('map', table);
@@ -107,7 +101,10 @@ export function replyOfLua(value: LuaValue, protocol: ScriptProtocol, depth = 0)
   spendSteps(2 * ELEMENT_STEPS);
   // This is never waived as overhead, because a table that contains itself yields arrays without end.
   spendHeld(AGGREGATE_BYTES);
-  return scalarOf(value) ?? aggregateOf(value, (inner) => replyOfLua(inner, protocol, depth + 1));
+  const special = value.mayHaveFields
+    ? (scalarOf(value) ?? aggregateOf(value, protocol, depth + 1))
+    : undefined;
+  return special ?? arrayOf(value, protocol, depth + 1);
 }
 
 /** Truncates like a 64-bit cast on x86, which gives the lowest integer for any value out of range. */
@@ -135,24 +132,26 @@ function scalarOf(table: LuaTable): Reply | undefined {
   return new Resp3Scalar(`=${format.slice(0, 3).padEnd(3)}:${text}`);
 }
 
-function aggregateOf(table: LuaTable, convert: (value: LuaValue) => Reply): Reply {
+function aggregateOf(table: LuaTable, protocol: ScriptProtocol, depth: number): Reply | undefined {
+  const convert = (value: LuaValue): Reply => replyOfLua(value, protocol, depth);
   const map = table.get('map');
   if (map instanceof LuaTable) {
     const entries: [Reply, Reply][] = [];
     map.forEach((value, key) => entries.push([convert(key), convert(value)]));
     return new MapReply(entries);
   }
-  const elements: Reply[] = [];
   const set = table.get('set');
-  if (set instanceof LuaTable) {
-    set.forEach((_, key) => elements.push(convert(key)));
-    return new SetReply(elements);
-  }
-  for (const element of table.elements) {
-    if (element === undefined) break;
-    elements.push(convert(element));
-  }
-  return elements;
+  if (!(set instanceof LuaTable)) return undefined;
+  const elements: Reply[] = [];
+  set.forEach((_, key) => elements.push(convert(key)));
+  return new SetReply(elements);
+}
+
+function arrayOf({ elements }: LuaTable, protocol: ScriptProtocol, depth: number): Reply {
+  const replies: Reply[] = [];
+  for (let index = 0; index < elements.length && elements[index] !== undefined; index += 1)
+    replies.push(replyOfLua(elements[index], protocol, depth));
+  return replies;
 }
 
 /** Replaces line breaks, which would end the reply on the wire. */

@@ -2,6 +2,7 @@
 import { spendHeld, spendOverhead, spendSteps } from '../../lua/budget.ts';
 import { LuaError } from '../../lua/call-stack.ts';
 import { toNumber, toText } from '../../lua/numbers.ts';
+import { cut } from '../../lua/shared-strings.ts';
 import { type LuaValue, NO_RESULTS, type Results } from '../../lua/values.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { sha1 } from './compiled-chunks.ts';
@@ -79,7 +80,7 @@ function errorReply(args: LuaValue[]): Results {
   spendSteps(given.length);
   let end = given.length;
   while (given[end - 1] === '\n' || given[end - 1] === '\r') end -= 1;
-  const message = given.slice(given.startsWith('-') ? 1 : 0, end);
+  const message = cut(given, given.startsWith('-') ? 1 : 0, end);
   return tagged('err', message.includes(' ') ? message : `ERR ${message}`);
 }
 

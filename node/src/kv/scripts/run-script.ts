@@ -160,9 +160,10 @@ export function withinBudget<Result extends Reply | object>(
 }
 
 export function scriptBudget(store: StoreScope, name: string, stepsMax: number, nowMs: number): ScriptBudget {
+  const wholeSteps = workBudget(store.keyspace);
   return {
-    steps: Math.min(stepsMax, allowedSteps(store, name, nowMs)),
-    wholeSteps: Math.min(stepsMax, workBudget(store.keyspace)),
+    steps: Math.min(stepsMax, allowedSteps(store, name, wholeSteps, nowMs)),
+    wholeSteps: Math.min(stepsMax, wholeSteps),
     bytes: UNLIMITED,
     stepsWithoutOverhead: stepsWithoutOverhead(store),
     reclaimsGarbage: true,

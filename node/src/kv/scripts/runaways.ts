@@ -11,7 +11,7 @@
 import { limitError } from '../../redis/reply.ts';
 import { WORK_BUDGET_MIN } from '../limits.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
-import { LIMIT_PREFIX } from '../state/definitions.ts';
+import { LIMIT_PREFIX, settingsReader } from '../state/definitions.ts';
 import { workBudget } from '../work/budgets.ts';
 import { STEPS_PER_MS } from './limits.ts';
 
@@ -47,9 +47,8 @@ export const THROTTLED = limitError(
   'BUSY another script recently ran out of its budget, so too little work budget is left for this script: it has changed nothing, try again later',
 );
 
-/** Returns the steps that the script may take now. */
-export function allowedSteps(store: StoreScope, name: string, nowMs: number): number {
-  const budget = workBudget(store.keyspace);
+/** Returns the part of the work budget that the script may take now. */
+export function allowedSteps(store: StoreScope, name: string, budget: number, nowMs: number): number {
   const throttled = throttledScripts(store, budget, nowMs);
   if (throttled.length === 0) return budget;
   const own = throttled.find(([other]) => other === name)?.[3] ?? budget;
@@ -78,7 +77,7 @@ export function recordRunaway(store: StoreScope, nowMs: number): void {
   const spanMs = Math.max(THROTTLE_MS_MIN, runMs + Math.min(REST_MS_MAX, REST_FACTOR * runMs));
   // A script that was cut short because of the others is throttled as long as they are. Otherwise its entry
   // would lapse at once, and a series of different scripts would keep a large share of the budget.
-  const wasCutShort = others.length > 1 && steps >= allowedSteps(store, name, nowMs);
+  const wasCutShort = others.length > 1 && steps >= allowedSteps(store, name, budget, nowMs);
   const othersUntilMs = wasCutShort ? others.map(([, itsUntilMs]) => itsUntilMs) : [];
   // Further failures do not extend the span, so that no series of them locks the script out for ever.
   const untilMs = own?.[1] ?? Math.max(nowMs + spanMs, ...othersUntilMs);
@@ -90,6 +89,7 @@ export function recordRunaway(store: StoreScope, nowMs: number): void {
 
 /** Caches the last parsed list, because the list stays in the state even after it has expired. */
 let parsed: { readonly text: string; readonly list: readonly Throttled[] } | undefined;
+const readThrottled = settingsReader((texts): string | undefined => texts.get(SETTING));
 const NONE: readonly Throttled[] = [];
 
 function throttledScripts(
@@ -97,7 +97,7 @@ function throttledScripts(
   budget: number,
   nowMs: number,
 ): readonly Throttled[] {
-  const text = scripts.isReading ? scripts.throttledReads : state.definitions.get('setting', SETTING);
+  const text = scripts.isReading ? scripts.throttledReads : readThrottled(state.definitions);
   if (text === undefined) return NONE;
   if (parsed?.text !== text) parsed = { text, list: JSON.parse(text) as Throttled[] };
   return parsed.list.filter(([, untilMs, itsBudget]) => nowMs < untilMs && itsBudget === budget);

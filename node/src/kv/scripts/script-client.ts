@@ -2,6 +2,7 @@
  * Stands in for a connection during one run of a script: it checks the script's commands and executes them.
  */
 import { budget, footprintBytes, spendHeld, spendSteps, spendString } from '../../lua/budget.ts';
+import { detached, interned, substrings } from '../../lua/shared-strings.ts';
 import type { LuaValue } from '../../lua/values.ts';
 import { refuseLongKey } from '../declaration/command-keys.ts';
 import { fitsArity, type Command, type Context } from '../declaration/command.ts';
@@ -14,7 +15,7 @@ import type { ScriptCaller } from '../scope/execution-rules.ts';
 import type { GrowthRefusals, StoreRules, StoreScope } from '../scope/store-scope.ts';
 import { commandOverheadBytes } from './command-overhead.ts';
 import { findStandIn, NOT_ALLOWED, type StandIn } from './connection-commands.ts';
-import { detached, type ScriptProtocol } from './conversions.ts';
+import type { ScriptProtocol } from './conversions.ts';
 import { isLockRenewal } from './lock-renewal.ts';
 import { isOverWorkBudget, refuseCount } from '../work/budgets.ts';
 
@@ -92,7 +93,7 @@ export class ScriptClient implements ScriptCaller<StoreScope> {
     this.#paidChangesBytes = store.units.changesBytes;
   }
 
-  /** `words` are the name of a command and its arguments. The array is reused for the arguments. */
+  /** `words` are the name of a command and its arguments. Numbers among them are replaced with text. */
   call(words: LuaValue[]): Reply {
     this.#lacksSpace = false;
     const reply = this.#answer(words);
@@ -107,12 +108,16 @@ export class ScriptClient implements ScriptCaller<StoreScope> {
   #answer(words: LuaValue[]): Reply {
     const bytes = this.#convertToText(words);
     if (typeof bytes !== 'number') return bytes;
-    const name = words.shift() as string;
-    const args = words as string[];
+    const name = words[0] as string;
+    const args = words.slice(1) as string[];
     const callable = this.#find(name, args);
     if (callable === undefined) return UNKNOWN;
     const { command, answer } = callable;
-    this.#context.spelling = name;
+    // The store keeps arguments until the script ends, and they must not keep other strings alive. Writing a
+    // concatenation frees its parts, but messages and recorded commands keep arguments that were never read.
+    const mustDetach = substrings.mayHoldSource || command.mayReplicate || this.store.effects.recordsKeys;
+    if (mustDetach) detachAll(args);
+    this.#context.spelling = mustDetach ? detached(name) : name;
     return (
       this.#refuse(callable, args) ??
       refuseSize(command, args, bytes, this.store.rules) ??
@@ -150,26 +155,27 @@ export class ScriptClient implements ScriptCaller<StoreScope> {
       bytes += word.length;
     }
     spendString(bytes);
-    // The store keeps arguments until the script ends, and they must not keep a longer string alive.
-    for (let index = 0; index < words.length; index += 1) words[index] = detached(words[index] as string);
     // A command may parse any argument, or change its case.
     spendSteps(bytes);
     return bytes;
   }
 
   #find(name: string, args: readonly string[]): Callable | undefined {
-    const { rules } = this.store;
     const known = spellings.get(name);
     // The cache serves all stores of the process, whatever their versions are.
-    if (known !== undefined && rules.supports(known.command)) return known;
+    return known !== undefined && this.store.rules.supports(known.command) ? known : this.#lookUp(name, args);
+  }
+
+  #lookUp(name: string, args: readonly string[]): Callable | undefined {
     const upper = asKeyword(name);
     const command = this.store.commands.byName(upper);
     if (command === undefined) {
-      const standIn = findStandIn(upper, args, rules);
+      const standIn = findStandIn(upper, args, this.store.rules);
       return standIn && callableOf(standIn.command, standIn.answer);
     }
     const callable = callableOf(command, undefined);
-    spellings.set(command.name, callable).set(command.name.toLowerCase(), callable);
+    if (!spellings.has(command.name))
+      spellings.set(interned(command.name), callable).set(interned(command.name.toLowerCase()), callable);
     return callable;
   }
 
@@ -248,13 +254,17 @@ export function isAllowedWhenFull(store: StoreScope, command: Command, args: rea
   return command.onlyMoves ? !store.quota.refusesMoves : isLockRenewal(store, command, args);
 }
 
+function detachAll(texts: string[]): void {
+  for (let index = 0; index < texts.length; index += 1) texts[index] = detached(texts[index] as string);
+}
+
 function callableOf(command: Command, answer: Callable['answer']): Callable {
   return { command, isForbidden: command.flags.includes('noscript'), answer };
 }
 
 /** Keeps all digits of a number, whereas `tostring` would round to 14. */
 function argumentText(value: number): string {
-  if (Number.isSafeInteger(value)) return String(value);
+  if (Number.isSafeInteger(value)) return `${value}`;
   spendSteps(FRACTION_STEPS);
   return doubleText(value);
 }

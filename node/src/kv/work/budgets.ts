@@ -25,9 +25,14 @@ export const PAGED_ELEMENT_BYTES = 32;
 /** Less than this fits any budget, so most commands need not look it up. */
 const UNCHECKED_BYTES_MAX = 1024 * 1024;
 
+/** Every script needs the budget, and V8 parses a long number slowly. */
+let parsedBudget = { text: '', steps: 0 };
+
 /** Returns the steps that one script, transaction or command may take. */
 export function workBudget(keyspace: Keyspace): number {
-  return Number(keyspace.setting(WORK_BUDGET_SETTING));
+  const text = keyspace.setting(WORK_BUDGET_SETTING);
+  if (text !== parsedBudget.text) parsedBudget = { text, steps: Number(text) };
+  return parsedBudget.steps;
 }
 
 const OVER_WORK_BUDGET = 'ERR too many elements: the work exceeds the budget';

@@ -18,7 +18,8 @@ const BYTES_PER_SOURCE_BYTE = 100;
  * The peak for the syntax tree, the JavaScript and V8's compilation of it, measured with the densest code.
  */
 const COMPILING_BYTES_PER_TOKEN = 2048;
-const PROLOGUE = `'use strict';const {${Object.keys(RUNTIME).join()}}=runtime;`;
+/** With `const`, each use in an inner function would check that the variable has been initialized. */
+const PROLOGUE = `'use strict';var {${Object.keys(RUNTIME).join()}}=runtime;`;
 
 /**
  * Throws a `LuaError` for bad syntax. Success costs no budget, so a cache of chunks changes no result.

@@ -2,7 +2,9 @@
  * Expressions become flat sequences of assignments to temporaries, so that V8 never parses anything deeper
  * than the blocks of the script. Methods return an *atom*: a literal, a constant or a variable.
  */
+import { interned } from '../shared-strings.ts';
 import type { OperandName } from '../site.ts';
+import { SHORT_KEY_LENGTH_MAX } from '../values.ts';
 import type { FunctionCode } from './function-code.ts';
 import type { Binary, Call, Concat, Expression, Field, FunctionNode, Index } from './syntax-tree.ts';
 
@@ -99,7 +101,7 @@ export class ExpressionCompiler {
         return code.store(code.use(expression.variable));
       case 'global':
         return code.store(
-          `index(self.environment,${code.constant(expression.name)},${code.site(expression.line)})`,
+          this.#field('self.environment', expression.name, expression.line),
           first,
           INDEX_STEPS,
         );
@@ -129,14 +131,7 @@ export class ExpressionCompiler {
   #chained(link: Binary | Call | Index, left: string, first: number): string {
     const code = this.#code;
     if (link.kind === 'call') return code.store(`firstResult(${this.call(link, left)})`, first);
-    if (link.kind === 'index') {
-      const key = this.operand(link.key);
-      return code.store(
-        `index(${left},${key},${code.site(link.line, nameOf(link.left))})`,
-        first,
-        INDEX_STEPS,
-      );
-    }
+    if (link.kind === 'index') return code.store(this.#index(link, left), first, INDEX_STEPS);
     if (link.operator !== 'and' && link.operator !== 'or') {
       return code.store(this.#binary(link, left, this.operand(link.right)), first);
     }
@@ -146,6 +141,20 @@ export class ExpressionCompiler {
     code.store(this.operand(link.right), first);
     code.emit('}', 0);
     return result;
+  }
+
+  #index({ left, key, line }: Index, table: string): string {
+    if (key.kind === 'constant' && typeof key.value === 'string')
+      return this.#field(table, key.value, line, nameOf(left));
+    return `index(${table},${this.operand(key)},${this.#code.site(line, nameOf(left))})`;
+  }
+
+  #field(table: string, name: string, line: number, tableName?: OperandName): string {
+    const code = this.#code;
+    const site = code.siteOf(line, tableName);
+    if (name.length > SHORT_KEY_LENGTH_MAX)
+      return `index(${table},${code.constant(name)},${code.constant(site)})`;
+    return `field(${table},${code.constant({ name: interned(name), place: 0, site })})`;
   }
 
   #binary(node: Binary, left: string, right: string): string {
@@ -171,7 +180,7 @@ export class ExpressionCompiler {
     const code = this.#code;
     const atom = this.#fixed(left, leftAtom);
     if (method === undefined) return `${atom},${this.#array(args)},${code.site(line, nameOf(left))}`;
-    const lookup = `index(${atom},${code.constant(method)},${code.site(line, nameOf(left))})`;
+    const lookup = this.#field(atom, method, line, nameOf(left));
     const callee = code.store(lookup, code.temporaryCount, 2 * INDEX_STEPS);
     return `${callee},${this.#array(args, [atom])},${code.site(line, { kind: 'method', name: method })}`;
   }

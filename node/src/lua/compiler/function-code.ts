@@ -2,10 +2,11 @@
  * Builds the JavaScript of one function. The code contains no text from the script: strings and positions are
  * entries of the array `K`, and variables are named by number.
  */
-import type { OperandName, Site } from '../site.ts';
+import { detached, interned } from '../shared-strings.ts';
+import type { FieldSite, OperandName, Site } from '../site.ts';
 import type { Variable } from './syntax-tree.ts';
 
-export type Constant = string | Site | readonly Site[];
+export type Constant = string | FieldSite | Site | readonly Site[];
 
 /** What the functions of a chunk share. */
 export interface Unit {
@@ -147,8 +148,7 @@ export class FunctionCode {
   }
 
   constant(value: Constant): string {
-    const isShort = typeof value === 'string' && value.length <= INTERNED_LENGTH_MAX;
-    return `K[${this.unit.constants.push(isShort ? interned(value) : value) - 1}]`;
+    return `K[${this.unit.constants.push(typeof value === 'string' ? ownCopy(value) : value) - 1}]`;
   }
 
   siteOf(line: number, left?: OperandName, right?: OperandName): Site {
@@ -165,7 +165,7 @@ export class FunctionCode {
   }
 }
 
-/** V8 compares property names by address. */
-function interned(text: string): string {
-  return Object.keys({ __proto__: null, [text]: true })[0] ?? text;
+/** A constant must not keep the source of its chunk alive. */
+function ownCopy(text: string): string {
+  return text.length <= INTERNED_LENGTH_MAX ? interned(text) : detached(text);
 }

@@ -7,7 +7,7 @@ import { checkKey } from '../operators.ts';
 import { type Library, LuaTable, type LuaValue } from '../values.ts';
 import { floatBytes, floatFrom, integerBytes, integerFrom } from './binary-numbers.ts';
 import { shapeOf } from './table-shape.ts';
-import { substring, TextBuilder } from './text-builder.ts';
+import { substring, SUBSTRING_STEPS, TextBuilder } from './text-builder.ts';
 
 /** As in Redis, deeper tables are packed as nil. */
 const PACK_DEPTH_MAX = 16;
@@ -127,7 +127,9 @@ class Reader {
 
   value(depth: number): LuaValue {
     spendSteps(VALUE_STEPS);
-    const tag = this.#take(1).charCodeAt(0);
+    this.#require(1);
+    spendSteps(SUBSTRING_STEPS);
+    const tag = this.#bytes.charCodeAt(this.at++);
     if (tag >= TAG.negative) return tag - 256;
     if (tag >= TAG.map) return this.#table(this.#unsigned(2 << (tag - TAG.map)), true, depth);
     if (tag >= TAG.array) return this.#table(this.#unsigned(2 << (tag - TAG.array)), false, depth);
@@ -144,8 +146,12 @@ class Reader {
     return integerFrom(this.#take(size), tag >= TAG.signed || size === 8);
   }
 
-  #take(length: number): string {
+  #require(length: number): void {
     if (this.at + length > this.#bytes.length) throw hostError('Missing bytes in input.');
+  }
+
+  #take(length: number): string {
+    this.#require(length);
     return substring(this.#bytes, this.at, (this.at += length));
   }
 

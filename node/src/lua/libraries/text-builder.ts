@@ -1,12 +1,15 @@
 /** Builds a string from pieces. Each piece is charged to the budget before it is added. */
 import { checkStringLength, spendBytes, spendScan, spendSteps, spendString } from '../budget.ts';
+import { cut, noteCut } from '../shared-strings.ts';
 
 const PIECE_STEPS = 4;
+export const SUBSTRING_STEPS = 2;
 /** Pieces are joined at this count, so that they take no more memory than their bytes. */
 const PIECES_MAX = 1024;
 
 export class TextBuilder {
   length = 0;
+  #longestPiece = 0;
   #joined = '';
   #pieces: string[] = [];
 
@@ -15,6 +18,7 @@ export class TextBuilder {
     spendScan(piece.length);
     spendBytes(piece.length);
     this.length += piece.length;
+    this.#longestPiece = Math.max(this.#longestPiece, piece.length);
     checkStringLength(this.length);
     if (this.#pieces.push(piece) < PIECES_MAX) return;
     this.#joined += this.#pieces.join('');
@@ -23,22 +27,24 @@ export class TextBuilder {
 
   text(): string {
     spendString(0);
+    // Joining may return a single piece as it is, and a piece may be a substring.
+    if (this.#longestPiece === this.length || this.#joined !== '') noteCut(this.#longestPiece);
     return this.#joined + this.#pieces.join('');
   }
 }
 
 /** V8 copies at most a few bytes. A longer substring is a reference into the text. */
 export function substring(text: string, start: number, end: number): string {
-  spendSteps(2);
+  spendSteps(SUBSTRING_STEPS);
   if (end - start > 1) spendString(0);
-  return text.slice(start, end);
+  return cut(text, start, end);
 }
 
 /** A string that Lua passes to C ends at the first zero byte. */
 export function beforeZero(text: string): string {
   spendScan(text.length);
   const end = text.indexOf('\0');
-  return end < 0 ? text : text.slice(0, end);
+  return end < 0 ? text : cut(text, 0, end);
 }
 
 /** The escape sequence of each byte, or undefined if it needs none. */
