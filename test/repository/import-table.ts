@@ -46,6 +46,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/kv/heap': [],
   'node/src/kv/keyspace': [
     'type node/src/kv/heap/',
+    'type node/src/kv/collections/collection-value.ts',
     'type node/src/kv/collections/pages/sequence.ts',
     'type node/src/kv/work/element-meter.ts',
     'type node/src/kv/work/lazy-reply.ts',

@@ -8,8 +8,8 @@ const ZERO = /^[+-]?(?:0x[0.]*(?:p.*)?|[0.]*(?:e.*)?)$/i;
 /** Redis prints integers up to this value without an exponent. */
 const INTEGER_MAX = 2 ** 62;
 
-/** A number with at most this many digits is always a safe integer. */
-const DIGITS_SAFE = 15;
+/** No safe integer has more digits. */
+const SAFE_DIGITS_MAX = 16;
 const DIGIT_ZERO = 48;
 const POINT = 46;
 
@@ -28,6 +28,8 @@ export function parseDouble(text: string): number | undefined {
 
 /** Like `parseDouble`, but returns infinity on overflow and 0 on underflow. */
 export function parseAnyDouble(text: string): number | undefined {
+  const plain = parsePlainDecimal(text);
+  if (plain !== undefined) return plain;
   if (DECIMAL.test(text)) return Number(text);
   const infinite = INFINITE.exec(text);
   if (infinite !== null) return infinite[1] === '-' ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
@@ -41,7 +43,7 @@ export function parseAnyDouble(text: string): number | undefined {
  */
 function parsePlainDecimal(text: string): number | undefined {
   const start = text.startsWith('-') ? 1 : 0;
-  if (text.length === start || text.length - start > DIGITS_SAFE) return undefined;
+  if (text.length === start || text.length - start > SAFE_DIGITS_MAX) return undefined;
   let digits = 0;
   // The divisor is 0 until the decimal point has been read.
   let divisor = 0;
@@ -53,6 +55,7 @@ function parsePlainDecimal(text: string): number | undefined {
     } else if (code === POINT && divisor === 0 && index > start) divisor = 1;
     else return undefined;
   }
+  if (digits > Number.MAX_SAFE_INTEGER) return undefined;
   return (start === 0 ? digits : -digits) / Math.max(1, divisor);
 }
 

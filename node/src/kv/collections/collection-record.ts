@@ -3,7 +3,7 @@ import type { KeyRecord } from '../heap/key-record.ts';
 import { RecordHeap } from '../heap/record-heap.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { ValueType } from '../heap/value-type.ts';
-import { elementMemory, type ElementPlaces, elementPlaces } from './collection-value.ts';
+import { type Contents, contentsMemory, type ElementPlaces, valueOfContents } from './collection-value.ts';
 import { Pages } from './pages/pages.ts';
 import { Sequence, type SequenceRoot } from './pages/sequence.ts';
 
@@ -15,8 +15,8 @@ import { Sequence, type SequenceRoot } from './pages/sequence.ts';
 export type Opening = 'present' | 'new' | 'temporary';
 
 export class CollectionRecord {
-  /** Undefined when the collection begins empty. */
-  readonly value: string | undefined;
+  /** The value, if the collection was packed when it was opened. */
+  readonly packed: string | undefined;
   /** Undefined unless the collection was large when it was opened. */
   readonly places: ElementPlaces | undefined;
   readonly keyspace: Keyspace;
@@ -31,9 +31,16 @@ export class CollectionRecord {
     this.key = key;
     this.#type = type;
     this.#opening = opening;
-    this.#record = opening === 'present' ? keyspace.findOf(type, key) : undefined;
-    this.value = this.#record === undefined ? undefined : keyspace.collections.read(this.#record);
-    this.places = this.value === undefined ? undefined : elementPlaces(this.value);
+    const record = opening === 'present' ? keyspace.findOf(type, key) : undefined;
+    if (record === undefined) return;
+    this.#record = record;
+    const contents = keyspace.collections.read(record);
+    if (typeof contents === 'string') this.packed = contents;
+    else this.places = contents;
+  }
+
+  get exists(): boolean {
+    return this.#record !== undefined;
   }
 
   /** Opens the sequence at `root`, or creates one if no root is given. */
@@ -53,24 +60,19 @@ export class CollectionRecord {
   }
 
   /** Stores the new value. This is the last call on the record. */
-  save(value: string): void {
-    if (this.#record === undefined) this.keyspace.collections.replace(this.key, this.#type, value);
-    else
-      this.keyspace.collections.update(
-        this.#record,
-        value,
-        elementMemory(this.#type, value) - this.#memoryBefore(),
-      );
-  }
-
-  #memoryBefore(): number {
-    return this.value === undefined ? 0 : elementMemory(this.#type, this.value);
+  save(contents: Contents): void {
+    const { collections } = this.keyspace;
+    if (this.#record === undefined) collections.replace(this.key, this.#type, valueOfContents(contents));
+    else collections.update(this.#record, contents, this.places ?? (this.packed as string));
   }
 
   /** Deletes the key. Call it last, when no element is left and all sequences are abandoned. */
   remove(): void {
     if (this.#record !== undefined)
-      return this.keyspace.collections.removeEmptied(this.#record, this.#memoryBefore());
+      return this.keyspace.collections.removeEmptied(
+        this.#record,
+        contentsMemory(this.#type, this.places ?? ''),
+      );
     const replaced = this.keyspace.find(this.key);
     if (replaced !== undefined) this.keyspace.remove(replaced);
   }

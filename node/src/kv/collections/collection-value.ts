@@ -29,8 +29,28 @@ export interface ElementPlaces {
   /** The size of the elements, including a fixed overhead for each. See `elementMemory`. */
   readonly bytes: number;
   readonly roots: readonly SequenceRoot[];
-  /** Additional data of the type, if any. */
-  readonly own?: string;
+  /** Additional data of the type, which may be empty. */
+  readonly own: string;
+}
+
+/**
+ * The value of a collection in the form that commands use: a packed value as it is, and any other decoded.
+ */
+export type Contents = string | ElementPlaces;
+
+export function contentsOfValue(value: string): Contents {
+  return elementPlaces(value) ?? value;
+}
+
+export function valueOfContents(contents: Contents): string {
+  return typeof contents === 'string' ? contents : placesValue(contents);
+}
+
+/** Returns the length of `valueOfContents`. */
+export function encodedBytes(contents: Contents): number {
+  return typeof contents === 'string'
+    ? contents.length
+    : ownPartAt(contents.roots.length) + contents.own.length;
 }
 
 function hasSequences(value: string): boolean {
@@ -53,33 +73,28 @@ export function isSortedValue(value: string): boolean {
   return value[0] === PACKED_SORTED;
 }
 
-export function placesValue({ bytes, roots, own = '' }: ElementPlaces): string {
-  // This runs on every change of a large collection. A few concatenations are much faster than one per byte.
-  const high = Math.floor(bytes / 2 ** 32);
-  let text = String.fromCharCode(
-    SEQUENCES.charCodeAt(0),
-    bytes & 0xff,
-    (bytes >>> 8) & 0xff,
-    (bytes >>> 16) & 0xff,
-    bytes >>> 24,
-    high & 0xff,
-    high >>> 8,
-    roots.length,
-  );
-  for (const { page, height, length } of roots) {
-    text += String.fromCharCode(
-      page & 0xff,
-      (page >>> 8) & 0xff,
-      (page >>> 16) & 0xff,
-      page >>> 24,
-      height,
-      length & 0xff,
-      (length >>> 8) & 0xff,
-      (length >>> 16) & 0xff,
-      length >>> 24,
-    );
+/** Has room for any number of sequences that the format allows. */
+const SCRATCH = Buffer.alloc(ownPartAt(0xff));
+const SCRATCH_VIEW = new DataView(SCRATCH.buffer, SCRATCH.byteOffset);
+
+export function placesValue(places: ElementPlaces): string {
+  return SCRATCH.latin1Slice(0, writePlaces(SCRATCH_VIEW, 0, places)) + places.own;
+}
+
+/** Writes the value up to the type's additional data, and returns the offset at which that data belongs. */
+export function writePlaces(target: DataView, start: number, { bytes, roots }: ElementPlaces): number {
+  target.setUint8(start, SEQUENCES.charCodeAt(0));
+  target.setUint32(start + 1, bytes, true);
+  target.setUint16(start + 5, bytes / 2 ** 32, true);
+  target.setUint8(start + COUNT_AT, roots.length);
+  let at = start + ROOTS_AT;
+  for (let index = 0; index < roots.length; index += 1, at += ROOT_BYTES) {
+    const { page, height, length } = roots[index] as SequenceRoot;
+    target.setUint32(at, page, true);
+    target.setUint8(at + 4, height);
+    target.setUint32(at + 5, length, true);
   }
-  return text + own;
+  return at;
 }
 
 /**
@@ -119,14 +134,22 @@ export function elementPlaces(value: string): ElementPlaces | undefined {
  * pages differ between replicas. `element-memory.test.ts` compares the estimate with them.
  */
 export function elementMemory(type: StoredType, value: string): number {
-  if (!hasSequences(value)) return 0;
-  const bytes = integerAt(value, 1, 6);
+  return contentsMemory(type, contentsOfValue(value));
+}
+
+/** Like `elementMemory`, for a value that is already decoded. */
+export function contentsMemory(type: StoredType, contents: Contents): number {
+  return typeof contents === 'string' ? 0 : placesMemory(type, contents);
+}
+
+function placesMemory(type: StoredType, places: ElementPlaces): number {
+  const { bytes, roots } = places;
   // A string counts its length, however it is stored.
-  if (type === 'pieces') return bytes - value.length;
+  if (type === 'pieces') return bytes - encodedBytes(places);
   // These types insert at any position, so each page keeps spare capacity.
   if (type !== 'list' && type !== 'stream') return bytes + Math.floor(bytes / 5);
   // Full pages use less than the fixed overhead per element.
-  return bytes + Math.floor(bytes / 11) - integerAt(value, ROOTS_AT + 5, 4) * FULL_PAGE_SAVING_BYTES;
+  return bytes + Math.floor(bytes / 11) - (roots[0] as SequenceRoot).length * FULL_PAGE_SAVING_BYTES;
 }
 
 function rootAt(value: string, at: number): SequenceRoot {

@@ -10,7 +10,7 @@ import { parseInteger } from '../../redis/integer.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { ElementMeter } from '../work/element-meter.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
-import { packedElements, packedValue, placesValue } from './collection-value.ts';
+import { packedElements, packedValue } from './collection-value.ts';
 import { lengthBytes } from './pages/entry-text.ts';
 import { type StoredEntry, textOf, textsOf } from './pages/long-entry.ts';
 import { PackedEntries } from './pages/packed-entries.ts';
@@ -42,10 +42,10 @@ export class ListElements {
   constructor(keyspace: Keyspace, key: string, opening: Opening = 'present') {
     this.#record = new CollectionRecord(keyspace, key, 'list', opening);
     this.#isChanged = opening === 'new';
-    const { value, places } = this.#record;
+    const { packed, places } = this.#record;
     this.#bytes = places?.bytes ?? 0;
     if (places === undefined)
-      this.#packed = new PackedEntries(value === undefined ? '' : packedElements(value));
+      this.#packed = new PackedEntries(packed === undefined ? '' : packedElements(packed));
     else this.#sequence = keyspace.collections.sequence(places.roots[0]);
   }
 
@@ -108,16 +108,16 @@ export class ListElements {
   /** Writes the changes, or deletes the key if the list is empty. This is the last call on the list. */
   save(): void {
     if (!this.#isChanged) return;
-    if (this.length === 0) {
+    if (this.#packed === undefined ? this.length === 0 : this.#packed.text.length === 0) {
       this.#sequence?.abandon();
       this.#record.remove();
       return;
     }
-    const value =
+    const contents =
       this.#sequence === undefined
         ? packedValue((this.#packed as PackedEntries).text)
-        : placesValue({ bytes: this.#bytes, roots: [this.#sequence.root] });
-    this.#record.save(value);
+        : { bytes: this.#bytes, roots: [this.#sequence.root], own: '' };
+    this.#record.save(contents);
   }
 
   #entries(): PackedEntries | Sequence {

@@ -5,7 +5,7 @@
 import { inBatches, type Steps } from '../work/long-work.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
-import { packedElements, packedValue, placesValue } from './collection-value.ts';
+import { type Contents, packedElements, packedValue } from './collection-value.ts';
 import { FewMembers } from './sorted/few-members.ts';
 import { isScanCursor } from './named/named-entries.ts';
 import { changeCost, ManyMembers, type ScoredMember } from './sorted/sorted-members.ts';
@@ -26,10 +26,13 @@ export class SortedSet {
   constructor(keyspace: Keyspace, key: string, opening: Opening = 'present') {
     this.#record = new CollectionRecord(keyspace, key, 'zset', opening);
     this.#isChanged = opening === 'new';
-    const { value, places } = this.#record;
+    const { packed, places } = this.#record;
     this.#members =
       places === undefined
-        ? new FewMembers(keyspace.collections.meter, value === undefined ? undefined : packedElements(value))
+        ? new FewMembers(
+            keyspace.collections.meter,
+            packed === undefined ? undefined : packedElements(packed),
+          )
         : new ManyMembers(
             keyspace.collections.sequence(places.roots[0]),
             keyspace.collections.sequence(places.roots[1]),
@@ -186,7 +189,7 @@ export class SortedSet {
   save(): void {
     if (!this.#isChanged) return;
     const members = this.#members;
-    if (members.length > 0) return this.#record.save(valueOf(members));
+    if (members.length > 0) return this.#record.save(contentsOf(members));
     if (members instanceof ManyMembers) members.abandon();
     this.#record.remove();
   }
@@ -207,8 +210,8 @@ export function* storeSorted(
   return set.length;
 }
 
-function valueOf(members: FewMembers | ManyMembers): string {
+function contentsOf(members: FewMembers | ManyMembers): Contents {
   return members instanceof ManyMembers
-    ? placesValue({ bytes: members.bytes, roots: members.roots })
+    ? { bytes: members.bytes, roots: members.roots, own: '' }
     : packedValue(members.pack());
 }

@@ -2,7 +2,8 @@
  * Changes the records of a database. Every change passes through here, so that it takes a revision, leaves
  * copies for open views and for a rollback, and is reported to watchers, subscribers and blocked clients.
  */
-import { hashDeadlines } from '../collections/named/hash-deadlines.ts';
+import type { Contents } from '../collections/collection-value.ts';
+import { deadlinesIn, hashDeadlines } from '../collections/named/hash-deadlines.ts';
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
 import { type StoredType, type ValueType, valueTypeOf } from '../heap/value-type.ts';
 import type { StringPatch } from '../keyspace/keyspace.ts';
@@ -101,6 +102,19 @@ export class RecordWriter {
     }
   }
 
+  /** Changes the value of a collection, which keeps its type and its expiry time. */
+  update(record: KeyRecord, contents: Contents, before: Contents): void {
+    const { records } = this.#storage;
+    const { id, type, expiresAtMs } = record;
+    this.#touch(record, 'value');
+    records.setContents(id, contents);
+    if (type === 'hash') {
+      const firstMs = deadlinesIn(contents)?.firstMs;
+      if (firstMs !== deadlinesIn(before)?.firstMs) records.setDeadline(id, expiresAtMs, firstMs ?? 0);
+    }
+    this.#reportChange(record, type, '', undefined, expiresAtMs);
+  }
+
   /** The string must not be in pieces. */
   append(record: KeyRecord, tail: string): void {
     const previous = this.#changes.keepsValues ? record.value : undefined;
@@ -129,9 +143,7 @@ export class RecordWriter {
     const { records } = this.#storage;
     const value = this.#previousOf(record);
     const fieldsFromMs =
-      record.type === 'hash'
-        ? (hashDeadlines('hash', records.collectionValueOf(record.id))?.firstMs ?? 0)
-        : 0;
+      record.type === 'hash' ? (deadlinesIn(records.contentsOf(record.id))?.firstMs ?? 0) : 0;
     this.#touch(record, 'deadline');
     records.setDeadline(record.id, expiresAtMs, fieldsFromMs);
     this.#reportChange(record, record.type, value ?? '', value, expiresAtMs);

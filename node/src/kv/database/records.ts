@@ -3,11 +3,19 @@
  * outside of the JavaScript heap, and a record is identified by its id.
  */
 import assert from 'node:assert/strict';
+import {
+  type Contents,
+  contentsOfValue,
+  encodedBytes,
+  valueOfContents,
+  writePlaces,
+} from '../collections/collection-value.ts';
 import { hashDeadlines } from '../collections/named/hash-deadlines.ts';
 import { PageHistory } from '../collections/pages/page-history.ts';
 import { childPages } from '../collections/pages/page-layout.ts';
 import { Pages } from '../collections/pages/pages.ts';
 import { Sequence } from '../collections/pages/sequence.ts';
+import { RecentContents } from '../collections/recent-contents.ts';
 import { ExpiryHeap } from '../heap/expiry-heap.ts';
 import { IdOrder, type OrderReader } from '../heap/id-order.ts';
 import { KeyIndex } from '../heap/key-index.ts';
@@ -23,8 +31,6 @@ import { PREFETCH_KEYS_MIN, RECORD_BYTES } from '../limits.ts';
 
 /** Each change frees this many ids that were kept for closed readers, which takes a few microseconds. */
 const RECLAIMED_PER_CHANGE = 4;
-
-const NONE = -1;
 
 /** The sizes of several `Records` together. */
 export class RecordTotals {
@@ -71,9 +77,7 @@ export class Records {
   readonly #abandoned: (readonly [page: number, height: number])[] = [];
   /** The abandoned pages that an open view may still read. */
   readonly #abandonedInViews: number[] = [];
-  /** Caches the value of the collection that was used last, because commands often repeat a key. */
-  #openId = NONE;
-  #openValue = '';
+  readonly #recent = new RecentContents();
   /**
    * The records that stay in the heap after their deletion. The value is true once nothing else needs them.
    */
@@ -174,12 +178,27 @@ export class Records {
     return this.byKey.open(key);
   }
 
-  collectionValueOf(id: number): string {
-    if (id !== this.#openId) {
-      this.#openId = id;
-      this.#openValue = this.heap.valueOf(id);
+  /** The record must hold a collection. */
+  contentsOf(id: number): Contents {
+    return this.#recent.get(id) ?? this.#decode(id);
+  }
+
+  #decode(id: number): Contents {
+    const contents = contentsOfValue(this.heap.valueOf(id));
+    this.#recent.set(id, contents);
+    return contents;
+  }
+
+  /** Like `setValue`, for a collection. The value of a large one is rewritten in place. */
+  setContents(id: number, contents: Contents): void {
+    const { heap } = this;
+    if (typeof contents === 'string' || encodedBytes(contents) !== heap.valueBytesOf(id)) {
+      this.setValue(id, valueOfContents(contents));
+    } else {
+      const ownAt = writePlaces(heap.locateWords(id), heap.start, contents);
+      if (ownAt < heap.end) heap.locate(id).latin1Write(contents.own, ownAt, heap.end - ownAt);
     }
-    return this.#openValue;
+    this.#recent.set(id, contents);
   }
 
   get gainsByPrefetch(): boolean {
@@ -288,7 +307,7 @@ export class Records {
   }
 
   remove(id: number, key: string): void {
-    this.#openId = NONE;
+    this.#recent.delete(id);
     this.#count(this.heap.typeOf(id), -1);
     const bytes = key.length + this.heap.valueBytesOf(id);
     this.#totals.keys -= 1;
@@ -320,7 +339,6 @@ export class Records {
   }
 
   setType(id: number, type: StoredType): void {
-    this.#openId = NONE;
     this.#count(this.heap.typeOf(id), -1);
     this.#count(type, 1);
     this.heap.setType(id, type);
@@ -331,7 +349,7 @@ export class Records {
   }
 
   setValue(id: number, value: string): void {
-    if (id === this.#openId) this.#openValue = value;
+    this.#recent.delete(id);
     this.#grow(value.length - this.heap.valueBytesOf(id));
     this.heap.setValue(id, value);
   }

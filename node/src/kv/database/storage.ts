@@ -7,7 +7,7 @@
  *     IdOrder by creation ───┤
  *     ExpiryHeap ────────────┘
  */
-import { elementMemory, elementPlaces } from '../collections/collection-value.ts';
+import { contentsMemory, elementMemory } from '../collections/collection-value.ts';
 import { Pages } from '../collections/pages/pages.ts';
 import { Sequence, type SequenceRoot } from '../collections/pages/sequence.ts';
 import { keyHash } from '../heap/key-hash.ts';
@@ -106,9 +106,9 @@ export class DatabaseStorage {
   /** Frees the elements or pieces that a record holds outside of its value. */
   releaseElements(record: KeyRecord): void {
     if (record instanceof LongStringRecord) return this.#releasePieces(record);
-    const places = record.type === 'string' ? undefined : elementPlaces(record.value);
-    if (places === undefined) return;
-    const bytes = elementMemory(record.type, record.value);
+    const places = record.type === 'string' ? '' : this.#records.contentsOf(record.id);
+    if (typeof places === 'string') return;
+    const bytes = contentsMemory(record.type, places);
     this.#records.addElementBytes(-bytes);
     this.#journal?.countFreed(bytes);
     for (const { page, height } of places.roots) this.#abandon(page, height);
@@ -161,8 +161,9 @@ export class DatabaseStorage {
       records.heap,
       () => this.#state.pendingRevision,
       (page) => {
-        for (const view of this.openViews) view.keepPage(records, page);
-        this.#pages.journal?.keepPage(records.heap, page);
+        const views = this.openViews;
+        for (let index = 0; index < views.length; index += 1)
+          (views[index] as DatabaseView).keepPage(records, page);
       },
       records.pageHistory,
       (page) => this.openViews.some((view) => view.showsPage(records, page)),

@@ -1,5 +1,10 @@
 /** Loads and saves the collections of one database, and accounts for the memory of their elements. */
-import { elementMemory } from '../collections/collection-value.ts';
+import {
+  type Contents,
+  contentsMemory,
+  elementMemory,
+  encodedBytes,
+} from '../collections/collection-value.ts';
 import type { Sequence, SequenceRoot } from '../collections/pages/sequence.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { ValueType } from '../heap/value-type.ts';
@@ -32,10 +37,10 @@ export class StoredCollections implements CollectionStorage {
     this.#writer = writer;
   }
 
-  read(record: KeyRecord): string {
+  read(record: KeyRecord): Contents {
     this.meter.copied(record.valueBytes);
     this.#workAtRead = this.#work.counted;
-    return this.#storage.records.collectionValueOf(record.id);
+    return this.#storage.records.contentsOf(record.id);
   }
 
   sequence(root?: SequenceRoot): Sequence {
@@ -46,23 +51,26 @@ export class StoredCollections implements CollectionStorage {
     return sequence.copy(this.#storage.pages);
   }
 
-  update(found: KeyRecord, value: string, grownBytes: number): void {
+  update(found: KeyRecord, contents: Contents, before: Contents): void {
     const { records } = this.#storage;
     const { heap } = records;
     const record = heap.versionOf(found.id) === found.version ? found : records.read(found.id, found.key);
-    this.#work.charge(1 + value.length / COPIED_BYTES);
-    this.#countCopiedPages(record, value, grownBytes);
-    records.addElementBytes(grownBytes);
+    this.#work.charge(1 + encodedBytes(contents) / COPIED_BYTES);
+    if (typeof contents !== 'string' || typeof before !== 'string') {
+      const sizeBytes = contentsMemory(record.type, before);
+      const grownBytes = contentsMemory(record.type, contents) - sizeBytes;
+      this.#countCopiedPages(record, sizeBytes, grownBytes);
+      records.addElementBytes(grownBytes);
+    }
     this.#waits.noteChange(this.#storage.index, record.key);
-    this.#writer.overwrite(record, record.type, value, record.expiresAtMs);
+    this.#writer.update(record, contents, before);
   }
 
   /** A unit of work changes about one page, which a transaction or a script must copy for its rollback. */
-  #countCopiedPages(record: KeyRecord, value: string, grownBytes: number): void {
+  #countCopiedPages(record: KeyRecord, sizeBytes: number, grownBytes: number): void {
     const { journal } = this.#storage;
     if (journal === undefined) return;
     if (grownBytes < 0) journal.countFreed(-grownBytes);
-    const sizeBytes = elementMemory(record.type, value) - grownBytes;
     const pages = Math.max(1, Math.floor(this.#work.counted - this.#workAtRead));
     if (sizeBytes > 0) journal.countPages(record, sizeBytes, pages * COPIED_PAGE_BYTES);
   }

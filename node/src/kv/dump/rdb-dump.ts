@@ -6,6 +6,7 @@ import type { SourceValue } from '../../redis/rdb/encoder/source-value.ts';
 import { encodeValue } from '../../redis/rdb/encoder/value.ts';
 import type { RdbTarget } from '../../redis/rdb/versions.ts';
 import { elementPlaces } from '../collections/collection-value.ts';
+import { valueOfContents } from '../collections/collection-value.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { STEP_COST } from '../limits.ts';
@@ -31,7 +32,7 @@ function sourceOf({ strings, collections, expiryCutoffMs }: Keyspace, record: Ke
   if (type !== 'string')
     return storedCollection(
       type,
-      collections.read(record),
+      valueOfContents(collections.read(record)),
       (root) => collections.sequence(root),
       expiryCutoffMs,
     );

@@ -43,7 +43,7 @@ export function storedCollection(
     case 'hash':
       return largeHash(entries, second && third && new ManyMembers(second, third), atMs);
     default:
-      return largeStream(places.own ?? '', entries, second);
+      return largeStream(places.own, entries, second);
   }
 }
 

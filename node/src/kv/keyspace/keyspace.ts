@@ -5,6 +5,7 @@
  * No lookup consults a clock. A key is absent once the log's time has reached its expiry time, even if its
  * record has not been deleted yet.
  */
+import type { Contents } from '../collections/collection-value.ts';
 import type { Sequence, SequenceRoot } from '../collections/pages/sequence.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { ValueType } from '../heap/value-type.ts';
@@ -148,20 +149,17 @@ export interface KeysReader {
   close(): void;
 }
 
-/**
- * How the classes in `kv/collections` load and save their elements. `grownBytes` is the change in the size of
- * the elements that are stored in sequences, and may be negative.
- */
+/** How the classes in `kv/collections` load and save their elements. */
 export interface CollectionStorage {
   readonly meter: ElementMeter;
-  /** Returns the `value` of a collection that has just been found, typically without copying it. */
-  read(record: KeyRecord): string;
+  /** Returns the contents of a collection that has just been found, typically without copying them. */
+  read(record: KeyRecord): Contents;
   /** Opens the elements of a large collection. Without a root, it creates an empty sequence. */
   sequence(root?: SequenceRoot): Sequence;
   /** Copies a sequence of any database into this one. See `Sequence.copy`. */
   copyOf(sequence: Sequence): Generator<number, SequenceRoot>;
-  /** Changes the value of a collection and keeps its expiry time. */
-  update(record: KeyRecord, value: string, grownBytes: number): void;
+  /** Changes the value of a collection and keeps its expiry time. `before` is the result of `read`. */
+  update(record: KeyRecord, contents: Contents, before: Contents): void;
   /** Creates a collection, or overwrites a key of any type and its expiry time. */
   replace(key: string, type: ValueType, value: string, expiresAtMs?: number): void;
   /** Deletes a collection whose last element is gone, and whose sequences are already released. */

@@ -8,7 +8,14 @@
  * hash, it follows the sequences.
  */
 import type { StoredType } from '../../heap/value-type.ts';
-import { integerAt, integerText, isSortedValue, ownPartAt, sequenceCount } from '../collection-value.ts';
+import {
+  type Contents,
+  integerAt,
+  integerText,
+  isSortedValue,
+  ownPartAt,
+  sequenceCount,
+} from '../collection-value.ts';
 
 export interface HashDeadlines {
   readonly firstMs: number;
@@ -37,6 +44,12 @@ export function hashDeadlines(type: StoredType, value: string): HashDeadlines | 
   if (isSortedValue(value)) return readDeadlines(value, 1);
   if (sequenceCount(value) !== SEQUENCES_WITH_DEADLINES) return undefined;
   return readDeadlines(value, ownPartAt(SEQUENCES_WITH_DEADLINES));
+}
+
+/** Like `hashDeadlines`, for the decoded value of a hash. */
+export function deadlinesIn(contents: Contents): HashDeadlines | undefined {
+  if (typeof contents === 'string') return isSortedValue(contents) ? readDeadlines(contents, 1) : undefined;
+  return contents.roots.length === SEQUENCES_WITH_DEADLINES ? readDeadlines(contents.own, 0) : undefined;
 }
 
 function readDeadlines(value: string, at: number): HashDeadlines {

@@ -4,8 +4,8 @@
  */
 import { isPast } from '../../heap/key-record.ts';
 import type { CollectionRecord } from '../collection-record.ts';
-import { placesValue } from '../collection-value.ts';
-import { deadlinesText, hashDeadlines } from './hash-deadlines.ts';
+import type { ElementPlaces } from '../collection-value.ts';
+import { deadlinesIn, deadlinesText } from './hash-deadlines.ts';
 import { isScanCursor, NamedEntries, type NamedEntry } from './named-entries.ts';
 import type { StoredEntry } from '../pages/long-entry.ts';
 import { ManyMembers } from '../sorted/sorted-members.ts';
@@ -30,11 +30,11 @@ export class LargeElements {
   constructor(record: CollectionRecord, atMs: number) {
     this.#record = record;
     this.#atMs = atMs;
-    const { value, places } = record;
+    const { places } = record;
     this.#entries = new NamedEntries(record.sequence(places?.roots[0]));
-    if (value === undefined || places === undefined) return;
+    if (places === undefined) return;
     this.#entryBytes = places.bytes;
-    const deadlines = places.roots.length === 1 ? undefined : hashDeadlines('hash', value);
+    const deadlines = deadlinesIn(places);
     if (deadlines === undefined) return;
     this.#entryBytes -= deadlines.bytes;
     const [order, byName] = places.roots.slice(1);
@@ -55,17 +55,17 @@ export class LargeElements {
     return this.#entryBytes + (this.#deadlines?.bytes ?? 0);
   }
 
-  get value(): string {
+  get contents(): ElementPlaces {
     const deadlines = this.#deadlines;
     const { root } = this.#entries.sequence;
-    if (deadlines === undefined) return placesValue({ bytes: this.bytes, roots: [root] });
+    if (deadlines === undefined) return { bytes: this.bytes, roots: [root], own: '' };
     const isForAll = deadlines.length === this.#entries.length;
     const own = deadlinesText({
       firstMs: deadlines.at(0).score,
       lastMs: isForAll ? deadlines.at(deadlines.length - 1).score : 0,
       bytes: deadlines.bytes,
     });
-    return placesValue({ bytes: this.bytes, roots: [root, ...deadlines.roots], own });
+    return { bytes: this.bytes, roots: [root, ...deadlines.roots], own };
   }
 
   get(name: string): StoredEntry | undefined {

@@ -34,7 +34,7 @@ export class NamedElements {
     this.#atMs = atMs;
     this.#elements =
       record.places === undefined
-        ? new PackedElements(rules, record.value, atMs, keyspace.collections.meter)
+        ? new PackedElements(rules, record.packed, atMs, keyspace.collections.meter)
         : new LargeElements(record, atMs);
     this.#elements.isChanged = opening === 'new';
   }
@@ -62,8 +62,9 @@ export class NamedElements {
    * Returns at most `bytesMax` bytes of the payload, or undefined when there is no such element. An element
    * without payload has an empty one.
    */
-  get(name: string, bytesMax?: number): string | undefined {
-    return this.#elements.get(name)?.slice(0, bytesMax);
+  get(name: string, bytesMax = Infinity): string | undefined {
+    const payload = this.#elements.get(name);
+    return typeof payload === 'string' && payload.length <= bytesMax ? payload : payload?.slice(0, bytesMax);
   }
 
   /** Returns the length of the payload without reading a long one, or undefined if it is missing. */
@@ -148,7 +149,7 @@ export class NamedElements {
     const elements = this.#elements;
     if (!elements.isChanged) return;
     const isEmpty = elements instanceof PackedElements ? elements.isEmpty : elements.length === 0;
-    if (!isEmpty) return this.#record.save(elements.value);
+    if (!isEmpty) return this.#record.save(elements.contents);
     if (elements instanceof LargeElements) elements.abandon();
     this.#record.remove();
   }

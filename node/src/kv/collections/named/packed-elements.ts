@@ -14,7 +14,7 @@ import { integerAt, integerText, isSortedValue, packedElements, packedValue } fr
 import type { ElementRules } from './element-rules.ts';
 import { DEADLINES_BYTES, deadlinesText } from './hash-deadlines.ts';
 import type { NamedEntry } from './named-entries.ts';
-import { isEntryAt } from '../pages/entry-text.ts';
+import { isEntryAt, spliced } from '../pages/entry-text.ts';
 
 interface PackedEntry extends NamedEntry {
   /** The expiry time, or 0 if there is none. */
@@ -22,6 +22,9 @@ interface PackedEntry extends NamedEntry {
 }
 
 const MINUS = 45;
+const ALL_BITS = -1;
+/** More names would set most of the 32 bits anyway. */
+const FILTERED_NAMES_MAX = 24;
 
 export class PackedElements {
   isChanged = false;
@@ -32,6 +35,11 @@ export class PackedElements {
   #text = '';
   /** The length is computed lazily. */
   #length: number | undefined;
+  /**
+   * Includes the `nameBit` of every name. It saves most searches for further new names, each of which would
+   * make V8 copy the text that has just grown.
+   */
+  #nameBits = ALL_BITS;
   /** Whether this is a set that has only ever held integers. */
   #isOfIntegers: boolean;
   /** Whether each element includes an expiry time part. */
@@ -78,7 +86,7 @@ export class PackedElements {
     return this.#hasDeadlines ? 'listpackex' : 'listpack';
   }
 
-  get value(): string {
+  get contents(): string {
     if (!this.#hasDeadlines) return packedValue(this.#text, this.#isOfIntegers);
     const entries = this.all();
     const firstMs = entries[0]?.deadlineMs ?? 0;
@@ -155,13 +163,28 @@ export class PackedElements {
 
   /** Returns the offset of an element in the text, or −1 if it is missing. */
   #find(name: string): number {
+    const wanted = nameBit(name, 0, name.length);
+    if ((this.#nameBits & wanted) === 0) {
+      this.#meter.skipped(this.#length as number, name.length);
+      return -1;
+    }
     const text = this.#text;
+    const furtherParts = Number(this.#rules.hasPayload) + Number(this.#hasDeadlines);
+    let seen = 0;
     let count = 0;
     let at = 0;
-    for (; at < text.length && !isEntryAt(text, at, name); at = this.#endOf(at)) count += 1;
+    for (; at < text.length; count += 1) {
+      const length = text.charCodeAt(at);
+      const bit = count < FILTERED_NAMES_MAX ? nameBit(text, at + 1, length) : ALL_BITS;
+      if (length === name.length && (bit & wanted) !== 0 && isEntryAt(text, at, name)) break;
+      seen |= bit;
+      at += 1 + length;
+      for (let part = 0; part < furtherParts; part += 1) at += 1 + text.charCodeAt(at);
+    }
     this.#meter.skipped(count, name.length);
     if (at < text.length) return at;
     this.#length = count;
+    this.#nameBits = seen;
     return -1;
   }
 
@@ -195,12 +218,13 @@ export class PackedElements {
 
   #splice(start: number, end: number, inserted: string): void {
     this.#meter.copied(this.#text.length);
-    this.#text = this.#text.slice(0, start) + inserted + this.#text.slice(end);
+    this.#text = spliced(this.#text, start, end, inserted);
   }
 
   #add(entry: PackedEntry): void {
     const at = this.#placeFor(entry);
     this.#splice(at, at, this.#textOf(entry));
+    this.#nameBits |= nameBit(entry.name, 0, entry.name.length);
     if (this.#length !== undefined) this.#length += 1;
   }
 
@@ -238,6 +262,11 @@ export class PackedElements {
     }
     return at;
   }
+}
+
+/** Hashes the name at `start` to one of 32 bits, by its length and its last character. */
+function nameBit(text: string, start: number, length: number): number {
+  return length === 0 ? 1 : 1 << (7 * length + text.charCodeAt(start + length - 1));
 }
 
 function partAt(text: string, at: number): string {

@@ -47,6 +47,8 @@ export function lengthIn(text: string, offset: number): number {
 
 /** Returns the end offset of the length-prefixed entry at `start`. */
 export function endIn(text: string, start: number): number {
+  const first = text.charCodeAt(start);
+  if (first < 0x80) return start + 1 + first;
   const length = lengthIn(text, start);
   return start + lengthBytes(length) + length;
 }
@@ -60,6 +62,11 @@ export function isEntryAt(text: string, at: number, entry: string): boolean {
   if (text.charCodeAt(at) !== left) return false;
   while (left > 0 && text.charCodeAt(at + left) === entry.charCodeAt(left - 1)) left -= 1;
   return left === 0;
+}
+
+/** Replaces the range [start, end) of a text. */
+export function spliced(text: string, start: number, end: number, inserted: string): string {
+  return start === text.length ? text + inserted : text.slice(0, start) + inserted + text.slice(end);
 }
 
 /** Reads consecutive length-prefixed strings. */

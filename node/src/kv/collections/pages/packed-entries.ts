@@ -2,12 +2,14 @@
  * A few ordered entries, stored as consecutive length-prefixed strings (`entry-text.ts`). The class is used
  * like a sequence, but needs no pages.
  */
-import { endIn, EntryReader, withLength } from './entry-text.ts';
+import { endIn, EntryReader, spliced, withLength } from './entry-text.ts';
 
 export class PackedEntries {
   #text: string;
   /** The length is computed lazily. */
   #length: number | undefined;
+  /** The offsets of all entries, if an iteration has found them since the last change. */
+  #starts: readonly number[] | undefined;
 
   constructor(text = '') {
     this.#text = text;
@@ -41,42 +43,43 @@ export class PackedEntries {
     const text = this.#text;
     const starts: number[] = [];
     for (let at = 0; at < text.length; at = endIn(text, at)) starts.push(at);
+    this.#starts = starts;
     for (let index = position; index >= 0 && index < starts.length; index += direction)
       yield new EntryReader(text, starts[index]).next();
   }
 
   insert(position: number, entry: string): void {
-    const length = this.length + 1;
-    this.#splice(this.#startOf(position), 0, withLength(entry));
-    this.#length = length;
+    this.#splice(position, 0, withLength(entry), 1);
   }
 
   replace(position: number, entry: string): void {
-    const { length } = this;
-    const start = this.#startOf(position);
-    this.#splice(start, this.#startOf(position + 1) - start, withLength(entry));
-    this.#length = length;
+    this.#splice(position, 1, withLength(entry), 1);
   }
 
   /** Removes the entries in the range [from, to). */
   remove(from: number, to: number): void {
-    const length = this.length - (to - from);
-    const start = this.#startOf(from);
-    this.#splice(start, this.#startOf(to) - start, '');
-    this.#length = length;
+    this.#splice(from, to - from, '', 0);
   }
 
-  #splice(start: number, removed: number, inserted: string): void {
-    this.#text = this.#text.slice(0, start) + inserted + this.#text.slice(start + removed);
+  /** Replaces `removed` entries with a text of `added` entries. */
+  #splice(position: number, removed: number, inserted: string, added: number): void {
+    const start = this.#startOf(position);
+    this.#text = spliced(this.#text, start, skip(this.#text, start, removed), inserted);
+    this.#starts = undefined;
+    if (this.#length !== undefined) this.#length += added - removed;
   }
 
   /** Returns the offset of the entry at a position, or the end of the text for `length`. */
   #startOf(position: number): number {
     if (position === this.#length) return this.#text.length;
-    let at = 0;
-    for (let index = 0; index < position; index += 1) at = endIn(this.#text, at);
-    return at;
+    return this.#starts?.[position] ?? skip(this.#text, 0, position);
   }
+}
+
+function skip(text: string, start: number, count: number): number {
+  let at = start;
+  for (let index = 0; index < count; index += 1) at = endIn(text, at);
+  return at;
 }
 
 function countIn(text: string): number {

@@ -15,6 +15,7 @@ export const CHILD_BYTES = 16;
 export const FIRST_LEAF = 4;
 export const COUNT = 8;
 export const PREFIX = 12;
+export const WORD_BYTES = 4;
 const SIGN = 1 << 31;
 
 export interface Child {

@@ -4,12 +4,13 @@
  */
 import type { RecordHeap } from '../../heap/record-heap.ts';
 import { PageHistory } from './page-history.ts';
+import { WORD_BYTES } from './page-layout.ts';
 
 /** Records the changes of pages, so that they can be rolled back. */
 export interface PageJournal {
   pageCreated(heap: RecordHeap, page: number): void;
-  /** Must be called before a page changes. */
-  keepPage(heap: RecordHeap, page: number): void;
+  /** Must be called before `removed` bytes of a page are replaced with `inserted` others. */
+  keepBytes(heap: RecordHeap, page: number, position: number, removed: number, inserted: number): void;
   /** Forgets a page that was created since the journal began. Returns false for any other page. */
   forgetNewPage(heap: RecordHeap, page: number): boolean;
   afterCommit(action: () => void): void;
@@ -102,17 +103,17 @@ export class Pages {
 
   /** Replaces `removed` bytes with `inserted`. */
   splice(id: number, position: number, removed: number, inserted: string): void {
-    this.#touch(id);
+    this.#touch(id, position, removed, inserted.length);
     this.#heap.splice(id, position, removed, inserted);
   }
 
-  /** Like `locateWords`, but for a caller that overwrites words. */
-  change(id: number): DataView {
-    this.#touch(id);
-    return this.#heap.locateWords(id);
+  setWord(id: number, position: number, word: number): void {
+    this.#touch(id, position, WORD_BYTES, WORD_BYTES);
+    this.#heap.locateWords(id).setInt32(this.#heap.start + position, word);
   }
 
-  #touch(id: number): void {
+  #touch(id: number, position: number, removed: number, inserted: number): void {
+    this.journal?.keepBytes(this.#heap, id, position, removed, inserted);
     this.#history.keep(id);
     this.#beforeChange(id);
     this.#heap.touch(id, this.#revision());

@@ -148,10 +148,11 @@ export class SequenceCursor {
     if (grown === 0 && offset > 0) return;
     const prefix = offset === 0 ? prefixAt(pages.locate(leaf), pages.start) : 0;
     for (let node = this.#parent; node !== undefined; node = node.parent) {
-      const words = pages.change(node.page);
+      const words = pages.locateWords(node.page);
       const at = pages.start + node.offset;
-      words.setInt32(at + COUNT, words.getInt32(at + COUNT) + grown);
-      if (offset === 0 && words.getInt32(at + FIRST_LEAF) === leaf) words.setInt32(at + PREFIX, prefix);
+      const isFirst = offset === 0 && words.getInt32(at + FIRST_LEAF) === leaf;
+      pages.setWord(node.page, node.offset + COUNT, words.getInt32(at + COUNT) + grown);
+      if (isFirst) pages.setWord(node.page, node.offset + PREFIX, prefix);
     }
   }
 

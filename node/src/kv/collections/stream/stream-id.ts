@@ -27,18 +27,39 @@ export interface ParsedId {
   readonly hasNumber: boolean;
 }
 
-/** The first id of a millisecond. */
-function firstIdOf(ms: number): StreamId {
-  return eightBytes(ms) + FIRST_HALF;
+/** Joining two halves would leave a string that V8 has to copy before it can be read. */
+function idOf(ms: number, number: number): StreamId {
+  const msHigh = ms / 2 ** 32;
+  const numberHigh = number / 2 ** 32;
+  return String.fromCharCode(
+    msHigh >>> 24,
+    (msHigh >>> 16) & BYTE_MAX,
+    (msHigh >>> 8) & BYTE_MAX,
+    msHigh & BYTE_MAX,
+    ms >>> 24,
+    (ms >>> 16) & BYTE_MAX,
+    (ms >>> 8) & BYTE_MAX,
+    ms & BYTE_MAX,
+    numberHigh >>> 24,
+    (numberHigh >>> 16) & BYTE_MAX,
+    (numberHigh >>> 8) & BYTE_MAX,
+    numberHigh & BYTE_MAX,
+    number >>> 24,
+    (number >>> 16) & BYTE_MAX,
+    (number >>> 8) & BYTE_MAX,
+    number & BYTE_MAX,
+  );
 }
 
 /** Returns the first id of `nowMs` if that is above `lastId`, and otherwise the result of `idAfter`. */
 export function generateId(lastId: StreamId, nowMs: number): StreamId | undefined {
   // V8 compares numbers much faster than parts of strings.
   const lastMs = integerAt(lastId, 0);
-  if (nowMs > lastMs) return firstIdOf(nowMs);
+  if (nowMs > lastMs) return idOf(nowMs, 0);
   const number = integerAt(lastId, HALF_BYTES);
-  return typeof number === 'number' ? eightBytes(lastMs) + eightBytes(number + 1) : idAfter(lastId);
+  return typeof lastMs === 'number' && typeof number === 'number'
+    ? idOf(lastMs, number + 1)
+    : idAfter(lastId);
 }
 
 /** Returns undefined if the text is not an id. An omitted sequence number is taken from `missing`. */
@@ -117,18 +138,12 @@ function halfOf(high: number, low: number): string {
 
 /** Decodes the result of `eightBytes` at an offset in a text. */
 export function integerAt(text: string, at: number): Integer {
-  const high = fourBytesAt(text, at);
-  const low = fourBytesAt(text, at + 4);
-  const integer = high * 2 ** 32 + low;
-  return Number.isSafeInteger(integer) ? integer : (BigInt(high) << 32n) | BigInt(low);
-}
-
-function fourBytesAt(id: StreamId, at: number): number {
-  return (
-    ((id.charCodeAt(at) << 24) |
-      (id.charCodeAt(at + 1) << 16) |
-      (id.charCodeAt(at + 2) << 8) |
-      id.charCodeAt(at + 3)) >>>
-    0
-  );
+  let high = 0;
+  let low = 0;
+  for (let index = at; index < at + HALF_BYTES; index += 1) {
+    high = (high << 8) | (low >>> 24);
+    low = (low << 8) | text.charCodeAt(index);
+  }
+  const integer = (high >>> 0) * 2 ** 32 + (low >>> 0);
+  return integer <= Number.MAX_SAFE_INTEGER ? integer : (BigInt(high >>> 0) << 32n) | BigInt(low >>> 0);
 }

@@ -18,7 +18,7 @@ import { addIntegers, type Integer } from '../../../redis/integer.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { ElementMeter } from '../../work/element-meter.ts';
 import { CollectionRecord, type Opening } from '../collection-record.ts';
-import { packedElements, packedValue, placesValue } from '../collection-value.ts';
+import { type Contents, packedElements, packedValue } from '../collection-value.ts';
 import { lengthBytes, lengthText, textsIn, withLength } from '../pages/entry-text.ts';
 import {
   entryLength,
@@ -67,13 +67,13 @@ export class Stream {
   /** An absent key is an empty stream. Refuses the command if the value has another type. */
   constructor(keyspace: Keyspace, key: string, opening: Opening = 'present') {
     this.#record = new CollectionRecord(keyspace, key, 'stream', opening);
-    const { value, places } = this.#record;
+    const { packed: value, places } = this.#record;
     this.#bytes = places?.bytes ?? 0;
     if (places !== undefined) {
       this.#sequence = keyspace.collections.sequence(places.roots[0]);
-      this.#readOwn(places.own ?? '');
-      if (places.roots[1] === undefined) return;
-      const groupBytes = Number(integerAt(places.own ?? '', OWN_BYTES));
+      this.#readOwn(places.own);
+      if (places.roots.length === 1) return;
+      const groupBytes = Number(integerAt(places.own, OWN_BYTES));
       this.#groupRows = new SortedRows(keyspace.collections.sequence(places.roots[1]), groupBytes);
       this.#bytes -= groupBytes;
       return;
@@ -89,7 +89,7 @@ export class Stream {
   }
 
   get exists(): boolean {
-    return this.#record.value !== undefined;
+    return this.#record.exists;
   }
 
   get length(): number {
@@ -217,16 +217,16 @@ export class Stream {
       this.#packed = [];
     }
     const bytes = this.#bytes + (this.#groupRows?.bytes ?? 0);
-    this.#record.save(this.#value(bytes));
+    this.#record.save(this.#contents(bytes));
   }
 
-  #value(bytes: number): string {
+  #contents(bytes: number): Contents {
     const own = this.lastId + this.highestDeletedId + eightBytes(this.added);
     if (this.#packed !== undefined) return packedValue(own + this.#packed.map(withLength).join(''));
     const { root } = this.#entries();
     const rows = this.#groupRows;
-    if (rows === undefined) return placesValue({ bytes, roots: [root], own });
-    return placesValue({ bytes, roots: [root, rows.sequence.root], own: own + eightBytes(rows.bytes) });
+    if (rows === undefined) return { bytes, roots: [root], own };
+    return { bytes, roots: [root, rows.sequence.root], own: own + eightBytes(rows.bytes) };
   }
 
   #entries(): Sequence {

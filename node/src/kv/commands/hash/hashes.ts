@@ -90,7 +90,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
     run(keyspace, args) {
-      const [key] = args;
+      const key = args[0];
       const hash = openHash(keyspace, key);
       keyspace.chargeWork(args.length / 8);
       return answerEach(keyspace, args.slice(1), (field) => hash.get(field) ?? null);
@@ -105,7 +105,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW delete')],
     run(keyspace, args) {
-      const [key] = args;
+      const key = args[0];
       const hash = openHash(keyspace, key);
       keyspace.chargeWork(args.length / 8);
       return changeEach(
@@ -266,7 +266,7 @@ const INFINITE_SUM = new ErrorReply('ERR increment would produce NaN or Infinity
 function setFields(keyspace: Keyspace, args: Arguments<3>, name: string): number | LongWork {
   if (args.length % 2 === 0) refuse(wrongArity(name));
   requireLengths(keyspace, args);
-  const [key] = args;
+  const key = args[0];
   const hash = openHash(keyspace, key);
   keyspace.chargeWork(args.length / 8);
   const setField = (index: number): boolean =>
@@ -302,7 +302,7 @@ function readAll(
 }
 
 function randomFields(keyspace: Keyspace, args: Arguments<1>, { random }: Context): Reply | LongWork {
-  const [key] = args;
+  const key = args[0];
   const choice = args.length === 1 ? undefined : parseChoice(args, 'WITHVALUES');
   const hash = openHash(keyspace, key);
   if (choice === undefined && hash.length === 0) return null;

@@ -141,7 +141,7 @@ const INDEX_OUT_OF_RANGE = new ErrorReply('ERR index out of range');
 /** Returns the new length of the list. */
 function push(keyspace: Keyspace, args: Arguments<2>, end: End): Reply | LongWork {
   requireLengths(keyspace, args);
-  const [key] = args;
+  const key = args[0];
   const list = new ListElements(keyspace, key);
   keyspace.chargeWork(args.length / 4);
   const pushElement = (index: number): true => {
@@ -152,7 +152,7 @@ function push(keyspace: Keyspace, args: Arguments<2>, end: End): Reply | LongWor
 }
 
 function pushIfExists(keyspace: Keyspace, args: Arguments<2>, end: End): Reply | LongWork {
-  const [key] = args;
+  const key = args[0];
   return new ListElements(keyspace, key).length === 0 ? 0 : push(keyspace, args, end);
 }
 

@@ -30,7 +30,7 @@ export const SET_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RW insert')],
     run(keyspace, args) {
       requireLengths(keyspace, args);
-      const [key] = args;
+      const key = args[0];
       const set = openSet(keyspace, key);
       keyspace.chargeWork(args.length / 4);
       return changeEach(
@@ -50,7 +50,7 @@ export const SET_COMMANDS: readonly Command[] = [
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW delete')],
     run(keyspace, args) {
-      const [key] = args;
+      const key = args[0];
       const set = openSet(keyspace, key);
       keyspace.chargeWork(args.length / 4);
       return changeEach(
@@ -103,7 +103,7 @@ export const SET_COMMANDS: readonly Command[] = [
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
     run(keyspace, args) {
-      const [key] = args;
+      const key = args[0];
       const set = openSet(keyspace, key);
       keyspace.chargeWork(args.length / 8);
       return args.slice(1).map((member) => Number(set.has(member)));
@@ -203,7 +203,7 @@ function popMembers(keyspace: Keyspace, args: Arguments<1>, { random }: Context)
 }
 
 function randomMembers(keyspace: Keyspace, args: Arguments<1>, { random }: Context): Reply | LongWork {
-  const [key] = args;
+  const key = args[0];
   const choice = args.length === 1 ? undefined : parseChoice(args);
   const set = openSet(keyspace, key);
   if (choice === undefined) return set.length === 0 ? null : set.at(Math.floor(random * set.length)).name;

@@ -45,13 +45,15 @@ const ONE_INCREMENT = new ErrorReply('ERR INCR option supports a single incremen
 
 const ZADD_OPTIONS = { NX: flag, XX: flag, GT: flag, LT: flag, CH: flag, INCR: flag };
 type AddOptions = Readonly<Options<typeof ZADD_OPTIONS>>;
+const LETTER_A = 0x41;
 const NO_OPTIONS: AddOptions = {};
 
 function add(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   const reader = new ArgumentReader(args);
   const key = reader.next();
   // Most requests have no options. They continue with a digit or a sign, which sort before all letters.
-  const options = (reader.peek() ?? '') < 'A' ? NO_OPTIONS : reader.leadingOptions(ZADD_OPTIONS);
+  const options =
+    (reader.peek() ?? '').charCodeAt(0) < LETTER_A ? NO_OPTIONS : reader.leadingOptions(ZADD_OPTIONS);
   if (reader.remaining === 0 || reader.remaining % 2 !== 0) return SYNTAX_ERROR;
   const { NX = false, XX = false, GT = false, LT = false, INCR = false } = options;
   if (NX && XX) return XX_AND_NX;

@@ -49,7 +49,11 @@ function parseScoreBound(text: string, side: Side): Bound {
   const isExclusive = text.startsWith('(');
   const digits = isExclusive ? text.slice(1) : text;
   const score =
-    digits === '' ? 0 : (parseAnyDouble(digits.replace(/^[ \t\n\v\f\r]+/, '')) ?? refuse(NOT_A_SCORE));
+    digits === ''
+      ? 0
+      : (parseAnyDouble(digits) ??
+        parseAnyDouble(digits.replace(/^[ \t\n\v\f\r]+/, '')) ??
+        refuse(NOT_A_SCORE));
   return (set) => set.countBelow(score, (side === 'min') === isExclusive);
 }
 

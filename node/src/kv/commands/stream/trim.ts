@@ -52,14 +52,15 @@ export function readTrimOptions(
   let limit: number | undefined;
   let policy: DeletionPolicy | undefined;
   let mayCreate = true;
-  for (;;) {
+  while (reader.remaining > 0 && reader.peek() !== '*') {
     const keyword = asKeyword(reader.peek());
     const hasValue = reader.remaining > 1;
     if (hasValue && (keyword === 'MAXLEN' || keyword === 'MINID')) {
       reader.next();
       if (threshold !== undefined) refuse(TWO_STRATEGIES);
-      isApproximate = reader.remaining > 1 && reader.accept('~');
-      if (!isApproximate && reader.remaining > 1) reader.accept('=');
+      const operator = reader.remaining > 1 ? reader.peek() : '';
+      isApproximate = operator === '~';
+      if (isApproximate || operator === '=') reader.next();
       threshold = keyword === 'MAXLEN' ? readNonNegative(reader, NEGATIVE_LENGTH) : idArgument(reader.next());
     } else if (hasValue && keyword === 'LIMIT') {
       reader.next();
@@ -70,8 +71,9 @@ export function readTrimOptions(
     } else if (policy === undefined && isDeletionPolicy(keyword) && isAccepted(keyword)) {
       reader.next();
       policy = keyword;
-    } else return { threshold, isApproximate, limit, policy, mayCreate };
+    } else break;
   }
+  return { threshold, isApproximate, limit, policy, mayCreate };
 }
 
 function readNonNegative(reader: ArgumentReader, negative: ErrorReply): number {

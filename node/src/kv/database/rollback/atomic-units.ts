@@ -14,6 +14,9 @@ import { settingOf } from '../../state/settings.ts';
 /** Returns the error for commands that may enlarge that database, or undefined if it has space. */
 type GrowthRefusals = (database: number) => ErrorReply | undefined;
 
+/** With `undefined` in a field, V8 would allocate memory for each large number that is stored there. */
+const UNSET = Number.NEGATIVE_INFINITY;
+
 interface OpenTransaction {
   readonly mayGrow: boolean;
   readonly fullDatabases: ReadonlySet<number> | undefined;
@@ -49,9 +52,9 @@ export class AtomicUnits implements AtomicUnitLimits {
   /** The size of all databases when the journal was opened. Definitions check the ceiling themselves. */
   #startBytes = 0;
   #ceiling: Ceiling = 'general';
-  /** Set by a script before each of its commands. */
-  #scriptHeldBytes: number | undefined;
-  #scriptStepsLeft: number | undefined;
+  /** Set by a script before each of its commands, and `UNSET` otherwise. */
+  #scriptHeldBytes = UNSET;
+  #scriptStepsLeft = UNSET;
   #isCommitHeld = false;
   /** What waits for `commit` or `rollBack`, in order. */
   #uncommitted: Uncommitted[] | undefined;
@@ -82,11 +85,13 @@ export class AtomicUnits implements AtomicUnitLimits {
   }
 
   get heldBytes(): number {
-    return this.#scriptHeldBytes ?? this.#transaction?.heldBytes ?? 0;
+    return this.#scriptHeldBytes === UNSET ? (this.#transaction?.heldBytes ?? 0) : this.#scriptHeldBytes;
   }
 
   get stepsLeft(): number {
-    return this.#scriptStepsLeft ?? Number(settingOf(this.#shared.state.definitions, WORK_BUDGET_SETTING));
+    return this.#scriptStepsLeft === UNSET
+      ? Number(settingOf(this.#shared.state.definitions, WORK_BUDGET_SETTING))
+      : this.#scriptStepsLeft;
   }
 
   /** Sets `heldBytes` and `stepsLeft` before the next command of a script. */
@@ -202,7 +207,7 @@ export class AtomicUnits implements AtomicUnitLimits {
       });
     } finally {
       this.#isInScript = false;
-      this.#scriptHeldBytes = this.#scriptStepsLeft = undefined;
+      this.#scriptHeldBytes = this.#scriptStepsLeft = UNSET;
     }
   }
 

@@ -1,5 +1,7 @@
 /** The part of an undo journal that restores the records and pages of one database. */
 import { noteProgress } from '../../../liveness/progress-counter.ts';
+import { type Contents, valueOfContents } from '../../collections/collection-value.ts';
+import { WORD_BYTES, wordText } from '../../collections/pages/page-layout.ts';
 import { type KeyRecord, withValue } from '../../heap/key-record.ts';
 import type { StoredType } from '../../heap/value-type.ts';
 import type { Records } from '../records.ts';
@@ -9,8 +11,28 @@ export type RecordChange = 'value' | 'deadline' | 'removal';
 
 interface KeptRecord {
   readonly head: KeyRecord<StoredType>;
-  /** A copy if the value was overwritten. Otherwise the current record or the retained one still holds it. */
-  readonly value: ValueCopy | 'deadline' | 'removal';
+  /** Unless the value was overwritten, the current record or the retained one still holds it. */
+  readonly change: RecordChange;
+  readonly overwritten: ValueCopy | Contents;
+}
+
+/**
+ * The first changes keep decoded values and parts of pages in the JavaScript heap, which needs no large
+ * copies. Later ones copy whole values and pages outside of it, each at most once.
+ */
+const DECODED_RECORDS_MAX = 32;
+const EDITS_MAX = 64;
+const EDIT_BYTES_MAX = 512;
+
+/** A change within a page. */
+interface PageEdit {
+  readonly page: number;
+  readonly revision: number;
+  readonly position: number;
+  /** A number stands for the bytes of one word. */
+  readonly removed: string | number;
+  readonly insertedBytes: number;
+  readonly earlier: PageEdit | undefined;
 }
 
 interface KeptPage {
@@ -38,6 +60,10 @@ export class DatabaseUndo {
   #withoutValue: Set<number> | undefined;
   /** The previous content of each changed page, or undefined if the page is new. */
   #pages: Map<number, KeptPage | undefined> | undefined;
+  /** All edits of a page were made before it entered `#pages`. */
+  #lastEdit: PageEdit | undefined;
+  #editCount = 0;
+  #hasRemoved = false;
 
   constructor(storage: RestoredStorage, copies: ValueCopies) {
     this.#storage = storage;
@@ -48,8 +74,9 @@ export class DatabaseUndo {
   }
 
   commit(): void {
+    if (!this.#hasRemoved) return;
     for (const entry of this.#keys)
-      if (typeof entry !== 'string' && entry.value === 'removal') this.records.release(entry.head.id);
+      if (typeof entry !== 'string' && entry.change === 'removal') this.records.release(entry.head.id);
   }
 
   undo(): void {
@@ -74,6 +101,11 @@ export class DatabaseUndo {
       heap.setValue(page, textOf(kept.value));
       heap.touch(page, kept.revision);
     }
+    for (let edit = this.#lastEdit; edit !== undefined; edit = edit.earlier) {
+      const { page, position, insertedBytes, removed } = edit;
+      heap.splice(page, position, insertedBytes, typeof removed === 'number' ? wordText(removed) : removed);
+      heap.touch(page, edit.revision);
+    }
     records.addElementBytes(this.#contentBytes - records.contentBytes);
     storage.replaceRecords(records);
     storage.expiredKeys = this.#expiredKeys;
@@ -84,14 +116,22 @@ export class DatabaseUndo {
   }
 
   /** Keeps a record unless it is kept already, and returns the size of the old value that this adds. */
-  keepRecord({ id, key }: KeyRecord, change: RecordChange, isFirstChange: boolean): number {
+  keepRecord(record: KeyRecord, change: RecordChange, isFirstChange: boolean): number {
+    const { id, key } = record;
     const lacksValue = change !== 'deadline' && this.#withoutValue?.delete(id) === true;
     if (!isFirstChange && !lacksValue) return 0;
-    const { heap } = this.records;
-    const head = heap.read(id, key);
+    const isCollection = isFirstChange && record.type !== 'string';
+    // For a string in pieces, `record` describes the string instead of what is stored.
+    const head = isCollection ? record : this.records.heap.read(id, key);
+    let overwritten: KeptRecord['overwritten'] = '';
     if (change === 'deadline') (this.#withoutValue ??= new Set()).add(id);
-    if (change === 'removal') this.records.retain(id);
-    this.#keys.push({ head, value: change === 'value' ? this.#copies.add(heap, id) : change });
+    else if (change === 'removal') {
+      this.records.retain(id);
+      this.#hasRemoved = true;
+    } else if (isCollection && this.#keys.length < DECODED_RECORDS_MAX)
+      overwritten = this.records.contentsOf(id);
+    else overwritten = this.#copies.add(this.records.heap, id);
+    this.#keys.push({ head, change, overwritten });
     return change === 'deadline' ? 0 : key.length + head.valueBytes;
   }
 
@@ -104,18 +144,30 @@ export class DatabaseUndo {
     return this.#pages?.get(page) === undefined && this.#pages?.delete(page) === true;
   }
 
-  keepPage(page: number): void {
+  /** See `PageJournal`. */
+  keepBytes(page: number, position: number, removedBytes: number, insertedBytes: number): void {
     if (this.#pages?.has(page) === true) return;
     const { heap } = this.records;
-    const kept = { revision: heap.modifyRevisionOf(page), value: this.#copies.add(heap, page) };
-    (this.#pages ??= new Map()).set(page, kept);
+    const revision = heap.modifyRevisionOf(page);
+    if (this.#editCount === EDITS_MAX || removedBytes > EDIT_BYTES_MAX) {
+      (this.#pages ??= new Map()).set(page, { revision, value: this.#copies.add(heap, page) });
+      return;
+    }
+    let removed: PageEdit['removed'] = '';
+    if (removedBytes === WORD_BYTES) removed = heap.locateWords(page).getInt32(heap.start + position);
+    else if (removedBytes > 0) removed = heap.partOf(page, position, position + removedBytes);
+    this.#lastEdit = { page, revision, position, removed, insertedBytes, earlier: this.#lastEdit };
+    this.#editCount += 1;
   }
 
   /** `presentId` identifies the record that holds the key now that all later changes are undone. */
-  #takeValue({ head, value }: KeptRecord, presentId: number): string {
-    if (typeof value !== 'string') return textOf(value);
-    const text = this.records.heap.valueOf(value === 'deadline' ? presentId : head.id);
-    if (value === 'removal') this.records.release(head.id);
+  #takeValue({ head, change, overwritten }: KeptRecord, presentId: number): string {
+    if (change === 'value')
+      return typeof overwritten === 'object' && 'buffer' in overwritten
+        ? textOf(overwritten)
+        : valueOfContents(overwritten);
+    const text = this.records.heap.valueOf(change === 'deadline' ? presentId : head.id);
+    if (change === 'removal') this.records.release(head.id);
     return text;
   }
 }

@@ -1,10 +1,10 @@
 /**
  * Makes the changes of a transaction or a script reversible. The store changes in place. The journal keeps
- * each record and page as it was before its first change, and defers the freeing of deleted records and
- * pages.
+ * each record as it was before its first change, and the bytes of pages that are replaced. It defers the
+ * freeing of deleted records and pages.
  *
- * Only values that are overwritten are copied, outside of the JavaScript heap. The journal lives within one
- * command of the log, so no view is opened or read in the meantime.
+ * Only values that are overwritten are copied, all but the first few outside of the JavaScript heap. The
+ * journal lives within one command of the log, so no view is opened or read in the meantime.
  */
 import type { PageJournal } from '../../collections/pages/pages.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
@@ -14,6 +14,7 @@ import type { Records } from '../records.ts';
 import type { LongStringRecord } from '../strings/long-string-record.ts';
 import { PIECE_BYTES } from '../strings/string-pieces.ts';
 import { DatabaseUndo, type RecordChange, type RestoredStorage } from './database-undo.ts';
+import { SmallMap } from './small-map.ts';
 import { ValueCopies } from './value-copies.ts';
 
 /** The memory that a created key takes in the journal and among the deferred changes, without its name. */
@@ -32,19 +33,17 @@ export class UndoJournal implements PageJournal {
   overheadBytes = 0;
   /** The store's revision at the start. A record with a higher one is already in the journal. */
   readonly #revision: number;
-  /**
-   * One entry for each database that has been used, by the heap that it had at first. The records that a
-   * flush creates have none, because a rollback drops them as a whole.
-   */
-  readonly #databases = new Map<RecordHeap, DatabaseUndo>();
+  /** The part for the first database that has been used, which is usually the only one. */
+  #first: DatabaseUndo | undefined;
+  #others: Map<RecordHeap, DatabaseUndo> | undefined;
   /** The pieces that count as copied, by the creation sequence number of their key. */
   #pieces: Map<number, Set<number>> | undefined;
   /**
    * The bytes of each changed collection that do not count as copied yet, by its creation sequence number.
    */
-  #uncopied: Map<number, number> | undefined;
+  #uncopied: SmallMap | undefined;
   readonly #copies = new ValueCopies();
-  readonly #onCommit: (() => void)[] = [];
+  #onCommit: (() => void)[] | undefined;
   #onUndo: (() => void)[] | undefined;
 
   constructor(revision: number) {
@@ -53,21 +52,30 @@ export class UndoJournal implements PageJournal {
 
   /** Must be called once for each database, before it changes. */
   cover(storage: RestoredStorage): void {
-    this.#databases.set(storage.records.heap, new DatabaseUndo(storage, this.#copies));
+    const database = new DatabaseUndo(storage, this.#copies);
+    if (this.#first === undefined) this.#first = database;
+    else (this.#others ??= new Map()).set(storage.records.heap, database);
+  }
+
+  /** The records that a flush creates have no part, because a rollback drops them as a whole. */
+  #partOf(heap: RecordHeap): DatabaseUndo | undefined {
+    return this.#first?.records.heap === heap ? this.#first : this.#others?.get(heap);
   }
 
   commit(): void {
-    for (const database of this.#databases.values()) database.commit();
-    for (const action of this.#onCommit) action();
+    this.#first?.commit();
+    this.#others?.forEach((database) => database.commit());
+    if (this.#onCommit !== undefined) for (const action of this.#onCommit) action();
   }
 
   undo(): void {
     for (const action of this.#onUndo?.toReversed() ?? []) action();
-    for (const database of this.#databases.values()) database.undo();
+    this.#first?.undo();
+    this.#others?.forEach((database) => database.undo());
   }
 
   afterCommit(action: () => void): void {
-    this.#onCommit.push(action);
+    (this.#onCommit ??= []).push(action);
   }
 
   /** The actions run in reverse order. */
@@ -76,7 +84,7 @@ export class UndoJournal implements PageJournal {
   }
 
   /**
-   * Counts the pieces that patches are about to change, each of them once. `keepPage` copies them, but the
+   * Counts the pieces that patches are about to change, each of them once. `keepBytes` copies them, but the
    * pages differ between replicas and must not be counted.
    */
   keepPieces({ createSequence, valueBytes }: LongStringRecord, patches: readonly StringPatch[]): void {
@@ -93,7 +101,7 @@ export class UndoJournal implements PageJournal {
 
   keyCreated(records: Records, key: string): void {
     this.overheadBytes += CREATED_BYTES + key.length;
-    this.#databases.get(records.heap)?.keyCreated(key);
+    this.#partOf(records.heap)?.keyCreated(key);
   }
 
   /** Counts data that has left the data size, but stays in memory until the commit. */
@@ -103,13 +111,13 @@ export class UndoJournal implements PageJournal {
 
   /**
    * Counts up to `bytes` of a collection's pages as copied, but no more in all than the `sizeBytes` that it
-   * had before its first change. `keepPage` makes the copies, but pages differ between replicas.
+   * had before its first change. `keepBytes` makes the copies, but pages differ between replicas.
    */
   countPages({ createRevision, createSequence }: KeyRecord, sizeBytes: number, bytes: number): void {
     if (createRevision > this.#revision) return;
     const uncopiedBytes = this.#uncopied?.get(createSequence) ?? sizeBytes;
     const copiedBytes = Math.min(uncopiedBytes, bytes);
-    (this.#uncopied ??= new Map()).set(createSequence, uncopiedBytes - copiedBytes);
+    (this.#uncopied ??= new SmallMap()).set(createSequence, uncopiedBytes - copiedBytes);
     this.keptBytes += copiedBytes;
   }
 
@@ -124,21 +132,21 @@ export class UndoJournal implements PageJournal {
     const isFirstChange = heap.modifyRevisionOf(id) <= this.#revision;
     if (isFirstChange) this.overheadBytes += CHANGED_BYTES + record.key.length;
     if (change === 'removal') this.overheadBytes += REMOVED_BYTES;
-    this.keptBytes += this.#databases.get(heap)?.keepRecord(record, change, isFirstChange) ?? 0;
+    this.keptBytes += this.#partOf(heap)?.keepRecord(record, change, isFirstChange) ?? 0;
     const copiedBytes = isFirstChange ? heap.valueBytesOf(id) : 0;
     this.bytes += copiedBytes;
     return copiedBytes;
   }
 
   pageCreated(heap: RecordHeap, page: number): void {
-    this.#databases.get(heap)?.pageCreated(page);
+    this.#partOf(heap)?.pageCreated(page);
   }
 
   forgetNewPage(heap: RecordHeap, page: number): boolean {
-    return this.#databases.get(heap)?.forgetNewPage(page) ?? true;
+    return this.#partOf(heap)?.forgetNewPage(page) ?? true;
   }
 
-  keepPage(heap: RecordHeap, page: number): void {
-    this.#databases.get(heap)?.keepPage(page);
+  keepBytes(heap: RecordHeap, page: number, position: number, removed: number, inserted: number): void {
+    this.#partOf(heap)?.keepBytes(page, position, removed, inserted);
   }
 }

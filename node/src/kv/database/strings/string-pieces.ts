@@ -34,7 +34,7 @@ export function piecesPlace(storedValue: string): PiecesPlace {
 }
 
 export function storedValueOf({ root, length }: PiecesPlace): string {
-  return placesValue({ bytes: length, roots: [root] });
+  return placesValue({ bytes: length, roots: [root], own: '' });
 }
 
 export class StringPieces {
