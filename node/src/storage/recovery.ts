@@ -73,9 +73,8 @@ class Recoverer {
   #chosen: Slot;
   /** The chosen mark according to the log alone, which may be below the snapshot's slot. */
   #chosenHere: Slot = 0;
-  /** The latest run of consecutive slots whose entries have been read. */
-  #heldFirst: Slot = 1;
-  #heldLast: Slot = 0;
+  /** Every slot up to this one is in the snapshot, or its entry has been read. */
+  #heldThrough: Slot;
   #trimmed: Trimmed = { kind: 'trimmed', segment: 0, slot: 0 };
   #starts = 0;
   /**
@@ -103,6 +102,7 @@ class Recoverer {
     this.#files = files;
     this.#covered = covered;
     this.#chosen = covered;
+    this.#heldThrough = covered;
     this.#done = done;
   }
 
@@ -215,7 +215,7 @@ class Recoverer {
         break;
       case 'entry':
         this.#index.add(record.entry.slot, segment, offset, bytes);
-        this.#noteHeld(record.entry.slot);
+        if (record.entry.slot === this.#heldThrough + 1) this.#heldThrough += 1;
         if (record.entry.slot > this.#chosen) this.#entries.set(record.entry.slot, record.entry);
         break;
       case 'chosen':
@@ -234,16 +234,6 @@ class Recoverer {
       case 'batch':
         break;
     }
-  }
-
-  /**
-   * Slots are normally consecutive. A new ballot goes back to an unchosen slot, and a snapshot skips slots.
-   */
-  #noteHeld(slot: Slot): void {
-    if (slot < this.#heldFirst || slot > this.#heldLast + 1) {
-      this.#heldFirst = slot;
-      this.#heldLast = slot;
-    } else if (slot > this.#heldLast) this.#heldLast = slot;
   }
 
   #setChosen(slot: Slot): void {
@@ -279,8 +269,7 @@ class Recoverer {
       const found = covered === 0 ? 'there is no snapshot' : `the newest one reaches slot ${covered}`;
       return this.#fail(logCorruption(first, 0, what + found));
     }
-    const isHeld = this.#heldFirst <= covered + 1 && this.#heldLast >= this.#chosen;
-    if (this.#chosen > covered && !isHeld) {
+    if (this.#chosen > this.#heldThrough) {
       const what = `slots ${covered + 1} to ${this.#chosen} are known to be chosen, but not all of them are in the log or in a snapshot`;
       return this.#fail(logCorruption(first, 0, what));
     }
