@@ -17,7 +17,6 @@
  * request numbers when they are applied, whichever leader proposed them. The state machine sees only the
  * commands and the stamp, so every replica computes the same result.
  */
-import { crc32 } from 'node:zlib';
 import { Corruption } from '../../lib/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { CommandsValue } from '../paxos/entry.ts';
@@ -439,9 +438,4 @@ function codeBytesAt(bytes: Uint8Array, offset: number): number {
 
 function codeAt(bytes: Uint8Array, offset: number): number {
   return bytes[offset] === LONG_CODE ? readUint16(bytes, offset + 1) : (bytes[offset] ?? 0);
-}
-
-/** Returns the checksum of a batch that is mixed into the rolling digest. */
-export function batchChecksum(bytes: Uint8Array): number {
-  return crc32(bytes);
 }

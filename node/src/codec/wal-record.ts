@@ -30,6 +30,7 @@ import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import { type CommandsValue, type Entry, NOOP, type Value } from '../paxos/entry.ts';
 import { readUint16, readUint32, readUint48, writeUint16, writeUint32, writeUint48 } from './bytes.ts';
 import { decodeConfiguration, encodeConfiguration } from './configuration.ts';
+import { crcOfSuffix } from './crc-suffix.ts';
 import { Slab } from './slab.ts';
 
 export const FORMAT_VERSION = 1;
@@ -49,6 +50,8 @@ const KIND_START = 8;
 const KIND_SKIPPED = 9;
 
 const BATCH_BODY_BYTES = 29;
+/** Reading a shorter value again is faster than deriving its checksum. */
+const DERIVED_CHECKSUM_BYTES_MIN = 8 * 1024;
 
 const VALUE_NOOP = 0;
 const VALUE_COMMANDS = 1;
@@ -134,6 +137,15 @@ export function entryRecord(entry: Entry): Uint8Array {
 export function valueBytes(value: Value): Uint8Array {
   if (value.kind === 'commands') return value.bytes;
   return value.kind === 'configuration' ? encodeConfiguration(value.configuration) : EMPTY;
+}
+
+/** Returns the CRC-32 of an entry's value, which is mixed into the rolling digest. */
+export function entryChecksum({ value, record }: Entry): number {
+  const bytes = valueBytes(value);
+  if (record === undefined || value.kind !== 'commands' || bytes.length < DERIVED_CHECKSUM_BYTES_MIN)
+    return crc32(bytes);
+  const fields = crc32(record.subarray(RECORD_HEADER_BYTES, VALUE_OFFSET), bodyLength(record, 0));
+  return crcOfSuffix(readUint32(record, 4), fields, bytes.length);
 }
 
 /** Allocates an unwritten value inside the buffer that will become its entry's record. */

@@ -11,7 +11,8 @@
  */
 import assert from 'node:assert/strict';
 import { EXPIRY_POSITION } from '../../../lib/admin-api/halt.ts';
-import { batchChecksum, BatchReader } from '../../codec/command-batch.ts';
+import { BatchReader } from '../../codec/command-batch.ts';
+import { entryChecksum } from '../../codec/wal-record.ts';
 import type { WorkListener } from '../../flow/cost-model.ts';
 import type { ApplierState } from '../../snapshot/format/header.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
@@ -235,7 +236,7 @@ export class Applier {
     const { value } = entry;
     if (value.kind === 'configuration') this.#store.state.agreedVersion = value.configuration.version;
     const applying =
-      value.kind === 'commands' ? (this.#applying ?? this.#applyBatch(entry.slot, value.bytes)) : undefined;
+      value.kind === 'commands' ? (this.#applying ?? this.#applyBatch(entry, value.bytes)) : undefined;
     const applied = applying === undefined ? EMPTY_BATCH : applying.next().value;
     this.#applying = applied === undefined ? applying : undefined;
     if (applied === undefined) {
@@ -248,7 +249,8 @@ export class Applier {
     return applied;
   }
 
-  *#applyBatch(slot: Slot, bytes: Uint8Array): Generator<undefined, AppliedBatch> {
+  *#applyBatch(entry: Entry, bytes: Uint8Array): Generator<undefined, AppliedBatch> {
+    const { slot } = entry;
     this.#position = 1;
     this.#hasCommand = false;
     const batch = new BatchReader(bytes);
@@ -257,7 +259,7 @@ export class Applier {
     if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;
     this.#batchNumber = number;
     this.#stampMs = Math.max(this.#stampMs, batch.header.stampMs);
-    this.#store.executor.beginBatch(slot, batchChecksum(bytes));
+    this.#store.executor.beginBatch(slot, entryChecksum(entry));
     this.#store.state.timeMs = this.#stampMs;
     this.#batch = batch;
     this.#position = EXPIRY_POSITION;
