@@ -137,6 +137,8 @@ export type ReplicaEvent =
       readonly name: string;
       readonly outcome: 'ok' | 'error' | 'notDone' | 'unknown';
       readonly durationMs: number;
+      /** The number of commands that the event stands for. The default is 1. */
+      readonly count?: number;
     }
   /** This replica has left the cluster permanently, and its process exits. */
   | {

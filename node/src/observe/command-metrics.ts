@@ -49,11 +49,11 @@ export class CommandMetrics {
     });
   }
 
-  done(name: string, outcome: CommandOutcome, durationMs: number): void {
+  done(name: string, outcome: CommandOutcome, durationMs: number, count = 1): void {
     const numbers = this.#byName.get(name) ?? this.#add(name);
-    numbers[outcome] += 1;
-    if (outcome === 'unknown') this.#unknown += 1;
-    numbers.durations.observe(durationMs / 1000);
+    numbers[outcome] += count;
+    if (outcome === 'unknown') this.#unknown += count;
+    numbers.durations.observe(durationMs / 1000, count);
   }
 
   /** The durations of all commands together. */

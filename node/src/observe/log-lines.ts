@@ -19,7 +19,8 @@ export function logLines(logger: Logger): Observer {
     if ((KIND_RANKS.get(event.kind) ?? 0) > logger.rank) return;
     const name = lineNameOf(event);
     const level = LINE_LEVELS[name];
-    if (logger.admits(level, name)) logger.write(level, name, sentenceOf(event), fieldsOf(event));
+    for (let left = event.kind === 'commandDone' ? (event.count ?? 1) : 1; left > 0; left -= 1)
+      if (logger.admits(level, name)) logger.write(level, name, sentenceOf(event), fieldsOf(event));
   };
 }
 

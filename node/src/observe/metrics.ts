@@ -183,7 +183,7 @@ export class ReplicaMetrics {
   readonly observe = (event: ReplicaEvent): void => {
     switch (event.kind) {
       case 'commandDone':
-        this.#commands.done(event.name, event.outcome, event.durationMs);
+        this.#commands.done(event.name, event.outcome, event.durationMs, event.count);
         return;
       case 'sent':
         this.#peer(event.peer).sentBytes += event.bytes;
