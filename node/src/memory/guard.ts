@@ -25,8 +25,11 @@ const PRESSURE_COLLECTION_MS = 500;
 const PRESSURE_COLLECTION_SHARE = 1 / 10;
 /** V8 frees buffers on another thread, so the effect of a collection shows only after this time. */
 const SWEEPING_MS = 20;
-/** Measuring takes a few microseconds. A replica allocates a few MiB in this time at most. */
+/** Measuring takes tens of microseconds. A replica allocates a few MiB in this time at most. */
 const MEASUREMENT_INTERVAL_MS = 2;
+/** Far from the limit, the interval is the time in which allocating at this rate makes a collection due. */
+const ALLOCATED_BYTES_PER_MS_MAX = 4 * MIB;
+const MEASUREMENT_INTERVAL_MS_MAX = 100;
 
 export type PressureLevel = 'normal' | 'high' | 'critical';
 
@@ -62,6 +65,7 @@ export class MemoryGuard implements MemoryPressure {
     this.#usableBytes = limitBytes - KERNEL_BYTES;
     this.#highBytes = this.#usableBytes - HIGH_COMMANDS * commandBytes;
     this.#criticalBytes = this.#usableBytes - CRITICAL_COMMANDS * commandBytes;
+    this.#nextMeasurementMs = -Infinity;
   }
 
   get isHigh(): boolean {
@@ -81,7 +85,7 @@ export class MemoryGuard implements MemoryPressure {
     const becomesCritical = bytes > this.#criticalBytes && this.#criticalFromMs === undefined;
     if (becomesCritical || this.#isCollectionDue(bytes)) bytes = this.#collect();
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
-    this.#nextMeasurementMs = nowMs() + MEASUREMENT_INTERVAL_MS;
+    this.#nextMeasurementMs = nowMs() + this.#intervalMs(bytes);
     if (bytes <= this.#criticalBytes) this.#criticalFromMs = undefined;
     else this.#criticalFromMs ??= nowMs() + SWEEPING_MS;
     const isCritical = nowMs() >= (this.#criticalFromMs ?? Infinity);
@@ -90,6 +94,12 @@ export class MemoryGuard implements MemoryPressure {
     this.#level = level;
     this.#options.onChange(level, bytes);
   };
+
+  #intervalMs(bytes: number): number {
+    if (this.#garbage.isInUse) return MEASUREMENT_INTERVAL_MS;
+    const safeMs = ((this.#highBytes - bytes) * GARBAGE_SHARE) / ALLOCATED_BYTES_PER_MS_MAX;
+    return Math.min(Math.max(safeMs, MEASUREMENT_INTERVAL_MS), MEASUREMENT_INTERVAL_MS_MAX);
+  }
 
   #isCollectionDue(bytes: number): boolean {
     if (bytes > this.#highBytes && this.#options.nowMs() >= this.#nextPressureCollectionMs) return true;

@@ -13,6 +13,9 @@ import { readBufferControlOf } from './socket-handles.ts';
 const BUFFER_BYTES = 64 * 1024;
 const BUFFER = Buffer.allocUnsafeSlow(BUFFER_BYTES);
 
+/** Making a view costs about as much as parsing a short request, so the views of short reads are kept. */
+const VIEWS: (Buffer | undefined)[] = Array.from({ length: 1024 });
+
 const FIELDS = Object.getOwnPropertySymbols(new Socket());
 const BUFFER_FIELD = FIELDS.find(({ description }) => description === 'kBuffer');
 const CALLBACK_FIELD = FIELDS.find(({ description }) => description === 'kBufferCb');
@@ -35,7 +38,7 @@ export function readWithSharedBuffer(socket: Socket, receive: (chunk: Buffer) =>
   }
   internals[BUFFER_FIELD] = BUFFER;
   internals[CALLBACK_FIELD] = (bytes: number) => {
-    receive(BUFFER.subarray(0, bytes));
+    receive(bytes < VIEWS.length ? (VIEWS[bytes] ??= BUFFER.subarray(0, bytes)) : BUFFER.subarray(0, bytes));
   };
   handle.useUserBuffer(BUFFER);
   return true;
