@@ -34,9 +34,12 @@ class Story {
   #promised: Ballot = BALLOT_NONE;
   #chosen: Slot = 0;
   #last: Slot = 0;
+  readonly #allowsSparse: boolean;
   removedFiles = 0;
+  crashesWithHoles = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, allowsSparse = false) {
+    this.#allowsSparse = allowsSparse;
     this.#random = new Random(seed);
     const options = { ...drawDiskOptions(this.#random.fork('options')), stallProbability: 0 };
     this.#disk = new Disk(this.#time, this.#random.fork('disk'), options);
@@ -46,6 +49,8 @@ class Story {
     for (let life = 0; life < LIVES; life += 1) {
       this.#live(this.#random.integer(1, this.#random.pick([40, 400, 2_000])));
       this.#process.end();
+      if (this.#disk.directory.names.values().some((inode) => inode.allocatedBytes < inode.size))
+        this.crashesWithHoles += 1;
       this.#disk.crash(this.#random.pick(['kill', 'power']));
       this.#process = new Process(this.#time);
     }
@@ -72,6 +77,7 @@ class Story {
     const coveredThrough = snapshots.newest?.slot ?? 0;
     const options = {
       segmentBytes: SEGMENT_BYTES,
+      allowsSparse: this.#allowsSparse,
       coveredThrough,
       generateReplicaId: () => 7,
       fatal: (error: Error): void => {
@@ -83,6 +89,7 @@ class Story {
     );
     if (opened === undefined) return;
     const { log, recovered } = opened;
+    log.holdBack(SEGMENT_BYTES);
     this.#check(recovered, coveredThrough);
     const content = wait<Uint8Array>((done) => {
       if (coveredThrough === 0) done(undefined, contentOf(0));
@@ -109,6 +116,7 @@ class Story {
           this.#tellWhenDurable(log, done);
         });
       }
+      if (this.#allowsSparse && this.#random.chance(0.2)) log.probe();
       if (this.#random.chance(0.03)) this.#compact(log, snapshots, wait);
     }
     if (budget.left === Number.POSITIVE_INFINITY) {
@@ -212,4 +220,14 @@ test('a log that is trimmed behind snapshots keeps all promises and votes, where
     }
   }
   assert.ok(removed > 75, `segments were removed in ${removed} stories`);
+});
+
+test('a log that alternates between sparse and normal segments forgets nothing, wherever it crashes', () => {
+  let crashesWithHoles = 0;
+  for (let seed = 1; seed <= 150; seed += 1) {
+    const story = new Story(seed, true);
+    assert.doesNotThrow(() => story.run(), `seed ${seed}`);
+    crashesWithHoles += story.crashesWithHoles;
+  }
+  assert.ok(crashesWithHoles > 150, `${crashesWithHoles} crashes found a sparse segment`);
 });

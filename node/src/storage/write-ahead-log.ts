@@ -27,17 +27,13 @@ import { LogReader } from './log-reader.ts';
 import { LogTrimmer } from './log-trimmer.ts';
 import { recover, type Recovery } from './recovery.ts';
 import { batchStart, SECTOR_BYTES } from './segments/sectors.ts';
-import { SegmentPool } from './segments/segment-pool.ts';
+import { type SegmentOptions, SegmentPool } from './segments/segment-pool.ts';
 import type { Segment } from './segments/segment.ts';
 import type { SlotIndex } from './segments/slot-index.ts';
 
-export interface WalOptions {
-  /** The size of a segment, a multiple of the sector size. Only a longer record gets a longer segment. */
-  readonly segmentBytes: number;
+export interface WalOptions extends SegmentOptions {
   /** A complete snapshot on the same disk holds everything up to this slot; 0 when there is none. */
   readonly coveredThrough: Slot;
-  /** True on a copy-on-write file system. See `file-system.ts`. */
-  readonly overwritesTakeSpace?: boolean;
   /** Called once, when an empty directory is formatted. */
   readonly generateReplicaId: () => ReplicaId;
   /** Called when the disk has failed. Nothing is written or completed any more, and the process must exit. */
@@ -140,7 +136,7 @@ export class WriteAheadLog {
     this.#end = recovery.end;
     this.#sequence = recovery.sequence;
     const usedBytes = (): number => this.#reservedBytes();
-    this.#pool = new SegmentPool(files, options.segmentBytes, recovery, usedBytes, this.#onPoolReady);
+    this.#pool = new SegmentPool(files, options, recovery, usedBytes, this.#onPoolReady);
     this.#index = recovery.index;
     const reader = new LogReader(files, recovery.index);
     this.#reader = reader;
@@ -222,6 +218,11 @@ export class WriteAheadLog {
     return this.#pool.bytes;
   }
 
+  /** See `SegmentPool.spareBytes`. */
+  get spareBytes(): number {
+    return this.#pool.spareBytes;
+  }
+
   get segments(): number {
     return this.#pool.segments;
   }
@@ -254,8 +255,8 @@ export class WriteAheadLog {
     if (this.#phase !== 'open' || segment === undefined || this.full) return;
     if (this.#writing !== undefined || !this.#buffer.isEmpty) return;
     const end = this.#end;
-    if (end >= segment.bytes) {
-      // There is no byte left to overwrite, so the next segment is begun instead.
+    if (end >= segment.bytes || this.#pool.hasReplacementFor(segment)) {
+      // Nothing more is written to this segment, so the next one is begun instead.
       this.#due = true;
       return this.#write();
     }
@@ -317,13 +318,16 @@ export class WriteAheadLog {
   }
 
   /**
-   * Sets the disk space that the log leaves free. See `SegmentPool.holdBack`. After a restart, a missing
-   * spare is prepared only now, because it would otherwise take that space. `isIdle` is true while no
+   * Sets the disk space that the log leaves free. See `SegmentPool.holdBack`. `isIdle` is true while no
    * snapshot could use the space to shorten the log.
    */
   holdBack(bytes: number, isIdle = false): void {
     this.#isReserveIdle = isIdle;
-    this.#pool.holdBack(bytes, this.#options.overwritesTakeSpace === true);
+    this.#pool.holdBack(bytes);
+    this.#refill();
+  }
+
+  #refill(): void {
     if (this.#phase === 'open') this.#pool.refill();
   }
 
@@ -361,7 +365,11 @@ export class WriteAheadLog {
     const current = this.#current;
     const ownBytes = BATCH_RECORD_BYTES + (this.#startDue ? START_RECORD_BYTES : 0);
     const needed = batchStart(this.#end) + ownBytes + this.#buffer.bytes;
-    if (current !== undefined && needed <= this.#usableBytes(current)) {
+    if (
+      current !== undefined &&
+      needed <= this.#usableBytes(current) &&
+      !this.#pool.hasReplacementFor(current)
+    ) {
       this.#writeBatch(current, new WriteBatch(current.number, this.#end));
       return;
     }
@@ -389,8 +397,6 @@ export class WriteAheadLog {
    */
   #begin(segment: Segment): void {
     const { number } = segment;
-    // See `holdBack`.
-    const isRestarting = this.#current !== undefined && this.#onFirstWrite !== undefined;
     if (this.#current !== undefined) {
       this.#retire(this.#current);
       this.#trimmer.filled(this.#current);
@@ -400,7 +406,7 @@ export class WriteAheadLog {
     this.#startDue = true;
     for (const record of this.#preamble.records()) batch.add(record);
     this.#writeBatch(segment, batch);
-    if (this.#phase === 'open' && !isRestarting) this.#pool.refill();
+    this.#refill();
   }
 
   #writeBatch(segment: Segment, batch: WriteBatch): void {
@@ -436,6 +442,7 @@ export class WriteAheadLog {
     this.#index.addAll(buffered, segment.number, writing.firstOffset);
     this.#durability.written(buffered === PROBE ? 1 : buffered.writes.length);
     this.#writtenBytes += batch.end - batch.writeStart;
+    this.#pool.noteWrite(batch.end - batch.writeStart);
     this.#end = batch.end;
     this.#writing = undefined;
     this.#options.onSynced?.(batch.end - batch.writeStart, buffered.writes.length);
@@ -444,6 +451,7 @@ export class WriteAheadLog {
     onFirstWrite?.(undefined);
     // Start the next write before calling the waiters, so that the disk stays busy.
     this.#write();
+    this.#refill();
     this.#callWaiters();
     this.#closeIfIdle();
   }

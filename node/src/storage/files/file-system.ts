@@ -20,6 +20,14 @@ export function hasDirectIo(type: number): boolean {
   return DIRECT_IO.has(type);
 }
 
+/**
+ * True if a crash during a write to a hole leaves either zeros or the new data. ext4 and XFS mark new blocks
+ * as unwritten until their data is on disk. Other file systems might expose what the blocks held before.
+ */
+export function hasSafeHoles(directory: string): boolean {
+  return hasDirectIo(statfsSync(directory).type);
+}
+
 /** Returns the file system's name if it is copy-on-write. An overlay does not reveal what lies below it. */
 export function copyOnWriteFileSystem(directory: string): string | undefined {
   // The type is a signed number on some machines.

@@ -4,8 +4,9 @@
  */
 import { isOutOfSpace } from '../failures.ts';
 import type { Done, Files } from '../files/files.ts';
-import { roundUpToSector } from './sectors.ts';
-import { extendSegment, prepareSegment, type Segment } from './segment.ts';
+import { roundUpToSector, SECTOR_BYTES } from './sectors.ts';
+import { fillWithZeros, prepareSegment, type Segment } from './segment.ts';
+import { SparsePolicy } from './sparse-policy.ts';
 
 /** The current segment and its spare. */
 const PREPARED_SEGMENTS = 2;
@@ -16,9 +17,20 @@ const LEAD = 2;
 /** Disks of equal size fill up within about this many segments of each other. */
 const BORROWED_SEGMENTS_MAX = 2;
 
+export interface SegmentOptions {
+  /** The size of a segment, a multiple of the sector size. Only a longer record gets a longer segment. */
+  readonly segmentBytes: number;
+  /** True on a copy-on-write file system. See `file-system.ts`. */
+  readonly overwritesTakeSpace?: boolean;
+  /** True if segments may be sparse files. See `hasSafeHoles`. */
+  readonly allowsSparse?: boolean;
+}
+
 export class SegmentPool {
   readonly #files: Files;
   readonly #segmentBytes: number;
+  readonly #overwritesTakeSpace: boolean;
+  readonly #sparse: SparsePolicy;
   readonly #ready: Done;
   readonly #usedBytes: () => number;
   readonly #spares: Segment[];
@@ -31,15 +43,16 @@ export class SegmentPool {
   #shortage: Error | undefined;
 
   /**
-   * `found` describes what recovery has found: the spares, the number and total size of all segments, and the
-   * number of the last one. `usedBytes` returns how much of the current segment is written or reserved.
-   * `ready` is called whenever a preparation ends, so that the caller can try `take` again. Its error is a
-   * disk failure.
+   * `found` describes what recovery has found: the current segment, the spares, the number and total size of
+   * all segments, and the number of the last one. `usedBytes` returns how much of the current segment is
+   * written or reserved. `ready` is called whenever a preparation ends, so that the caller can try `take`
+   * again. Its error is a disk failure.
    */
   constructor(
     files: Files,
-    segmentBytes: number,
+    { segmentBytes, overwritesTakeSpace = false, allowsSparse = false }: SegmentOptions,
     found: {
+      readonly current: Segment | undefined;
       readonly spares: Segment[];
       readonly lastNumber: number;
       readonly segments: number;
@@ -50,6 +63,9 @@ export class SegmentPool {
   ) {
     this.#files = files;
     this.#segmentBytes = segmentBytes;
+    this.#overwritesTakeSpace = overwritesTakeSpace;
+    this.#sparse = new SparsePolicy(segmentBytes, allowsSparse);
+    this.#knowsReserve = found.current === undefined;
     this.#spares = found.spares;
     this.#lastNumber = found.lastNumber;
     this.#segments = found.segments;
@@ -60,6 +76,9 @@ export class SegmentPool {
 
   /** The disk space that must stay free when a segment is created. */
   #heldBackBytes = 0;
+  /** False from a restart until `holdBack` is called. A new log has no data to reserve space for. */
+  #knowsReserve: boolean;
+  #freeBytes = 0;
   /** The segments that were taken from that space since there was last room for one beside it. */
   #borrowed = 0;
   #isBorrowing = false;
@@ -69,8 +88,14 @@ export class SegmentPool {
    * without which no segment could ever be removed. If overwriting takes space, the prepared segments need
    * room too.
    */
-  holdBack(bytes: number, overwritesTakeSpace: boolean): void {
-    this.#heldBackBytes = bytes + (overwritesTakeSpace ? PREPARED_SEGMENTS * this.#segmentBytes : 0);
+  holdBack(bytes: number): void {
+    this.#knowsReserve = true;
+    this.#heldBackBytes = bytes + (this.#overwritesTakeSpace ? PREPARED_SEGMENTS * this.#segmentBytes : 0);
+  }
+
+  /** The disk space that the log could still take, as measured before the last segment was prepared. */
+  get spareBytes(): number {
+    return Math.max(0, this.#freeBytes - this.#heldBackBytes);
   }
 
   /** The total size of all segments, including spares. */
@@ -114,9 +139,34 @@ export class SegmentPool {
     return undefined;
   }
 
-  /** Starts to prepare a spare if there is none. */
+  /** See `SparsePolicy.noteWrite`. */
+  noteWrite(bytes: number): void {
+    this.#sparse.noteWrite(bytes);
+  }
+
+  /** True if the log should leave a sparse segment before it is full, and a normal one is ready. */
+  hasReplacementFor(current: Segment): boolean {
+    return !this.#suits(current) && !this.#busy && this.#shortage === undefined && this.#hasSuitableSpare();
+  }
+
+  #suits(segment: Segment): boolean {
+    return !this.#sparse.isSparse(segment) || this.#sparse.wantsSparse(this.spareBytes);
+  }
+
+  #hasSuitableSpare(): boolean {
+    const spare = this.#spares[0];
+    return spare !== undefined && this.#suits(spare);
+  }
+
+  /** The disk space that the next spare has taken already. */
+  #allocatedBytes(): number {
+    const spare = this.#spares[0];
+    return spare === undefined || this.#sparse.isSparse(spare) ? 0 : spare.bytes;
+  }
+
+  /** Starts to prepare a spare if there is no suitable one, unless that might take the reserved space. */
   refill(): void {
-    if (this.#busy || this.#shortage !== undefined || this.#spares.length > 0) return;
+    if (this.#busy || this.#shortage !== undefined || !this.#knowsReserve || this.#hasSuitableSpare()) return;
     this.#make(this.#segmentBytes);
   }
 
@@ -132,14 +182,15 @@ export class SegmentPool {
     this.#make(this.#wantedBytes, mayBorrow && this.#borrowed < BORROWED_SEGMENTS_MAX);
   }
 
-  /** Prepares a spare, or extends the existing one to the required size. */
+  /** Prepares a spare, or fills the existing one with zeros up to the required size. */
   #make(bytes: number, mayBorrow = false): void {
     this.#busy = true;
     this.#wantedBytes = bytes;
     if (this.#heldBackBytes === 0) return this.#prepare(bytes);
     this.#files.freeBytes((error, free) => {
       if (error !== undefined) return this.#made(error, 0);
-      const growth = bytes - (this.#spares[0]?.bytes ?? 0);
+      this.#freeBytes = free;
+      const growth = bytes - this.#allocatedBytes();
       this.#isBorrowing = free < growth + this.#heldBackBytes;
       // Some space always remains, for the small snapshot that follows a large deletion.
       const canBorrow = mayBorrow && free >= growth + this.#segmentBytes / 2;
@@ -148,15 +199,26 @@ export class SegmentPool {
     });
   }
 
+  readonly #dueBytes = (): number => LEAD * this.#usedBytes();
+
   #prepare(bytes: number): void {
     const spare = this.#spares[0];
-    if (spare !== undefined) {
-      const bytesBefore = spare.bytes;
-      extendSegment(spare, bytes, (error) => this.#made(error, bytes - bytesBefore));
-      return;
-    }
-    const dueBytes = (): number => LEAD * this.#usedBytes();
-    prepareSegment(this.#files, this.#lastNumber + 1, bytes, dueBytes, (error, segment) => {
+    const { sparseBytes } = this.#sparse;
+    if (spare !== undefined) this.#extend(spare, bytes);
+    else if (bytes > this.#segmentBytes || !this.#sparse.wantsSparse(this.spareBytes)) this.#create(0, bytes);
+    else this.#create(sparseBytes - SECTOR_BYTES, sparseBytes);
+  }
+
+  #extend(spare: Segment, bytes: number): void {
+    const growth = bytes - spare.bytes;
+    fillWithZeros(spare.file, this.#allocatedBytes(), bytes, this.#dueBytes, (error) => {
+      if (error === undefined) spare.bytes = bytes;
+      this.#made(error, growth);
+    });
+  }
+
+  #create(holeBytes: number, bytes: number): void {
+    prepareSegment(this.#files, this.#lastNumber + 1, holeBytes, bytes, this.#dueBytes, (error, segment) => {
       if (error === undefined) {
         this.#spares.push(segment);
         this.#segments += 1;

@@ -1,7 +1,7 @@
 /**
  * A segment is one file of the log. It is filled with zeros and synced before its first use, so that a write
  * changes neither the file's size nor its block allocation, and so that every nonzero byte belongs to a
- * record.
+ * record. A sparse segment (`sparse-policy.ts`) reads the same, but its blocks are allocated as it is used.
  */
 import type { Done, File, Files } from '../files/files.ts';
 import { ZEROS } from './zeros.ts';
@@ -35,11 +35,13 @@ export function isUnfinishedSegment(name: string): boolean {
 
 /**
  * Creates a segment of `bytes` zeros. It gets its final name only when all of it is on disk, and the partial
- * file is removed on an error. For `dueBytes`, see `fillWithZeros`.
+ * file is removed on an error. The bytes before `from` are left as a hole. For `dueBytes`, see
+ * `fillWithZeros`.
  */
 export function prepareSegment(
   files: Files,
   number: number,
+  from: number,
   bytes: number,
   dueBytes: () => number,
   done: Done<Segment>,
@@ -48,7 +50,7 @@ export function prepareSegment(
   const unfinished = `${name}.new`;
   createAnew(files, unfinished, (createError, file) => {
     if (createError !== undefined) return done(createError, undefined as never);
-    fillWithZeros(file, 0, bytes, dueBytes, (fillError) => {
+    fillWithZeros(file, from, bytes, dueBytes, (fillError) => {
       file.close((closeError) => {
         const error = fillError ?? closeError;
         if (error !== undefined) return removeUnfinished(files, unfinished, error, done);
@@ -59,20 +61,6 @@ export function prepareSegment(
       });
     });
   });
-}
-
-/** Extends an unused segment, for a record that is longer than the normal segment size. */
-export function extendSegment(segment: Segment, bytes: number, done: Done): void {
-  fillWithZeros(
-    segment.file,
-    segment.bytes,
-    bytes,
-    () => bytes,
-    (error) => {
-      if (error === undefined) segment.bytes = bytes;
-      done(error);
-    },
-  );
 }
 
 /**
