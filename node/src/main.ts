@@ -69,7 +69,7 @@ import { logPlaintextConnections, plaintextWarning } from './process/plaintext-n
 import { guardStartup } from './process/startup-memory.ts';
 import { Shutdown } from './process/shutdown.ts';
 import { DIRECTORY_MODE, DiskFiles } from './storage/files/disk-files.ts';
-import { copyOnWriteFileSystem, copyOnWriteWarning } from './storage/files/file-system.ts';
+import { copyOnWriteFileSystem, copyOnWriteWarning, hasSafeHoles } from './storage/files/file-system.ts';
 import { lockDirectory } from './storage/files/lock.ts';
 import type { WriteAheadLog } from './storage/write-ahead-log.ts';
 import { LogPrinter } from './storage/log-printer.ts';
@@ -347,6 +347,7 @@ function start(): void {
       logOptions: {
         segmentBytes: SEGMENT_BYTES,
         overwritesTakeSpace: copying !== undefined,
+        allowsSparse: hasSafeHoles(options.directory),
         generateReplicaId: () => randomInt(1, 2 ** 48 - 1),
         fatal: (error) =>
           end(
@@ -367,6 +368,7 @@ function start(): void {
       clock: { nowMs: () => performance.now(), clockMs: Date.now },
       random: Math.random,
       defer: setImmediate,
+      after: (delayMs, callback) => REAL_LOOP.after(delayMs, callback),
       rest: new BackgroundThrottle().take,
       observe,
       timing: TIMING,

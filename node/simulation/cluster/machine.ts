@@ -185,6 +185,8 @@ export class Machine {
         files: this.disk.mount(process),
         logOptions: {
           segmentBytes: this.#owner.options.segmentBytes,
+          // The machines have different file systems.
+          allowsSparse: this.place % 2 === 1,
           generateReplicaId: () => random.integer(1, REPLICA_ID_MAX),
           fatal,
         },
@@ -194,6 +196,7 @@ export class Machine {
         clock: { nowMs: () => this.clock.monotonicMs(), clockMs: () => this.clock.wallMs() },
         random: () => coreRandom.next(),
         defer: deferOnce(process),
+        after: process.startTimer,
         rest: (resume) => resume(),
         observe: this.#owner.observe(this),
         noteLeader: this.#liveness.noteLeader,

@@ -51,6 +51,15 @@ export class Process {
     });
   }
 
+  /** Like `after`, but returns a function that cancels the call, even while a pause delays it. */
+  readonly startTimer = (delayMs: number, call: Run): (() => void) => {
+    let isCancelled = false;
+    this.after(delayMs, () => {
+      if (!isCancelled) call();
+    });
+    return () => void (isCancelled = true);
+  };
+
   pause(): void {
     this.#isFrozen = !this.#isEnded;
   }

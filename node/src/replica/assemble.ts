@@ -292,6 +292,8 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
       memoryAgreement,
       subscriptions: relay.broker.subscriptions,
       pacer: flow.pacer,
+      after: options.after,
+      wake,
       batchEagerBytes: options.batchEagerBytes,
       dataQuotaBytes: options.dataQuotaBytes,
       traceHook: options.traceHook,

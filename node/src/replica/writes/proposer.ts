@@ -6,6 +6,7 @@
 import { encodeBatch } from '../../codec/command-batch.ts';
 import type { Forward } from '../../codec/peer-message.ts';
 import type { Observer } from '../../events/replica-events.ts';
+import type { EventLoop } from '../../flow/event-loop.ts';
 import { LONG_COMMAND_COST } from '../../flow/limits.ts';
 import type { Pacer } from '../../flow/pacing.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
@@ -21,6 +22,7 @@ import { SubscriberCountProposer } from './subscriber-count-proposer.ts';
 import { ExpiryPace } from '../apply/expiry-pace.ts';
 import { EvictionProposer } from '../eviction/eviction-proposer.ts';
 import { type Bundle, ForwardedWrites } from './forwarded-writes.ts';
+import { Gathering } from './gathering.ts';
 import {
   BATCH_BYTES_MAX,
   BATCH_EAGER_BYTES,
@@ -47,11 +49,15 @@ export interface ProposerOptions extends ProposalOptions {
   readonly memoryAgreement: LeaderCommandSource;
   readonly subscriptions: Subscriptions;
   readonly pacer: Pick<Pacer, 'mayPropose'>;
+  /** Schedules a full turn. */
+  readonly wake: () => void;
 }
 
 export interface ProposalOptions {
   readonly self: ReplicaId;
   readonly clock: Clock;
+  /** A timer for delays that are shorter than a tick. */
+  readonly after: EventLoop['after'];
   readonly observe: Observer;
   /**
    * Defaults to `BATCH_EAGER_BYTES`. The simulator lowers it so that its small batches also fill the
@@ -95,6 +101,9 @@ export class Proposer {
   /** The batch that waits for subscriber counts to be proposed in front of it. */
   #heldBatch: BatchContents | undefined;
   readonly #eagerBytes: number;
+  readonly #gathering: Gathering;
+  /** The last slot whose round `#gathering` was told of. */
+  #gatheredAfter: Slot = 0;
   #expiryPace = new ExpiryPace();
   /** The leadership whose first batch has been proposed here. */
   #openedLeadership: Leader | undefined;
@@ -120,6 +129,7 @@ export class Proposer {
     this.#sources = [this.#spaceLimits, options.memoryAgreement, new EvictionProposer(applier)];
     this.#subscriberCounts = new SubscriberCountProposer(options.subscriptions);
     this.#eagerBytes = options.batchEagerBytes ?? BATCH_EAGER_BYTES;
+    this.#gathering = new Gathering(options.after, options.wake);
   }
 
   /** The number of forwarded bundles that wait for a slot. */
@@ -145,6 +155,7 @@ export class Proposer {
     const proposedAtMs = this.#proposedAtMs.get(slot);
     if (proposedAtMs === undefined) return;
     this.#proposedAtMs.delete(slot);
+    this.#gathering.noteApplied(batch.commands);
     const durationMs = nowMs - proposedAtMs;
     this.#options.observe({ kind: 'roundDone', slot, durationMs, commands: batch.commands });
   }
@@ -179,9 +190,25 @@ export class Proposer {
       return;
     }
     if (!mayWrite || !sameBallot(this.#applier.epoch, leadership.ballot)) return;
-    if (!this.#options.pacer.mayPropose(this.#options.clock.nowMs())) return;
+    const nowMs = this.#options.clock.nowMs();
+    if (!this.#options.pacer.mayPropose(nowMs) || this.#gathers(leadership, nowMs)) return;
     while (this.#mayProposeMore(leadership))
       this.#proposeBatch(leadership, this.#nextBatch(leadership), step);
+  }
+
+  /** Returns true while the next batch waits for the clients that the previous one answers. */
+  #gathers(leadership: Leader, nowMs: number): boolean {
+    const { chosen } = this.#core;
+    const writes = this.#pendingWrites;
+    const isUrgent = this.#forwardedWrites.count > 0 || this.#heldBatch !== undefined;
+    if (leadership.last > chosen || isUrgent || writes.unsubmittedBytes >= this.#eagerBytes) {
+      this.#gathering.end();
+      return false;
+    }
+    const isApplied = this.#applier.applied === chosen;
+    if (!isApplied && chosen > this.#gatheredAfter) this.#gathering.noteRound(writes.count, nowMs);
+    this.#gatheredAfter = chosen;
+    return this.#gathering.waits(isApplied ? writes.count : 0);
   }
 
   /** Usually a few subscriber counts share the batch of the script that needs them, and take no slot. */
