@@ -1,7 +1,7 @@
 /** Chooses the systems for each measurement, and starts and stops them. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { untilQuiet } from './cpu.ts';
+import { cpuSeconds, untilQuiet } from './cpu.ts';
 import type { BenchOptions, Peer } from './options.ts';
 import { isInstalled } from './processes.ts';
 import type { System } from './system.ts';
@@ -11,19 +11,22 @@ import { otherCheckout, paxoskv, paxoskvWithFewKeys } from './systems/paxoskv.ts
 import { redis } from './systems/redis.ts';
 import { valkey, valkeyAlone } from './systems/valkey.ts';
 
-export type Purpose = 'loads' | 'restart' | 'queue';
+export type Purpose = 'loads' | 'restart' | 'queue' | 'start';
 
 const PEER_SYSTEMS: Readonly<Record<Purpose, Partial<Record<Peer, readonly (() => System)[]>>>> = {
   loads: { etcd: [etcd], valkey: [valkey], redis: [redis] },
   // The servers compete for the cores while they load their data, so both systems must have three.
   restart: { valkey: [valkey] },
   queue: { valkey: [valkey, valkeyAlone] },
+  start: {},
 };
 
 export class Lineup {
   /** The configuration of each system that was started, by its name. */
   readonly settings: Record<string, string> = {};
   readonly versions: Record<string, string | undefined> = {};
+  /** The CPU time that each system had used when its latest start was complete. */
+  readonly startCpuSeconds: Record<string, number | undefined> = {};
   readonly #options: BenchOptions;
   readonly #directory: string;
   readonly #progress: (text: string) => void;
@@ -69,8 +72,8 @@ export class Lineup {
     return [
       paxoskv(),
       ...(against === undefined ? [] : [otherCheckout(against)]),
-      ...(gateway && purpose !== 'restart' ? [paxoskvWithGateway()] : []),
-      ...(besideFewKeys && purpose !== 'queue' ? [paxoskvWithFewKeys()] : []),
+      ...(gateway && ['loads', 'queue'].includes(purpose) ? [paxoskvWithGateway()] : []),
+      ...(besideFewKeys && ['loads', 'restart'].includes(purpose) ? [paxoskvWithFewKeys()] : []),
       ...peers.flatMap((peer) => PEER_SYSTEMS[purpose][peer] ?? []).map((create) => create()),
     ];
   }
@@ -92,5 +95,6 @@ export class Lineup {
     this.settings[system.name] = system.setting;
     this.versions[system.name] = await system.version?.();
     await system.start(path.join(directory, system.name), keys);
+    this.startCpuSeconds[system.name] = cpuSeconds(system.pids());
   }
 }

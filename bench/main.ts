@@ -20,6 +20,7 @@ import { measureScenarios, type ScenarioFigures } from './overload/scenarios.ts'
 import { QUEUE_PROGRAMS } from './queues.ts';
 import { ratiosOf } from './ratios.ts';
 import { describeResults, plain, resultsRecord } from './report.ts';
+import { describeStarts, measureStarts, type StartCosts } from './start-cost.ts';
 
 /** The Linux file system type of tmpfs, where a sync costs nothing. */
 const TMPFS_MAGIC = 0x0102_1994;
@@ -28,6 +29,7 @@ interface Figures {
   measurements: Measurements;
   outageTimes: OutageTimes;
   scenarioFigures: ScenarioFigures;
+  startCosts?: StartCosts;
 }
 
 const options = optionsOrExit(() => parseBenchOptions(process.argv.slice(2), process.env));
@@ -52,6 +54,7 @@ try {
 async function measureAll(): Promise<Figures> {
   const { loads, outages, keys, restartKeys, rounds, runSeconds, scenarios, scenarioSeconds } = options;
   const figures: Figures = { measurements: new Map(), outageTimes: new Map(), scenarioFigures: new Map() };
+  if (options.start) figures.startCosts = await measureStarts(lineup, rounds);
   const failovers = outages.filter((outage) => outage === 'failover');
   if (failovers.length + loads.length + scenarios.length > 0) {
     await lineup.with('loads', keys, async (systems) => {
@@ -98,7 +101,7 @@ function withoutResults(name: string): (error: unknown) => never[] {
   };
 }
 
-async function report({ measurements, outageTimes, scenarioFigures }: Figures): Promise<void> {
+async function report({ measurements, outageTimes, scenarioFigures, startCosts }: Figures): Promise<void> {
   const { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds } = options;
   const { settings } = lineup;
   const loads = [...options.loads, ...options.queues.flatMap(queueLoads)];
@@ -109,6 +112,7 @@ async function report({ measurements, outageTimes, scenarioFigures }: Figures): 
   const record = {
     ...resultsRecord(measurements, ratios, setting, outageTimes),
     scenarios: plain(scenarioFigures),
+    startCpuMs: startCosts,
   };
   // The results are saved first, so that no later failure can lose them.
   if (options.record) save(RECORDED_FILE, `${JSON.stringify(record, undefined, 2)}\n`);
@@ -117,6 +121,7 @@ async function report({ measurements, outageTimes, scenarioFigures }: Figures): 
       .map(([name, text]) => `${name}: ${text}`)
       .join('\n'),
     describeResults(measurements, ratios, outageTimes),
+    describeStarts(startCosts ?? {}),
     describeGateway(measurements),
     describeScenarios(scenarioFigures),
   ];

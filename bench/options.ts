@@ -20,6 +20,8 @@ export interface BenchOptions {
   readonly scenarios: readonly Scenario[];
   /** How long each load of a scenario lasts. */
   readonly scenarioSeconds: number;
+  /** Measures the CPU time of starting an empty replica. */
+  readonly start: boolean;
   readonly queues: readonly Queue[];
   /** The number of jobs in one run of a queue. */
   readonly jobs: number;
@@ -58,7 +60,7 @@ const ROUNDS_MAX = 100;
 /** The largest key range that redis-benchmark supports. */
 const KEYS_MAX = 1_000_000_000;
 
-type Group = keyof typeof LOAD_GROUPS | Outage | Scenario | Queue;
+type Group = keyof typeof LOAD_GROUPS | Outage | Scenario | Queue | 'start';
 
 const GROUPS: Readonly<Record<Group, string>> = {
   put: 'writes: 1, 50 and 1,000 clients, and 50 with pipelines of 16',
@@ -72,6 +74,7 @@ const GROUPS: Readonly<Record<Group, string>> = {
   curve: 'writes from 1 to 1,000 clients: latency against throughput, as an SVG in data/ (5 minutes)',
   bullmq: 'BullMQ jobs compared with one and three Valkeys: the first and the fourth run on new servers',
   sidekiq: 'the same for Sidekiq',
+  start: 'the CPU time that a replica of a new cluster needs to start',
   restart: 'all servers restart with a million keys: time until a write is acknowledged',
   failover: 'the leader is killed: time until a write is acknowledged',
   overload: 'one, two and ten times the capacity: goodput, errors, elections and memory (5 minutes)',
@@ -170,6 +173,7 @@ export function parseBenchOptions(
     gateway: line.has('gateway'),
     peers: peersOf(line.text('peers') ?? ''),
     record,
+    start: names.includes('start'),
     curve: names.includes('curve'),
     keys,
     restartKeys: line.has('keys') ? keys : RESTART_KEYS,
