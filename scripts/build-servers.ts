@@ -35,6 +35,19 @@ const OPTIONAL_TRACING: Plugin = {
   },
 };
 
+/**
+ * An `import` of a module of Node.js evaluates all its exports, also those that are meant to load on demand.
+ * For `node:http`, that is the whole implementation of `fetch`, and a tenth of the time to start.
+ */
+const LAZY_HTTP: Plugin = {
+  name: 'lazy-http',
+  resolveId: { filter: { id: /^node:http$/ }, handler: () => 'lazy-http.cjs' },
+  load: {
+    filter: { id: /^lazy-http\.cjs$/ },
+    handler: () => "module.exports = process.getBuiltinModule('node:http');",
+  },
+};
+
 /** Each file gets the path that its entry has below `node`. */
 async function buildServers(directory: string): Promise<void> {
   const modules = await Promise.all(ENTRIES.map((entry) => bundle(entry, directory)));
@@ -58,7 +71,7 @@ async function bundle(entry: string, directory: string): Promise<string[]> {
     platform: 'node',
     external: OPTIONAL_PACKAGES,
     makeAbsoluteExternalsRelative: false,
-    plugins: [OPTIONAL_TRACING],
+    plugins: [OPTIONAL_TRACING, LAZY_HTTP],
     // Types are removed as Node.js removes them, whether or not `tsconfig.json` is present.
     tsconfig: false,
     transform: { typescript: { onlyRemoveTypeImports: true } },

@@ -3,7 +3,6 @@ import { randomBytes, randomInt } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
 import { openCredentials } from './process/options/credentials.ts';
 import { RecentEvents } from './admin/console/recent-events.ts';
 import type { Capacity } from '../lib/admin-api/capacity.ts';
@@ -67,6 +66,7 @@ import { memoryLowNotices, memoryResizedText } from './process/memory-notices.ts
 import { RefusalLog } from './process/refusal-log.ts';
 import { logPlaintextConnections, plaintextWarning } from './process/plaintext-notices.ts';
 import { guardStartup } from './process/startup-memory.ts';
+import { setV8Flags } from './process/v8-flags.ts';
 import { Shutdown } from './process/shutdown.ts';
 import { DIRECTORY_MODE, DiskFiles } from './storage/files/disk-files.ts';
 import { copyOnWriteFileSystem, copyOnWriteWarning, hasSafeHoles } from './storage/files/file-system.ts';
@@ -98,23 +98,6 @@ const EXIT_TRY_AGAIN = 1;
 const EXIT_USAGE = 2;
 /** The replica has left its cluster permanently, so a restart does not help either. */
 const EXIT_RETIRED = { removed: 4, forgot: 5, superseded: 5, outdated: 6 } as const;
-
-// V8 counts new buffers as heap growth. The heap is small here, so V8 would run a full collection for every
-// few megabytes of log. This sets the growth between collections to the value that V8 itself uses for a busy
-// heap.
-setFlagsFromString('--heap-growing-percent=300');
-// V8's own cache would keep the code of scripts that our bounded cache has dropped.
-setFlagsFromString('--no-compilation-cache');
-// Most code runs once per round of consensus. With V8's default of 10,000 it stays slow for many seconds.
-setFlagsFromString('--invocation-count-for-turbofan=1000');
-// V8's first optimizing compiler is cheap, so it need not wait for the default of 400 or 500 calls.
-setFlagsFromString('--invocation-count-for-maglev=200');
-setFlagsFromString('--minimum-invocations-after-ic-update=200');
-// After a start, compiling competes with the commands for the processor. Copies of long functions and of
-// loop bodies are much of that work, and hardly make the commands faster.
-setFlagsFromString('--max-inlined-bytecode-size=150');
-setFlagsFromString('--no-turbo-loop-peeling');
-setFlagsFromString('--no-turboshaft-loop-unrolling');
 
 const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));
 const logger = processLogger(options.log);
@@ -184,7 +167,6 @@ budget.onResize(() => {
   hub.resize(watchLimitsFor(memory.historyBytes, memory.commandBytes));
   notice('memory-resized', memoryResizedText(memory));
 });
-const endStartupGuard = guardStartup(memoryGuard, memory);
 const incarnation = randomInt(1, 2 ** 48 - 1);
 
 // Opened after the observer, which gets a message when a file changes, and before all other parts, since an
@@ -208,6 +190,8 @@ const liveness = new LivenessThread(({ message }) =>
     `the liveness thread failed, so this replica is stopping: ${message}`,
   ),
 );
+void liveness.started.then(setV8Flags);
+const endStartupGuard = guardStartup(memoryGuard, memory, liveness.started);
 
 function validOrEnd<T>(make: () => T): T {
   try {

@@ -23,6 +23,9 @@ const YOUNG_GENERATION_MIB = 1;
 const TICK_INTERVAL_MS = 20;
 
 export class LivenessThread {
+  readonly #start = Promise.withResolvers<void>();
+  /** Resolves when the thread has loaded its code. */
+  readonly started = this.#start.promise;
   readonly #worker: Worker;
   readonly #shared: SharedState = {
     ticks: new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)),
@@ -96,6 +99,7 @@ export class LivenessThread {
   }
 
   #receive(message: FromThread): void {
+    if (message.kind === 'started') return this.#start.resolve();
     if (message.kind === 'relay') {
       const { port, client } = message;
       return this.#adopt?.(Object.assign(new PortStream(port), client));

@@ -44,3 +44,5 @@ setInterval(() => {
   if (isBusy) pulses.send({ leader: shared.leader[0] === 0 ? undefined : shared.leader[0], ticks });
   probes.setActive(isBusy && monitor.blockedMs >= PROBE_WAIT_MS && isPortOpen());
 }, CHECK_INTERVAL_MS);
+
+mainThread.postMessage({ kind: 'started' } satisfies FromThread, []);

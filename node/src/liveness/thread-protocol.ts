@@ -45,6 +45,7 @@ export type ToThread =
   | { readonly kind: 'answers'; readonly answers: ProbeAnswers };
 
 export type FromThread =
+  | { readonly kind: 'started' }
   | { readonly kind: 'disconnected'; readonly id: number; readonly reason: string }
   /** A connection to the admin port that is not a probe. `port` carries its decrypted bytes. */
   | { readonly kind: 'relay'; readonly port: MessagePort; readonly client: RelayedClient };

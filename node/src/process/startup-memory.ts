@@ -12,12 +12,19 @@ const HAS_PROPORTIONAL_FLAG = process.versions.v8.startsWith('13.');
 /**
  * Starts guarding the memory, and returns a function that stops it. Loading allocates buffers quickly, but
  * they hold live data, so garbage collections free little. A replica with memory to spare therefore collects
- * less often.
+ * less often, once `flagsMayChange` has resolved (see `v8-flags.ts`).
  */
-export function guardStartup(guard: MemoryGuard, budget: MemoryBudget): () => void {
-  const collectsLess = HAS_PROPORTIONAL_FLAG && budget.garbageBytes > 0;
+export function guardStartup(
+  guard: MemoryGuard,
+  budget: MemoryBudget,
+  flagsMayChange: Promise<void>,
+): () => void {
+  let collectsLess = false;
   guard.isLoading = true;
-  if (collectsLess) setFlagsFromString(`--${PROPORTIONAL_FLAG}`);
+  void flagsMayChange.then(() => {
+    collectsLess = guard.isLoading && HAS_PROPORTIONAL_FLAG && budget.garbageBytes > 0;
+    if (collectsLess) setFlagsFromString(`--${PROPORTIONAL_FLAG}`);
+  });
   const timer = setInterval(guard.review, TICK_MS).unref();
   return () => {
     clearInterval(timer);
