@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { lasting } from '../../node/src/kv/database/changes/change-listener.ts';
 import { queued, wordsArbitrary } from '../../node/src/kv/testing/commands.arbitrary.ts';
 import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { INTERNAL } from '../../node/src/kv/wrappers/internal-codes.ts';
@@ -84,7 +85,7 @@ function apply(caller: Caller, ...commands: Words[]): { replies: Reply[]; work: 
 /** Everything that watchers and subscribers get from now on. */
 function listen({ store }: Caller): unknown[][] {
   const heard: unknown[][] = [];
-  const note = (...event: unknown[]): void => void heard.push(event);
+  const note = (...event: unknown[]): void => void heard.push(event.map(lasting));
   store.changes.setListener({
     forgottenThrough: 0,
     beforeFlush: () => undefined,

@@ -30,6 +30,12 @@ import {
   writeUint32,
   writeUint48,
 } from './bytes.ts';
+import {
+  LONG_ARGUMENT_BYTES_MAX,
+  LONG_ARGUMENT_BYTES_MIN,
+  type LongArgument,
+  longArgument,
+} from './long-argument.ts';
 import { RECENT_ARGUMENT_BYTES_MAX, recentArgument } from './recent-arguments.ts';
 import {
   readSessionTag,
@@ -280,6 +286,9 @@ function copyIntoBatch(bundles: readonly Uint8Array[]): CommandsValue {
   return value;
 }
 
+/** Whether a command stores its value without reading it. Only the arguments before the value are set. */
+type StoresValue = (code: number, args: readonly string[]) => boolean;
+
 /** The keys of the next commands, and the database of each. */
 export interface LikelyKeys {
   readonly keys: readonly string[];
@@ -298,6 +307,9 @@ export class BatchReader {
   code = 0;
   args: string[] = [];
   sessionTag: SessionTag | undefined;
+  /** The long value of the current command, if it has one and `storesValue` holds for it. */
+  longArgument: LongArgument | undefined;
+  readonly #storesValue: StoresValue | undefined;
   readonly #source: Buffer;
   readonly #view: DataView;
   #offset = BATCH_HEADER_BYTES;
@@ -308,7 +320,8 @@ export class BatchReader {
   #nextKey = 0;
   #lookedTo = 0;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, storesValue?: StoresValue) {
+    this.#storesValue = storesValue;
     const { buffer, byteOffset, length } = bytes;
     this.#source = bytes instanceof Buffer ? bytes : Buffer.from(buffer, byteOffset, length);
     this.#view = new DataView(buffer, byteOffset, length);
@@ -354,8 +367,9 @@ export class BatchReader {
     }
     // oxlint-disable-next-line unicorn/no-new-array -- The argument is the length.
     const args = new Array<string>(count);
-    for (let index = 0; index < count; index += 1) args[index] = this.#nextArgument();
     this.args = args;
+    this.longArgument = undefined;
+    for (let index = 0; index < count; index += 1) args[index] = this.#nextArgument();
     return true;
   }
 
@@ -371,7 +385,11 @@ export class BatchReader {
       return this.#keys[this.#nextKey - 1] as string;
     }
     if (length <= RECENT_ARGUMENT_BYTES_MAX) return recentArgument(this.#source, this.#view, start, end);
-    return this.#source.latin1Slice(start, end);
+    const isLong = length > LONG_ARGUMENT_BYTES_MIN && length <= LONG_ARGUMENT_BYTES_MAX;
+    if (!isLong || this.#storesValue?.(this.code, this.args) !== true)
+      return this.#source.latin1Slice(start, end);
+    this.longArgument = longArgument(this.#source.subarray(start, end));
+    return this.longArgument.text;
   }
 
   #readTag(): SessionTag {

@@ -12,6 +12,7 @@ import { DeletionHistory } from './database/deletion-history.ts';
 import { Effects } from './database/changes/effects.ts';
 import { MemoryReclaimer } from './database/memory/memory-reclaimer.ts';
 import { Quota } from './database/quota.ts';
+import type { SharedParts } from './database/shared-parts.ts';
 import type { DatabaseStorage } from './database/storage.ts';
 import { type StoreHeader, StoreView } from './database/store-view.ts';
 import { Evictor } from './eviction/evictor.ts';
@@ -45,6 +46,7 @@ export class Store implements StoreScope {
   readonly expiry: ActiveExpiry;
   readonly evictor: Evictor;
   readonly usage: UsageTracker;
+  longArgument: SharedParts['longArgument'];
 
   readonly #hashSeed: number;
   #isReleased = false;

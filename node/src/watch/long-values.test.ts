@@ -92,3 +92,34 @@ test('a flush copies no more for a watch than its queue may hold', () => {
   watched.settle();
   assert.deepEqual([recorder.ends[0]?.end.code, watched.hub.counts.queuedBytes], ['slow', 0]);
 });
+
+test('a watch can start at a long SET whose pieces have since been changed or freed', () => {
+  const value = 'abc'.repeat(90_000);
+  const endings = [
+    [['SETRANGE', 'k', '0', 'x'], ['FLUSHALL']],
+    [['SET', 'k', 'short'], ['FLUSHDB']],
+    [
+      ['SETRANGE', 'k', String(8 * MIB), 'x'],
+      ['DEL', 'k'],
+    ],
+  ];
+  for (const ending of endings) {
+    const watched = new WatchedStore();
+    watched.run('SET', 'k', value);
+    watched.transaction(...ending);
+    while (watched.store.reclaimer.reclaim());
+    const recorder = new Recorder();
+    watched.watch(recorder, { from: 1 });
+    watched.settle();
+    assert(valuesOf(recorder)[0] === value);
+  }
+});
+
+test('a watch that is too slow for long SETs ends while the history still has them', () => {
+  const watched = new WatchedStore({ queueBytesMax: MIB / 2 });
+  const recorder = new Recorder();
+  watched.watch(recorder);
+  for (const letter of 'ab') watched.run('SET', 'k', letter.repeat(300_000));
+  watched.settle();
+  assert.equal(recorder.ends[0]?.end.code, 'slow');
+});

@@ -62,6 +62,16 @@ export function unreadEvent(event: ChangeEvent, long: LongChange, wantsPrevious:
   return new UnreadEvent(event, wantsPrevious ? long : { value: long.value, previous: undefined });
 }
 
+/**
+ * Reads a value that a client has written as a whole, so that it counts towards the queues of live watches.
+ * A slow watch then ends while it can still resume from the history.
+ */
+export function withWrittenValue(long: LongChange): LongChange {
+  const { value, previous } = long;
+  if (typeof value === 'string' || value.reservedBytes === undefined) return long;
+  return { value: value.read() ?? value, previous };
+}
+
 export function unreadBytesOf(events: readonly ChangeEvent[]): number {
   let bytes = 0;
   for (const event of events) if (event instanceof UnreadEvent) bytes += event.unreadBytes;

@@ -30,7 +30,13 @@ import { ChangeEvent, type ChangeKind } from './change-event.ts';
 import { compacted, closing, slow, swapped, tooMany } from './end-reasons.ts';
 import { ChangeHistory } from './change-history.ts';
 import { BYTES_PER_CHANGE, CHANGES_PER_TURN_MAX, SCANNED_PER_TURN_MAX, type WatchLimits } from './limits.ts';
-import { type LongChange, readLongValues, unreadBytesOf, unreadEvent } from './long-values.ts';
+import {
+  type LongChange,
+  readLongValues,
+  unreadBytesOf,
+  unreadEvent,
+  withWrittenValue,
+} from './long-values.ts';
 import { type Subscriber, Watch, type WatchEnd, type WatchRequest } from './watch.ts';
 import { WatchIndex } from './watch-index.ts';
 
@@ -276,7 +282,8 @@ export class WatchHub implements ChangeListener, StoreListener {
       type,
     );
     const isKept = revision > this.#history.compactedThrough;
-    const queued = long === undefined ? event : unreadEvent(event, long, matched.some(wantsPrevious));
+    const queued =
+      long === undefined ? event : unreadEvent(event, withWrittenValue(long), matched.some(wantsPrevious));
     if (long !== undefined) this.#unreadFrom = Math.min(this.#unreadFrom, revision);
     queued.isShared = matched.length > 1;
     for (let index = 0; index < matched.length; index += 1) {

@@ -50,9 +50,9 @@ export class RecordWriter {
   }
 
   /**
-   * Creates a key, or overwrites one of any type. `text` is the content of `pieces`, if the caller has it.
+   * Creates a key, or overwrites one of any type. `text` is reported as the content of `pieces`.
    */
-  put(key: string, stored: StoredType, value: string, expiresAtMs: number, text?: string): void {
+  put(key: string, stored: StoredType, value: string, expiresAtMs: number, text?: ReportedValue): void {
     const type = valueTypeOf(stored);
     const state = this.#state;
     const { records, index: database } = this.#storage;
@@ -181,6 +181,7 @@ export class RecordWriter {
     const { records } = storage;
     storage.afterCommit(() => {
       storage.replacedAt = revision;
+      records.stringVersions.preserveAfter(this.#changes.forgottenThrough);
       this.#changes.beforeFlush(storage.index);
       records.retire();
     });

@@ -13,4 +13,6 @@ export interface SharedParts {
   readonly deletions: DeletionHistory;
   /** `isReading` means that the outermost command is a read, which only this replica executes. */
   readonly scripts: { readonly isReading: boolean };
+  /** An argument of the current command whose bytes are faster to copy than its text. */
+  readonly longArgument: { readonly text: string; readonly bytes: Uint8Array } | undefined;
 }

@@ -77,6 +77,7 @@ export interface Command extends Subcommand {
   ) => readonly Notification[];
   readonly notifiesWithoutChange: boolean;
   readonly returnsValues: boolean;
+  readonly storesValue: boolean;
   readonly expectedWork: number | undefined;
   readonly mayTakeLong: boolean;
   readonly walk: ((keyspace: Keyspace, args: readonly string[]) => Reply | LongWork) | undefined;

@@ -93,6 +93,8 @@ export interface Declaration<
   readonly notifiesWithoutChange?: true;
   /** The reply of this write contains stored values, so a connection must expect it to be large. */
   readonly returnsValues?: true;
+  /** It stores one argument as a string without reading it. This only affects how a long one is decoded. */
+  readonly storesValue?: true;
   /** Replaces the flag `denyoom` where it depends on the arguments whether the data may grow. */
   readonly growsWith?: (args: Args) => boolean;
   /**
@@ -187,6 +189,7 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     takesJobs: declaration.takesJobs === true || declaration.onlyMoves === true || waiting !== undefined,
     notifications: notificationsOf(name, declaration),
     notifiesWithoutChange: declaration.notifiesWithoutChange === true,
+    storesValue: declaration.storesValue === true,
     returnsValues: declaration.returnsValues === true,
     expectedWork: declaration.expectedWork,
     mayTakeLong: declaration.mayTakeLong === true || declaration.walk !== undefined,

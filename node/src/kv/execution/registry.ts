@@ -24,7 +24,7 @@ import type { Rules } from '../keyspace/keyspace.ts';
 import { CURRENT_RULES } from '../rules/current.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../wrappers/multi-exec.ts';
-import { isWrapper, wrappedCommands } from '../wrappers/wrapped-commands.ts';
+import { clientArgumentsStart, isWrapper, wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { COMMANDS } from '../commands/client-commands.ts';
 
 /** The two bytes of a command code could hold higher values. */
@@ -93,6 +93,12 @@ export function growsData(
   for (const inner of wrappedCommands(code, args))
     if (inner.code !== INTERNAL.once && grows(inner, rules, countsMoves)) return true;
   return false;
+}
+
+/** Whether the client's command in this request is declared with `storesValue`. */
+export function storesValue(code: number, args: readonly string[]): boolean {
+  const start = clientArgumentsStart(code, args);
+  return commandByCode(start === 0 ? code : Number(args[start - 1]))?.storesValue === true;
 }
 
 function grows({ code, args }: QueuedCommand, rules: Rules, countsMoves: boolean): boolean {

@@ -373,3 +373,18 @@ test('skipping a command offline does not drop the later requests of resumable c
   applier.apply(batch(1, { bundles: [writer.seal(1)] }));
   assert.equal(applier.store.executor.execute(GET, ['n'], { nowMs: 0, random: 0 }), '2');
 });
+
+test('long values are stored intact, also beside a long condition of the same length', () => {
+  const { applier } = replica();
+  const [one, other] = ['abc'.repeat(90_000), 'xy\xff'.repeat(90_000)];
+  const commands: Command[] = [
+    [SET, 'a', one],
+    [SET, 'b', one],
+    [SET, 'b', other, 'IFEQ', one],
+    [INTERNAL.inDatabase, '1', String(PSETEX), 'a', '1000', other],
+  ];
+  applier.apply(batch(1, { bundles: [bundle(THEIRS, 1, commands)] }));
+  const { keyspace, databases } = applier.store;
+  assert(keyspace.getString('a') === one && keyspace.getString('b') === other);
+  assert(databases.keyspaceOf(1).getString('a') === other);
+});

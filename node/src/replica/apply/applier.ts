@@ -15,7 +15,7 @@ import { BatchReader } from '../../codec/command-batch.ts';
 import { entryChecksum } from '../../codec/wal-record.ts';
 import type { WorkListener } from '../../flow/cost-model.ts';
 import type { ApplierState } from '../../snapshot/format/header.ts';
-import { commandByCode } from '../../kv/execution/registry.ts';
+import { commandByCode, storesValue } from '../../kv/execution/registry.ts';
 import { type Context } from '../../kv/declaration/command.ts';
 import type { DigestHistory } from '../../kv/state/digest-history.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
@@ -253,7 +253,7 @@ export class Applier {
     const { slot } = entry;
     this.#position = 1;
     this.#hasCommand = false;
-    const batch = new BatchReader(bytes);
+    const batch = new BatchReader(bytes, storesValue);
     const { tag, number } = batch.header;
     const order = compareBallots(tag, this.#epoch);
     if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;
@@ -338,11 +338,16 @@ export class Applier {
     return index;
   }
 
-  #beginWrite({ sessionTag, code, args }: BatchReader): Reply | PausedRead | PausedWrite {
-    const { executor } = this.#store;
-    return sessionTag === undefined
-      ? executor.begin(code, args, this.#context)
-      : executor.beginInSession(sessionTag, code, args, this.#context);
+  #beginWrite({ sessionTag, code, args, longArgument }: BatchReader): Reply | PausedRead | PausedWrite {
+    const store = this.#store;
+    const { executor } = store;
+    store.longArgument = longArgument;
+    const begun =
+      sessionTag === undefined
+        ? executor.begin(code, args, this.#context)
+        : executor.beginInSession(sessionTag, code, args, this.#context);
+    store.longArgument = undefined;
+    return begun;
   }
 
   /** Makes room after the batch's current command. The requests from `index` on have no reply yet. */

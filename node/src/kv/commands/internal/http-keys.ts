@@ -30,6 +30,7 @@ export const KEY_REVISION_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'OW update')],
     notifications: ([key, , , , ttlMs]) => setNotifications(key, ttlMs !== ''),
     versionOfArguments: ([, , condition]) => versionOfCondition(condition),
+    storesValue: true,
     run: put,
   }),
   storeCommand({

@@ -50,6 +50,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'denyoom'],
     keys: [{ ...keyAt(1, 'RW access update'), accessOf: accessOfSet }],
+    storesValue: true,
     versionOfArguments: (args) => (hasKeyword(args, 2, VALUE_CONDITIONS) ? SINCE.newerOptions : 0),
     notifications: (args) => setNotifications(args[0], hasKeyword(args, 2, EXPIRY_KEYWORDS)),
     run(keyspace, args, context) {
@@ -67,6 +68,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'OW insert')],
+    storesValue: true,
     event: 'set',
     run(keyspace, [key, value]) {
       requireLength(keyspace, value.length);
@@ -83,6 +85,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'OW update')],
+    storesValue: true,
     notifications: ([key]) => setNotifications(key, true),
     run: setWithTtl('setex', DEADLINE_KINDS.EX),
   }),
@@ -94,6 +97,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'OW update')],
+    storesValue: true,
     notifications: ([key]) => setNotifications(key, true),
     run: setWithTtl('psetex', DEADLINE_KINDS.PX),
   }),
@@ -105,6 +109,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW access update')],
+    storesValue: true,
     event: 'set',
     returnsValues: true,
     run(keyspace, [key, value]) {

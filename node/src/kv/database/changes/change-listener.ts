@@ -9,6 +9,8 @@ export interface LongValue {
   readonly length: number;
   /** The memory that is kept only for this version, now that a change has replaced it. */
   readonly heldBytes: number;
+  /** The memory of a copy that the store makes if the pieces are freed while they may still be read. */
+  readonly reservedBytes?: number;
   /**
    * Returns the string, which must not exceed `REPORTED_BYTES_MAX`. It can be read from the call that reports
    * it until `forgottenThrough` reaches that revision. Returns undefined if its pieces are gone earlier, as
@@ -34,7 +36,7 @@ export type RemovalReason = 'deleted' | 'expired' | 'evicted';
 
 /** The memory that a listener needs to keep the values of one change. */
 export function reportedBytes(value: ReportedValue, previous: ReportedValue | undefined): number {
-  const valueBytes = typeof value === 'string' ? value.length : 0;
+  const valueBytes = typeof value === 'string' ? value.length : (value.reservedBytes ?? 0);
   if (typeof previous !== 'object') return valueBytes + (previous?.length ?? 0);
   return previous === value ? 0 : valueBytes + previous.heldBytes;
 }

@@ -9,12 +9,10 @@ import { PAGE_SIZES } from '../../collections/pages/sequence.ts';
 import { PIECE_BYTES, type PiecesPlace } from './string-pieces.ts';
 
 /** The string must not be empty. */
-export function buildPieces(pages: Pages, text: string): PiecesPlace {
+export function buildPieces(pages: Pages, text: string | Uint8Array): PiecesPlace {
   let level: Child[] = [];
   for (let at = 0; at < text.length; at += PIECE_BYTES) {
-    const piece = text.slice(at, at + PIECE_BYTES);
-    const prefix = lengthText(piece.length);
-    const page = pages.createLong([prefix, piece], prefix.length + piece.length);
+    const page = createLeaf(pages, text, at, Math.min(PIECE_BYTES, text.length - at));
     level.push({ page, firstLeaf: page, count: 1 });
   }
   let height = 0;
@@ -26,6 +24,17 @@ export function buildPieces(pages: Pages, text: string): PiecesPlace {
   }
   const { page, count } = level[0] as Child;
   return { root: { page, height, length: count }, length: text.length };
+}
+
+function createLeaf(pages: Pages, text: string | Uint8Array, start: number, length: number): number {
+  const prefix = lengthText(length);
+  const bytes = prefix.length + length;
+  if (typeof text === 'string') return pages.createLong([prefix, text.slice(start, start + length)], bytes);
+  const page = pages.createLong([prefix], bytes);
+  pages
+    .locate(page)
+    .set(new Uint8Array(text.buffer, text.byteOffset + start, length), pages.start + prefix.length);
+  return page;
 }
 
 function createNode(pages: Pages, children: readonly Child[]): Child {

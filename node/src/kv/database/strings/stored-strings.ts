@@ -45,6 +45,7 @@ const UNCHECKED_GROWTH_BYTES = 1024 * 1024;
 const PLACE_BYTES = storedValueOf({ root: { page: 0, height: 0, length: 0 }, length: 0 }).length;
 
 export class StoredStrings implements StringStorage {
+  readonly #shared: SharedParts;
   readonly #state: ClusterState;
   readonly #work: WorkMeter;
   readonly #changes: ChangeFeed;
@@ -54,12 +55,14 @@ export class StoredStrings implements StringStorage {
   readonly #limits: AtomicUnitLimits;
 
   constructor(
-    { state, work, changes }: SharedParts,
+    shared: SharedParts,
     storage: DatabaseStorage,
     writer: RecordWriter,
     quota: Quota,
     limits: AtomicUnitLimits,
   ) {
+    const { state, work, changes } = shared;
+    this.#shared = shared;
     this.#state = state;
     this.#work = work;
     this.#changes = changes;
@@ -104,9 +107,14 @@ export class StoredStrings implements StringStorage {
   putInPieces(key: string, value: string, expiresAtMs: number): void {
     this.#work.charge(1 + value.length / COPIED_BYTES);
     this.#prepareGrowth(value.length - PLACE_BYTES);
-    const place = buildPieces(this.#storage.pages, value);
-    const text = value.length <= REPORTED_BYTES_MAX ? value : undefined;
-    this.#writer.put(key, 'pieces', storedValueOf(place), expiresAtMs, text);
+    const { longArgument } = this.#shared;
+    const { pages, records, journal } = this.#storage;
+    const place = buildPieces(pages, longArgument?.text === value ? longArgument.bytes : value);
+    const isReported = value.length <= REPORTED_BYTES_MAX && this.#changes.keepsValues;
+    const written = isReported
+      ? records.stringVersions.written(place, this.#state.pendingRevision, journal)
+      : undefined;
+    this.#writer.put(key, 'pieces', storedValueOf(place), expiresAtMs, written);
   }
 
   putParts(key: string, length: number, parts: Iterable<string>, expiresAtMs: number): void {

@@ -63,6 +63,8 @@ class Version implements LongValue {
   }
 
   read(): string | undefined {
+    const { owner, newest } = this.lineage;
+    if (newest === this) return owner.open?.(this.place).read(0, this.length);
     const newestFirst = Version.#upToSource(this).toReversed();
     const source = newestFirst.shift() as Version;
     const checkpoints = dueForCheckpoint(newestFirst);
@@ -94,6 +96,29 @@ class Version implements LongValue {
   }
 }
 
+/** A version that a client has written as a whole. Unlike other versions, it can be read after a flush. */
+class WrittenValue implements LongValue {
+  readonly length: number;
+  readonly reservedBytes: number;
+  readonly heldBytes = 0;
+  readonly version: Version;
+  #copy: string | undefined;
+
+  constructor(version: Version) {
+    this.length = this.reservedBytes = version.length;
+    this.version = version;
+  }
+
+  read(): string | undefined {
+    return this.#copy ?? this.version.read();
+  }
+
+  /** Must be called before the pieces are freed. */
+  preserve(): void {
+    this.#copy = this.read();
+  }
+}
+
 function dueForCheckpoint(newestFirst: readonly Version[]): Set<Version> {
   const due = new Set<Version>();
   let revertBytes = 0;
@@ -113,6 +138,8 @@ export class StringVersions {
   readonly #newest = new Map<number, Version>();
   /** The strings that no key holds any more, with the revisions that removed them, oldest first. */
   readonly #retired = new Map<Version, number>();
+  /** The written values that the listener may still read, with their revisions, oldest first. */
+  readonly #written = new Map<WrittenValue, number>();
 
   constructor(open: (place: PiecesPlace) => StringPieces) {
     this.open = open;
@@ -121,6 +148,19 @@ export class StringVersions {
   /** Returns the version that the pieces hold now. */
   current(place: PiecesPlace, journal: Journal | undefined): LongValue {
     return this.#current(place, journal);
+  }
+
+  /** Like `current`, for a string that is written as a whole at `revision`. */
+  written(place: PiecesPlace, revision: number, journal: Journal | undefined): LongValue {
+    const value = new WrittenValue(this.#current(place, journal));
+    this.#written.set(value, revision);
+    journal?.onUndo(() => this.#written.delete(value));
+    return value;
+  }
+
+  /** Copies the written values after this revision, because a flush is about to free their pieces. */
+  preserveAfter(revision: number): void {
+    for (const [value, writtenAt] of this.#written) if (writtenAt > revision) value.preserve();
   }
 
   /** Records that the string has been patched. `reverts` hold the bytes that were overwritten. */
@@ -162,6 +202,9 @@ export class StringVersions {
   retire(place: PiecesPlace, revision: number): boolean {
     const version = this.#newest.get(place.root.page);
     if (version === undefined || place.length > REPORTED_BYTES_MAX) {
+      if (version !== undefined)
+        for (const value of this.#written.keys())
+          if (value.version.lineage === version.lineage) value.preserve();
       this.forget(place, undefined);
       return false;
     }
@@ -172,6 +215,10 @@ export class StringVersions {
 
   /** Returns the pieces of the strings that were retired up to this revision, for the caller to free. */
   takeForgotten(revision: number): SequenceRoot[] {
+    for (const [value, writtenAt] of this.#written) {
+      if (writtenAt > revision) break;
+      this.#written.delete(value);
+    }
     const roots: SequenceRoot[] = [];
     for (const [version, retiredAt] of this.#retired) {
       if (retiredAt > revision) break;
@@ -182,8 +229,9 @@ export class StringVersions {
     return roots;
   }
 
-  get hasRetired(): boolean {
-    return this.#retired.size > 0;
+  /** Whether anything is kept until the listener forgets it. */
+  get awaitsListener(): boolean {
+    return this.#retired.size > 0 || this.#written.size > 0;
   }
 
   /** Makes all versions unreadable, because their records have been flushed. */
@@ -191,6 +239,7 @@ export class StringVersions {
     this.open = undefined;
     this.#newest.clear();
     this.#retired.clear();
+    this.#written.clear();
   }
 
   #current(place: PiecesPlace, journal: Journal | undefined): Version {
