@@ -14,7 +14,12 @@ import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import { DiskFailure, isOutOfSpace } from '../storage/failures.ts';
 import type { Done } from '../storage/files/files.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
-import { LOG_RETAINED_BYTES, SNAPSHOT_EVERY_BYTES_MIN, SNAPSHOT_PIECE_BYTES } from './limits.ts';
+import {
+  LOG_RETAINED_BYTES,
+  SNAPSHOT_EVERY_BYTES_MIN,
+  SNAPSHOT_PIECE_BYTES,
+  SNAPSHOT_POSTPONED_BYTES_MAX,
+} from './limits.ts';
 import type { SnapshotParts } from './parts.ts';
 import { SnapshotFetcher } from './fetcher.ts';
 import { SnapshotServer } from './server.ts';
@@ -24,6 +29,8 @@ import { type SnapshotHistory, SnapshotTaker } from './taker.ts';
 export interface SnapshotSizes {
   /** The minimum growth of the log between two snapshots. */
   readonly everyBytes: number;
+  /** The growth up to which overwrites may postpone a snapshot. Without it, they never do. */
+  readonly postponedBytesMax?: number;
   /** How much of the log is retained for slightly lagging peers, although a snapshot covers it. */
   readonly logRetainedBytes: number;
   /** The size of the pieces that a peer requests. */
@@ -32,6 +39,7 @@ export interface SnapshotSizes {
 
 export const SNAPSHOT_SIZES: SnapshotSizes = {
   everyBytes: SNAPSHOT_EVERY_BYTES_MIN,
+  postponedBytesMax: SNAPSHOT_POSTPONED_BYTES_MAX,
   logRetainedBytes: LOG_RETAINED_BYTES,
   pieceBytes: SNAPSHOT_PIECE_BYTES,
 };
@@ -68,7 +76,7 @@ export class SnapshotKeeper {
     this.#options = options;
     const parts: SnapshotParts = { ...options, failed: this.#failed };
     const { sizes } = options;
-    this.#taker = new SnapshotTaker(parts, sizes.everyBytes, options.grownBytes, () => this.#compact());
+    this.#taker = new SnapshotTaker(parts, sizes, options.grownBytes, () => this.#compact());
     this.#server = new SnapshotServer(parts, sizes.pieceBytes);
     this.#fetcher = new SnapshotFetcher(parts, sizes.pieceBytes, {
       // This must happen before the replica can report these slots as chosen.
@@ -113,9 +121,9 @@ export class SnapshotKeeper {
     return memory.copiesBytes + Math.max(0, memory.dataBytes - applier.store.quota.usedBytes);
   }
 
-  /** Records that an entry of this size has been applied. */
-  noteApplied(bytes: number): void {
-    this.#taker.noteApplied(bytes);
+  /** Records that an entry of this size and work has been applied. */
+  noteApplied(bytes: number, work: number): void {
+    this.#taker.noteApplied(bytes, work);
   }
 
   /** See `SnapshotTaker.request`. */

@@ -7,6 +7,16 @@
 export const SNAPSHOT_EVERY_BYTES_MIN = 64 * 1024 * 1024;
 
 /**
+ * Clients that overwrite the same keys quickly would cause a snapshot every second or two. Such a snapshot is
+ * postponed until the log since the previous one reaches this size or this work (see `WorkMeter`). A start
+ * replays either in a few seconds.
+ */
+export const SNAPSHOT_POSTPONED_BYTES_MAX = 512 * 1024 * 1024;
+export const SNAPSHOT_POSTPONED_WORK_MAX = 2_000_000;
+/** One snapshot per minute costs little, and a longer log would only slow down the next start. */
+export const SNAPSHOT_POSTPONED_MS_MAX = 60_000;
+
+/**
  * This much of the log is retained although a snapshot covers it, so that a replica that was away for a few
  * seconds can catch up from the log.
  */

@@ -29,7 +29,7 @@ export interface SnapshotOutbox {
 
 export interface SnapshotParts extends CopyLimits {
   readonly self: ReplicaId;
-  readonly log: Pick<WriteAheadLog, 'full' | 'holdBack'>;
+  readonly log: Pick<WriteAheadLog, 'full' | 'holdBack' | 'spareBytes'>;
   readonly snapshots: Snapshots;
   readonly applier: AppliedState;
   readonly core: Pick<Paxos, 'role' | 'chosen' | 'configurations' | 'patientMs'>;

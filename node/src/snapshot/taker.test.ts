@@ -36,6 +36,7 @@ class Cluster {
   readonly log = {
     full: false,
     heldBackBytes: 0,
+    spareBytes: 0,
     holdBack: (bytes: number): void => void (this.log.heldBackBytes = bytes),
   };
   readonly memory = { dataBytes: 2 ** 30, copiesBytes: 2 ** 27 };
@@ -76,9 +77,14 @@ class Cluster {
       failed: (what: string, error: Error) => assert.fail(`${what}: ${error.message}`),
     };
     this.taken.set(self, []);
-    const taker = new SnapshotTaker(parts, EVERY_BYTES, 0, () => {
-      this.taken.get(self)?.push(this.#grownBytes);
-    });
+    const taker = new SnapshotTaker(
+      parts,
+      { everyBytes: EVERY_BYTES, postponedBytesMax: 4 * EVERY_BYTES },
+      0,
+      () => {
+        this.taken.get(self)?.push(this.#grownBytes);
+      },
+    );
     // A new store for each step would take most of the time of these tests.
     return { self, applier, taker, emptyStore: new Store() };
   }
@@ -287,4 +293,25 @@ test('the peak of the data stays until a snapshot no longer holds the deleted da
   await cluster.grow(2 * STEP_BYTES);
   await taken;
   assert.equal(taker.history.peakDataBytes, 0);
+});
+
+test('overwrites postpone a snapshot, within limits on size, work, time, new data and disk space', async () => {
+  const cluster = await Cluster.start();
+  const { applier, taker } = cluster.members[0] as Member;
+  let store = storeOf(0.75 * EVERY_BYTES);
+  const takes = async (intervals: number, nowMs = 0, work = 0): Promise<boolean> => {
+    const { taken } = taker.history;
+    applier.takeOver({ ...applier.state, applied: applier.applied + 1 }, store);
+    taker.noteApplied(intervals * EVERY_BYTES, work);
+    taker.takeIfDue(nowMs);
+    while (taker.history.runningMs !== undefined) await settle();
+    return taker.history.taken > taken;
+  };
+  assert.deepEqual([await takes(2), await takes(2)], [true, true]);
+  cluster.log.spareBytes = 100 * EVERY_BYTES;
+  assert.deepEqual([await takes(3), await takes(2)], [false, true]);
+  assert.deepEqual([await takes(2, 0, 1_900_000), await takes(0, 0, 200_000)], [false, true]);
+  assert.deepEqual([await takes(2, 59_000), await takes(0, 61_000)], [false, true]);
+  store = storeOf(2 * EVERY_BYTES);
+  assert.equal(await takes(2, 61_000), true);
 });

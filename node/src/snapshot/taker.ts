@@ -1,7 +1,8 @@
 /**
  * Takes snapshots of this replica's state in the background. A snapshot is due when the log has grown by the
  * size of the newest one. Writing snapshots then costs about as much as writing the log, or twice as much
- * while the data grows, and a start replays no more than it loads.
+ * while the data grows, and a start replays no more than it loads. A small store that is overwritten quickly
+ * is the exception: see `#postponedBytes`.
  *
  * The log grows equally on all replicas, so they could all take snapshots, and slow down, at the same time.
  * Several events synchronize them: the first snapshot, a requested one, one fetched from a peer, and a large
@@ -24,6 +25,8 @@ import {
   SNAPSHOT_LATE_WRITE_BYTES_MAX,
   SNAPSHOT_LATE_WRITE_MS_MAX,
   SNAPSHOT_MARGIN_BYTES,
+  SNAPSHOT_POSTPONED_MS_MAX,
+  SNAPSHOT_POSTPONED_WORK_MAX,
   SNAPSHOT_SPACE_RETRY_MS,
   SNAPSHOT_WRITE_BYTES,
 } from './limits.ts';
@@ -72,6 +75,13 @@ const FREE_COPIES_SHARE = 1 / 4;
 /** The write buffer of a late snapshot takes at most an eighth of the allowance for copies. */
 const LATE_WRITE_SHARE = 8;
 
+/** A snapshot is postponed until the log has grown by at most this many times its size. */
+const POSTPONED_SIZE_FACTOR = 8;
+/** Loading new keys is faster than replaying them, so the data may grow by only this share of the log. */
+const POSTPONED_GROWTH_SHARE = 1 / 2;
+/** The disk must have room for this many times the longest interval. */
+const POSTPONED_SPACE_FACTOR = 4;
+
 /** The snapshots that this process has taken. */
 export interface SnapshotHistory {
   readonly taken: number;
@@ -90,6 +100,9 @@ export interface SnapshotHistory {
 export class SnapshotTaker {
   readonly #parts: SnapshotParts;
   readonly #everyBytes: number;
+  readonly #postponedBytesMax: number;
+  /** The newest snapshot that this process has begun, and the work of the entries that were applied since. */
+  #newest: { readonly startedAtMs: number; readonly dataBytes: number; work: number } | undefined;
   readonly #onTaken: (slot: Slot) => void;
   /** The size of the entries applied since the newest snapshot. */
   #grownBytes: number;
@@ -117,9 +130,18 @@ export class SnapshotTaker {
   #triedDataBytes = Infinity;
 
   /** `grownBytes` is the size of the log after the newest snapshot, at startup. */
-  constructor(parts: SnapshotParts, everyBytes: number, grownBytes: number, onTaken: (slot: Slot) => void) {
+  constructor(
+    parts: SnapshotParts,
+    {
+      everyBytes,
+      postponedBytesMax = 0,
+    }: { readonly everyBytes: number; readonly postponedBytesMax?: number },
+    grownBytes: number,
+    onTaken: (slot: Slot) => void,
+  ) {
     this.#parts = parts;
     this.#everyBytes = everyBytes;
+    this.#postponedBytesMax = postponedBytesMax;
     this.#grownBytes = grownBytes;
     this.#peakDataBytes = grownBytes === 0 ? parts.applier.store.quota.usedBytes : Infinity;
     this.#isSynchronized = parts.snapshots.newest === undefined;
@@ -154,8 +176,9 @@ export class SnapshotTaker {
     return usedShare > FREE_COPIES_SHARE + (1 - FREE_COPIES_SHARE) * progress;
   }
 
-  /** Records that an entry of this size has been applied. */
-  noteApplied(bytes: number): void {
+  /** Records that an entry of this size and work has been applied. */
+  noteApplied(bytes: number, work = 0): void {
+    if (this.#newest !== undefined) this.#newest.work += work;
     this.#grownBytes += bytes;
     const { usedBytes } = this.#parts.applier.store.quota;
     this.#peakDataBytes = Math.max(this.#peakDataBytes, usedBytes);
@@ -165,6 +188,7 @@ export class SnapshotTaker {
 
   /** Restarts the interval, because a snapshot from a peer has replaced the state. */
   noteInstalled(): void {
+    this.#newest = undefined;
     this.#grownBytes = 0;
     this.#peakDataBytes = this.#parts.applier.store.quota.usedBytes;
     this.#isSynchronized = true;
@@ -192,7 +216,7 @@ export class SnapshotTaker {
     if (this.#requests.length > 0) this.#answerRequests();
     // A replica of an older release could not catch up from a truncated log.
     const isSupported = this.#parts.core.configurations.version >= SINCE.snapshots;
-    const dueBytes = this.#dueBytes();
+    const dueBytes = this.#dueBytes(nowMs);
     // Pieces count once their upload has finished. A snapshot would only copy them, and keep them in memory.
     const uploadedBytes = this.#parts.applier.store.state.uploads.receivedBytes();
     const isDue = isSupported && this.#grownBytes - uploadedBytes > dueBytes;
@@ -220,20 +244,36 @@ export class SnapshotTaker {
   }
 
   /** Returns how much the log must grow before a snapshot is due. */
-  #dueBytes(): number {
+  #dueBytes(nowMs: number): number {
     const { applier, core, self, snapshots } = this.#parts;
     // Cap the interval at the newest snapshot's size. Otherwise, if every write added data, the log would
     // never outgrow the data and no snapshot would become due.
-    const bytes = Math.max(
-      this.#everyBytes,
-      Math.min(applier.store.quota.usedBytes, snapshots.newest?.bytes ?? 0),
-    );
+    const snapshotBytes = Math.min(applier.store.quota.usedBytes, snapshots.newest?.bytes ?? 0);
+    const bytes = Math.max(this.#everyBytes, snapshotBytes, this.#postponedBytes(snapshotBytes, nowMs));
     if (!this.#isSynchronized) return bytes;
     const members = core.configurations.latest?.members ?? [];
     let rank = 0;
     for (const { id } of members) if (id < self) rank += 1;
     // The rank of a removed replica can equal the number of members. It is then treated as the last member.
     return bytes * (1 - Math.min(rank, members.length - 1) / members.length);
+  }
+
+  /**
+   * Returns the longer interval for a store whose keys are mostly overwritten, or 0. The limits on work and
+   * time are converted to bytes at the rates so far, so that the replicas stay staggered.
+   */
+  #postponedBytes(snapshotBytes: number, nowMs: number): number {
+    const { applier, log } = this.#parts;
+    const newest = this.#newest;
+    const grownBytes = this.#grownBytes;
+    if (newest === undefined || log.spareBytes < POSTPONED_SPACE_FACTOR * this.#postponedBytesMax) return 0;
+    if (applier.store.quota.usedBytes - newest.dataBytes > POSTPONED_GROWTH_SHARE * grownBytes) return 0;
+    return Math.min(
+      this.#postponedBytesMax,
+      POSTPONED_SIZE_FACTOR * snapshotBytes,
+      (grownBytes * SNAPSHOT_POSTPONED_WORK_MAX) / Math.max(1, newest.work),
+      (grownBytes * SNAPSHOT_POSTPONED_MS_MAX) / Math.max(1, nowMs - newest.startedAtMs),
+    );
   }
 
   close(): void {
@@ -272,6 +312,7 @@ export class SnapshotTaker {
       piece,
     };
     this.#current = current;
+    this.#newest = { startedAtMs: nowMs, dataBytes: current.dataBytes, work: 0 };
     this.#triedDataBytes = current.dataBytes;
     this.#unwritten = undefined;
     snapshots.create(slot, (error, part) => {
@@ -356,6 +397,7 @@ export class SnapshotTaker {
 
   #discard(current: SnapshotInProgress, part: SnapshotPart | undefined): void {
     current.view.close();
+    this.#newest = undefined;
     const discarded = (error: Error | undefined): void => {
       if (error !== undefined) this.#parts.failed('writing a snapshot', error);
       this.#current = undefined;

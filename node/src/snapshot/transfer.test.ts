@@ -83,7 +83,7 @@ class World {
     };
     return {
       self,
-      log: { full: false, holdBack: () => undefined },
+      log: { full: false, spareBytes: 0, holdBack: () => undefined },
       snapshots,
       applier: new Applier(self, () => undefined),
       core: this.core,

@@ -56,6 +56,8 @@ export class ApplyLoop {
   /** The number of bytes by which the backlog exceeds its limit. */
   #excessBytes = 0;
   #appliedBytes = 0;
+  /** The work of the slot that is being applied, which may take several turns. */
+  #slotWork = 0;
   /** The speed of the last turn. */
   #msPerByte = 0;
 
@@ -150,10 +152,13 @@ export class ApplyLoop {
     const { applier, clock, pendingWrites } = this.#options;
     const slot = applier.applied + 1;
     const entry = this.#entryAt(slot);
+    const workBefore = applier.store.work.total;
     const batch = applier.applyStep(entry, this.#isTurnOver);
+    this.#slotWork += applier.store.work.total - workBefore;
     if (batch === undefined) return 0;
     this.#appliedBytes += valueBytes(entry.value);
-    this.#snapshots.noteApplied(entry.record?.length ?? 0);
+    this.#snapshots.noteApplied(entry.record?.length ?? 0, this.#slotWork);
+    this.#slotWork = 0;
     this.#proposer.noteApplied(slot, batch, clock.nowMs());
     if (applier.checkSlot === slot) this.#options.beginCheck?.();
     if (batch.opened) pendingWrites.resubmit();
