@@ -9,11 +9,11 @@ export function isExpiredAt(record: KeyRecord, cutoffMs: number): boolean {
 }
 
 /**
- * Like `isExpiredAt` for a current record, but avoids reading a hash while nothing is due in its database.
+ * Like `isExpiredAt` for a current record, but avoids reading a hash in which no field is due.
  */
 export function isAbsent(records: Records, record: KeyRecord, cutoffMs: number): boolean {
   if (isPast(record.expiresAtMs, cutoffMs)) return true;
-  return record.type === 'hash' && isPast(records.firstDueMs ?? 0, cutoffMs) && isExpiredAt(record, cutoffMs);
+  return record.type === 'hash' && isPast(records.dueMsOf(record), cutoffMs) && isExpiredAt(record, cutoffMs);
 }
 
 /** Returns 0 unless the record is a hash in which every field has an expiry time. */

@@ -132,6 +132,11 @@ export class Records {
     return this.#dueFirst().firstDueMs;
   }
 
+  /** The earliest expiry time of a record or its fields, or 0 if there is none. */
+  dueMsOf({ id, expiresAtMs }: KeyRecord): number {
+    return this.#expiryOf(expiresAtMs).dueMsOf(id);
+  }
+
   #dueFirst(): ExpiryHeap {
     return this.#fieldExpiry.isDueBefore(this.#expiry) ? this.#fieldExpiry : this.#expiry;
   }
@@ -207,8 +212,7 @@ export class Records {
 
   /** See `KeyIndex.prefetch`. */
   prefetch(keys: readonly string[]): void {
-    const ids = this.#index.prefetch(keys);
-    if (this.#expiry.size >= PREFETCH_KEYS_MIN) this.#expiry.prefetch(ids);
+    this.#index.prefetch(keys);
   }
 
   /** Does some of the deferred maintenance of the indexes and the heap. Returns whether more remains. */

@@ -49,7 +49,8 @@ export class ArgumentReader {
 
   /** Returns the next argument without consuming it. */
   peek(): string | undefined {
-    return this.#args[this.#position];
+    // Reading beyond the end would deoptimize the caller.
+    return this.remaining > 0 ? this.#args[this.#position] : undefined;
   }
 
   next(missing: ErrorReply = SYNTAX_ERROR): string {

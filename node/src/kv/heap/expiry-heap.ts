@@ -3,7 +3,6 @@
  * key). The key breaks ties, so that all replicas expire keys in the same order. Each record stores its
  * position, so it is moved or removed as soon as its expiry time changes, and no stale entries accumulate.
  */
-import { keepRead } from './cache-lines.ts';
 import { NumberList } from './number-list.ts';
 import type { RecordHeap } from './record-heap.ts';
 
@@ -50,6 +49,12 @@ export class ExpiryHeap {
     return this.#entries.get(position * 2) | 0;
   }
 
+  /** Returns 0 for a record that is in no heap. */
+  dueMsOf(id: number): number {
+    const position = this.#heap.duePositionOf(id);
+    return position < 0 ? 0 : this.#deadlineAt(position);
+  }
+
   #deadlineAt(position: number): number {
     return this.#entries.get(position * 2 + 1);
   }
@@ -79,19 +84,6 @@ export class ExpiryHeap {
     const before = this.#deadlineAt(position);
     if (deadline > before) this.#sink(id, deadline, position);
     else if (deadline < before) this.#put(id, deadline, this.#rise(id, deadline, position));
-  }
-
-  /** Loads the entries of these records and their children into the CPU cache. Negative ids are skipped. */
-  prefetch(ids: Int32Array): void {
-    const last = this.size - 1;
-    let read = 0;
-    for (let index = 0; index < ids.length; index += 1) {
-      const id = ids[index] as number;
-      const position = id < 0 ? -1 : this.#heap.duePositionOf(id);
-      if (position < 0 || position > last) continue;
-      read ^= this.at(position) ^ this.at(Math.min(last, position * CHILDREN + CHILDREN / 2));
-    }
-    keepRead(read);
   }
 
   /** Does nothing if the record is not in the heap. */

@@ -94,9 +94,8 @@ export class KeyIndex {
   /**
    * Loads the records of these keys into the CPU cache. A lookup among millions of keys causes three
    * dependent cache misses. Here each stage runs for all keys in a tight loop, so that the misses overlap.
-   * Returns the probable ids, with a negative number for each absent key, until the next call.
    */
-  prefetch(keys: readonly string[]): Int32Array {
+  prefetch(keys: readonly string[]): void {
     const hashes = this.#expectedHashes;
     const ids = this.#guesses;
     const entries = this.#entries;
@@ -123,7 +122,6 @@ export class KeyIndex {
     this.#heap.prefetch(ids, count);
     this.#expectedKeys = expected;
     this.#expected = 0;
-    return ids.subarray(0, count);
   }
 
   /** Returns the id of the key's record, or −1 if there is none. */

@@ -596,7 +596,7 @@ export class RecordHeap {
         this.#taken >= LARGE_FROM_UNITS
           ? LARGE_SLAB_UNITS
           : Math.min(SLAB_UNITS_MAX, Math.max(SLAB_UNITS_MIN, Math.floor(this.#taken / SLAB_SHARE)));
-      const isOwn = units > Math.min(OWN_SLAB_UNITS, usual / OWN_SLAB_SHARE);
+      const isOwn = units > OWN_SLAB_UNITS || units * OWN_SLAB_SHARE > usual;
       const enough = Math.max(
         SLAB_UNITS_MIN,
         Math.floor(this.#taken / SMALL_SLAB_SHARE),

@@ -16,5 +16,8 @@ export const CEILING_MARGINS: Readonly<Record<Ceiling, number>> = {
 
 /** Returns infinity unless a safe quota is enforced. */
 export function ceilingBytes(state: ClusterState, ceiling: Ceiling): number {
-  return enforcedSafeBytes(state) * (1 + state.rules.ceilingMargins[ceiling]);
+  // A computed property name would deoptimize the callers whenever another ceiling is first used.
+  const { general, pendingEntries, workers } = state.rules.ceilingMargins;
+  const margin = ceiling === 'general' ? general : ceiling === 'workers' ? workers : pendingEntries;
+  return enforcedSafeBytes(state) * (1 + margin);
 }
