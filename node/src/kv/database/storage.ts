@@ -132,7 +132,7 @@ export class DatabaseStorage {
   freeUnusedPages(pagesMax: number, forgottenThrough: number): boolean {
     const records = this.#records;
     const { stringVersions } = records;
-    if (stringVersions.awaitsListener)
+    if (stringVersions.hasRetired || stringVersions.hasWritten)
       for (const { page, height } of stringVersions.takeForgotten(forgottenThrough))
         records.abandon(page, height);
     return records.removeAbandoned(pagesMax, this.openViews.at(-1)?.revision);

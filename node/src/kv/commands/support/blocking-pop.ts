@@ -55,7 +55,7 @@ export function popPlan(
   takeElements: PopPlan['take'],
   nothing: Reply = NULL_ARRAY,
 ): PopPlan | ErrorReply {
-  const timeoutMs = parseTimeout(timeoutText);
+  const timeoutMs = timeoutOf(timeoutText);
   if (timeoutMs instanceof ErrorReply) return timeoutMs;
   return {
     type: source.type,
@@ -69,11 +69,22 @@ export function popPlan(
   };
 }
 
+/** A text up to this length is never a slice that would keep a longer string in memory. */
+const REMEMBERED_BYTES_MAX = 12;
+let remembered: { readonly text: string; readonly timeoutMs: number | ErrorReply } | undefined;
+
+/** Parsing takes arithmetic on big integers, and workers send the same timeout with every request. */
+function timeoutOf(text = ''): number | ErrorReply {
+  if (text.length > REMEMBERED_BYTES_MAX) return parseTimeout(text);
+  if (remembered?.text !== text) remembered = { text, timeoutMs: parseTimeout(text) };
+  return remembered.timeoutMs;
+}
+
 /** Converts seconds, which may have decimals, to milliseconds. 0 means no timeout. */
-function parseTimeout(text: string | undefined): number | ErrorReply {
-  const seconds = parseExtended(text ?? '');
+function parseTimeout(text: string): number | ErrorReply {
+  const seconds = parseExtended(text);
   if (seconds === undefined) return NOT_A_TIMEOUT;
-  if (seconds === 'infinite') return text?.startsWith('-') === true ? TIMEOUT_NEGATIVE : TIMEOUT_OUT_OF_RANGE;
+  if (seconds === 'infinite') return text.startsWith('-') ? TIMEOUT_NEGATIVE : TIMEOUT_OUT_OF_RANGE;
   const timeoutMs = Math.ceil(Number(seconds.mantissa) * 2 ** seconds.exponent * 1000);
   if (timeoutMs < 0) return TIMEOUT_NEGATIVE;
   return timeoutMs > Number.MAX_SAFE_INTEGER ? TIMEOUT_OUT_OF_RANGE : timeoutMs;

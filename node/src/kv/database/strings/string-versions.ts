@@ -229,9 +229,12 @@ export class StringVersions {
     return roots;
   }
 
-  /** Whether anything is kept until the listener forgets it. */
-  get awaitsListener(): boolean {
-    return this.#retired.size > 0 || this.#written.size > 0;
+  get hasRetired(): boolean {
+    return this.#retired.size > 0;
+  }
+
+  get hasWritten(): boolean {
+    return this.#written.size > 0;
   }
 
   /** Makes all versions unreadable, because their records have been flushed. */
