@@ -16,6 +16,10 @@ const DECLARED: ReadonlyMap<string, Command> = new Map(
   COMMANDS.map((each) => [each.name.toLowerCase(), each]),
 );
 
+const NAMES_BY_CODE: ReadonlyMap<number, string> = new Map(
+  [...DECLARED].map(([name, { code }]) => [code, name]),
+);
+
 const OTHERS: ReadonlyMap<string, Entry> = new Map(otherEntries());
 
 /** By full name, such as `get` or `client|kill`. */
@@ -41,6 +45,11 @@ function* declaredEntries(): Generator<[string, Entry]> {
     for (const subcommand of command.subcommands)
       yield [`${name}|${subcommand.name.toLowerCase()}`, subcommand];
   }
+}
+
+/** Returns undefined for the code of an internal command. */
+export function clientCommandName(code: number): string | undefined {
+  return NAMES_BY_CODE.get(code);
 }
 
 /** Takes a full name. The categories are returned without their `@`. */

@@ -2,13 +2,13 @@
 import type { Command } from '../declaration/command.ts';
 import type { Rules } from '../keyspace/keyspace.ts';
 import { decodeTxn } from '../wrappers/conditional-txn.ts';
-import { namesDatabase } from '../wrappers/in-database.ts';
+import { decodeInDatabase, namesDatabase } from '../wrappers/in-database.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../wrappers/multi-exec.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';
-import { hasSubcommands } from './catalog.ts';
+import { clientCommandName, hasSubcommands } from './catalog.ts';
 import { denialError } from './denial.ts';
 import type { Request, Spend } from './selector.ts';
 import type { Users } from './users.ts';
@@ -39,7 +39,10 @@ export function refuseLogged(
   return rules.errorInsteadOf(denial) ?? denialError(inner.user, denial);
 }
 
-/** Returns the requests that a command makes. Commands that replicas send on their own behalf make none. */
+/**
+ * Returns the requests that a command makes, for one iteration. Commands that replicas send on their own
+ * behalf make none.
+ */
 export function requestsIn(
   commandOf: CommandOf,
   { code, args }: QueuedCommand,
@@ -47,21 +50,28 @@ export function requestsIn(
 ): Iterable<Request> {
   // A blocking command is checked each time it is tried.
   if (code === INTERNAL.beginWait) return [];
-  const own = ownRequests(commandOf, code, args).map((request) => ({ ...request, database }));
-  const wrapped = wrappedCommands(code, args);
-  if (wrapped.length === 0) return own;
-  // The commands of a long transaction must not all be in memory at once.
-  return {
-    *[Symbol.iterator]() {
-      yield* own;
-      let selected = namesDatabase(code) ? Number(args[0]) : database;
-      for (const inner of wrapped) {
-        yield* requestsIn(commandOf, inner, selected);
-        // A failed SELECT rolls back a user's transaction, so no later command runs in an unchecked database.
-        if (inner.code === INTERNAL.select) selected = Number(inner.args[0]);
-      }
-    },
-  };
+  if (namesDatabase(code)) {
+    const inner = decodeInDatabase(args);
+    return requestsIn(commandOf, inner, inner.database);
+  }
+  const name = clientCommandName(code);
+  return name === undefined ? internalRequests(commandOf, code, args, database) : [{ name, args, database }];
+}
+
+/** It is a generator, because the commands of a long transaction must not all be in memory at once. */
+function* internalRequests(
+  commandOf: CommandOf,
+  code: number,
+  args: readonly string[],
+  database: number,
+): Generator<Request> {
+  for (const request of ownRequests(commandOf, code, args)) yield { ...request, database };
+  let selected = database;
+  for (const inner of wrappedCommands(code, args)) {
+    yield* requestsIn(commandOf, inner, selected);
+    // A failed SELECT rolls back a user's transaction, so no later command runs in an unchecked database.
+    if (inner.code === INTERNAL.select) selected = Number(inner.args[0]);
+  }
 }
 
 function ownRequests(commandOf: CommandOf, code: number, args: readonly string[]): Request[] {

@@ -6,6 +6,7 @@ import { spendSteps } from '../../lua/budget.ts';
 import type { Command, Permissions } from '../declaration/command.ts';
 import { ErrorReply, type Reply, Status } from '../../redis/reply.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { clientCommandName } from './catalog.ts';
 import { type Denial, denialText } from './denial.ts';
 import { usersOf } from './users.ts';
 import type { Login } from '../wrappers/as-user-command.ts';
@@ -45,8 +46,8 @@ export class ScriptPermissions implements Permissions {
     return this.#denials.length === 0 ? reply : [DENIED, reply, this.#denials];
   }
 
-  #denialOf({ name }: Command, args: readonly string[], database: number): Denial | undefined {
-    const request = { name: name.toLowerCase(), args, database };
+  #denialOf({ code, name }: Command, args: readonly string[], database: number): Denial | undefined {
+    const request = { name: clientCommandName(code) ?? name.toLowerCase(), args, database };
     return usersOf(this.#state).denialOf(this.#login, [request], spendSteps);
   }
 }

@@ -1,10 +1,11 @@
 /** Checks requests against one set of permitted commands, databases, keys and channels. */
 import { Glob } from '../../redis/glob.ts';
+import { keysBySpecs } from '../declaration/command-keys.ts';
 import {
   categoriesOf,
   fullName,
   isCommandName,
-  keysOfCommand,
+  keySpecsOf,
   optionWithKeyPattern,
   channelsOfCommand,
   unknownSubcommandOf,
@@ -58,16 +59,16 @@ export class Selector {
   denialOf(request: Request, spend?: Spend): RankedDenial | undefined {
     const { name, args, prefix } = request;
     spend?.(SELECTOR_STEPS);
-    if (!this.#allowsCommand(name, args)) {
+    const full = fullName(name, args);
+    if (!this.#allowsCommand(name, full, args)) {
       const unknownSubcommand = unknownSubcommandOf(name, args);
-      return { reason: 'command', object: fullName(name, args), unknownSubcommand, passed: 0 };
+      return { reason: 'command', object: full, unknownSubcommand, passed: 0 };
     }
     const denied = this.#deniedDatabase(request);
     if (denied !== undefined) return { reason: 'database', object: databaseText(denied), passed: 1 };
     let passed = 2;
-    for (const { key, reads, writes } of keysOfCommand(name, args)) {
-      if (!this.#allowsKey(key, `${reads ? 'R' : ''}${writes ? 'W' : ''}`, spend))
-        return { reason: 'key', object: key, passed };
+    for (const { key, reads, writes } of keysBySpecs(keySpecsOf(full), args)) {
+      if (!this.#allowsKey(key, reads, writes, spend)) return { reason: 'key', object: key, passed };
       passed += 1;
     }
     for (const channel of channelsOfCommand(name, args)) {
@@ -97,17 +98,20 @@ export class Selector {
     return used.find((each) => !allowed.includes(each));
   }
 
-  #allowsKey(key: string, needed: string, spend: Spend | undefined): boolean {
-    return this.#keys.some(({ glob, access }) => access.includes(needed) && matches(glob, key, spend));
+  #allowsKey(key: string, reads: boolean, writes: boolean, spend: Spend | undefined): boolean {
+    for (const { glob, access } of this.#keys) {
+      if ((reads && access === 'W') || (writes && access === 'R')) continue;
+      if (matches(glob, key, spend)) return true;
+    }
+    return false;
   }
 
   #readsAllWith(prefix: string): boolean {
     return this.#keys.some(({ glob, access }) => access !== 'W' && glob.endsWithStar && glob.matches(prefix));
   }
 
-  #allowsCommand(name: string, args: readonly string[]): boolean {
+  #allowsCommand(name: string, full: string, args: readonly string[]): boolean {
     const { commands } = this.#record;
-    const full = fullName(name, args);
     let index = this.#decidingRules.get(full);
     if (index === undefined) {
       const matching = new Set(['@all', name, full, ...categoriesOf(full).map((category) => `@${category}`)]);

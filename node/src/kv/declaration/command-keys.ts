@@ -3,7 +3,7 @@ import type { ErrorReply } from '../../redis/reply.ts';
 import { KEY_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX } from '../limits.ts';
 import type { Command } from './command.ts';
-import type { KeyPlace, KeySpec } from './key-specs.ts';
+import type { KeyAccess, KeyPlace, KeySpec } from './key-specs.ts';
 import { asKeyword } from './keyword.ts';
 
 export interface KeyUse {
@@ -42,12 +42,25 @@ export function keysOfRequest({ keySpecs, subcommands }: Command, args: readonly
 export function keysBySpecs(specs: readonly KeySpec[], args: readonly string[]): KeyUse[] {
   const uses: KeyUse[] = [];
   for (const spec of specs) {
-    const flags = (spec.accessOf?.(args) ?? spec.access).split(' ');
-    const reads = flags.includes('access');
-    const writes = flags.some((flag) => WRITING_FLAGS.has(flag));
+    const { flags, reads, writes } = useOf(spec.accessOf?.(args) ?? spec.access);
     for (const key of keysAt(spec.place, args)) uses.push({ key, flags, reads, writes });
   }
   return uses;
+}
+
+const USES = new Map<KeyAccess, Omit<KeyUse, 'key'>>();
+
+function useOf(access: KeyAccess): Omit<KeyUse, 'key'> {
+  const known = USES.get(access);
+  if (known !== undefined) return known;
+  const flags = access.split(' ');
+  const use = {
+    flags,
+    reads: flags.includes('access'),
+    writes: flags.some((flag) => WRITING_FLAGS.has(flag)),
+  };
+  USES.set(access, use);
+  return use;
 }
 
 export function countKeys(specs: readonly KeySpec[], args: readonly string[]): number {
