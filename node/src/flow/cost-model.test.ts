@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeAsUser } from '../kv/wrappers/as-user-command.ts';
+import { inDatabase } from '../kv/wrappers/in-database.ts';
 import { INTERNAL, SCRIPT_CODES } from '../kv/wrappers/internal-codes.ts';
+import { encodeOnce } from '../kv/wrappers/session-command.ts';
 import { CostModel } from './cost-model.ts';
 import { KNOWN_SCRIPTS_MAX, WINDOW_COST } from './limits.ts';
 
@@ -37,4 +39,14 @@ test('the script of a restricted user costs the same as any other', () => {
   costs.learn(EVAL, ['slow', '0'], 90_000);
   const wrapped = encodeAsUser({ user: 'app', proof: '' }, EVAL, ['slow', '0']);
   assert.equal(costs.expectedWork(INTERNAL.asUser, wrapped), 90_000);
+});
+
+test('wrappers for a user, a session and a database do not change the work of a command', () => {
+  const costs = new CostModel();
+  const { code, args } = inDatabase(3, 'write', SET, ['k', 'v']);
+  const once = encodeOnce({ session: 's', sequence: 1 }, 'f', code, args);
+  const wrapped = encodeAsUser({ user: 'app', proof: '' }, INTERNAL.once, once);
+  costs.learn(INTERNAL.asUser, wrapped, 40);
+  assert.equal(costs.expectedWork(SET, ['k', 'v']), 40);
+  assert.equal(costs.expectedWork(code, args), 40);
 });

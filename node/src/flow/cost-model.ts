@@ -4,7 +4,8 @@
  * did in proportion to their size. Predictions affect only when a request is admitted, never its result.
  */
 import { runsScript } from '../kv/wrappers/internal-codes.ts';
-import { clientArgumentsStart } from './client-arguments.ts';
+import { leadingNumber } from '../kv/wrappers/wrapped-arguments.ts';
+import { clientArgumentsStart } from '../kv/wrappers/wrapped-commands.ts';
 import { COST_BYTES, KNOWN_SCRIPTS_MAX, WINDOW_COST } from './limits.ts';
 
 /**
@@ -39,7 +40,7 @@ export class CostModel {
   /** The work that a request is expected to do, without the cost of its bytes. */
   expectedWork(sentCode: number, args: readonly string[]): number {
     const start = clientArgumentsStart(sentCode, args);
-    const code = start === 0 ? sentCode : Number(args[start - 1]);
+    const code = start === 0 ? sentCode : leadingNumber(args[start - 1]);
     const size = sizeOf(args) - start / 2;
     if (runsScript(code)) return this.#expectedOfScript(code, args[start], size);
     return size * (this.#commands[code]?.value ?? 1);
@@ -59,7 +60,7 @@ export class CostModel {
   /** Records the work that a request has done. */
   learn(sentCode: number, args: readonly string[], work: number): void {
     const start = clientArgumentsStart(sentCode, args);
-    const code = start === 0 ? sentCode : Number(args[start - 1]);
+    const code = start === 0 ? sentCode : leadingNumber(args[start - 1]);
     const sample = work / (sizeOf(args) - start / 2);
     if (runsScript(code)) {
       const name = scriptName(args[start]);

@@ -113,7 +113,7 @@ export class ReplyMemory {
     };
   }
 
-  /** True while replies use so little memory that it is scarce for no holder, and no short reply has to wait. */
+  /** True while memory is scarce for no holder, and no short reply has to wait. */
   get isAmple(): boolean {
     return this.pool.bytes <= this.#limitBytes / 8;
   }

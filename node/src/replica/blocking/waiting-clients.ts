@@ -14,6 +14,7 @@
 import type { Applier } from '../apply/applier.ts';
 import { knownCommand } from '../../kv/execution/registry.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { withLeading } from '../../kv/wrappers/wrapped-arguments.ts';
 import { clientCommand } from '../../kv/wrappers/wrapped-commands.ts';
 import { ErrorReply, NULL_ARRAY } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
@@ -217,7 +218,7 @@ export class WaitingClients implements WaitListener {
   #begin(client: WaitingClient): void {
     if (!this.#isBlocked(client) || client.isRegistered || client.isBeginning) return;
     const { number, ticket, code, args } = client;
-    const all = [this.#process, number, String(ticket), String(code), ...args];
+    const all = withLeading([this.#process, number, `${ticket}`, `${code}`], args);
     client.isBeginning = true;
     const sink = this.#sinkFor(
       client,

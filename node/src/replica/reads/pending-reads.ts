@@ -149,8 +149,11 @@ export class PendingReads {
   #release(applied: Slot): void {
     const waiting: ReadRound[] = [];
     for (const batch of this.#awaitingApply) {
-      if (batch.index > applied) waiting.push(batch);
-      else if (this.#runnable.length === 0) this.#runnable = batch.reads;
+      if (batch.index > applied) {
+        waiting.push(batch);
+        continue;
+      }
+      if (this.#runnable.length === 0) this.#runnable = batch.reads;
       else for (const read of batch.reads) this.#runnable.push(read);
     }
     this.#awaitingApply = waiting;

@@ -2,7 +2,8 @@
 import type { Store } from '../../kv/store.ts';
 import { namesDatabase } from '../../kv/wrappers/in-database.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
-import { clientArgumentsStart } from '../../flow/client-arguments.ts';
+import { leadingNumber } from '../../kv/wrappers/wrapped-arguments.ts';
+import { clientArgumentsStart } from '../../kv/wrappers/wrapped-commands.ts';
 
 /** The records of this many reads are still in the cache when the last of them runs. */
 export const PREFETCHED_READS = 32;
@@ -27,5 +28,5 @@ export function prefetchKeys(store: Store, reads: readonly QueuedCommand[], firs
 }
 
 function databaseOf({ code, args }: QueuedCommand): number {
-  return namesDatabase(code) ? Number(args[0]) : 0;
+  return namesDatabase(code) ? leadingNumber(args[0]) : 0;
 }

@@ -36,13 +36,15 @@ export class DoneCommands {
 
   /** Must be called after the last `add`. */
   report(): void {
-    for (; this.#count > 0; this.#count -= 1)
-      this.#observer({
-        kind: 'commandDone',
-        name: this.#name,
-        outcome: this.#outcome,
-        durationMs: this.#nowMs - this.#arrivedMs,
-      });
+    if (this.#count === 0) return;
+    this.#observer({
+      kind: 'commandDone',
+      name: this.#name,
+      outcome: this.#outcome,
+      durationMs: this.#nowMs - this.#arrivedMs,
+      count: this.#count,
+    });
+    this.#count = 0;
   }
 }
 

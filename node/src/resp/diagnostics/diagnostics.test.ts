@@ -125,3 +125,13 @@ test('the rate of traffic is the mean since an earlier look, at least a second a
   });
   assert.deepEqual(rates, [2, 2, 8]);
 });
+
+test('every command of a pipeline is counted and can enter the slow log, also after a reset', async (context) => {
+  const { ask } = await connected(context);
+  await ask('config set slowlog-log-slower-than 0', 'config resetstat', 'config resetstat');
+  await ask('get first', 'get second', 'get third');
+  assert.match(await ask('slowlog get'), /third.*second.*first/s);
+  const info = await ask('info commandstats');
+  assert.match(info, /cmdstat_get:calls=3,/);
+  assert.match(info, /cmdstat_config\|resetstat:calls=1,/);
+});
