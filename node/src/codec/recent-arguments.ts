@@ -4,6 +4,7 @@
  * string faster when it has seen it before. The cache has a fixed size of less than 100 KiB.
  */
 
+/** Covers the hash of a script and typical keys. Longer arguments seldom repeat. */
 export const RECENT_ARGUMENT_BYTES_MAX = 64;
 
 const SLOT_BITS = 9;

@@ -83,8 +83,7 @@ export class DatabaseView {
       return undefined;
     }
     const { heap } = this.#records;
-    const copies = this.#copiesOf(id);
-    const copy = heap.modifyRevisionOf(id) > this.revision ? copies.get(id) : undefined;
+    const copy = heap.modifyRevisionOf(id) > this.revision ? this.#copiesOf(id).get(id) : undefined;
     const image = imageOf(heap.read(copy ?? id));
     assert(
       image.modifyRevision <= this.revision,
@@ -92,7 +91,7 @@ export class DatabaseView {
     );
     this.#lastKey = image.key;
     if (copy !== undefined) {
-      copies.delete(id);
+      this.#copiesOf(id).delete(id);
       heap.remove(copy);
     }
     return image;

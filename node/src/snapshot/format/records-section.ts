@@ -21,7 +21,7 @@ import { STORED_TYPES } from '../../kv/heap/value-type.ts';
 import type { SequenceRoot } from '../../kv/collections/pages/sequence.ts';
 import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import type { RecordSource } from '../../kv/database/database-view.ts';
-import { readUint32, readUint48, writeUint32, writeUint48 } from '../../codec/bytes.ts';
+import { readUint32, readUint48 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
 import { beginSectionChunk, COUNT_BYTES, countOf, ITEMS_OFFSET, type SectionWriter } from './section.ts';
@@ -60,8 +60,9 @@ export class RecordsWriter implements SectionWriter {
     }
     if (images.length === 0) return undefined;
     const chunk = beginSectionChunk(buffer, KIND_RECORDS, images.length, bytes);
+    const view = new DataView(chunk.buffer, chunk.byteOffset, chunk.length);
     let offset = ITEMS_OFFSET;
-    for (const image of images) offset = writeRecord(chunk, offset, image);
+    for (const image of images) offset = writeRecord(chunk, view, offset, image);
     return chunk;
   }
 
@@ -73,19 +74,25 @@ export class RecordsWriter implements SectionWriter {
   }
 }
 
-function writeRecord(target: Buffer, offset: number, image: RecordImage): number {
+/** `view` shows the same bytes as `target`, and writes numbers faster. */
+function writeRecord(target: Buffer, view: DataView, offset: number, image: RecordImage): number {
   const { key, value } = image;
-  writeUint32(target, offset, STORED_TYPES.indexOf(image.type) * TYPE_FACTOR + key.length);
-  writeUint32(target, offset + 4, value.length);
-  writeUint48(target, offset + 8, image.createRevision);
-  writeUint48(target, offset + 14, image.modifyRevision);
-  writeUint48(target, offset + 20, image.version);
-  writeUint48(target, offset + 26, image.createSequence);
-  target.writeDoubleLE(image.expiresAtMs, offset + 32);
+  view.setUint32(offset, STORED_TYPES.indexOf(image.type) * TYPE_FACTOR + key.length, true);
+  view.setUint32(offset + 4, value.length, true);
+  setUint48(view, offset + 8, image.createRevision);
+  setUint48(view, offset + 14, image.modifyRevision);
+  setUint48(view, offset + 20, image.version);
+  setUint48(view, offset + 26, image.createSequence);
+  view.setFloat64(offset + 32, image.expiresAtMs, true);
   const keyOffset = offset + RECORD_FIXED_BYTES;
-  target.latin1Write(key, keyOffset);
-  target.latin1Write(value, keyOffset + key.length);
+  target.latin1Write(key, keyOffset, key.length);
+  target.latin1Write(value, keyOffset + key.length, value.length);
   return keyOffset + key.length + value.length;
+}
+
+function setUint48(view: DataView, offset: number, value: number): void {
+  view.setUint32(offset, value, true);
+  view.setUint16(offset + 4, value / 2 ** 32, true);
 }
 
 export function readRecords(fields: Buffer, header: SnapshotHeader, restorer: StoreRestorer): void {
