@@ -20,7 +20,6 @@ export async function measureJobRates(
   rounds: number,
   progress: (text: string) => void,
 ): Promise<Measurements> {
-  await QUEUE_PROGRAMS[queue].prepare(progress);
   const [cold, warm] = queueLoads(queue);
   const all = new Map([cold, warm].map(({ name }) => [name, new Map<SystemName, Measurement[]>()]));
   // The second and the third run only warm the servers up.

@@ -46,6 +46,7 @@ try {
   if (statfsSync(directory).type === TMPFS_MAGIC) {
     progress(`${dataFolder} is on tmpfs, where a sync costs nothing, so the results will be unrealistic.`);
   }
+  for (const queue of options.queues) await QUEUE_PROGRAMS[queue].prepare(progress);
   await report(await measureAll());
 } finally {
   await stopAll();

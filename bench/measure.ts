@@ -69,10 +69,12 @@ export async function measure(
       }
     }
   };
-  // Loads with other value sizes come last, because reads would otherwise return their values.
+  // Loads with other value sizes come later, because reads would otherwise return their values. Those in
+  // another database come last, because they add keys.
   for (const some of [
-    runs.filter(({ load }) => !load.valueBytes),
-    runs.filter(({ load }) => load.valueBytes),
+    runs.filter(({ load }) => !load.valueBytes && !load.database),
+    runs.filter(({ load }) => load.valueBytes && !load.database),
+    runs.filter(({ load }) => load.database),
   ]) {
     await forEach(some, async (run) => {
       run.rate = await warmUp(run.system, run.load, keys);

@@ -72,7 +72,8 @@ function bullmqComparison(run: RecordedRun): string {
   if (cold === undefined || warm === undefined) return '';
   return wordWrap(
     `Scripts cost more, because every replica executes them. BullMQ reaches ${cold}% of its rate on three ` +
-      `Valkeys when the servers have just started, and ${warm}% once they have warmed up.`,
+      `Valkeys when the servers have just started, and ${warm}% once they have warmed up. Unlike ` +
+      'PaxosKV, Valkey acknowledges these jobs before it has replicated them.',
     PAGE_COLUMNS,
   );
 }
