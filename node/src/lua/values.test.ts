@@ -36,3 +36,17 @@ test('a traversal gives the elements, then the fields as they were added, and ma
     return seen, next(t)`;
   assert.deepEqual(evaluate(source), ['12za9', undefined]);
 });
+
+test('one access finds its field wherever a table has it', () => {
+  const results = evaluate(`
+    local function x(t) return t.x end
+    local moved = {a = 1, b = 2, c = 3, x = 4}
+    local before = x(moved)
+    moved.a, moved.b, moved.c = nil
+    for i = 1, 20 do moved['k' .. i] = i end
+    local removed = setmetatable({x = 5}, {__index = {x = 6}})
+    local own = x(removed)
+    removed.x = nil
+    return before, x(moved), own, x(removed), x({y = 'x'}), x({y = 7, x = 8}), x({})`);
+  assert.deepEqual(results, [4, 4, 5, 6, undefined, 8, undefined]);
+});

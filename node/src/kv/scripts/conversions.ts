@@ -59,9 +59,10 @@ function luaOfResp2(reply: DependsOnProtocol): LuaValue {
   if (reply instanceof SetReply) return listOf(reply.elements, 2);
   const { entries } = reply;
   if (reply instanceof KeyedReply) return listOf(entries, 2);
-  const flat: Reply[] = [];
-  for (const entry of entries) flat.push(entry[0], entry[1]);
-  return listOf(flat, 2);
+  const values = arrayOfLength(2 * entries.length);
+  for (let index = 0; index < values.length; index += 1)
+    values[index] = luaOfReply((entries[index >> 1] as readonly Reply[])[index & 1] as Reply, 2);
+  return new LuaTable(values);
 }
 
 function luaOfResp3(reply: DependsOnProtocol): LuaValue {
@@ -78,12 +79,18 @@ function luaOfResp3(reply: DependsOnProtocol): LuaValue {
 }
 
 function listOf(elements: readonly Reply[], protocol: ScriptProtocol): LuaTable {
-  // `map` changes the kind of its result once it is optimized, which deoptimizes all code that reads tables.
-  // oxlint-disable-next-line unicorn/no-new-array -- `Array.from` is slow, and `push` reserves spare places
-  const values = new Array<LuaValue>(elements.length);
+  const values = arrayOfLength(elements.length);
   for (let index = 0; index < values.length; index += 1)
     values[index] = luaOfReply(elements[index] as Reply, protocol);
   return new LuaTable(values);
+}
+
+/**
+ * `map` changes the kind of its result once it is optimized, which deoptimizes all code that reads tables.
+ */
+function arrayOfLength(length: number): LuaValue[] {
+  // oxlint-disable-next-line unicorn/no-new-array -- `Array.from` is slow, and `push` reserves spare places
+  return new Array<LuaValue>(length);
 }
 
 /** Runs no metamethods. */

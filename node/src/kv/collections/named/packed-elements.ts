@@ -107,18 +107,19 @@ export class PackedElements {
   set(name: string, payload: string, keepsDeadline: boolean): number | undefined {
     const at = this.#find(name);
     if (at >= 0 && (!this.#hasDeadlines || keepsDeadline || this.#read(at).deadlineMs === 0))
-      return this.#rules.hasPayload ? this.#replacePayload(at + 1 + name.length, payload).length : 0;
+      return this.#rules.hasPayload ? this.#replacePayload(at + 1 + name.length, payload) : 0;
     this.isChanged = true;
     const before = at < 0 ? undefined : this.#removeAt(at).payloadBytes;
     this.#add({ name, payload, payloadBytes: payload.length, deadlineMs: 0 });
     return before;
   }
 
-  #replacePayload(at: number, payload: string): string {
-    const before = partAt(this.#text, at);
-    if (before === payload) return before;
+  /** Returns the length of the previous payload. */
+  #replacePayload(at: number, payload: string): number {
+    if (isEntryAt(this.#text, at, payload)) return payload.length;
+    const before = this.#text.charCodeAt(at);
     this.isChanged = true;
-    this.#splice(at, at + 1 + before.length, String.fromCharCode(payload.length) + payload);
+    this.#splice(at, at + 1 + before, String.fromCharCode(payload.length) + payload);
     return before;
   }
 
@@ -169,17 +170,20 @@ export class PackedElements {
       return -1;
     }
     const text = this.#text;
-    const furtherParts = Number(this.#rules.hasPayload) + Number(this.#hasDeadlines);
+    const { hasPayload } = this.#rules;
+    const hasDeadlines = this.#hasDeadlines;
     let seen = 0;
     let count = 0;
     let at = 0;
     for (; at < text.length; count += 1) {
       const length = text.charCodeAt(at);
-      const bit = count < FILTERED_NAMES_MAX ? nameBit(text, at + 1, length) : ALL_BITS;
-      if (length === name.length && (bit & wanted) !== 0 && isEntryAt(text, at, name)) break;
+      const bit =
+        count < FILTERED_NAMES_MAX || length === name.length ? nameBit(text, at + 1, length) : ALL_BITS;
+      if (bit === wanted && isEntryAt(text, at, name)) break;
       seen |= bit;
       at += 1 + length;
-      for (let part = 0; part < furtherParts; part += 1) at += 1 + text.charCodeAt(at);
+      if (hasPayload) at += 1 + text.charCodeAt(at);
+      if (hasDeadlines) at += 1 + text.charCodeAt(at);
     }
     this.#meter.skipped(count, name.length);
     if (at < text.length) return at;

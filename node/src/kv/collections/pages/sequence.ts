@@ -578,16 +578,17 @@ export class Sequence {
   }
 
   #replaceChildren(page: number, firstIndex: number, count: number, children: readonly Child[]): void {
-    const text = children.map((child) => this.#childText(child)).join('');
+    let text = '';
+    for (const child of children) text += this.#childText(child);
     this.#pages.splice(page, firstIndex * CHILD_BYTES, count * CHILD_BYTES, text);
   }
 
   /** Merges a child that has shrunk with a neighbour, if together they fill at most half a page. */
   #join(children: Child[], changed: number, height: number): void {
     for (const index of [changed, changed - 1]) {
-      const left = children[index];
-      const right = children[index + 1];
-      if (left === undefined || right === undefined) continue;
+      if (index < 0 || index + 1 >= children.length) continue;
+      const left = children[index] as Child;
+      const right = children[index + 1] as Child;
       const bytes = this.#bytesOf(left.page);
       const bytesOfBoth = bytes + this.#bytesOf(right.page);
       const isSmall =

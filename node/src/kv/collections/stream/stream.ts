@@ -222,7 +222,8 @@ export class Stream {
 
   #contents(bytes: number): Contents {
     const own = this.lastId + this.highestDeletedId + eightBytes(this.added);
-    if (this.#packed !== undefined) return packedValue(own + this.#packed.map(withLength).join(''));
+    if (this.#packed !== undefined)
+      return packedValue(this.#packed.reduce((text, entry) => text + withLength(entry), own));
     const { root } = this.#entries();
     const rows = this.#groupRows;
     if (rows === undefined) return { bytes, roots: [root], own };

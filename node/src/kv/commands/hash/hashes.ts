@@ -174,7 +174,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, [key]) => readAll(keyspace, key, (entries) => new MapReply(entries.map(pairOf))),
+    run: (keyspace, [key]) => readAll(keyspace, key, (entries) => new MapReply(pairsOf(entries))),
   }),
   command({
     syntax: 'HINCRBY key field increment',
@@ -192,7 +192,7 @@ export const HASH_COMMANDS: readonly Command[] = [
       if (current === undefined) return NOT_AN_INTEGER_FIELD;
       const sum = addIntegers(current, increment);
       if (sum === undefined) return OUT_OF_RANGE_SUM;
-      hash.set(field, String(sum), 'keeps deadline');
+      hash.set(field, `${sum}`, 'keeps deadline');
       hash.save();
       return sum;
     },
@@ -317,7 +317,7 @@ function randomFields(keyspace: Keyspace, args: Arguments<1>, { random }: Contex
       at: (position) => hash.at(position),
       bytesOf: ({ name, payloadBytes }) =>
         name.length + (choice.isInPairs ? payloadBytes : omittedValueBytes(payloadBytes)),
-      reply: (entries) => (choice.isInPairs ? new PairsReply(entries.map(pairOf)) : fieldsOf(entries)),
+      reply: (entries) => (choice.isInPairs ? new PairsReply(pairsOf(entries)) : fieldsOf(entries)),
     },
     choice.count,
     random,
@@ -328,6 +328,11 @@ function fieldsOf(entries: readonly NamedEntry[]): string[] {
   return entries.map(({ name }) => name);
 }
 
-function pairOf({ name, payload }: NamedEntry): [field: string, value: string] {
-  return [name, payload];
+/**
+ * `map` changes the kind of its result once it is optimized, which deoptimizes the code that reads replies.
+ */
+function pairsOf(entries: readonly NamedEntry[]): [field: string, value: string][] {
+  const pairs: [string, string][] = [];
+  for (const { name, payload } of entries) pairs.push([name, payload]);
+  return pairs;
 }

@@ -141,7 +141,7 @@ function* matches(keyspace: Keyspace, list: ListElements, search: Search): Steps
     }
     if (isSameEntry(each, element)) {
       if (toSkip > 0) toSkip -= 1;
-      else found.push(first + direction * compared);
+      else found.push(direction === 1 ? compared : first - compared);
     }
     compared += 1;
   }
@@ -198,7 +198,7 @@ function* removeMatches(keyspace: Keyspace, list: ListElements, element: string,
     if (positions.length > REMOVED_PER_STEP && runs % REMOVED_PER_STEP === 0) yield;
     const last = positions[index] as number;
     let first = last;
-    for (index += 1; positions[index] === first - 1; index += 1) first -= 1;
+    for (index += 1; index < positions.length && positions[index] === first - 1; index += 1) first -= 1;
     list.remove(first, last + 1);
   }
   keyspace.chargeWork(positions.length / 2);

@@ -34,7 +34,7 @@ export const SORTED_SET_ADD_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RW access update')],
     event: 'zincr',
     run: (keyspace, [key, increment, member]) =>
-      incrementScore(keyspace, key, { score: doubleArgument(increment), member }, NO_OPTIONS),
+      incrementScore(keyspace, key, { member, score: doubleArgument(increment) }, NO_OPTIONS),
   }),
 ];
 
@@ -57,16 +57,17 @@ function add(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   if (reader.remaining === 0 || reader.remaining % 2 !== 0) return SYNTAX_ERROR;
   const { NX = false, XX = false, GT = false, LT = false, INCR = false } = options;
   if (NX && XX) return XX_AND_NX;
-  if (Number(GT) + Number(LT) + Number(NX) > 1) return GT_LT_AND_NX;
+  if ((GT && LT) || (NX && (GT || LT))) return GT_LT_AND_NX;
   if (INCR)
     return reader.remaining > 2 ? ONE_INCREMENT : incrementScore(keyspace, key, readEntry(reader), options);
-  const entries: ScoredMember[] = [];
+  const entries = [readEntry(reader)];
   while (reader.remaining > 0) entries.push(readEntry(reader));
   return addAll(keyspace, key, entries, options);
 }
 
 function readEntry(reader: ArgumentReader): ScoredMember {
-  return { score: reader.double(), member: reader.next() };
+  const score = reader.double();
+  return { member: reader.next(), score };
 }
 
 /** Returns the number of new members. With `CH`, members whose score has changed count too. */
