@@ -21,3 +21,12 @@ test('the cache has the latest contents of a record or none', () => {
     }),
   );
 });
+
+test('many databases share a bounded cache, and each finds only its own contents', () => {
+  for (const length of [10, 5000]) {
+    const caches = Array.from({ length: 1000 }, () => new RecentContents());
+    for (const [index, cache] of caches.entries()) cache.set(1, `${index}`.padEnd(length));
+    for (const [index, cache] of caches.entries()) assert.equal(Number(cache.get(1) ?? index), index);
+    assert.ok(caches.filter((cache) => cache.get(1) !== undefined).length < 100);
+  }
+});

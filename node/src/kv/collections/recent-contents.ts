@@ -5,35 +5,53 @@
 import type { Contents } from './collection-value.ts';
 
 /** A power of two. */
-const SLOTS = 32;
-/** Longer values share one additional slot, so that a database keeps less than 64 KiB here. */
+const SLOTS = 64;
+/** Longer values share one additional slot. The limits of packed collections keep them below 20 KiB. */
 const SHORT_BYTES_MAX = 1100;
 const LONG_SLOT = SLOTS;
-const NONE = -1;
+const NOBODY = 0;
 
+interface Slot {
+  /** A number, because a reference would keep the records of a flushed database in memory. */
+  owner: number;
+  id: number;
+  contents: Contents;
+}
+
+/** All databases of the process share the slots, which hold about 100 KiB at most. */
+const slots = Array.from({ length: SLOTS + 1 }, (): Slot => ({ owner: NOBODY, id: 0, contents: '' }));
+let lastOwner = NOBODY;
+
+/** The part of the cache that belongs to one heap of records. */
 export class RecentContents {
-  readonly #ids = Array.from({ length: SLOTS + 1 }, (): number => NONE);
-  readonly #contents = Array.from({ length: SLOTS + 1 }, (): Contents => '');
+  readonly #owner = (lastOwner += 1);
 
   get(id: number): Contents | undefined {
-    const slot = this.#slotOf(id);
-    return this.#ids[slot] === id ? this.#contents[slot] : undefined;
+    return this.#find(id)?.contents;
   }
 
   set(id: number, contents: Contents): void {
     this.delete(id);
     const isLong = typeof contents === 'string' && contents.length > SHORT_BYTES_MAX;
-    const slot = isLong ? LONG_SLOT : id & (SLOTS - 1);
-    this.#ids[slot] = id;
-    this.#contents[slot] = contents;
+    const slot = isLong ? (slots[LONG_SLOT] as Slot) : this.#shortSlot(id);
+    slot.owner = this.#owner;
+    slot.id = id;
+    slot.contents = contents;
   }
 
   delete(id: number): void {
-    const slot = this.#slotOf(id);
-    if (this.#ids[slot] === id) this.#ids[slot] = NONE;
+    const slot = this.#find(id);
+    if (slot !== undefined) slot.owner = NOBODY;
   }
 
-  #slotOf(id: number): number {
-    return this.#ids[LONG_SLOT] === id ? LONG_SLOT : id & (SLOTS - 1);
+  #find(id: number): Slot | undefined {
+    const short = this.#shortSlot(id);
+    if (short.id === id && short.owner === this.#owner) return short;
+    const long = slots[LONG_SLOT] as Slot;
+    return long.id === id && long.owner === this.#owner ? long : undefined;
+  }
+
+  #shortSlot(id: number): Slot {
+    return slots[(id + this.#owner) & (SLOTS - 1)] as Slot;
   }
 }

@@ -5,7 +5,7 @@ import { Caller } from '../../testing/caller.ts';
 
 const SMALL_HASHES = 50;
 
-/** Removes elements of four bytes, of a few more, and of more than the journal keeps as an edit. */
+/** The journal keeps four removed bytes as a number, and any others as text. */
 const CHANGE = `
   for i = 1, ARGV[1] do
     local text = ARGV[2]:rep(i % 7 == 0 and 600 or i % 7)

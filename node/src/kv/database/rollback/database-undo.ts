@@ -16,15 +16,7 @@ interface KeptRecord {
   readonly overwritten: ValueCopy | Contents;
 }
 
-/**
- * The first changes keep decoded values and parts of pages in the JavaScript heap, which needs no large
- * copies. Later ones copy whole values and pages outside of it, each at most once.
- */
-const DECODED_RECORDS_MAX = 32;
-const EDITS_MAX = 64;
-const EDIT_BYTES_MAX = 512;
-
-/** A change within a page. */
+/** One of the first changes within pages. Later ones copy whole pages, each at most once. */
 interface PageEdit {
   readonly page: number;
   readonly revision: number;
@@ -62,7 +54,6 @@ export class DatabaseUndo {
   #pages: Map<number, KeptPage | undefined> | undefined;
   /** All edits of a page were made before it entered `#pages`. */
   #lastEdit: PageEdit | undefined;
-  #editCount = 0;
   #hasRemoved = false;
 
   constructor(storage: RestoredStorage, copies: ValueCopies) {
@@ -128,7 +119,7 @@ export class DatabaseUndo {
     else if (change === 'removal') {
       this.records.retain(id);
       this.#hasRemoved = true;
-    } else if (isCollection && this.#keys.length < DECODED_RECORDS_MAX)
+    } else if (isCollection && this.#copies.reserveInHeap(head.valueBytes))
       overwritten = this.records.contentsOf(id);
     else overwritten = this.#copies.add(this.records.heap, id);
     this.#keys.push({ head, change, overwritten });
@@ -149,7 +140,7 @@ export class DatabaseUndo {
     if (this.#pages?.has(page) === true) return;
     const { heap } = this.records;
     const revision = heap.modifyRevisionOf(page);
-    if (this.#editCount === EDITS_MAX || removedBytes > EDIT_BYTES_MAX) {
+    if (!this.#copies.reserveInHeap(removedBytes)) {
       (this.#pages ??= new Map()).set(page, { revision, value: this.#copies.add(heap, page) });
       return;
     }
@@ -157,7 +148,6 @@ export class DatabaseUndo {
     if (removedBytes === WORD_BYTES) removed = heap.locateWords(page).getInt32(heap.start + position);
     else if (removedBytes > 0) removed = heap.partOf(page, position, position + removedBytes);
     this.#lastEdit = { page, revision, position, removed, insertedBytes, earlier: this.#lastEdit };
-    this.#editCount += 1;
   }
 
   /** `presentId` identifies the record that holds the key now that all later changes are undone. */

@@ -7,6 +7,10 @@ import type { RecordHeap } from '../../heap/record-heap.ts';
 /** Enough for most transactions. A longer value gets a buffer of its own. */
 const BUFFER_BYTES = 256 * 1024;
 
+/** A journal may keep this much in the JavaScript heap instead, which is faster. */
+const HEAP_BYTES_MAX = 16 * 1024;
+const HEAP_ITEM_BYTES = 128;
+
 export interface ValueCopy {
   readonly buffer: Buffer;
   readonly start: number;
@@ -22,6 +26,17 @@ let first: Buffer | undefined;
 export class ValueCopies {
   #buffer = (first ??= Buffer.allocUnsafeSlow(BUFFER_BYTES));
   #used = 0;
+  #heapBytes = 0;
+
+  /**
+   * Returns whether the caller may keep this many more bytes in the JavaScript heap, and counts them if so.
+   */
+  reserveInHeap(bytes: number): boolean {
+    const heapBytes = this.#heapBytes + HEAP_ITEM_BYTES + bytes;
+    if (heapBytes > HEAP_BYTES_MAX) return false;
+    this.#heapBytes = heapBytes;
+    return true;
+  }
 
   /** Copies the value of a record or page. */
   add(heap: RecordHeap, id: number): ValueCopy {
