@@ -121,3 +121,14 @@ test('a slow member gets only the last entry again, and the others when it repor
   const gap = { kind: 'accepted', ballot: leader.core.promised, mark, gap: true, clockMs: 0 } as const;
   assert.deepEqual(slotsFor(C, leader.hear(C, gap)), [[mark + 1, mark + 2, mark + 3]]);
 });
+
+test('the leader keeps only a few long entries that every member has', () => {
+  const leader = busyLeader();
+  for (let count = 0; count < 10; count += 1) {
+    leader.propose('v'.repeat(2 ** 20));
+    leader.persist();
+    for (const member of [B, C]) vote(leader, member);
+    leader.core.applied(leader.core.chosen);
+  }
+  assert.equal(leader.core.window.bytes, 4 * 2 ** 20);
+});

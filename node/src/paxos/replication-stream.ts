@@ -22,6 +22,12 @@ import type { Timing } from './timing.ts';
  */
 const UNANSWERED_SLOTS_MAX = 64;
 
+/**
+ * With long entries, the margin of `doneThrough` has about this size. It covers the writes that flow control
+ * keeps in flight, and lets their buffers be freed without a full garbage collection.
+ */
+const MARGIN_BYTES = 4 * 1024 * 1024;
+
 /** Retransmitted entries are packed into large frames, so that they arrive together or not at all. */
 const ACCEPT_BYTES_MAX = 1024 * 1024;
 
@@ -69,7 +75,9 @@ export class ReplicationStream {
   get doneThrough(): Slot {
     let lowest = this.#acceptor.chosen;
     for (const { reported } of this.#progress.values()) lowest = Math.min(lowest, reported);
-    return lowest - UNANSWERED_SLOTS_MAX;
+    const { first, last, bytes } = this.#acceptor.window;
+    if (bytes <= MARGIN_BYTES) return lowest - UNANSWERED_SLOTS_MAX;
+    return lowest - Math.min(UNANSWERED_SLOTS_MAX, Math.ceil(((last - first + 1) * MARGIN_BYTES) / bytes));
   }
 
   get progress(): ReadonlyMap<ReplicaId, Progress> {
