@@ -214,6 +214,16 @@ test('commands are counted by name and outcome, and names have a bound', async (
   assert.equal((await scrape(metrics)).get('paxoskv_unknown_outcomes_total'), 1);
 });
 
+test('one event can stand for several commands', async () => {
+  const metrics = newMetrics();
+  metrics.observe({ kind: 'commandDone', name: 'SET', outcome: 'unknown', durationMs: 500, count: 4 });
+  const samples = await scrape(metrics);
+  assert.equal(samples.get('paxoskv_commands_total{command="SET",outcome="unknown"}'), 4);
+  assert.equal(samples.get('paxoskv_unknown_outcomes_total'), 4);
+  assert.equal(samples.get('paxoskv_command_duration_seconds_count{command="SET"}'), 4);
+  assert.equal(samples.get('paxoskv_command_duration_seconds_sum{command="SET"}'), 2);
+});
+
 test('what a former leader knew of its peers does not stay behind', async (t) => {
   t.after(() => (replica.statusChanges = {}));
   const metrics = newMetrics();

@@ -63,3 +63,13 @@ test('the choice follows a change of the load, and does so quickly after a pause
   leader.nowMs += 1_000;
   assert.ok(leader.run(300, { gatheredMs: 3 }) > 0.75);
 });
+
+test('gathering outlasts a pause, but not a series of isolated bursts', () => {
+  const leader = new Leader();
+  leader.run(1_000, { gatheredMs: 3 });
+  const waits = Array.from({ length: 40 }, () => {
+    leader.nowMs += 1_000;
+    return leader.run(1, { gatheredMs: 3, writesAgain: false });
+  });
+  assert.deepEqual([waits.indexOf(1), waits.includes(1, 20)], [0, false]);
+});

@@ -25,13 +25,13 @@ const GAIN_MIN = 1.05;
 /** At these scores, the way that is not preferred gets one trial after 64 and 16 periods. */
 const SCORE_MIN = -6;
 const SCORE_MAX = 4;
-/** After a pause of this length, earlier measurements say nothing about the load. */
+/** After a pause of this length, the load may be a different one. */
 const PAUSE_MS_MIN = 250;
 
 export class Gathering {
   readonly #after: EventLoop['after'];
   readonly #wake: () => void;
-  #trials = new Trials(0);
+  readonly #trials = new Trials();
   #roundAtMs = Number.NEGATIVE_INFINITY;
   /** The number of pending writes that ends the wait, or 0 if the leader is not waiting. */
   #expected = 0;
@@ -46,7 +46,7 @@ export class Gathering {
   /** Called when all batches are chosen, but their writes are still among the pending ones. */
   noteRound(pendingWrites: number, nowMs: number): void {
     if (pendingWrites < WRITES_MIN || this.#expected > 0) return;
-    if (nowMs - this.#roundAtMs > PAUSE_MS_MIN) this.#trials = new Trials(nowMs);
+    if (nowMs - this.#roundAtMs > PAUSE_MS_MIN) this.#trials.resume(nowMs);
     else this.#trials.noteRound(nowMs);
     this.#roundAtMs = nowMs;
     if (!this.#trials.gathers) return;
@@ -90,13 +90,17 @@ class Trials {
   /** The comparisons that gathering has won, less those that it has lost. It is preferred above 0. */
   #score = 0;
 
-  constructor(nowMs: number) {
-    this.#startMs = nowMs;
-  }
-
   get gathers(): boolean {
     const isPreferred = this.#score > 0;
     return this.#periodsBeforeTrial > 0 ? isPreferred : !isPreferred;
+  }
+
+  /** Discards the period that a pause has interrupted, and gives gathering a new chance. */
+  resume(nowMs: number): void {
+    if (this.timeouts >= TIMEOUTS_MAX) this.noteRound(nowMs);
+    this.#score = Math.max(0, this.#score);
+    this.#periodsBeforeTrial = this.#score > 0 ? Math.max(1, this.#periodsBeforeTrial) : 1;
+    this.#beginPeriod(nowMs);
   }
 
   noteRound(nowMs: number): void {
@@ -109,10 +113,14 @@ class Trials {
     else if (this.gathers) this.#noteResult(rate > GAIN_MIN * this.#previousRate);
     else this.#noteResult(this.#previousRate > GAIN_MIN * rate);
     this.#previousRate = rate;
+    this.timeouts = 0;
+    this.#beginPeriod(nowMs);
+  }
+
+  #beginPeriod(nowMs: number): void {
     this.#startMs = nowMs;
     this.#rounds = 0;
     this.commands = 0;
-    this.timeouts = 0;
   }
 
   #noteResult(hasWon: boolean): void {
