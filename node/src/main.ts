@@ -48,7 +48,7 @@ import type { AssembledReplica } from './replica/assemble.ts';
 import { LiveBudget } from './memory/live-budget.ts';
 import { MemoryGuard } from './memory/guard.ts';
 import { ProcessMemory } from './memory/process-memory.ts';
-import { type Started, startReplica } from './replica/start.ts';
+import { type Started, type StartOptions, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './flow/background-throttle.ts';
 import { ClientPause } from './resp/client/client-pause.ts';
 import { ClusterClients } from './resp/client/cluster-clients.ts';
@@ -322,28 +322,11 @@ function start(): void {
   }
   if (copyCheck.refusal !== undefined)
     return observe({ kind: 'retired', why: 'superseded', reason: copyCheck.refusal });
-  const copying = copyOnWriteFileSystem(options.directory);
-  if (copying !== undefined) notice('no-space', copyOnWriteWarning(options.directory, copying));
   const applyTrail = openTrail();
   startReplica(
     {
       files: new DiskFiles(options.directory, reportNoDescriptor),
-      logOptions: {
-        segmentBytes: SEGMENT_BYTES,
-        overwritesTakeSpace: copying !== undefined,
-        allowsSparse: hasSafeHoles(options.directory),
-        generateReplicaId: () => randomInt(1, 2 ** 48 - 1),
-        fatal: (error) =>
-          end(
-            EXIT_TRY_AGAIN,
-            'disk-failed',
-            `the disk failed, so this replica is stopping: ${error.message}`,
-          ),
-        onWrite: () => writes.begin(),
-        onSynced: (bytes, records) => {
-          observe({ kind: 'logSynced', durationMs: writes.end(), bytes, records });
-        },
-      },
+      logOptions: logOptions(),
       copied: copyCheck.copied,
       incarnation,
       addresses: options.addresses,
@@ -381,6 +364,23 @@ function start(): void {
       run(started, copyCheck);
     },
   );
+}
+
+function logOptions(): StartOptions['logOptions'] {
+  const copying = copyOnWriteFileSystem(options.directory);
+  if (copying !== undefined) notice('no-space', copyOnWriteWarning(options.directory, copying));
+  return {
+    segmentBytes: SEGMENT_BYTES,
+    overwritesTakeSpace: copying !== undefined,
+    allowsSparse: hasSafeHoles(options.directory),
+    generateReplicaId: () => randomInt(1, 2 ** 48 - 1),
+    fatal: (error) =>
+      end(EXIT_TRY_AGAIN, 'disk-failed', `the disk failed, so this replica is stopping: ${error.message}`),
+    onWrite: () => writes.begin(),
+    onSynced: (bytes, records) => {
+      observe({ kind: 'logSynced', durationMs: writes.end(), bytes, records });
+    },
+  };
 }
 
 function makeBootstrap({ replica: running, recovered }: Started): Bootstrap {
