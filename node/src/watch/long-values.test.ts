@@ -123,3 +123,17 @@ test('a watch that is too slow for long SETs ends while the history still has th
   watched.settle();
   assert.equal(recorder.ends[0]?.end.code, 'slow');
 });
+
+test('a watch that catches up gets a large revision that a live watch gets', () => {
+  const watched = new WatchedStore({ revisionBytesMax: MIB / 2 });
+  const [live, late] = [new Recorder(), new Recorder()];
+  watched.watch(live);
+  watched.transaction(['SET', 'k', 'v'.repeat(300_000)], ['EXPIRE', 'k', '10']);
+  watched.watch(late, { from: 1 });
+  watched.settle();
+  for (const recorder of [live, late])
+    assert.deepEqual(
+      valuesOf(recorder).map(({ length }) => length),
+      [300_000, 300_000],
+    );
+});

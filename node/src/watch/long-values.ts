@@ -16,6 +16,8 @@ export interface LongChange {
 class UnreadEvent extends ChangeEvent {
   /** The number of bytes that `read` copies. */
   readonly unreadBytes: number;
+  /** The part of them that the history has already counted towards the size of the revision. */
+  readonly reservedBytes: number;
   readonly #long: LongChange;
   /** Lets watches share one copy, which the queue of a slow watch must not keep in memory. */
   #copy: WeakRef<ChangeEvent> | undefined;
@@ -27,6 +29,7 @@ class UnreadEvent extends ChangeEvent {
       typeof long.previous === 'string' && omittedLength(long.previous) === 0 ? long.previous : undefined;
     super(kind, key, value, previous, revision, createRevision, version, expiresAtMs, valueType);
     this.#long = long;
+    this.reservedBytes = typeof long.value === 'string' ? 0 : (long.value.reservedBytes ?? 0);
     this.unreadBytes = unreadLength(long.value) + unreadLength(long.previous ?? '');
   }
 
@@ -83,7 +86,10 @@ export function unreadBytesOf(events: readonly ChangeEvent[]): number {
  * larger than `bytesMax` together, or one of them can no longer be read.
  */
 export function readLongValues(events: ChangeEvent[], bytesMax: number): boolean {
-  if (unreadBytesOf(events) > bytesMax) return false;
+  let bytes = 0;
+  for (const event of events)
+    if (event instanceof UnreadEvent) bytes += event.unreadBytes - event.reservedBytes;
+  if (bytes > bytesMax) return false;
   for (let index = 0; index < events.length; index += 1) {
     const event = events[index];
     if (!(event instanceof UnreadEvent)) continue;
