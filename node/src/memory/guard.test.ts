@@ -15,18 +15,24 @@ class Process {
   collectionMs = 10;
   nowMs = 0;
   readonly levels: string[] = [];
-  readonly guard = new MemoryGuard(memoryBudget({ memoryBytes: 256 * MIB }), {
-    memory: {
-      collections: 0,
-      externalBytes: () => 0,
-      setBallast: () => assert.fail('a small replica has no allowance for garbage'),
-      residentBytes: () => (this.live + this.garbage) * MIB,
-      collect: () => {
-        this.garbage = 0;
-        this.collections += 1;
-        this.nowMs += this.collectionMs;
-      },
+  incrementalMs = Infinity;
+  #incrementalEndMs = Infinity;
+  readonly memory = {
+    collections: 0,
+    externalBytes: () => 0,
+    setBallast: () => assert.fail('a small replica has no allowance for garbage'),
+    residentBytes: () => (this.live + this.garbage) * MIB,
+    beginCollection: () => {
+      this.#incrementalEndMs = this.nowMs + this.incrementalMs;
     },
+    collect: () => {
+      this.garbage = 0;
+      this.collections += 1;
+      this.nowMs += this.collectionMs;
+    },
+  };
+  readonly guard = new MemoryGuard(memoryBudget({ memoryBytes: 256 * MIB }), {
+    memory: this.memory,
     nowMs: () => this.nowMs,
     onChange: (level) => this.levels.push(level),
   });
@@ -34,6 +40,10 @@ class Process {
   run(ms: number, eachTick = (): void => undefined): void {
     for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.nowMs += 10) {
       eachTick();
+      if (this.nowMs >= this.#incrementalEndMs) {
+        [this.garbage, this.#incrementalEndMs] = [0, Infinity];
+        this.memory.collections += 1;
+      }
       this.guard.review();
     }
   }
@@ -53,6 +63,18 @@ test('garbage never fills the memory, and causes no pressure', () => {
   });
   process.run(10, () => (process.garbage = 150));
   assert.deepEqual(process.levels, []);
+});
+
+test('no collection is forced while incremental ones keep up with garbage and growth', () => {
+  const process = new Process();
+  process.incrementalMs = 50;
+  process.run(10_000, () => {
+    process.garbage += 1;
+    process.live += 0.06;
+    assert.ok(process.garbage < 35);
+  });
+  assert.deepEqual([process.collections, process.levels], [0, []]);
+  assert.ok(process.memory.collections < 100);
 });
 
 test('as live memory grows, writers are slowed down before growth is refused', () => {
@@ -77,6 +99,15 @@ test('collections that free nothing take a small share of the time', () => {
   [process.live, process.collectionMs] = [240, 300];
   process.run(60_000);
   assert.ok(process.collections * 300 < 60_000 / 8);
+});
+
+test('V8 runs a collection each time that it is prompted', async () => {
+  const memory = new ProcessMemory();
+  for (let round = 0; round < 2; round += 1) {
+    const before = memory.collections;
+    memory.beginCollection();
+    await eventually('a collection ends', () => memory.collections > before);
+  }
 });
 
 test('a collection returns the memory of small objects to the system', async () => {

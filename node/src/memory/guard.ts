@@ -19,6 +19,8 @@ const CRITICAL_COMMANDS = 0.5;
 /** Garbage may take this share of the memory that was free after the last collection. */
 const GARBAGE_SHARE = 1 / 6;
 const GARBAGE_BYTES_MIN = 4 * MIB;
+/** While an incremental collection runs, garbage may grow to this multiple of its usual limit. */
+const INCREMENTAL_GROWTH = 2;
 /** Under pressure, memory that deletions have freed is collected after this time at the latest. */
 const PRESSURE_COLLECTION_MS = 500;
 /** Those collections take at most this share of the time, however large the heap is. */
@@ -34,7 +36,7 @@ const MEASUREMENT_INTERVAL_MS_MAX = 100;
 export type PressureLevel = 'normal' | 'high' | 'critical';
 
 export interface MemoryGuardOptions {
-  readonly memory: Pick<ProcessMemory, 'residentBytes' | 'collect'> & ExternalMemory;
+  readonly memory: Pick<ProcessMemory, 'residentBytes' | 'collect' | 'beginCollection'> & ExternalMemory;
   readonly nowMs: () => number;
   readonly onChange: (level: PressureLevel, residentBytes: number) => void;
 }
@@ -50,6 +52,8 @@ export class MemoryGuard implements MemoryPressure {
   #level: PressureLevel = 'normal';
   /** The lowest resident memory since the last collection. Anything above it may be garbage. */
   #lowestBytes = Infinity;
+  /** The count of collections at which the incremental one will have ended. Infinity if none was begun. */
+  #awaitedCollections = Infinity;
   #nextMeasurementMs = -Infinity;
   #nextPressureCollectionMs = -Infinity;
   /** The time from which critical memory cannot be blamed on garbage. Undefined while it is not critical. */
@@ -82,8 +86,10 @@ export class MemoryGuard implements MemoryPressure {
     if (nowMs() < this.#nextMeasurementMs) return;
     if (!this.isLoading) this.#garbage.review(nowMs());
     let bytes = memory.residentBytes();
+    if (memory.collections >= this.#awaitedCollections) this.#noteCollected(bytes);
     const becomesCritical = bytes > this.#criticalBytes && this.#criticalFromMs === undefined;
     if (becomesCritical || this.#isCollectionDue(bytes)) bytes = this.#collect();
+    else if (bytes - this.#lowestBytes > this.#garbageBytesMax()) this.#beginCollection();
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
     this.#nextMeasurementMs = nowMs() + this.#intervalMs(bytes);
     if (bytes <= this.#criticalBytes) this.#criticalFromMs = undefined;
@@ -103,8 +109,19 @@ export class MemoryGuard implements MemoryPressure {
 
   #isCollectionDue(bytes: number): boolean {
     if (bytes > this.#highBytes && this.#options.nowMs() >= this.#nextPressureCollectionMs) return true;
-    const freeBytes = this.#usableBytes - this.#lowestBytes;
-    return bytes - this.#lowestBytes > Math.max(GARBAGE_BYTES_MIN, freeBytes * GARBAGE_SHARE);
+    const canWait = !this.isLoading && bytes <= this.#highBytes;
+    return bytes - this.#lowestBytes > this.#garbageBytesMax() * (canWait ? INCREMENTAL_GROWTH : 1);
+  }
+
+  #garbageBytesMax(): number {
+    return Math.max(GARBAGE_BYTES_MIN, (this.#usableBytes - this.#lowestBytes) * GARBAGE_SHARE);
+  }
+
+  #beginCollection(): void {
+    if (this.#awaitedCollections !== Infinity) return;
+    const { memory } = this.#options;
+    this.#awaitedCollections = memory.collections + 1;
+    memory.beginCollection();
   }
 
   /** Returns the resident memory afterwards. */
@@ -114,7 +131,12 @@ export class MemoryGuard implements MemoryPressure {
     memory.collect();
     const pauseMs = Math.max(PRESSURE_COLLECTION_MS, (nowMs() - startMs) / PRESSURE_COLLECTION_SHARE);
     this.#nextPressureCollectionMs = nowMs() + pauseMs;
-    this.#lowestBytes = memory.residentBytes();
+    this.#noteCollected(memory.residentBytes());
     return this.#lowestBytes;
+  }
+
+  #noteCollected(bytes: number): void {
+    this.#lowestBytes = bytes;
+    this.#awaitedCollections = Infinity;
   }
 }

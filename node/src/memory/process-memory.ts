@@ -10,6 +10,8 @@ const STATUS_BYTES = 16 * 1024;
 const ANONYMOUS = /^RssAnon:\s*(\d+) kB$/m;
 /** A smaller pool of free pages is not worth a thorough collection, which takes several times as long. */
 const POOLED_BYTES_MIN = 12 * 1024 * 1024;
+/** V8 begins a collection when the memory outside of its heap has grown by 64 MiB. */
+const PROMPTING_BYTES = 65 * 1024 * 1024;
 const THOROUGH = { type: 'major', execution: 'sync', flavor: 'last-resort' } as const;
 
 type Collect = (options?: typeof THOROUGH) => void;
@@ -57,6 +59,14 @@ export class ProcessMemory implements ExternalMemory {
     const length = this.#status === undefined ? 0 : readSync(this.#status, this.#buffer, 0, STATUS_BYTES, 0);
     const kibibytes = ANONYMOUS.exec(this.#buffer.toString('latin1', 0, length))?.[1];
     return kibibytes === undefined ? process.memoryUsage.rss() : Number(kibibytes) * 1024;
+  }
+
+  /**
+   * Prompts V8 to run a full collection in small steps, with a buffer that never becomes resident. Unlike
+   * `collect`, this keeps the hidden classes of short-lived objects, on which most optimized code depends.
+   */
+  beginCollection(): void {
+    new ArrayBuffer(PROMPTING_BYTES, { maxByteLength: PROMPTING_BYTES }).transferToFixedLength(0);
   }
 
   /**
