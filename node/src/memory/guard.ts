@@ -86,7 +86,10 @@ export class MemoryGuard implements MemoryPressure {
     if (nowMs() < this.#nextMeasurementMs) return;
     if (!this.isLoading) this.#garbage.review(nowMs());
     let bytes = memory.residentBytes();
-    if (memory.collections >= this.#awaitedCollections) this.#noteCollected(bytes);
+    if (memory.collections >= this.#awaitedCollections) {
+      // What was allocated after the collection became due may still be garbage.
+      this.#noteCollected(Math.min(bytes, this.#lowestBytes + this.#garbageBytesMax()));
+    }
     const becomesCritical = bytes > this.#criticalBytes && this.#criticalFromMs === undefined;
     if (becomesCritical || this.#isCollectionDue(bytes)) bytes = this.#collect();
     else if (bytes - this.#lowestBytes > this.#garbageBytesMax()) this.#beginCollection();

@@ -28,11 +28,11 @@ export class ProcessMemory implements ExternalMemory {
   /** Only a full collection frees an object that is registered here. */
   readonly #sentinels = new FinalizationRegistry<undefined>(() => {
     this.#collections += 1;
-    this.#sentinels.register({}, undefined);
+    this.#sentinels.register({}, undefined, this);
   });
 
   constructor() {
-    this.#sentinels.register({}, undefined);
+    this.#sentinels.register({}, undefined, this);
   }
 
   get collections(): number {
@@ -66,6 +66,9 @@ export class ProcessMemory implements ExternalMemory {
    * `collect`, this keeps the hidden classes of short-lived objects, on which most optimized code depends.
    */
   beginCollection(): void {
+    // Collections are counted in a later task. An earlier one must not be mistaken for this one.
+    this.#sentinels.unregister(this);
+    this.#sentinels.register({}, undefined, this);
     new ArrayBuffer(PROMPTING_BYTES, { maxByteLength: PROMPTING_BYTES }).transferToFixedLength(0);
   }
 
