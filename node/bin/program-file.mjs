@@ -22,6 +22,7 @@ const BUILDS_KEPT = 5;
 
 /** @type {string | undefined} */
 let build;
+let hasBuildFailed = false;
 
 /**
  * Returns the source of a program if it is present, and otherwise its file in `dist`.
@@ -36,33 +37,30 @@ export function programFile(program) {
 }
 
 /**
- * Returns the bundled form of a program. A checkout that is read-only or lacks the bundler runs its sources.
+ * Returns the bundled form of a program. A checkout that cannot build it runs the sources instead.
  *
  * @param {string} program one of the entries of `scripts/build-servers.ts`
  */
 export function bundledFile(program) {
-  if (!canBuild()) return programFile(program);
-  build ??= currentBuild();
-  return path.join(build, `dist/${program}.js`);
-}
-
-function canBuild() {
-  if (![...INPUT_FILES, 'node_modules/rolldown'].every((file) => fs.existsSync(path.join(ROOT, file))))
-    return false;
+  const hasBundler = [BUILDER, 'node_modules/rolldown'].every((file) => fs.existsSync(path.join(ROOT, file)));
+  if (!hasBundler || hasBuildFailed) return programFile(program);
   try {
-    fs.mkdirSync(BUILDS, { recursive: true });
-    markUsed(BUILDS);
-    return true;
+    build ??= currentBuild();
+    return path.join(build, `dist/${program}.js`);
   } catch (error) {
-    if (['EACCES', 'EPERM', 'EROFS', 'ENOENT'].includes(error.code)) return false;
-    throw error;
+    // A replica must also start on a disk that is full or read-only.
+    hasBuildFailed = true;
+    console.error(`Running the sources, which is slower, because bundling them failed: ${error.message}`);
+    return programFile(program);
   }
 }
 
 /** A build is named after the state of its inputs, and never changes. */
 function currentBuild() {
   const folder = path.join(BUILDS, inputsHash());
-  if (!markUsed(folder)) {
+  markUsed(folder);
+  if (!fs.existsSync(folder)) {
+    fs.mkdirSync(BUILDS, { recursive: true });
     removeUnusedBuilds();
     buildInto(folder);
   }
@@ -102,6 +100,7 @@ function buildInto(folder) {
       stdio: 'pipe',
       encoding: 'utf8',
     });
+    if (inputsHash() !== path.basename(folder)) throw new Error('the sources changed during the build');
     fs.copyFileSync(path.join(ROOT, 'package.json'), path.join(draft, 'package.json'));
     fs.chmodSync(draft, 0o755);
     fs.renameSync(draft, folder);
@@ -122,23 +121,27 @@ function removeUnusedBuilds() {
     if (Date.now() - usedMs < UNUSED_MS_MAX) continue;
     // An interrupted removal must not leave part of a build under its name.
     const removed = `${folder}-${process.pid}`;
-    if (unlessMissing(() => fs.renameSync(folder, removed)))
-      fs.rmSync(removed, { recursive: true, force: true });
+    ifPossible(() => {
+      fs.renameSync(folder, removed);
+      fs.rmSync(removed, { recursive: true });
+    });
   }
 }
 
-/** Returns false if the folder does not exist. @param {string} folder */
+/** @param {string} folder */
 function markUsed(folder) {
-  return unlessMissing(() => fs.utimesSync(folder, new Date(), new Date()));
+  ifPossible(() => fs.utimesSync(folder, new Date(), new Date()));
 }
 
-/** @param {() => void} act */
-function unlessMissing(act) {
+/**
+ * Maintaining the cache must not stop a server. A build may be missing, or belong to another user.
+ *
+ * @param {() => void} act
+ */
+function ifPossible(act) {
   try {
     act();
-    return true;
   } catch (error) {
-    if (error.code === 'ENOENT') return false;
-    throw error;
+    if (error.errno === undefined) throw error;
   }
 }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { isAscii } from 'node:buffer';
 import { execFile, spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -41,7 +41,10 @@ test('a checkout always runs its current sources, also when two replicas start a
     cpSync(path.join(ROOT, name), path.join(copy, name), { recursive: true });
   symlinkSync(path.join(ROOT, 'node_modules'), path.join(copy, 'node_modules'));
   const args = [path.join(copy, 'node/bin/paxoskv-replica.mjs'), '--version'];
-  const version = async (): Promise<string> => (await promisify(execFile)(process.execPath, args)).stdout;
+  const version = async (): Promise<string> => {
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
+    return stdout + stderr;
+  };
   for (const text of await Promise.all([version(), version()]))
     assert.equal(text, `paxoskv ${PAXOSKV_VERSION}\n`);
 
@@ -51,6 +54,8 @@ test('a checkout always runs its current sources, also when two replicas start a
   await assert.rejects(version(), /release\.ts/);
   writeFileSync(file, source.replace(PAXOSKV_VERSION, '9.9.9'));
   assert.equal(await version(), 'paxoskv 9.9.9\n');
-  rmSync(path.join(copy, 'scripts'), { recursive: true });
-  assert.equal(await version(), 'paxoskv 9.9.9\n', 'the sources run if they cannot be bundled');
+  writeFileSync(path.join(copy, 'scripts/build-servers.ts'), 'throw new Error("no bundler");');
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
+  assert.equal(stdout, 'paxoskv 9.9.9\n');
+  assert.match(stderr, /Running the sources.*no bundler/s);
 });
