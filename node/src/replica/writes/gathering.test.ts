@@ -73,3 +73,12 @@ test('gathering outlasts a pause, but not a series of isolated bursts', () => {
   });
   assert.deepEqual([waits.indexOf(1), waits.includes(1, 20)], [0, false]);
 });
+
+test('longer bursts of clients that do not write again rarely pay for a trial', () => {
+  const leader = new Leader();
+  const shares = Array.from({ length: 200 }, () => {
+    leader.nowMs += 1_000;
+    return leader.run(30, { gatheredMs: 3, writesAgain: false });
+  });
+  assert.ok(shares.filter((share) => share > 0).length < 20);
+});

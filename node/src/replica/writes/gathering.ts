@@ -27,6 +27,8 @@ const SCORE_MIN = -6;
 const SCORE_MAX = 4;
 /** After a pause of this length, the load may be a different one. */
 const PAUSE_MS_MIN = 250;
+/** A failure is remembered across pauses of up to this length, so that bursts do not each pay for a trial. */
+const BURST_PAUSE_MS_MAX = 5_000;
 
 export class Gathering {
   readonly #after: EventLoop['after'];
@@ -46,7 +48,8 @@ export class Gathering {
   /** Called when all batches are chosen, but their writes are still among the pending ones. */
   noteRound(pendingWrites: number, nowMs: number): void {
     if (pendingWrites < WRITES_MIN || this.#expected > 0) return;
-    if (nowMs - this.#roundAtMs > PAUSE_MS_MIN) this.#trials.resume(nowMs);
+    const pauseMs = nowMs - this.#roundAtMs;
+    if (pauseMs > PAUSE_MS_MIN) this.#trials.resume(nowMs, pauseMs);
     else this.#trials.noteRound(nowMs);
     this.#roundAtMs = nowMs;
     if (!this.#trials.gathers) return;
@@ -89,17 +92,20 @@ class Trials {
   #periodsBeforeTrial = 1;
   /** The comparisons that gathering has won, less those that it has lost. It is preferred above 0. */
   #score = 0;
+  /** True if the last period of gathering ended because of its waits in vain. */
+  #hasFailed = false;
 
   get gathers(): boolean {
     const isPreferred = this.#score > 0;
     return this.#periodsBeforeTrial > 0 ? isPreferred : !isPreferred;
   }
 
-  /** Discards the period that a pause has interrupted, and gives gathering a new chance. */
-  resume(nowMs: number): void {
+  /** Discards the period that a pause has interrupted, and usually gives gathering a new chance. */
+  resume(nowMs: number, pauseMs: number): void {
     if (this.timeouts >= TIMEOUTS_MAX) this.noteRound(nowMs);
-    this.#score = Math.max(0, this.#score);
-    this.#periodsBeforeTrial = this.#score > 0 ? Math.max(1, this.#periodsBeforeTrial) : 1;
+    const isRemembered = this.#hasFailed && pauseMs <= BURST_PAUSE_MS_MAX;
+    if (!isRemembered) this.#score = Math.max(0, this.#score);
+    this.#periodsBeforeTrial = this.#score === 0 ? 1 : Math.max(1, this.#periodsBeforeTrial);
     this.#beginPeriod(nowMs);
   }
 
@@ -107,6 +113,7 @@ class Trials {
     this.#rounds += 1;
     const hasFailed = this.timeouts >= TIMEOUTS_MAX;
     if (this.#rounds < PERIOD_ROUNDS && !hasFailed) return;
+    if (this.gathers) this.#hasFailed = hasFailed;
     const rate = this.commands / (nowMs - this.#startMs);
     if (hasFailed) this.#noteResult(false);
     else if (this.#periodsBeforeTrial > 0) this.#periodsBeforeTrial -= 1;
