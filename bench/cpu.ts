@@ -28,14 +28,15 @@ export async function untilQuiet(pids: readonly number[]): Promise<void> {
   for (let sample = 0; sample < QUIET_SAMPLES_MAX; sample += 1) {
     const before = cpuSeconds(pids) ?? 0;
     await pause(QUIET_SAMPLE_MS);
-    if ((cpuSeconds(pids) ?? 0) - before < QUIET_SECONDS_MAX && !pids.some(hasChild)) return;
+    if ((cpuSeconds(pids) ?? 0) - before < QUIET_SECONDS_MAX && !pids.some(isRewriting)) return;
   }
 }
 
 /** Redis and Valkey rewrite their files in a child process. Not every kernel lists children. */
-function hasChild(pid: number): boolean {
+function isRewriting(pid: number): boolean {
   const file = `/proc/${pid}/task/${pid}/children`;
-  return existsSync(file) && readFileSync(file, 'latin1') !== '';
+  if (!existsSync(file) || readFileSync(file, 'latin1') === '') return false;
+  return /^(?:redis|valkey)-server/.test(readFileSync(`/proc/${pid}/comm`, 'latin1'));
 }
 
 /** Adds fields 14 to 17. The second field is a name in parentheses that may contain any character. */

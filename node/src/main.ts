@@ -69,8 +69,13 @@ import { guardStartup } from './process/startup-memory.ts';
 import { setV8Flags } from './process/v8-flags.ts';
 import { Shutdown } from './process/shutdown.ts';
 import { DIRECTORY_MODE, DiskFiles } from './storage/files/disk-files.ts';
-import { copyOnWriteFileSystem, copyOnWriteWarning, hasSafeHoles } from './storage/files/file-system.ts';
+import {
+  copyOnWriteFileSystem,
+  copyOnWriteWarning,
+  supportsPreallocation,
+} from './storage/files/file-system.ts';
 import { lockDirectory } from './storage/files/lock.ts';
+import { startPreallocator } from './storage/files/preallocator.ts';
 import type { WriteAheadLog } from './storage/write-ahead-log.ts';
 import { LogPrinter } from './storage/log-printer.ts';
 import { requireKnownVersionAtStart } from './process/stored-version.ts';
@@ -372,7 +377,7 @@ function logOptions(): StartOptions['logOptions'] {
   return {
     segmentBytes: SEGMENT_BYTES,
     overwritesTakeSpace: copying !== undefined,
-    allowsSparse: hasSafeHoles(options.directory),
+    preallocate: supportsPreallocation(options.directory) ? startPreallocator(options.directory) : undefined,
     generateReplicaId: () => randomInt(1, 2 ** 48 - 1),
     fatal: (error) =>
       end(EXIT_TRY_AGAIN, 'disk-failed', `the disk failed, so this replica is stopping: ${error.message}`),

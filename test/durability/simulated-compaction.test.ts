@@ -34,12 +34,12 @@ class Story {
   #promised: Ballot = BALLOT_NONE;
   #chosen: Slot = 0;
   #last: Slot = 0;
-  readonly #allowsSparse: boolean;
+  readonly #preallocates: boolean;
   removedFiles = 0;
-  crashesWithHoles = 0;
+  preallocations = 0;
 
-  constructor(seed: number, allowsSparse = false) {
-    this.#allowsSparse = allowsSparse;
+  constructor(seed: number, preallocates = false) {
+    this.#preallocates = preallocates;
     this.#random = new Random(seed);
     const options = { ...drawDiskOptions(this.#random.fork('options')), stallProbability: 0 };
     this.#disk = new Disk(this.#time, this.#random.fork('disk'), options);
@@ -49,8 +49,6 @@ class Story {
     for (let life = 0; life < LIVES; life += 1) {
       this.#live(this.#random.integer(1, this.#random.pick([40, 400, 2_000])));
       this.#process.end();
-      if (this.#disk.directory.names.values().some((inode) => inode.allocatedBytes < inode.size))
-        this.crashesWithHoles += 1;
       this.#disk.crash(this.#random.pick(['kill', 'power']));
       this.#process = new Process(this.#time);
     }
@@ -77,7 +75,10 @@ class Story {
     const coveredThrough = snapshots.newest?.slot ?? 0;
     const options = {
       segmentBytes: SEGMENT_BYTES,
-      allowsSparse: this.#allowsSparse,
+      preallocate: (_name: string, _bytes: number, done: (isReserved: boolean) => void) => {
+        this.preallocations += 1;
+        done(this.#preallocates);
+      },
       coveredThrough,
       generateReplicaId: () => 7,
       fatal: (error: Error): void => {
@@ -116,7 +117,7 @@ class Story {
           this.#tellWhenDurable(log, done);
         });
       }
-      if (this.#allowsSparse && this.#random.chance(0.2)) log.probe();
+      if (this.#preallocates && this.#random.chance(0.2)) log.probe();
       if (this.#random.chance(0.03)) this.#compact(log, snapshots, wait);
     }
     if (budget.left === Number.POSITIVE_INFINITY) {
@@ -222,12 +223,12 @@ test('a log that is trimmed behind snapshots keeps all promises and votes, where
   assert.ok(removed > 75, `segments were removed in ${removed} stories`);
 });
 
-test('a log that alternates between sparse and normal segments forgets nothing, wherever it crashes', () => {
-  let crashesWithHoles = 0;
+test('a log that preallocates segments forgets nothing, wherever it crashes', () => {
+  let preallocations = 0;
   for (let seed = 1; seed <= 150; seed += 1) {
     const story = new Story(seed, true);
     assert.doesNotThrow(() => story.run(), `seed ${seed}`);
-    crashesWithHoles += story.crashesWithHoles;
+    preallocations += story.preallocations;
   }
-  assert.ok(crashesWithHoles > 150, `${crashesWithHoles} crashes found a sparse segment`);
+  assert.ok(preallocations > 150, `${preallocations} segments were preallocated`);
 });

@@ -185,8 +185,8 @@ export class Machine {
         files: this.disk.mount(process),
         logOptions: {
           segmentBytes: this.#owner.options.segmentBytes,
-          // The machines have different file systems.
-          allowsSparse: this.place % 2 === 1,
+          // The machines have different file systems. A simulated disk reserves the bytes that a write skips.
+          preallocate: (_name, _bytes, done) => done(this.place % 2 === 1),
           generateReplicaId: () => random.integer(1, REPLICA_ID_MAX),
           fatal,
         },

@@ -160,7 +160,7 @@ export class Disk {
 
   get usedBytes(): number {
     let bytes = 0;
-    for (const inode of this.#directory.names.values()) bytes += inode.allocatedBytes;
+    for (const inode of this.#directory.names.values()) bytes += inode.size;
     return bytes;
   }
 
@@ -197,7 +197,7 @@ export class Disk {
   /** Applies a write to its inode. Returns the operating system's error if it fails. */
   write(inode: Inode, offset: number, chunks: readonly Uint8Array[]): Error | undefined {
     if (this.#fails('write')) return failure('EIO', 'write');
-    const growth = inode.growthBy(offset, bytesOf(chunks));
+    const growth = offset + bytesOf(chunks) - inode.size;
     if (growth > 0 && this.usedBytes + growth > this.capacityBytes) return failure('ENOSPC', 'write');
     this.counts.writes += 1;
     const leftBytes = this.capacityBytes - this.usedBytes;

@@ -21,21 +21,6 @@ export class Inode {
    * them, later syncs succeed without writing them, and they become durable only if they are written again.
    */
   #forgotten = new Map<number, Uint8Array | undefined>();
-  /** The sectors that a write beyond the end has skipped. They take no space until they are written. */
-  readonly #holes = new Set<number>();
-
-  get allocatedBytes(): number {
-    return this.#size - this.#holes.size * SECTOR_BYTES;
-  }
-
-  /** Returns the space that a write would allocate. */
-  growthBy(offset: number, bytes: number): number {
-    let growth = Math.max(0, offset + bytes - Math.max(offset, this.#size));
-    if (this.#holes.size === 0) return growth;
-    for (let sector = Math.floor(offset / SECTOR_BYTES); sector * SECTOR_BYTES < offset + bytes; sector += 1)
-      if (this.#holes.has(sector)) growth += SECTOR_BYTES;
-    return growth;
-  }
 
   get size(): number {
     return this.#size;
@@ -60,11 +45,7 @@ export class Inode {
     this.#reserve(end);
     // Bytes that a write skips become part of the file too.
     const first = Math.floor(Math.min(offset, this.#size) / SECTOR_BYTES);
-    for (let sector = first; sector * SECTOR_BYTES < end; sector += 1) {
-      this.#remember(sector);
-      if ((sector + 1) * SECTOR_BYTES > offset) this.#holes.delete(sector);
-      else if (sector * SECTOR_BYTES >= this.#size) this.#holes.add(sector);
-    }
+    for (let sector = first; sector * SECTOR_BYTES < end; sector += 1) this.#remember(sector);
     let at = offset;
     for (const chunk of chunks) {
       const part = at + chunk.length <= end ? chunk : chunk.subarray(0, end - at);
@@ -98,7 +79,6 @@ export class Inode {
     // Some file systems write the new length before the data, so the lost data reads as zeros.
     if (random.chance(0.5)) end = written;
     this.#data.fill(0, end, written);
-    for (const sector of this.#holes) if (sector * SECTOR_BYTES >= end) this.#holes.delete(sector);
     this.#size = end;
     this.#durableSize = end;
     this.#unsynced.clear();

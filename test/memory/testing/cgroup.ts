@@ -69,6 +69,10 @@ export class MemoryCgroup {
     return this.#figure(FILES[this.#version].events, 'oom_kill');
   }
 
+  get isEmpty(): boolean {
+    return readFileSync(this.#file('cgroup.procs'), 'utf8') === '';
+  }
+
   /** All processes in the group must have exited. */
   remove(): void {
     rmdirSync(this.#directory);

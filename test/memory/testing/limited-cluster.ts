@@ -9,6 +9,7 @@ import { freePortBase } from '../../../node/local/free-ports.ts';
 import { addressesOf } from '../../../node/local/options.ts';
 import { REPLICA_PROGRAM } from '../../../node/local/supervisor.ts';
 import type { Addresses } from '../../../node/src/paxos/configuration.ts';
+import { eventually } from '../../../node/src/testing/eventually.ts';
 import { MemoryCgroup } from './cgroup.ts';
 
 const ROOT = path.join(import.meta.dirname, '../../..');
@@ -85,6 +86,7 @@ export class LimitedCluster {
         child.kill('SIGKILL');
         await once(child, 'exit');
       }
+      await eventually('the children of the replica have exited', () => group.isEmpty);
       group.remove();
     }
     rmSync(this.#directory, { recursive: true, force: true });

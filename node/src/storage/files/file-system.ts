@@ -21,10 +21,10 @@ export function hasDirectIo(type: number): boolean {
 }
 
 /**
- * True if a crash during a write to a hole leaves either zeros or the new data. ext4 and XFS mark new blocks
- * as unwritten until their data is on disk. Other file systems might expose what the blocks held before.
+ * True on ext4 and XFS. They write reserved blocks in place, and mark them as unwritten until their data is
+ * on disk, so that a crash leaves either zeros or the new data.
  */
-export function hasSafeHoles(directory: string): boolean {
+export function supportsPreallocation(directory: string): boolean {
   return hasDirectIo(statfsSync(directory).type);
 }
 

@@ -15,6 +15,9 @@
  */
 export type Done<T = void> = (error: Error | undefined, value: T) => void;
 
+/** Tries to reserve the blocks for the first bytes of an existing file, without changing its size. */
+export type Preallocate = (name: string, bytes: number, done: (isReserved: boolean) => void) => void;
+
 export interface Files {
   /** Lists the files in the directory, in no particular order. */
   list(done: Done<string[]>): void;

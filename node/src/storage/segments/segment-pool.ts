@@ -3,10 +3,10 @@
  * Running out of space is not a failure here. It is reported as `shortage` until `retry` succeeds.
  */
 import { isOutOfSpace } from '../failures.ts';
-import type { Done, Files } from '../files/files.ts';
-import { roundUpToSector, SECTOR_BYTES } from './sectors.ts';
+import type { Done, Files, Preallocate } from '../files/files.ts';
+import { PreallocationPolicy } from './preallocation-policy.ts';
+import { roundUpToSector } from './sectors.ts';
 import { fillWithZeros, prepareSegment, type Segment } from './segment.ts';
-import { SparsePolicy } from './sparse-policy.ts';
 
 /** The current segment and its spare. */
 const PREPARED_SEGMENTS = 2;
@@ -22,15 +22,16 @@ export interface SegmentOptions {
   readonly segmentBytes: number;
   /** True on a copy-on-write file system. See `file-system.ts`. */
   readonly overwritesTakeSpace?: boolean;
-  /** True if segments may be sparse files. See `hasSafeHoles`. */
-  readonly allowsSparse?: boolean;
+  /** Undefined if the zeros of all segments must be written. See `supportsPreallocation`. */
+  readonly preallocate?: Preallocate | undefined;
 }
 
 export class SegmentPool {
   readonly #files: Files;
   readonly #segmentBytes: number;
   readonly #overwritesTakeSpace: boolean;
-  readonly #sparse: SparsePolicy;
+  readonly #preallocate: Preallocate | undefined;
+  readonly #policy: PreallocationPolicy;
   readonly #ready: Done;
   readonly #usedBytes: () => number;
   readonly #spares: Segment[];
@@ -50,7 +51,7 @@ export class SegmentPool {
    */
   constructor(
     files: Files,
-    { segmentBytes, overwritesTakeSpace = false, allowsSparse = false }: SegmentOptions,
+    { segmentBytes, overwritesTakeSpace = false, preallocate }: SegmentOptions,
     found: {
       readonly current: Segment | undefined;
       readonly spares: Segment[];
@@ -64,7 +65,8 @@ export class SegmentPool {
     this.#files = files;
     this.#segmentBytes = segmentBytes;
     this.#overwritesTakeSpace = overwritesTakeSpace;
-    this.#sparse = new SparsePolicy(segmentBytes, allowsSparse);
+    this.#preallocate = preallocate;
+    this.#policy = new PreallocationPolicy(segmentBytes);
     this.#knowsReserve = found.current === undefined;
     this.#spares = found.spares;
     this.#lastNumber = found.lastNumber;
@@ -139,18 +141,18 @@ export class SegmentPool {
     return undefined;
   }
 
-  /** See `SparsePolicy.noteWrite`. */
+  /** See `PreallocationPolicy`. */
   noteWrite(bytes: number): void {
-    this.#sparse.noteWrite(bytes);
+    this.#policy.noteWrite(bytes);
   }
 
-  /** True if the log should leave a sparse segment before it is full, and a normal one is ready. */
+  /** True if the log should leave a preallocated segment early, and one with written zeros is ready. */
   hasReplacementFor(current: Segment): boolean {
     return !this.#suits(current) && !this.#busy && this.#shortage === undefined && this.#hasSuitableSpare();
   }
 
   #suits(segment: Segment): boolean {
-    return !this.#sparse.isSparse(segment) || this.#sparse.wantsSparse(this.spareBytes);
+    return segment.isPreallocated !== true || this.#policy.areWritesLarge;
   }
 
   #hasSuitableSpare(): boolean {
@@ -158,16 +160,28 @@ export class SegmentPool {
     return spare !== undefined && this.#suits(spare);
   }
 
-  /** The disk space that the next spare has taken already. */
-  #allocatedBytes(): number {
-    const spare = this.#spares[0];
-    return spare === undefined || this.#sparse.isSparse(spare) ? 0 : spare.bytes;
-  }
-
   /** Starts to prepare a spare if there is no suitable one, unless that might take the reserved space. */
   refill(): void {
     if (this.#busy || this.#shortage !== undefined || !this.#knowsReserve || this.#hasSuitableSpare()) return;
-    this.#make(this.#segmentBytes);
+    const spare = this.#spares[0];
+    if (spare === undefined) this.#make(this.#segmentBytes);
+    else this.#writeZeros(spare);
+  }
+
+  /** This only makes later syncs faster. The spare reads as zeros even if the disk lacks space for it. */
+  #writeZeros(spare: Segment): void {
+    this.#busy = true;
+    fillWithZeros(
+      spare.file,
+      0,
+      spare.bytes,
+      () => 0,
+      (error) => {
+        this.#busy = false;
+        spare.isPreallocated = false;
+        this.#ready(error === undefined || isOutOfSpace(error) ? undefined : error);
+      },
+    );
   }
 
   /** Called when a segment of this size has been deleted. */
@@ -190,7 +204,7 @@ export class SegmentPool {
     this.#files.freeBytes((error, free) => {
       if (error !== undefined) return this.#made(error, 0);
       this.#freeBytes = free;
-      const growth = bytes - this.#allocatedBytes();
+      const growth = bytes - (this.#spares[0]?.bytes ?? 0);
       this.#isBorrowing = free < growth + this.#heldBackBytes;
       // Some space always remains, for the small snapshot that follows a large deletion.
       const canBorrow = mayBorrow && free >= growth + this.#segmentBytes / 2;
@@ -203,29 +217,35 @@ export class SegmentPool {
 
   #prepare(bytes: number): void {
     const spare = this.#spares[0];
-    const { sparseBytes } = this.#sparse;
-    if (spare !== undefined) this.#extend(spare, bytes);
-    else if (bytes > this.#segmentBytes || !this.#sparse.wantsSparse(this.spareBytes)) this.#create(0, bytes);
-    else this.#create(sparseBytes - SECTOR_BYTES, sparseBytes);
+    if (spare === undefined) this.#create(bytes);
+    else this.#extend(spare, bytes);
   }
 
   #extend(spare: Segment, bytes: number): void {
     const growth = bytes - spare.bytes;
-    fillWithZeros(spare.file, this.#allocatedBytes(), bytes, this.#dueBytes, (error) => {
+    fillWithZeros(spare.file, spare.bytes, bytes, this.#dueBytes, (error) => {
       if (error === undefined) spare.bytes = bytes;
       this.#made(error, growth);
     });
   }
 
-  #create(holeBytes: number, bytes: number): void {
-    prepareSegment(this.#files, this.#lastNumber + 1, holeBytes, bytes, this.#dueBytes, (error, segment) => {
-      if (error === undefined) {
-        this.#spares.push(segment);
-        this.#segments += 1;
-        this.#lastNumber += 1;
-      }
-      this.#made(error, bytes);
-    });
+  #create(bytes: number): void {
+    const preallocate = this.#policy.preallocates(this.spareBytes) ? this.#preallocate : undefined;
+    prepareSegment(
+      this.#files,
+      this.#lastNumber + 1,
+      bytes,
+      preallocate,
+      this.#dueBytes,
+      (error, segment) => {
+        if (error === undefined) {
+          this.#spares.push(segment);
+          this.#segments += 1;
+          this.#lastNumber += 1;
+        }
+        this.#made(error, bytes);
+      },
+    );
   }
 
   #made(error: Error | undefined, bytes: number): void {

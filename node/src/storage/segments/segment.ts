@@ -3,7 +3,8 @@
  * changes neither the file's size nor its block allocation, and so that every nonzero byte belongs to a
  * record. A sparse segment (`sparse-policy.ts`) reads the same, but its blocks are allocated as it is used.
  */
-import type { Done, File, Files } from '../files/files.ts';
+import type { Done, File, Files, Preallocate } from '../files/files.ts';
+import { SECTOR_BYTES } from './sectors.ts';
 import { ZEROS } from './zeros.ts';
 
 const NAME = /^log-(\d{12})$/;
@@ -16,6 +17,8 @@ export interface Segment {
   readonly file: File;
   /** The file's size, which is a multiple of the sector size. */
   bytes: number;
+  /** See `PreallocationPolicy`. It is not known after a restart, which affects only the speed of syncs. */
+  isPreallocated?: boolean;
 }
 
 export function segmentName(number: number): string {
@@ -35,31 +38,36 @@ export function isUnfinishedSegment(name: string): boolean {
 
 /**
  * Creates a segment of `bytes` zeros. It gets its final name only when all of it is on disk, and the partial
- * file is removed on an error. The bytes before `from` are left as a hole. For `dueBytes`, see
+ * file is removed on an error. The zeros are written unless `preallocate` succeeds. For `dueBytes`, see
  * `fillWithZeros`.
  */
 export function prepareSegment(
   files: Files,
   number: number,
-  from: number,
   bytes: number,
+  preallocate: Preallocate | undefined,
   dueBytes: () => number,
   done: Done<Segment>,
 ): void {
   const name = segmentName(number);
   const unfinished = `${name}.new`;
-  createAnew(files, unfinished, (createError, file) => {
-    if (createError !== undefined) return done(createError, undefined as never);
-    fillWithZeros(file, from, bytes, dueBytes, (fillError) => {
+  const fill = (file: File, isPreallocated: boolean): void => {
+    // The last sector sets the size of the file.
+    fillWithZeros(file, isPreallocated ? bytes - SECTOR_BYTES : 0, bytes, dueBytes, (fillError) => {
       file.close((closeError) => {
         const error = fillError ?? closeError;
         if (error !== undefined) return removeUnfinished(files, unfinished, error, done);
         files.rename(unfinished, name, (renameError) => {
           if (renameError !== undefined) return removeUnfinished(files, unfinished, renameError, done);
-          openPrepared(files, number, bytes, done);
+          openPrepared(files, { number, bytes, isPreallocated }, done);
         });
       });
     });
+  };
+  createAnew(files, unfinished, (error, file) => {
+    if (error !== undefined) done(error, undefined as never);
+    else if (preallocate === undefined) fill(file, false);
+    else preallocate(unfinished, bytes, (isReserved) => fill(file, isReserved));
   });
 }
 
@@ -105,12 +113,12 @@ function createAnew(files: Files, name: string, done: Done<File>): void {
   });
 }
 
-function openPrepared(files: Files, number: number, bytes: number, done: Done<Segment>): void {
+function openPrepared(files: Files, segment: Omit<Segment, 'file'>, done: Done<Segment>): void {
   files.syncDirectory((syncError) => {
     if (syncError !== undefined) return done(syncError, undefined as never);
-    files.open(segmentName(number), (openError, file) => {
+    files.open(segmentName(segment.number), (openError, file) => {
       if (openError !== undefined) return done(openError, undefined as never);
-      done(undefined, { number, file, bytes });
+      done(undefined, { ...segment, file });
     });
   });
 }
