@@ -39,7 +39,7 @@ export const QUICK_ROUND_MS = 5;
 
 /** Larger batches would save little more. */
 export const DEFERRED_SLOTS_MAX = UNANSWERED_SLOTS_MAX / 4;
-export const DEFERRED_BYTES_MAX = 60 * 1024;
+export const DEFERRED_BYTES_MAX = 512 * 1024;
 
 export class ReplicationStream {
   readonly #self: ReplicaId;

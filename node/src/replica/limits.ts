@@ -13,7 +13,7 @@ export const TICK_MS = 10;
 export const BATCH_BYTES_MAX = 1024 * 1024;
 
 /** While a batch is in flight, another one is proposed only when this many bytes are queued. */
-export const BATCH_EAGER_BYTES = 64 * 1024;
+export const BATCH_EAGER_BYTES = 128 * 1024;
 
 /**
  * The maximum number of batches in flight. It is well below `ALPHA`, and enough to fill a link with a long

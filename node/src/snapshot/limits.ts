@@ -12,7 +12,7 @@ export const SNAPSHOT_EVERY_BYTES_MIN = 64 * 1024 * 1024;
  * replays either in a few seconds.
  */
 export const SNAPSHOT_POSTPONED_BYTES_MAX = 512 * 1024 * 1024;
-export const SNAPSHOT_POSTPONED_WORK_MAX = 2_000_000;
+export const SNAPSHOT_POSTPONED_WORK_MAX = 4_000_000;
 /** One snapshot per minute costs little, and a longer log would only slow down the next start. */
 export const SNAPSHOT_POSTPONED_MS_MAX = 60_000;
 

@@ -310,7 +310,7 @@ test('overwrites postpone a snapshot, within limits on size, work, time, new dat
   assert.deepEqual([await takes(2), await takes(2)], [true, true]);
   cluster.log.spareBytes = 100 * EVERY_BYTES;
   assert.deepEqual([await takes(3), await takes(2)], [false, true]);
-  assert.deepEqual([await takes(2, 0, 1_900_000), await takes(0, 0, 200_000)], [false, true]);
+  assert.deepEqual([await takes(2, 0, 3_900_000), await takes(0, 0, 200_000)], [false, true]);
   assert.deepEqual([await takes(2, 59_000), await takes(0, 61_000)], [false, true]);
   store = storeOf(2 * EVERY_BYTES);
   assert.equal(await takes(2, 61_000), true);

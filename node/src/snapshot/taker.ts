@@ -76,7 +76,7 @@ const FREE_COPIES_SHARE = 1 / 4;
 const LATE_WRITE_SHARE = 8;
 
 /** A snapshot is postponed until the log has grown by at most this many times its size. */
-const POSTPONED_SIZE_FACTOR = 8;
+const POSTPONED_SIZE_FACTOR = 16;
 /** Loading new keys is faster than replaying them, so the data may grow by only this share of the log. */
 const POSTPONED_GROWTH_SHARE = 1 / 2;
 /** The disk must have room for this many times the longest interval. */
