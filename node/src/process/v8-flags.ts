@@ -16,7 +16,7 @@ const FLAGS = [
   '--minimum-invocations-after-ic-update=200',
   // After a start, compiling competes with the commands for the processor. Copies of long functions and of
   // loop bodies are much of that work, and hardly make the commands faster.
-  '--max-inlined-bytecode-size=150',
+  '--max-inlined-bytecode-size=300',
   '--no-turbo-loop-peeling',
   '--no-turboshaft-loop-unrolling',
   // V8 still collects the garbage of a quiet replica, but keeps the hidden classes of short-lived objects.

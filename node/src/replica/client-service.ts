@@ -65,6 +65,7 @@ export class ClientService implements ReplicaApi {
     this.admission = options.flow;
     this.handovers = options.admission.waitingClients.handovers;
     const { applier, admission, clock, turn } = options;
+    options.pendingReads.clock = clock;
     this.sessions = new ResumableSessions(applier.store, {
       requests: this,
       bookkeeping: admission,

@@ -50,7 +50,8 @@ export type Outcome = Reply | Failure;
 
 /** Receives outcomes. The server passes a `token` with each request, and each token is settled once. */
 export interface ReplySink {
-  settle(token: number, outcome: Outcome): void;
+  /** `endMs` is the time at which the request was executed, if the replica has just read its clock. */
+  settle(token: number, outcome: Outcome, endMs?: number): void;
   /**
    * Returns when the client began to wait, on the `performance.now()` clock. Time spent queued in the server
    * counts toward the deadline. The default is the time at which `write` or `read` is called.

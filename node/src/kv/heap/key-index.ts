@@ -266,7 +266,7 @@ function after(entries: Int32Array, at: number): number {
  * not part of the replicated state: each process has its own seed.
  */
 function seededHash(words: Int32Array, length: number, seed: number): number {
-  let v0 = seed;
+  let v0 = seed | 0;
   let v1 = ~seed;
   let v2 = 0x6c796765 ^ seed;
   let v3 = 0x74656462 ^ ~seed;

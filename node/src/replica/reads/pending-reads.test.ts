@@ -1,6 +1,7 @@
 /** Reads wait for their read index, then for that slot to be applied. Their outcome is never unknown. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { commandByName } from '../../kv/execution/registry.ts';
 import { Store } from '../../kv/store.ts';
 import { Failure, type ReplySink } from '../replica-api.ts';
 import { PendingReads } from './pending-reads.ts';
@@ -154,4 +155,27 @@ test('a read that has waited at its replica takes no others along when it is lat
     queue.run(7, storeWith('a', '1'), CONTEXT);
     assert.deepEqual(sink.take(), [[1, '"1"']]);
   }
+});
+
+test('short reads share a reading of the clock, but a long one and a new run get their own', () => {
+  const queue = new PendingReads(100);
+  const store = storeWith('a', '1');
+  const mget = commandByName('MGET')?.code ?? assert.fail('MGET exists');
+  const times: (number | undefined)[] = [];
+  const sink: ReplySink = { settle: (_token, _outcome, endMs) => void times.push(endMs) };
+  let readings = 0;
+  queue.clock = { nowMs: () => (readings += 1) };
+  for (const keyCounts of [[1, 1, 1_000, 1], [1]]) {
+    for (const length of keyCounts)
+      queue.add(
+        mget,
+        Array.from({ length }, () => 'a'),
+        sink,
+        0,
+        0,
+      );
+    queue.finishRound({ id: queue.startRound(0), index: 1 }, 0);
+    queue.run(1, store, CONTEXT);
+  }
+  assert.deepEqual(times, [1, 1, 2, 2, 3]);
 });

@@ -8,6 +8,7 @@ import type { Slot } from '../../paxos/ballot.ts';
 import type { ReadReady } from '../../paxos/message.ts';
 import { CostModel, type WorkListener } from '../../flow/cost-model.ts';
 import { NO_QUORUM } from '../quorum-failures.ts';
+import type { Clock } from '../time/clock.ts';
 import { PREFETCHED_READS, prefetchKeys } from './prefetch-keys.ts';
 import { ReadGuard } from './read-guard.ts';
 import { Failure, handOver, type Outcome, type ReplySink } from '../replica-api.ts';
@@ -32,7 +33,12 @@ interface ReadRound {
   index: Slot;
 }
 
+/** Reading the clock is a noticeable part of a short read. This much work, a few microseconds, shares one. */
+const SHARED_TIME_WORK = 16;
+
 export class PendingReads {
+  /** If it is set, sinks are told when their reads ended. */
+  clock: Pick<Clock, 'nowMs'> | undefined;
   /** Receives the work done by each read, just before its reply is delivered. */
   onExecuted: WorkListener | undefined;
   #queued: Read[] = [];
@@ -47,6 +53,9 @@ export class PendingReads {
   #count = 0;
   #cost = 0;
   #executed = 0;
+  /** The last reading of the clock, and the value of the store's work counter at which it becomes too old. */
+  #endMs: number | undefined;
+  #endMsUntilWork = 0;
   readonly #costs: CostModel;
   readonly #guard: ReadGuard;
 
@@ -130,6 +139,7 @@ export class PendingReads {
   run(applied: Slot, store: Store, context: Context, workEnd = Number.POSITIVE_INFINITY): boolean {
     if (this.#awaitingApply.length > 0) this.#release(applied);
     if (this.#runnable.length === 0) return false;
+    this.#endMsUntilWork = 0;
     const skipped: Read[] = [];
     let next = 0;
     for (; next < this.#runnable.length && store.work.total <= workEnd; next += 1) {
@@ -162,8 +172,14 @@ export class PendingReads {
   #runOne(read: Read, store: Store, context: Context): void {
     const workBefore = store.work.total;
     const reply = this.#guard.begin(store, read.code, read.args, context);
-    this.onExecuted?.(read.code, read.args, store.work.total - workBefore);
-    this.#settle(read, reply instanceof PausedRead ? handOver(reply, read.sink, read.token) : reply);
+    const work = store.work.total;
+    this.onExecuted?.(read.code, read.args, work - workBefore);
+    if (reply instanceof PausedRead) return this.#settle(read, handOver(reply, read.sink, read.token));
+    if (work >= this.#endMsUntilWork) {
+      this.#endMs = this.clock?.nowMs();
+      this.#endMsUntilWork = work + SHARED_TIME_WORK;
+    }
+    this.#settle(read, reply, this.#endMs);
   }
 
   /**
@@ -224,10 +240,10 @@ export class PendingReads {
     for (const read of reads) this.#settle(read, failure);
   }
 
-  #settle(read: Read, outcome: Outcome): void {
+  #settle(read: Read, outcome: Outcome, endMs?: number): void {
     this.#count -= 1;
     this.#cost -= read.cost;
-    read.sink.settle(read.token, outcome);
+    read.sink.settle(read.token, outcome, endMs);
   }
 }
 

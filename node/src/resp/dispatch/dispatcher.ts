@@ -45,6 +45,9 @@ export class Dispatcher implements Caller {
   readonly #router: RequestRouter;
   /** Set while CLIENT PAUSE holds the current request. It withdraws the client from the pause. */
   #leavePause: (() => void) | undefined;
+  /** The last known command, as the client spelled it. Pipelines often repeat a command. */
+  #lastName = '';
+  #lastEntry: CommandEntry | undefined;
 
   constructor(given: Omit<ConnectionParts, 'transaction' | 'wait'>, setup: StreamSetup | undefined) {
     const { connection, server, parser, replies, backpressure } = given;
@@ -109,7 +112,7 @@ export class Dispatcher implements Caller {
   dispatch(): boolean {
     const { name, args, bytes } = this.#parts.parser;
     this.resumable?.beginRequest();
-    const entry = commandEntry(name);
+    const entry = name === this.#lastName ? this.#lastEntry : this.#lookUp(name);
     if (entry === undefined) return this.#refuseUnknown(name, args);
     const refusal =
       refusalOf(entry, args, this.client.authenticated, this.server.replica) ??
@@ -129,6 +132,12 @@ export class Dispatcher implements Caller {
     }
     this.#router.route(entry, args);
     return true;
+  }
+
+  #lookUp(name: string): CommandEntry | undefined {
+    this.#lastEntry = commandEntry(name);
+    this.#lastName = this.#lastEntry === undefined ? '' : name;
+    return this.#lastEntry;
   }
 
   /** Checks every condition for which a request can wait, except its permissions. */

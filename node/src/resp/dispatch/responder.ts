@@ -80,10 +80,10 @@ export class Responder implements ReplySink {
     this.#fill(reply, NO_REPLY);
   }
 
-  settleExecuted(reply: PendingReply, value: CommandResult): void {
+  settleExecuted(reply: PendingReply, value: CommandResult, endMs?: number): void {
     if (value instanceof LaterReply) return this.#settleWhenKnown(reply, value);
     const { loop, diagnostics } = this.#parts.server;
-    const durationMs = loop.nowMs() - Math.max(reply.arrivedMs, this.#unblockedMs);
+    const durationMs = (endMs ?? loop.nowMs()) - Math.max(reply.arrivedMs, this.#unblockedMs);
     diagnostics.executed(this.#client, reply, value, durationMs);
     this.#fill(reply, value);
   }
@@ -108,7 +108,7 @@ export class Responder implements ReplySink {
 
   // --- Called by the replica --------------------------------------------------------------------
 
-  settle(token: number, outcome: Outcome): void {
+  settle(token: number, outcome: Outcome, endMs?: number): void {
     const { replies, backpressure, server, connection } = this.#parts;
     if (this.#blocked?.token === token) this.#endBlock();
     const reply = replies.at(token);
@@ -117,7 +117,7 @@ export class Responder implements ReplySink {
     backpressure.executed(route);
     this.#endLargeWrite(token);
     if (route === 'read' || route === 'readInLog') server.diagnostics.countRead(outcome);
-    this.settleExecuted(reply, reply.finish === undefined ? outcome : reply.finish(outcome));
+    this.settleExecuted(reply, reply.finish === undefined ? outcome : reply.finish(outcome), endMs);
     if (this.#client.tracking !== undefined) {
       replies.keepAheadOfPushes(reply);
       this.#client.tracking.answered(reply, outcome);
