@@ -75,7 +75,7 @@ import {
   supportsPreallocation,
 } from './storage/files/file-system.ts';
 import { lockDirectory } from './storage/files/lock.ts';
-import { startPreallocator } from './storage/files/preallocator.ts';
+import { preallocationWarning, Preallocator } from './storage/files/preallocator.ts';
 import type { WriteAheadLog } from './storage/write-ahead-log.ts';
 import { LogPrinter } from './storage/log-printer.ts';
 import { requireKnownVersionAtStart } from './process/stored-version.ts';
@@ -374,10 +374,15 @@ function start(): void {
 function logOptions(): StartOptions['logOptions'] {
   const copying = copyOnWriteFileSystem(options.directory);
   if (copying !== undefined) notice('no-space', copyOnWriteWarning(options.directory, copying));
+  const preallocator = supportsPreallocation(options.directory)
+    ? new Preallocator(options.directory, (reason) =>
+        notice('preallocation-failed', preallocationWarning(reason)),
+      )
+    : undefined;
   return {
     segmentBytes: SEGMENT_BYTES,
     overwritesTakeSpace: copying !== undefined,
-    preallocate: supportsPreallocation(options.directory) ? startPreallocator(options.directory) : undefined,
+    preallocate: preallocator?.preallocate,
     generateReplicaId: () => randomInt(1, 2 ** 48 - 1),
     fatal: (error) =>
       end(EXIT_TRY_AGAIN, 'disk-failed', `the disk failed, so this replica is stopping: ${error.message}`),

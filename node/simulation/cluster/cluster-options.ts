@@ -22,7 +22,7 @@ const ALPHA_CHOICES = [2, 4, 16, 256];
  * From "always send immediately" to the production value. The workload never reaches that value, so only one
  * batch is then in flight.
  */
-const BATCH_EAGER_BYTES_CHOICES = [1, 1, 200, 64 * 1024];
+const BATCH_EAGER_BYTES_CHOICES = [1, 1, 200, 128 * 1024];
 /**
  * The number of changes in a hub's history and queues: from so few that watchers constantly fall behind, up
  * to the production value.

@@ -53,6 +53,7 @@ export type NoticeName =
   | 'log-unreadable'
   | 'mark-failed'
   | 'no-space'
+  | 'preallocation-failed'
   | 'peer-port-failed'
   | 'peer-reached'
   | 'peer-unreachable'

@@ -41,6 +41,7 @@ export const LINE_LEVELS = {
   'log-unreadable': 'warn',
   'mark-failed': 'warn',
   'no-space': 'warn',
+  'preallocation-failed': 'warn',
   'peer-port-failed': 'warn',
   'peer-reached': 'info',
   'peer-unreachable': 'warn',

@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
-import { readdirSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as settle } from 'node:timers/promises';
 import { Corruption } from '../../lib/errors.ts';
+import { eventually } from '../testing/eventually.ts';
 import { DiskFiles } from './files/disk-files.ts';
 import { supportsPreallocation } from './files/file-system.ts';
 import type { Files } from './files/files.ts';
 import { MemoryFiles } from './files/memory-files.ts';
-import { startPreallocator } from './files/preallocator.ts';
+import { Preallocator } from './files/preallocator.ts';
 import { appended, closed, entry, opened, text } from './log-under-test.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 import type { WalOptions, WriteAheadLog } from './write-ahead-log.ts';
@@ -80,7 +81,10 @@ for (const succeeds of [true, false]) {
   test(`all segments reserve their space on a real disk if preallocation ${succeeds ? 'succeeds' : 'fails'}`, async (t) => {
     const directory = temporaryDirectory(t, 'preallocated');
     if (!supportsPreallocation(directory)) return t.skip('the file system is neither ext4 nor XFS');
-    const preallocate = startPreallocator(succeeds ? directory : path.join(directory, 'missing'));
+    const { preallocate } = new Preallocator(
+      succeeds ? directory : path.join(directory, 'missing'),
+      () => {},
+    );
     await closed(await withLargeWrites(new DiskFiles(directory), { preallocate }));
     for (const name of readdirSync(directory))
       assert.ok(statSync(path.join(directory, name)).blocks * 512 >= SEGMENT_BYTES, name);
@@ -90,15 +94,23 @@ for (const succeeds of [true, false]) {
   });
 }
 
-test('preallocation reports its outcome, and never creates or lengthens a file', async (t) => {
+test('preallocation changes no content, and fails instead of waiting for a stopped or dead shell', async (t) => {
   const directory = temporaryDirectory(t, 'with "quotes" and $words');
   if (!supportsPreallocation(directory)) return t.skip('the file system is neither ext4 nor XFS');
-  const preallocate = startPreallocator(directory);
+  const warnings: string[] = [];
+  const { preallocate } = new Preallocator(directory, (reason) => warnings.push(reason));
+  const children = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim().split(' ');
+  const shell = Number(children.at(-1));
+  assert.ok(readFileSync(`/proc/${shell}/cmdline`, 'utf8').includes(directory));
+  const reserves = (name: string) => new Promise<boolean>((done) => preallocate(name, 65_536, done));
   writeFileSync(path.join(directory, 'present'), 'abc');
-  const outcomes = ['absent', 'present'].map(
-    (name) => new Promise((done) => preallocate(name, 65_536, done)),
-  );
-  assert.deepEqual(await Promise.all(outcomes), [false, true]);
+  assert.equal(await reserves('absent'), false);
+  process.kill(shell, 'SIGSTOP');
+  const whileStopped = await reserves('present');
+  process.kill(shell, 'SIGCONT');
+  await eventually('the shell answers again', () => reserves('present'));
+  process.kill(shell, 'SIGKILL');
+  assert.deepEqual([whileStopped, await reserves('present'), warnings.length], [false, false, 1]);
   assert.deepEqual(readdirSync(directory), ['present']);
-  assert.equal(statSync(path.join(directory, 'present')).size, 3);
+  assert.equal(readFileSync(path.join(directory, 'present'), 'utf8'), 'abc');
 });

@@ -39,6 +39,8 @@ export class SegmentPool {
   #segments: number;
   #bytes: number;
   #busy = false;
+  /** True if the last call of `take` found the pool busy. */
+  #isAwaited = false;
   /** The size of the segment that is being prepared, or for which there was no space. */
   #wantedBytes = 0;
   #shortage: Error | undefined;
@@ -134,6 +136,7 @@ export class SegmentPool {
    * Returns a spare of at least `bytesNeeded`. If there is none, starts to prepare one and returns undefined.
    */
   take(bytesNeeded: number): Segment | undefined {
+    this.#isAwaited = this.#busy;
     if (this.#busy || this.#shortage !== undefined) return undefined;
     const spare = this.#spares[0];
     if (spare !== undefined && bytesNeeded <= spare.bytes) return this.#spares.shift();
@@ -175,7 +178,8 @@ export class SegmentPool {
       spare.file,
       0,
       spare.bytes,
-      () => 0,
+      // The rest is written in one piece if the log is waiting for the spare.
+      () => (this.#isAwaited ? spare.bytes : 0),
       (error) => {
         this.#busy = false;
         spare.isPreallocated = false;

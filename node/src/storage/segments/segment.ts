@@ -1,7 +1,7 @@
 /**
  * A segment is one file of the log. It is filled with zeros and synced before its first use, so that a write
  * changes neither the file's size nor its block allocation, and so that every nonzero byte belongs to a
- * record. A sparse segment (`sparse-policy.ts`) reads the same, but its blocks are allocated as it is used.
+ * record. A preallocated segment (`preallocation-policy.ts`) reads the same, but its zeros were not written.
  */
 import type { Done, File, Files, Preallocate } from '../files/files.ts';
 import { SECTOR_BYTES } from './sectors.ts';
