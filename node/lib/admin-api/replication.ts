@@ -1,0 +1,133 @@
+/** The requests and responses of `/v1/replication`, through which a standby follows its primary. */
+
+/**
+ * Only a `primary` accepts writes. A `giving` cluster has frozen its data for a switchover. A `fenced`
+ * cluster has learned that its standby was promoted by force.
+ */
+export const CLUSTER_ROLES = ['primary', 'giving', 'standby', 'fenced'] as const;
+export type ClusterRole = (typeof CLUSTER_ROLES)[number];
+
+/** Why a standby does not follow. `digest` and `history` last until it is seeded again. */
+export const PROBLEM_CAUSES = [
+  'unreachable',
+  'credentials',
+  'cluster',
+  'gap',
+  'version',
+  'memory',
+  'disk',
+  'digest',
+  'history',
+] as const;
+export type ProblemCause = (typeof PROBLEM_CAUSES)[number];
+
+export interface ReplicationProblem {
+  readonly cause: ProblemCause;
+  /** Says what failed, why, and what to do. */
+  readonly detail: string;
+}
+
+/** Orders the primaries of a lineage, first by `promotions` and then by `handover`. */
+export interface Term {
+  readonly promotions: number;
+  /** The number of the last handover that was taken, or 0. */
+  readonly handover: number;
+}
+
+/** The newest handover in the history of the data. A standby shows it as far as it has replayed it. */
+export interface Handover {
+  readonly number: number;
+  /** Cluster IDs. */
+  readonly from: string;
+  readonly to: string;
+  readonly phase: 'open' | 'given' | 'completed' | 'aborted' | 'reclaimed';
+  readonly openedAtMs: number;
+  /** Why it was aborted or reclaimed. */
+  readonly reason: string | null;
+}
+
+/** How far a standby has followed. Slots are those of the primary's log. */
+export interface FollowingStatus {
+  /** The primary's cluster ID. */
+  readonly primary: string;
+  readonly slot: number;
+  /** The checksum of the entry at `slot`, unless no entry has been replayed yet. */
+  readonly checksum: number | null;
+  /** The rolling digest at `slot`. */
+  readonly digest: string;
+  /** The newest slot at which both clusters were found to have the same rolling digest, or 0. */
+  readonly verifiedSlot: number;
+  /** The newest slot that the primary is known to have. */
+  readonly primarySlot: number;
+  /** The standby has every write that was acknowledged before this time. */
+  readonly completeThroughMs: number;
+  /** The time since `completeThroughMs`. */
+  readonly lagMs: number;
+}
+
+export interface ReplicationStatus {
+  readonly cluster: string;
+  readonly role: ClusterRole;
+  /** The ID of the cluster in which the data originated. A primary and its standbys share it. */
+  readonly lineage: string;
+  readonly term: Term;
+  /** The cluster version of this cluster's own members. */
+  readonly version: number;
+  /** The log time at which this status was read. */
+  readonly timeMs: number;
+  /** The admin addresses of the other cluster, as they were given to the seed or to the last `open`. */
+  readonly peerEndpoints: readonly string[];
+  /** Null unless the role is `standby`. */
+  readonly following: FollowingStatus | null;
+  readonly problem: ReplicationProblem | null;
+  readonly handover: Handover | null;
+  /** The highest number of a handover that this cluster has declined, or 0. */
+  readonly declined: number;
+  /** The last handover that this cluster has taken. The former primary needs the receipt for `drop`. */
+  readonly taken: { readonly number: number; readonly receipt: string } | null;
+  /** The last forced promotion of this cluster. */
+  readonly promotion: { readonly atMs: number; readonly completeThroughMs: number } | null;
+}
+
+/** A change of the replication state. It has no effect unless its condition holds when it is applied. */
+export type ReplicationStep =
+  | {
+      readonly step: 'open';
+      readonly number: number;
+      readonly to: string;
+      readonly endpoints: readonly string[];
+    }
+  | { readonly step: 'abort'; readonly number: number; readonly reason: string }
+  | { readonly step: 'give'; readonly number: number; readonly to: string }
+  | { readonly step: 'take'; readonly number: number }
+  | { readonly step: 'decline'; readonly number: number }
+  | { readonly step: 'drop'; readonly number: number; readonly to: string; readonly receipt: string }
+  | { readonly step: 'reclaim'; readonly number: number; readonly to: string; readonly reason: string }
+  | { readonly step: 'promote'; readonly term: Term }
+  | { readonly step: 'fence'; readonly lineage: string; readonly promotions: number }
+  | { readonly step: 'report'; readonly term: Term; readonly problem: ReplicationProblem | null };
+
+/**
+ * Consecutive chosen entries of the primary. A run without entries only shows that the standby is current.
+ */
+export interface FollowedRun {
+  /** The primary's cluster ID. */
+  readonly primary: string;
+  /** Log records, as `/v1/log/entries` returns them. */
+  readonly records: Uint8Array;
+  /** The slot of the last entry. A run without entries names the slot that the other fields describe. */
+  readonly through: number;
+  /** The primary's rolling digest at `through`, if it is known. */
+  readonly digest: string | undefined;
+  /** Every write that was acknowledged before this time is in a slot up to `through`. 0 if it is unknown. */
+  readonly completeThroughMs: number;
+  /** The newest slot that the primary is known to have. */
+  readonly primarySlot: number;
+}
+
+export interface StepOutcome {
+  /** Why the step or the run had no effect, or null if it had. */
+  readonly refusal: string | null;
+  /** The status after its slot was applied. */
+  readonly status: ReplicationStatus;
+}
