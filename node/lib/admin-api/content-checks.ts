@@ -15,6 +15,8 @@ export interface ContentChecksStatus {
   readonly applied: number;
   /** The checks, oldest first. */
   readonly checks: readonly ContentCheckStatus[];
+  /** The checks that a standby has replayed, with the slots of its primary. */
+  readonly replayed?: readonly ContentCheckStatus[];
 }
 
 /** @throws {MalformedResponse} */
@@ -22,11 +24,16 @@ export function parseContentChecks(response: unknown): ContentChecksStatus {
   const fields = new ResponseFields(response);
   return {
     applied: fields.number('applied'),
-    checks: fields.objects('checks').map((check) => ({
-      slot: check.number('slot'),
-      digest: check.textOrNull('digest') ?? null,
-      bytes: check.number('bytes'),
-      estimatedBytes: check.number('estimatedBytes'),
-    })),
+    checks: fields.objects('checks').map(parseCheck),
+    ...(fields.has('replayed') ? { replayed: fields.objects('replayed').map(parseCheck) } : {}),
+  };
+}
+
+function parseCheck(check: ResponseFields): ContentCheckStatus {
+  return {
+    slot: check.number('slot'),
+    digest: check.textOrNull('digest') ?? null,
+    bytes: check.number('bytes'),
+    estimatedBytes: check.number('estimatedBytes'),
   };
 }

@@ -5,6 +5,8 @@
 import { ResponseFields } from './response-fields.ts';
 import { type Capacity, parseCapacity } from './capacity.ts';
 import { type Halt, parseHalt } from './halt.ts';
+import type { ReplicationStatus } from './replication.ts';
+import { CLUSTER_ID, readReplicationStatus } from './replication-responses.ts';
 
 /** A `stranger` has not joined a cluster yet. */
 export type Role = 'stranger' | 'follower' | 'candidate' | 'leader';
@@ -81,6 +83,11 @@ export interface ReplicaStatus extends Capacity {
   readonly contents?: ReplicaStatus['digest'];
   /** Set if the replica has stopped because it cannot apply an entry. */
   readonly halt?: Halt;
+  /**
+   * The role of the cluster, as far as this replica has applied the log. It is absent while the replica
+   * belongs to no cluster, and up to release 0.3.0.
+   */
+  readonly replication?: ReplicationStatus;
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
   readonly uptimeMs: number;
@@ -94,7 +101,6 @@ export interface ReplicaStatus extends Capacity {
 
 const ROLE = /^(?:stranger|follower|candidate|leader)$/;
 const REPLICA_ID = /^[0-9a-f]{12}$/;
-const CLUSTER_ID = /^[0-9a-f]{32}$/;
 const BALLOT = /^\d+\.[0-9a-f]{12}$/;
 
 /**
@@ -129,6 +135,9 @@ export function parseReplicaStatus(response: unknown): ReplicaStatus {
     digest: parseDigest(fields.object('digest')),
     ...(fields.has('contents') ? { contents: parseDigest(fields.object('contents')) } : {}),
     ...(fields.has('halt') ? { halt: parseHalt(fields.object('halt')) } : {}),
+    ...(fields.has('replication')
+      ? { replication: readReplicationStatus(fields.object('replication')) }
+      : {}),
     ready: fields.boolean('ready'),
     unreadyReasons: fields.texts('unreadyReasons'),
     uptimeMs: fields.number('uptimeMs'),

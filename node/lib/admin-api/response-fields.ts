@@ -32,6 +32,12 @@ export class ResponseFields {
     throw this.#malformed(name, pattern === ANY_TEXT ? 'a string' : `a string that matches ${pattern}`);
   }
 
+  oneOf<Choice extends string>(name: string, choices: readonly Choice[]): Choice {
+    const choice = choices.find((each) => each === this.#record[name]);
+    if (choice !== undefined) return choice;
+    throw this.#malformed(name, `one of ${choices.join(', ')}`);
+  }
+
   number(name: string): number {
     const value = this.#record[name];
     if (typeof value === 'number') return value;
@@ -65,6 +71,10 @@ export class ResponseFields {
 
   object(name: string): ResponseFields {
     return new ResponseFields(this.#record[name], `${this.#path}${name}.`);
+  }
+
+  objectOrNull<Value>(name: string, read: (fields: ResponseFields) => Value): Value | null {
+    return this.#record[name] === null ? null : read(this.object(name));
   }
 
   objects(name: string): readonly ResponseFields[] {

@@ -1,0 +1,15 @@
+/**
+ * The headers with which a standby reads `/v1/log/entries`. They are not query parameters, because release
+ * 0.3.0 rejects unknown parameters but ignores unknown headers.
+ */
+
+/** In a request: how many milliseconds to wait for the first entry. */
+export const WAIT_HEADER = 'paxoskv-wait-ms';
+/** A waiting request occupies a connection of the admin port, and delays a shutdown. */
+export const WAIT_MS_MAX = 1_000;
+
+/** In a request: the first slot that the replica should keep in its log. */
+export const RETAIN_HEADER = 'paxoskv-retain';
+
+/** In a response: the rolling digest after the last entry, or before `from` if there are no entries. */
+export const DIGEST_HEADER = 'paxoskv-digest';
