@@ -325,6 +325,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/net/peer-address.ts',
     'node/src/flow/',
     'type node/lib/admin-api/content-checks.ts',
+    'type node/lib/admin-api/replication.ts',
     'node/lib/admin-api/halt.ts',
     'type node/src/memory/',
     'type node/lib/memory/',

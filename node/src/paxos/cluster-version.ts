@@ -82,6 +82,8 @@ export const SINCE = {
   memoryUpdates: 5,
   /** The log and snapshots hold the sessions of gateways' connections. */
   resumableSessions: 5,
+  /** The log holds the steps of replication to a standby cluster, and snapshots hold its state. */
+  replication: 5,
 } as const;
 
 /**

@@ -5,6 +5,13 @@
  */
 import type { Admission } from '../flow/fair-queue.ts';
 import type { Halt } from '../../lib/admin-api/halt.ts';
+import type {
+  ClusterRole,
+  FollowedRun,
+  ReplicationStatus,
+  ReplicationStep,
+  StepOutcome,
+} from '../../lib/admin-api/replication.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import { ErrorReply, type Reply } from '../redis/reply.ts';
@@ -26,6 +33,21 @@ export class Failure {
   constructor(kind: 'notDone' | 'unknown', reason: string) {
     this.kind = kind;
     this.reason = reason;
+  }
+}
+
+const NOT_PRIMARY_REASONS = {
+  standby: 'this cluster is a standby',
+  giving: 'this cluster is switching over to its standby',
+  fenced: 'this cluster has been replaced by its promoted standby',
+} as const;
+
+/** The request was not executed, because only a primary cluster serves it. */
+export class NotPrimary extends Failure {
+  readonly role: Exclude<ClusterRole, 'primary'>;
+  constructor(role: Exclude<ClusterRole, 'primary'>) {
+    super('notDone', NOT_PRIMARY_REASONS[role]);
+    this.role = role;
   }
 }
 
@@ -167,6 +189,33 @@ export interface RoutingApi {
   readonly busyPeers: readonly ReplicaId[];
   /** Calls `listener` within a tick after the leader or `servesGateways` has changed. */
   onChange(listener: () => void): void;
+}
+
+/** The role of this replica's cluster, and the steps that change it. See `docs/internals/standby.md`. */
+export interface ReplicationApi {
+  /** True unless the applied log shows another role. This is much cheaper than `status`. */
+  readonly isPrimary: boolean;
+  /** The state as of the last applied slot, or undefined while this replica belongs to no cluster. */
+  status(): ReplicationStatus | undefined;
+  /**
+   * Logs a step, and calls `done` once its slot has been applied here. The step is refused unless `cluster`
+   * is the ID of this cluster. `done` may be called before this method returns.
+   */
+  submit(cluster: string, step: ReplicationStep, done: (outcome: StepOutcome | Failure) => void): void;
+  /** Like `submit`, for entries of the primary. A run with damaged records is refused. */
+  follow(cluster: string, run: FollowedRun, done: (outcome: StepOutcome | Failure) => void): void;
+  /**
+   * Calls `listener` after each slot or installed snapshot that has changed the role or the term. The role
+   * may be the same as before, because a snapshot can skip several changes.
+   */
+  onChange(listener: (change: RoleChange) => void): void;
+}
+
+export interface RoleChange {
+  readonly from: ClusterRole;
+  readonly to: ClusterRole;
+  /** True after a forced promotion, when the revisions no longer continue those that clients have seen. */
+  readonly isPromotion: boolean;
 }
 
 /** Queries between the servers of different replicas. They need neither a leader nor a quorum. */
@@ -328,6 +377,8 @@ export interface ReplicaStatus {
    */
   readonly sessions: { readonly open: number; readonly evicted: number };
   readonly gateways: GatewayStatus;
+  /** Undefined while this replica belongs to no cluster. */
+  readonly replication?: ReplicationStatus | undefined;
   readonly digest: { readonly slot: Slot; readonly value: string };
   /** True while its votes are limited because its data directory is a copy. */
   readonly quarantined?: boolean;
