@@ -394,6 +394,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/tls/',
     'node:',
   ],
+  'node/src/replication-plan': ['type node/lib/admin-api/replication.ts'],
   'node/src/sentinel': [
     'node/lib/addresses.ts',
     'node/src/resp/',
@@ -684,6 +685,7 @@ export const PURE_FOLDERS: readonly string[] = [
   'node/src/codec',
   'node/src/snapshot/format',
   'node/gateway/core',
+  'node/src/replication-plan',
   'node/src/flow/memory',
   'operator/src/resource',
   'operator/src/desired',

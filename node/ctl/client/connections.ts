@@ -65,11 +65,21 @@ export class Connections {
   /** Whether a TLS connection falls back to plaintext if the replica does not speak TLS. */
   readonly allowsPlaintext: boolean;
   readonly #secrets: Readonly<Record<ServerKind, string | undefined>>;
+  readonly #serverName: string | undefined;
   readonly #http = new HttpClient({ keepAlive: true });
 
-  /** Reads the files that the options name. Throws `InvalidInput`. */
-  constructor(line: CommandLine, environment: Readonly<Record<string, string | undefined>>) {
-    const named = (name: string): FileName | undefined => {
+  /**
+   * Reads the files that the options name. For a second cluster, `renamed` maps the usual options to those of
+   * that cluster. The others do not apply to it, and it has no default endpoints. Throws `InvalidInput`.
+   */
+  constructor(
+    line: CommandLine,
+    environment: Readonly<Record<string, string | undefined>>,
+    renamed?: Readonly<Record<string, string>>,
+  ) {
+    const named = (usual: string): FileName | undefined => {
+      const name = renamed === undefined ? usual : renamed[usual];
+      if (name === undefined) return undefined;
       const given = line.text(name);
       if (given !== undefined) return { field: `--${name}`, value: given };
       const variable = CONNECTION_VARIABLES[name] ?? '';
@@ -86,11 +96,18 @@ export class Connections {
       certificate: named('tls-cert-file'),
       key: named('tls-key-file'),
     });
-    this.allowsPlaintext = line.has('tls-allow-plaintext') || isSwitchedOn(environment, PLAINTEXT_VARIABLE);
-    const { field, value } = named('endpoints') ?? { field: 'endpoints', value: LOCAL_ENDPOINTS };
-    // A CA or certificate implies TLS.
-    const isSecure = this.tls.ca !== undefined || this.tls.cert !== undefined;
-    this.endpoints = parseEndpoints(field, value, isSecure ? 'https' : 'http');
+    this.#serverName = named('tls-server-name')?.value;
+    this.allowsPlaintext =
+      renamed === undefined &&
+      (line.has('tls-allow-plaintext') || isSwitchedOn(environment, PLAINTEXT_VARIABLE));
+    const list =
+      named('endpoints') ??
+      (renamed === undefined ? { field: 'endpoints', value: LOCAL_ENDPOINTS } : undefined);
+    // A CA, certificate or server name implies TLS.
+    const isSecure =
+      this.tls.ca !== undefined || this.tls.cert !== undefined || this.#serverName !== undefined;
+    this.endpoints =
+      list === undefined ? [] : parseEndpoints(list.field, list.value, isSecure ? 'https' : 'http');
   }
 
   /** Returns the secret with one character per byte. */
@@ -131,6 +148,7 @@ export class Connections {
       host: hostname as string,
       // A URL omits the default port of its scheme.
       port: Number(port ?? (isSecure ? 443 : 80)),
+      ...(this.#serverName === undefined ? {} : { serverName: this.#serverName }),
       tls: isSecure ? this.tls : undefined,
       plaintextFallback: this.allowsPlaintext,
       secret: request.withoutSecret === true ? undefined : this.#secrets[server],

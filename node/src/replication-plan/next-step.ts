@@ -1,0 +1,114 @@
+/**
+ * Decides which step of a switchover a mover logs next in its own cluster. A mover keeps no state, and its
+ * observations may be outdated. That is safe because the cluster checks a step's condition when it applies
+ * the step, and because `drop`, `reclaim` and `fence` rest on facts of the peer that never change again.
+ */
+import type {
+  Handover,
+  ReplicationProblem,
+  ReplicationStatus,
+  ReplicationStep,
+} from '../../lib/admin-api/replication.ts';
+import { obstacleToGiving, type PeerObservation } from './readiness.ts';
+
+/** A switchover whose standby is not ready within this time is aborted. The primary serves meanwhile. */
+export const OPEN_MS_MAX = 30_000;
+/** A standby that cannot reach its primary declines at this lag, which is longer than an election. */
+const DECLINE_LAG_MS = 10_000;
+
+export interface Observation {
+  readonly own: ReplicationStatus;
+  /** Undefined if the other cluster did not respond. */
+  readonly peer: PeerObservation | undefined;
+  /** Whether a person has asked to cancel the switchover. */
+  readonly isCancelled?: boolean;
+}
+
+/** Returns undefined if there is nothing to log. A standby keeps following, whatever the result is. */
+export function nextStep(observation: Observation): ReplicationStep | undefined {
+  const { own } = observation;
+  const peer = observation.peer?.status;
+  if (own.role === 'fenced') return undefined;
+  if (peer?.lineage === own.lineage && peer.term.promotions > own.term.promotions) {
+    if (own.role === 'standby') return undefined;
+    return { step: 'fence', lineage: own.lineage, promotions: peer.term.promotions };
+  }
+  if (own.role === 'standby') return stepOfStandby(observation);
+  const { handover } = own;
+  if (handover?.from !== own.cluster) return undefined;
+  if (handover.phase === 'open') return stepWhileOpen(observation, handover);
+  if (handover.phase === 'given' && peer?.cluster === handover.to) return stepWhileGiven(peer, handover);
+  return undefined;
+}
+
+/** Returns the step that requests a switchover from `primary` to the cluster `to`. */
+export function openingStep(
+  primary: ReplicationStatus,
+  to: string,
+  endpoints: readonly string[],
+): ReplicationStep {
+  return { step: 'open', number: (primary.handover?.number ?? 0) + 1, to, endpoints };
+}
+
+export function isUnderWay(handover: Handover | null): boolean {
+  return handover?.phase === 'open' || handover?.phase === 'given';
+}
+
+/** Whether the problem lasts until the standby is seeded again. */
+export function isPermanent(problem: ReplicationProblem | null): boolean {
+  return problem?.cause === 'digest' || problem?.cause === 'history';
+}
+
+function stepWhileOpen(
+  { own, peer, isCancelled }: Observation,
+  { number, to, openedAtMs }: Handover,
+): ReplicationStep | undefined {
+  if (isCancelled === true) return { step: 'abort', number, reason: 'it was cancelled' };
+  let obstacle: string | undefined = `the standby ${to} does not respond`;
+  if (peer?.status.cluster === to) {
+    const { status } = peer;
+    if (status.declined >= number) return { step: 'abort', number, reason: declineReason(status) };
+    obstacle = obstacleToGiving(own, peer);
+    // A standby that knows of the switchover can decline it even if it loses contact with the primary.
+    if (status.handover?.number !== number) obstacle ??= 'the standby has not replayed the request';
+  }
+  if (own.timeMs - openedAtMs > OPEN_MS_MAX)
+    return {
+      step: 'abort',
+      number,
+      reason: obstacle ?? `it was not carried out within ${OPEN_MS_MAX / 1_000} s`,
+    };
+  return obstacle === undefined ? { step: 'give', number, to } : undefined;
+}
+
+/** Only the standby's verdict ends this phase. No timeout does. */
+function stepWhileGiven(standby: ReplicationStatus, { number, to }: Handover): ReplicationStep | undefined {
+  const { taken, declined } = standby;
+  if (taken?.number === number) return { step: 'drop', number, to, receipt: taken.receipt };
+  // A later verdict says nothing about this handover, which the standby may have taken and passed on.
+  if (declined >= number && (taken?.number ?? 0) < number)
+    return { step: 'reclaim', number, to, reason: declineReason(standby) };
+  return undefined;
+}
+
+function stepOfStandby({ own, peer, isCancelled }: Observation): ReplicationStep | undefined {
+  const { following, problem } = own;
+  if (following === null) return undefined;
+  const isUndecided = (handover: Handover | null): handover is Handover =>
+    handover?.to === own.cluster &&
+    isUnderWay(handover) &&
+    handover.number > Math.max(own.declined, own.taken?.number ?? 0);
+  const announced = peer?.status.cluster === following.primary ? peer.status.handover : null;
+  const handover = [own.handover, announced].find(isUndecided);
+  if (handover === undefined) return undefined;
+  const { number } = handover;
+  if (isCancelled === true || isPermanent(problem)) return { step: 'decline', number };
+  const hasReplayedGive = handover === own.handover && handover.phase === 'given';
+  if (hasReplayedGive && following.verifiedSlot === following.slot) return { step: 'take', number };
+  const isStuck = problem !== null && (problem.cause !== 'unreachable' || following.lagMs > DECLINE_LAG_MS);
+  return isStuck ? { step: 'decline', number } : undefined;
+}
+
+function declineReason({ problem }: ReplicationStatus): string {
+  return problem === null ? 'the standby declined it' : `the standby declined it (cause: ${problem.cause})`;
+}
