@@ -5,6 +5,8 @@ import { FileReloader, type Report } from '../src/config-files/file-reloader.ts'
 import { type Identity, readAuthority, readIdentity, TLS_VERSION_MIN } from '../src/tls/tls-files.ts';
 
 export interface ClusterTlsSettings {
+  /** The prefix of the options, for error messages. */
+  readonly prefix: string;
   readonly authority: string;
   /** The files of a client certificate, for replicas that require one. */
   readonly identity: { readonly certificate: string; readonly key: string } | undefined;
@@ -18,17 +20,20 @@ export class ClusterTls {
   readonly #files: FileReloader<{ readonly authority: Buffer; readonly identity: Identity | undefined }>;
 
   /** Throws `InvalidInput`. */
-  constructor({ authority, identity, serverName, allowsPlaintext }: ClusterTlsSettings, report: Report) {
+  constructor(
+    { prefix, authority, identity, serverName, allowsPlaintext }: ClusterTlsSettings,
+    report: Report,
+  ) {
     this.allowsPlaintext = allowsPlaintext;
     this.#serverName = serverName;
     this.#files = new FileReloader({
       names: [authority, ...(identity === undefined ? [] : [identity.certificate, identity.key])],
       read: () => ({
-        authority: readAuthority('--cluster-ca-file', authority),
-        identity: identity && readIdentity('--cluster', identity),
+        authority: readAuthority(`--${prefix}-ca-file`, authority),
+        identity: identity && readIdentity(`--${prefix}`, identity),
       }),
       describe: (files) => files.identity?.text ?? 'the CA of the replicas',
-      report: (text, isValid) => report(`TLS files for the cluster ${text}`, isValid),
+      report: (text, isValid) => report(`TLS files for the ${prefix} ${text}`, isValid),
     });
   }
 

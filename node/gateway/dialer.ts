@@ -1,4 +1,4 @@
-/** Keeps a link to every known address of a replica, and logs why an address cannot be used. */
+/** Keeps a link to every known address of one cluster, and logs why an address cannot be used. */
 import type { Logger } from '../lib/logging/logger.ts';
 import { backoffMs, type BackoffPolicy } from '../lib/retry/backoff.ts';
 import type { LinkStatus } from '../src/gateway-protocol/frames.ts';
@@ -6,6 +6,8 @@ import type { LinkRequest } from '../src/gateway-protocol/handshake.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
 import type { ClusterTls } from './cluster-tls.ts';
 import type { Gateway } from './core/gateway.ts';
+import type { Link } from './core/link.ts';
+import { isHealthy } from './core/replicas.ts';
 import type { Discovery, Target } from './discovery.ts';
 import { ReplicaSocket } from './replica-socket.ts';
 
@@ -34,10 +36,16 @@ export class Dialer {
   readonly #options: DialerOptions;
   readonly #dials = new Map<string, Dial>();
   #resolvedAtMs = Number.NEGATIVE_INFINITY;
+  #hasFoundQuorum = false;
   #hasEnded = false;
 
   constructor(options: DialerOptions) {
     this.#options = options;
+  }
+
+  /** Whether a replica has ever been serving with a quorum, in any role. */
+  get hasFoundQuorum(): boolean {
+    return this.#hasFoundQuorum;
   }
 
   /** Why addresses cannot be used. */
@@ -54,9 +62,13 @@ export class Dialer {
 
   tick(nowMs: number): void {
     const { gateway, discovery } = this.#options;
-    discovery.setMembers(gateway.members);
-    const isHealthy = this.unreachable === 0 && gateway.replicas.preferred !== undefined;
-    if (nowMs - this.#resolvedAtMs >= RESOLVE_INTERVAL_MS[isHealthy ? 'healthy' : 'degraded']) {
+    const links: Link[] = [...this.#dials.values()]
+      .flatMap(({ socket }) => socket?.link ?? [])
+      .filter((link) => gateway.replicas.links.has(link));
+    discovery.setMembers(links.flatMap((link) => (link.lastStatus?.isServing === true ? link.members : [])));
+    this.#hasFoundQuorum ||= links.some(({ lastStatus }) => isHealthy(lastStatus));
+    const isComplete = this.unreachable === 0 && gateway.replicas.preferred !== undefined;
+    if (nowMs - this.#resolvedAtMs >= RESOLVE_INTERVAL_MS[isComplete ? 'healthy' : 'degraded']) {
       this.#resolvedAtMs = nowMs;
       discovery.refresh();
     }
@@ -111,7 +123,7 @@ export class Dialer {
   #noteStatus(address: string, dial: Dial, status: LinkStatus | undefined): void {
     if (status === undefined) return;
     dial.failures = 0;
-    this.#report(address, dial, problemOf(status));
+    this.#report(address, dial, problemOf(status, this.#options.gateway));
   }
 
   #report(address: string, dial: Dial, problem: string | undefined): void {
@@ -125,10 +137,12 @@ export class Dialer {
   }
 }
 
-function problemOf({ cluster, version, isServing, hasQuorum }: LinkStatus): string | undefined {
+function problemOf(status: LinkStatus, gateway: Gateway): string | undefined {
+  const { cluster, role, version, isServing, hasQuorum } = status;
   if (cluster === '') return 'it is starting, or has not joined a cluster yet';
   if (version > 0 && version < SINCE.resumableSessions)
     return `the cluster version is ${version}, but gateways need ${SINCE.resumableSessions}. Finish the upgrade of the cluster`;
   if (!isServing) return 'it is not serving clients';
+  if (role === 'fenced' || gateway.isSuperseded(status)) return 'another cluster has become the primary';
   return hasQuorum ? undefined : 'it has no quorum';
 }

@@ -19,7 +19,7 @@ interface Lookup {
 }
 
 export class Discovery {
-  readonly #endpoints: readonly Endpoint[];
+  #endpoints: readonly Endpoint[];
   readonly #onFailure: (host: string, error: Error) => void;
   readonly #sources: HostSources;
   readonly #lookups = new Map<string, Lookup>();
@@ -55,6 +55,11 @@ export class Discovery {
       }
     }
     return targets;
+  }
+
+  setEndpoints(endpoints: readonly Endpoint[]): void {
+    this.#endpoints = endpoints;
+    this.refresh();
   }
 
   /** An empty list means that the members are unknown at present, so the previous ones are kept. */

@@ -21,6 +21,7 @@ import { Gateway } from './core/gateway.ts';
 import { TICK_MS } from './core/limits.ts';
 import { Dialer } from './dialer.ts';
 import { Discovery } from './discovery.ts';
+import { watchEndpoints } from './endpoints.ts';
 import { logEvent } from './log-lines.ts';
 import { planMemory } from './memory-plan.ts';
 import { Counters, metricsText } from './metrics.ts';
@@ -33,15 +34,20 @@ const DELIVERY_MS_MAX = 10_000;
 /** All pools of a machine may connect at once when a gateway replaces another. */
 const BACKLOG = 4_096;
 
+interface DialedCluster {
+  readonly option: string;
+  readonly tls: ClusterTls | undefined;
+  readonly dialer: Dialer;
+}
+
 export class GatewayProcess implements AdminPages {
   readonly #options: Options;
   readonly #logger: Logger;
   readonly #counters = new Counters();
   readonly #closing = new ClosingSockets();
   readonly #tls: Tls | undefined;
-  readonly #clusterTls: ClusterTls | undefined;
   readonly #gateway: Gateway;
-  readonly #dialer: Dialer;
+  readonly #clusters: readonly DialedCluster[];
   readonly #server: Server;
   #ticker: NodeJS.Timeout | undefined;
   #phase: 'running' | 'stopping' | 'stopped' = 'running';
@@ -53,7 +59,6 @@ export class GatewayProcess implements AdminPages {
     const reportFiles = (text: string, isValid: boolean): void =>
       isValid ? logger.log('info', 'files-reloaded', text) : logger.log('warn', 'files-invalid', text);
     this.#tls = options.tls && new Tls(options.tls, reportFiles);
-    this.#clusterTls = options.clusterTls && new ClusterTls(options.clusterTls, reportFiles);
     const plan = planMemory(memoryLimitBytes(options.memoryLimitBytes), options.tls !== undefined);
     this.#gateway = new Gateway({
       quorumTimeoutMs: options.quorumTimeoutMs,
@@ -64,18 +69,22 @@ export class GatewayProcess implements AdminPages {
         if (this.#phase !== 'stopped') logEvent(logger, event);
       },
     });
-    this.#dialer = new Dialer({
-      gateway: this.#gateway,
-      discovery: new Discovery(options.endpoints, (host, error) =>
+    const request = {
+      key: randomBytes(16).toString('hex'),
+      name: options.name,
+      timeoutMs: options.quorumTimeoutMs,
+    };
+    this.#clusters = options.clusters.map(({ option, endpoints, tls: settings }) => {
+      const tls = settings && new ClusterTls(settings, reportFiles);
+      const discovery = new Discovery('file' in endpoints ? [] : endpoints, (host, error) =>
         logger.log('warn', 'lookup-failed', `cannot resolve ${host}: ${error.message}`, { host }),
-      ),
-      request: {
-        key: randomBytes(16).toString('hex'),
-        name: options.name,
-        timeoutMs: options.quorumTimeoutMs,
-      },
-      tls: this.#clusterTls,
-      logger,
+      );
+      if ('file' in endpoints) {
+        const file = watchEndpoints(option, endpoints.file, options.listen, reportFiles);
+        discovery.setEndpoints(file.value);
+        file.onChange((listed) => discovery.setEndpoints(listed));
+      }
+      return { option, tls, dialer: new Dialer({ gateway: this.#gateway, discovery, request, tls, logger }) };
     });
     this.#server = createApplicationServer({
       gateway: this.#gateway,
@@ -97,7 +106,7 @@ export class GatewayProcess implements AdminPages {
     this.#ticker = setInterval(() => {
       const nowMs = performance.now();
       this.#gateway.tick(nowMs);
-      this.#dialer.tick(nowMs);
+      for (const { dialer } of this.#clusters) dialer.tick(nowMs);
     }, TICK_MS);
     const message = `the gateway of PaxosKV ${PAXOSKV_VERSION} listens on ${hostAndPort(listen.host, listen.port)}`;
     this.#logger.log('info', 'started', message, { release: PAXOSKV_VERSION });
@@ -119,19 +128,23 @@ export class GatewayProcess implements AdminPages {
     clearInterval(this.#ticker);
     this.#gateway.stop();
     this.#phase = 'stopped';
-    this.#dialer.end();
+    for (const { dialer } of this.#clusters) dialer.end();
     await waitUntil(() => !hasSockets && replicas.links.size === 0, HALF_CLOSED_MS);
   }
 
   /**
    * The gateway stays ready without a quorum. Its applications have no other endpoint, so they would get
-   * errors instead of waiting.
+   * errors instead of waiting. Without a primary, it becomes ready once all its clusters have answered, so
+   * that it can be deployed beside a standby.
    */
   unreadyReasons(): string[] {
     if (this.#phase !== 'running') return ['The gateway is stopping.'];
-    return this.#gateway.hasServed
-      ? []
-      : ['The gateway has not found a usable replica.', ...this.#dialer.problems];
+    if (this.#gateway.hasServed) return [];
+    return this.#clusters.flatMap(({ option, dialer }) =>
+      dialer.hasFoundQuorum
+        ? []
+        : [`The gateway has not found a usable replica through ${option}.`, ...dialer.problems],
+    );
   }
 
   metrics(): string {
@@ -139,8 +152,10 @@ export class GatewayProcess implements AdminPages {
       gateway: this.#gateway,
       counters: this.#counters,
       isReady: this.unreadyReasons().length === 0,
-      unreachable: this.#dialer.unreachable,
-      certificateEndsMs: [this.#tls, this.#clusterTls].flatMap((tls) => tls?.certificateEndMs ?? []),
+      unreachable: this.#clusters.reduce((sum, { dialer }) => sum + dialer.unreachable, 0),
+      certificateEndsMs: [this.#tls, ...this.#clusters.map(({ tls }) => tls)].flatMap(
+        (tls) => tls?.certificateEndMs ?? [],
+      ),
     });
   }
 

@@ -23,9 +23,19 @@ export function logEvent(logger: Logger, event: GatewayEvent): void {
     case 'preferred': {
       const { address } = event;
       if (address === undefined)
-        return logger.log('warn', 'unavailable', 'no replica with a quorum can be reached, so requests wait');
+        return logger.log('warn', 'unavailable', 'no primary with a quorum can be reached, so requests wait');
       return logger.log('info', 'replica-preferred', `using the replica at ${address}`, { address });
     }
+    case 'primary': {
+      const { cluster } = event;
+      return logger.log('info', 'primary-changed', `the cluster ${cluster} is now the primary`, { cluster });
+    }
+    case 'promotion':
+      return logger.log(
+        'warn',
+        'standby-promoted',
+        'a standby has been promoted by force, so the connections to the former primary are closed',
+      );
     case 'cluster': {
       const { cluster, previous } = event;
       if (previous === undefined)

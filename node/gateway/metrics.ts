@@ -46,15 +46,16 @@ export const GATEWAY_METRICS: readonly GatewayMetric[] = [
   metric('ready', '1 if the readiness probe succeeds, and 0 otherwise.', ({ isReady }) => Number(isReady)),
   metric(
     'available',
-    '1 if a serving replica with a quorum can be reached, and 0 otherwise.',
+    '1 if a serving replica of the primary with a quorum can be reached, and 0 otherwise.',
     ({ gateway }) => Number(gateway.replicas.preferred !== undefined),
   ),
   metric(
     'replicas',
-    'Known addresses of replicas, by state: serving, unavailable (connected, but not usable) or unreachable.',
+    'Known addresses of replicas, by state: serving, standby, unavailable (connected, but not usable) or unreachable.',
     ({ gateway: { replicas }, unreachable }) => ({
       serving: replicas.usable.length,
-      unavailable: replicas.links.size - replicas.usable.length,
+      standby: replicas.standingBy.length,
+      unavailable: replicas.links.size - replicas.usable.length - replicas.standingBy.length,
       unreachable,
     }),
     'state',

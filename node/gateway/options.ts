@@ -9,14 +9,23 @@ import {
   type Surroundings,
 } from '../lib/logging/logging-options.ts';
 import { QUORUM_TIMEOUT_MS_MAX } from '../src/gateway-protocol/limits.ts';
-import { endpointOf, requireHost } from '../src/process/options/address-options.ts';
+import { requireHost } from '../src/process/options/address-options.ts';
 import type { Endpoint } from '../src/sentinel/named-master.ts';
 import type { ListenerTlsSettings } from '../src/tls/tls.ts';
 import type { ClusterTlsSettings } from './cluster-tls.ts';
+import { parseEndpoints, REDIS_PORT } from './endpoints.ts';
 import { MEMORY_LIMIT_BYTES_MIN } from './memory-plan.ts';
 
+export interface ClusterOptions {
+  /** The option that lists the endpoints. */
+  readonly option: string;
+  readonly endpoints: readonly Endpoint[] | { readonly file: string };
+  readonly tls: ClusterTlsSettings | undefined;
+}
+
 export interface Options {
-  readonly endpoints: readonly Endpoint[];
+  /** One cluster, or a primary and its standby in either order. */
+  readonly clusters: readonly ClusterOptions[];
   readonly listen: Endpoint;
   /** Undefined if the admin port is off. */
   readonly admin: Endpoint | undefined;
@@ -26,12 +35,11 @@ export interface Options {
   readonly drainMs: number;
   readonly memoryLimitBytes: number | undefined;
   readonly tls: ListenerTlsSettings | undefined;
-  readonly clusterTls: ClusterTlsSettings | undefined;
   readonly log: LoggingOptions;
   readonly exitWithParent: boolean;
 }
 
-const REDIS_PORT = 6379;
+const STANDBY_LISTS = ['standby-endpoints', 'standby-endpoints-file'] as const;
 /** A shorter timeout would close connections during an ordinary election. */
 const QUORUM_TIMEOUT_MS_MIN = 1_000;
 /** This is longer than any load balancer needs to notice that a gateway is unready. */
@@ -42,6 +50,16 @@ export const GATEWAY_SPECS: readonly OptionSpec[] = [
     name: 'endpoints',
     value: 'LIST',
     help: 'HOST[:REDISPORT],... of the replicas; every address of a name is used (required)',
+  },
+  {
+    name: 'standby-endpoints',
+    value: 'LIST',
+    help: 'the same for a standby; the gateway uses whichever cluster is the primary',
+  },
+  {
+    name: 'standby-endpoints-file',
+    value: 'FILE',
+    help: 'read that list from a file, which may appear or change later',
   },
   { name: 'port', value: 'PORT', help: 'Redis port for applications', fallback: String(REDIS_PORT) },
   { name: 'listen-host', value: 'HOST', help: 'address to bind to', fallback: '127.0.0.1' },
@@ -57,7 +75,11 @@ export const GATEWAY_SPECS: readonly OptionSpec[] = [
     value: 'NAME',
     help: 'name by which the replicas know this gateway (default: the host name)',
   },
-  { name: 'cluster-id', value: 'ID', help: 'use only this cluster (default: the first one that answers)' },
+  {
+    name: 'cluster-id',
+    value: 'ID',
+    help: 'use only this cluster and its lineage (default: the first primary that answers)',
+  },
   {
     name: 'quorum-timeout',
     value: 'TIME',
@@ -88,13 +110,25 @@ export const GATEWAY_SPECS: readonly OptionSpec[] = [
     help: "name to expect in the replicas' certificates (default: the host connected to)",
   },
   { name: 'cluster-allow-plaintext', help: 'also use replicas without TLS, while migrating to or from TLS' },
+  { name: 'standby-ca-file', value: 'FILE', help: 'CA for --standby-endpoints (default: --cluster-ca-file)' },
+  {
+    name: 'standby-cert-file',
+    value: 'FILE',
+    help: 'client certificate for --standby-endpoints (default: --cluster-cert-file)',
+  },
+  { name: 'standby-key-file', value: 'FILE', help: 'private key of that certificate' },
+  {
+    name: 'standby-server-name',
+    value: 'NAME',
+    help: "name to expect in the standby's certificates (default: the host connected to)",
+  },
   { name: 'exit-with-parent', help: 'exit when standard input closes' },
   LOG_OPTIONS.format,
   LOG_OPTIONS.level,
   ...HELP_OPTIONS,
 ];
 
-/** Each option on the left needs the one on the right. */
+/** The first option of each row needs one of the others. */
 const REQUIREMENTS = [
   ['tls-cert-file', 'tls-key-file'],
   ['tls-key-file', 'tls-cert-file'],
@@ -104,7 +138,14 @@ const REQUIREMENTS = [
   ['cluster-key-file', 'cluster-cert-file'],
   ['cluster-cert-file', 'cluster-ca-file'],
   ['cluster-server-name', 'cluster-ca-file'],
-  ['cluster-allow-plaintext', 'cluster-ca-file'],
+  ['cluster-allow-plaintext', 'cluster-ca-file', 'standby-ca-file'],
+  ['standby-ca-file', ...STANDBY_LISTS],
+  ['standby-cert-file', ...STANDBY_LISTS],
+  ['standby-server-name', ...STANDBY_LISTS],
+  ['standby-cert-file', 'standby-key-file'],
+  ['standby-key-file', 'standby-cert-file'],
+  ['standby-cert-file', 'standby-ca-file', 'cluster-ca-file'],
+  ['standby-server-name', 'standby-ca-file', 'cluster-ca-file'],
 ] as const;
 
 /** Throws `InvalidInput`. Returns the text to print instead of the options if help is requested. */
@@ -113,16 +154,16 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
   const about = 'Runs a gateway, which keeps the connections of Redis clients alive when replicas fail.';
   const answer = line.helpOrVersion('paxoskv-gateway', about);
   if (answer !== undefined) return answer;
-  for (const [given, needed] of REQUIREMENTS) {
-    if (line.has(given) && !line.has(needed))
-      throw new InvalidInput(`--${needed}`, undefined, `must be given with --${given}`);
+  for (const [given, ...needed] of REQUIREMENTS) {
+    if (line.has(given) && !needed.some((name) => line.has(name)))
+      throw new InvalidInput(`--${needed[0]}`, undefined, `must be given with --${given}`);
   }
   const listen = {
     host: requireHost('--listen-host', line.text('listen-host')),
     port: line.integer('port', 1, 65_535),
   };
   return {
-    endpoints: parseEndpoints(line, listen),
+    clusters: parseClusters(line, listen),
     listen,
     admin: parseAdmin(line, listen),
     name:
@@ -138,23 +179,19 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     drainMs: line.durationMs('drain-time', 0, DRAIN_MS_MAX) ?? 0,
     memoryLimitBytes: parseMemoryLimit(line),
     tls: parseTls(line),
-    clusterTls: parseClusterTls(line),
     log: loggingOptions({ format: line.text('log-format'), level: line.text('log-level') }, surroundings),
     exitWithParent: line.has('exit-with-parent'),
   };
 }
 
-function parseEndpoints(line: CommandLine, listen: Endpoint): Endpoint[] {
-  const list = line.text('endpoints');
-  if (list === undefined) throw new InvalidInput('--endpoints', undefined, 'must be given');
-  const endpoints = list.split(',').map((text) => endpointOf('--endpoints', text.trim(), REDIS_PORT));
-  if (endpoints.some(({ host, port }) => host === listen.host && port === listen.port))
-    throw new InvalidInput(
-      '--endpoints',
-      list,
-      "must not include the gateway's own address; choose another --port",
-    );
-  return endpoints;
+function parseClusters(line: CommandLine, listen: Endpoint): ClusterOptions[] {
+  if (!line.has('endpoints')) throw new InvalidInput('--endpoints', undefined, 'must be given');
+  return ['endpoints', ...STANDBY_LISTS].flatMap((name) => {
+    const [option, text] = [`--${name}`, line.text(name)];
+    if (text === undefined) return [];
+    const endpoints = name.endsWith('-file') ? { file: text } : parseEndpoints(option, text, listen);
+    return { option, endpoints, tls: parseClusterTls(line, name === 'endpoints' ? 'cluster' : 'standby') };
+  });
 }
 
 function parseAdmin(line: CommandLine, listen: Endpoint): Endpoint | undefined {
@@ -196,16 +233,19 @@ function parseTls(line: CommandLine): ListenerTlsSettings | undefined {
   };
 }
 
-function parseClusterTls(line: CommandLine): ClusterTlsSettings | undefined {
-  const authority = line.text('cluster-ca-file');
+function parseClusterTls(line: CommandLine, prefix: string): ClusterTlsSettings | undefined {
+  const file = (kind: string): string | undefined =>
+    line.text(`${prefix}-${kind}-file`) ?? line.text(`cluster-${kind}-file`);
+  const authority = file('ca');
   if (authority === undefined) return undefined;
-  const certificate = line.text('cluster-cert-file');
-  const key = line.text('cluster-key-file');
-  const serverName = line.text('cluster-server-name');
+  const certificate = file('cert');
+  const key = file('key');
+  const serverName = line.text(`${prefix}-server-name`);
   return {
+    prefix,
     authority,
     identity: certificate === undefined || key === undefined ? undefined : { certificate, key },
-    serverName: serverName === undefined ? undefined : requireHost('--cluster-server-name', serverName),
+    serverName: serverName === undefined ? undefined : requireHost(`--${prefix}-server-name`, serverName),
     allowsPlaintext: line.has('cluster-allow-plaintext'),
   };
 }

@@ -125,7 +125,8 @@ export class ReplicaSocket implements LinkSocket {
 function describeRefusal(answer: string): string {
   if (/^-(?:ERR unknown command|NOAUTH)/.test(answer))
     return 'it does not support gateways. Upgrade it to PaxosKV 0.4.0 or later';
-  if (answer.includes('speaks TLS')) return 'it requires TLS. Set --cluster-ca-file';
+  if (answer.includes('speaks TLS'))
+    return 'it requires TLS. Set --cluster-ca-file, or --standby-ca-file for the standby';
   if (answer.startsWith('-')) return `it refused the link: ${answer.slice(1, ANSWER_BYTES_MAX).trim()}`;
   return 'it does not speak the Redis protocol. Check that --endpoints names the Redis port';
 }

@@ -40,7 +40,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/lua': ['node/src/liveness/progress-counter.ts'],
   // What Redis defines, and both servers and clients need: replies, numbers, patterns.
   'node/src/redis': [],
-  'node/src/gateway-protocol': [],
+  'node/src/gateway-protocol': ['node/lib/admin-api/replication.ts'],
   'node/src/kv': ['node/src/kv/', 'node/src/redis/'],
   // The layers of kv, from the bottom up. The row above applies to the store, which assembles them.
   'node/src/kv/heap': [],
@@ -570,7 +570,12 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/tls/',
     'node:',
   ],
-  'node/gateway/core': ['node/lib/retry/', 'node/src/gateway-protocol/', 'node/src/paxos/ballot.ts'],
+  'node/gateway/core': [
+    'node/lib/admin-api/replication.ts',
+    'node/lib/retry/',
+    'node/src/gateway-protocol/',
+    'node/src/paxos/ballot.ts',
+  ],
   'node/ctl': [
     'node/src/',
     'node/lib/',

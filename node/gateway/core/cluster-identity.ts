@@ -1,39 +1,83 @@
 /**
- * Decides which cluster the gateway uses. An address can pass to a replica of another cluster, whose data the
- * applications must not see. But a restored cluster has a new id too, and must not need new gateways.
+ * Decides which cluster the gateway uses: the primary with the highest term in one lineage. An address can
+ * pass to a replica of an unrelated cluster, whose data the applications must not see. But a restored cluster
+ * is unrelated too, and must not need new gateways.
  */
+import type { Term } from '../../lib/admin-api/replication.ts';
+import type { LinkStatus } from '../../src/gateway-protocol/frames.ts';
 
 export class ClusterIdentity {
-  readonly #isFixed: boolean;
+  readonly #fixedId: string | undefined;
   readonly #timeoutMs: number;
   /** The clusters that have run at the same time as this one, and therefore do not replace it. */
   readonly #foreign = new Set<string>();
-  #id: string | undefined;
+  #lineage: string | undefined;
+  /** The highest term that any replica of the lineage has reported. */
+  #term: Term = { promotions: 0, handover: 0 };
+  /** The primary of that term, once it has been seen. */
+  #primary: string | undefined;
   #unavailableMs = 0;
 
+  /** `fixedId` names a cluster or a lineage. */
   constructor(fixedId: string | undefined, timeoutMs: number) {
-    this.#id = fixedId;
-    this.#isFixed = fixedId !== undefined;
+    this.#fixedId = fixedId;
     this.#timeoutMs = timeoutMs;
   }
 
+  /** Undefined while the gateway would accept any primary. */
   get id(): string | undefined {
-    return this.#id;
+    return this.#primary ?? this.#lineage ?? this.#fixedId;
   }
 
   tick(elapsedMs: number, isAvailable: boolean): void {
     this.#unavailableMs = isAvailable ? 0 : this.#unavailableMs + elapsedMs;
   }
 
-  /** Called for a serving replica of another cluster. Returns true if the gateway now uses that cluster. */
-  adopts(cluster: string, isEndpoint: boolean): boolean {
-    if (this.#isFixed) return false;
-    if (this.#id !== undefined) {
-      if (this.#unavailableMs === 0) this.#foreign.add(cluster);
-      if (!isEndpoint || this.#foreign.has(cluster) || this.#unavailableMs < this.#timeoutMs) return false;
+  /** A second primary of one term, as after a forced recovery, does not continue the history of the first. */
+  includes(status: LinkStatus): boolean {
+    if (status.lineage !== this.#lineage) return false;
+    return !this.#claimsTerm(status) || status.cluster === (this.#primary ?? status.cluster);
+  }
+
+  isPrimary(status: LinkStatus): boolean {
+    return status.cluster === this.#primary && status.lineage === this.#lineage && this.#claimsTerm(status);
+  }
+
+  /** Called for a serving replica that is included. Returns true if it reveals a forced promotion. */
+  learn(status: LinkStatus): boolean {
+    const isPromotion = status.term.promotions > this.#term.promotions;
+    if (compareTerms(status.term, this.#term) > 0) {
+      this.#term = status.term;
+      this.#primary = undefined;
     }
-    this.#id = cluster;
+    if (this.#claimsTerm(status)) this.#primary = status.cluster;
+    return isPromotion;
+  }
+
+  /** Called for a serving replica that is not included. Returns true if the gateway now uses its lineage. */
+  adopts(status: LinkStatus, isEndpoint: boolean): boolean {
+    if (this.#lineage !== undefined && this.#unavailableMs === 0) this.#foreign.add(status.cluster);
+    if (!this.#mayAdopt(status, isEndpoint)) return false;
+    this.#lineage = status.lineage;
+    this.#term = status.term;
+    this.#primary = status.role === 'primary' ? status.cluster : undefined;
     this.#unavailableMs = 0;
     return true;
   }
+
+  #mayAdopt({ cluster, lineage, role }: LinkStatus, isEndpoint: boolean): boolean {
+    const isFirst = this.#lineage === undefined;
+    if (this.#fixedId !== undefined) return isFirst && [cluster, lineage].includes(this.#fixedId);
+    // A standby may be left over from a primary that has since been restored.
+    if (role !== 'primary') return false;
+    return isFirst || (isEndpoint && !this.#foreign.has(cluster) && this.#unavailableMs >= this.#timeoutMs);
+  }
+
+  #claimsTerm({ role, term }: LinkStatus): boolean {
+    return role === 'primary' && compareTerms(term, this.#term) === 0;
+  }
+}
+
+function compareTerms(left: Term, right: Term): number {
+  return left.promotions - right.promotions || left.handover - right.handover;
 }

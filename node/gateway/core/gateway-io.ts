@@ -52,13 +52,15 @@ export type GatewayEvent =
     }
   /** The address is undefined if no replica with a quorum can be reached. */
   | { readonly kind: 'preferred'; readonly address: string | undefined }
+  | { readonly kind: 'primary'; readonly cluster: string }
+  | { readonly kind: 'promotion' }
   | { readonly kind: 'cluster'; readonly cluster: string; readonly previous: string | undefined };
 
 export interface GatewayOptions {
   readonly quorumTimeoutMs: number;
   /** The limit for the requests and replies that all connections hold. */
   readonly bufferBytes: number;
-  /** The only cluster to use. By default, the gateway uses the first one that it reaches. */
+  /** The lineage to use, or one of its clusters. By default, it is that of the first primary that answers. */
   readonly clusterId?: string | undefined;
   readonly observe: (event: GatewayEvent) => void;
 }

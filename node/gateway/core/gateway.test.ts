@@ -209,11 +209,13 @@ test('without a quorum, connections without a socket are limited in number and t
 });
 
 test('another cluster is used only if it has replaced the first one at an endpoint', () => {
-  for (const clusterId of [undefined, 'ours']) {
+  // A forced recovery may keep the lineage.
+  for (const [clusterId, lineage] of [[], ['ours'], [undefined, 'ours'], ['ours', 'ours']]) {
     const bench = new GatewayBench({ clusterId });
     const application = bench.connect();
     const isUsed = (cluster: string, isEndpoint = true): boolean =>
-      new PlayedReplica(bench.gateway, { id: 9, cluster }, isEndpoint).closeReason === undefined;
+      new PlayedReplica(bench.gateway, { id: 9, cluster, lineage: lineage ?? cluster }, isEndpoint)
+        .closeReason === undefined;
     assert.ok(!isUsed('neighbour'));
     bench.report({ hasQuorum: false });
     bench.pass(29_000);

@@ -3,7 +3,7 @@
  * their events to the `Connection` or `Link` that it gets for each, and calls `tick` every `TICK_MS`.
  */
 import assert from 'node:assert/strict';
-import type { ConnectionRange, LinkStatus, MemberAddress } from '../../src/gateway-protocol/frames.ts';
+import type { ConnectionRange, LinkStatus } from '../../src/gateway-protocol/frames.ts';
 import { PING_INTERVAL_MS, RENEW_INTERVAL_MS } from '../../src/gateway-protocol/limits.ts';
 import { BufferBudget, largestOf } from './buffer-budget.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
@@ -14,7 +14,7 @@ import { Link, type LinkListener } from './link.ts';
 import { Replicas } from './replicas.ts';
 
 export class Gateway implements LinkListener {
-  readonly replicas = new Replicas();
+  readonly replicas: Replicas;
   readonly connections = new Set<Connection>();
   readonly budget: BufferBudget;
   readonly #context: ConnectionContext;
@@ -25,26 +25,26 @@ export class Gateway implements LinkListener {
   #renewAtMs = 0;
   /** Whether the cluster may have sessions of this gateway. */
   #hasSessions = false;
-  #hasServed = false;
+  /** The cluster of the last preferred replica. */
+  #usedCluster: string | undefined;
   #isDraining = false;
 
   constructor(options: GatewayOptions) {
+    this.#identity = new ClusterIdentity(options.clusterId, options.quorumTimeoutMs);
+    this.replicas = new Replicas(this.#identity);
     this.budget = new BufferBudget(options.bufferBytes);
     const { replicas, connections, budget } = this;
     this.#context = { options, replicas, connections, orphans: new Set(), budget, stuckMs: 0 };
-    this.#identity = new ClusterIdentity(options.clusterId, options.quorumTimeoutMs);
   }
 
   /** Whether a replica has ever been usable, which proves that the cluster supports gateways. */
   get hasServed(): boolean {
-    return this.#hasServed;
+    return this.#usedCluster !== undefined;
   }
 
-  /** The members according to all serving replicas, with repetitions. */
-  get members(): MemberAddress[] {
-    return [...this.replicas.links].flatMap((link) =>
-      link.lastStatus?.isServing === true ? link.members : [],
-    );
+  /** Whether a serving replica takes its cluster for the primary, although the gateway knows a later term. */
+  isSuperseded(status: LinkStatus): boolean {
+    return status.role === 'primary' && !this.#identity.isPrimary(status);
   }
 
   accept(socket: ApplicationSocket): Connection {
@@ -96,15 +96,10 @@ export class Gateway implements LinkListener {
     this.replicas.preferred?.socket.frames.goodbye();
   }
 
-  statusReceived(link: Link, { cluster, isServing }: LinkStatus): void {
-    const previous = this.#identity.id;
-    if (isServing && cluster !== previous) {
-      if (!this.#identity.adopts(cluster, link.socket.isEndpoint))
-        return link.close(
-          `it belongs to the cluster ${cluster}, but this gateway uses the cluster ${previous}`,
-        );
-      this.#context.options.observe({ kind: 'cluster', cluster, previous });
-      if (previous !== undefined) this.#leaveCluster(previous);
+  statusReceived(link: Link, status: LinkStatus): void {
+    if (status.isServing) {
+      if (this.#identity.includes(status)) this.#learn(status);
+      else this.#meetCluster(link, status);
     }
     this.#reviewReplicas();
   }
@@ -114,12 +109,33 @@ export class Gateway implements LinkListener {
     this.#reviewReplicas();
   }
 
-  #leaveCluster(cluster: string): void {
-    const reason = `the cluster ${cluster} has been replaced`;
+  #learn(status: LinkStatus): void {
+    if (!this.#identity.learn(status)) return;
+    this.#context.options.observe({ kind: 'promotion' });
+    this.#endConnections('a standby has been promoted by force');
+  }
+
+  #meetCluster(link: Link, status: LinkStatus): void {
+    const { cluster } = status;
+    const identity = this.#identity;
+    if (!identity.adopts(status, link.socket.isEndpoint)) {
+      if (identity.id !== undefined)
+        link.close(`it belongs to the cluster ${cluster}, but this gateway uses the cluster ${identity.id}`);
+      return;
+    }
+    const previous = this.#usedCluster;
+    this.#context.options.observe({ kind: 'cluster', cluster, previous });
+    if (previous !== undefined) this.#endConnections(`the cluster ${previous} has been replaced`);
+    // A standby that answered earlier may know a later term.
+    for (const { lastStatus } of this.replicas.links)
+      if (lastStatus?.isServing === true && identity.includes(lastStatus)) this.#learn(lastStatus);
+  }
+
+  /** Ends the connections that may have seen writes which are now lost. */
+  #endConnections(reason: string): void {
     for (const connection of this.connections) {
       if (connection.hasReachedCluster) connection.end('not_resumable', reason);
     }
-    for (const link of this.replicas.links) if (link.lastStatus?.cluster === cluster) link.close(reason);
   }
 
   #reviewReplicas(): void {
@@ -129,11 +145,11 @@ export class Gateway implements LinkListener {
     if (preferred === before) return;
     this.#context.options.observe({ kind: 'preferred', address: preferred?.socket.address });
     if (preferred === undefined) return;
-    assert(
-      preferred.lastStatus?.cluster === this.#identity.id,
-      'OneCluster: a gateway uses only its own cluster',
-    );
-    this.#hasServed = true;
+    const status = preferred.lastStatus as LinkStatus;
+    assert(this.#identity.includes(status), 'OneCluster: a gateway uses only the primary of its own lineage');
+    if (this.hasServed && status.cluster !== this.#usedCluster)
+      this.#context.options.observe({ kind: 'primary', cluster: status.cluster });
+    this.#usedCluster = status.cluster;
     // The last renewal may have been lost with the previous replica.
     this.#renewAtMs = 0;
     for (const connection of this.connections) connection.place();

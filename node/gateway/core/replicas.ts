@@ -1,16 +1,29 @@
 /** Judges the replicas by what their links report: which of them are dead, and which one to use. */
 import type { LinkStatus } from '../../src/gateway-protocol/frames.ts';
 import { BALLOT_NONE, compareBallots } from '../../src/paxos/ballot.ts';
+import type { ClusterIdentity } from './cluster-identity.ts';
 import { SILENCE_MS_MAX, SUSPICION_MS_MAX, WITNESS_SILENCE_MS_MAX } from './limits.ts';
 import type { Link } from './link.ts';
 
 export class Replicas {
   readonly links = new Set<Link>();
+  readonly #identity: Pick<ClusterIdentity, 'isPrimary'>;
   #usable: readonly Link[] = [];
   #leader: Link | undefined;
   #preferred: Link | undefined;
 
-  /** The links to serving replicas that have a quorum. */
+  constructor(identity: Pick<ClusterIdentity, 'isPrimary'>) {
+    this.#identity = identity;
+  }
+
+  /** The links to serving replicas of a standby that have a quorum. */
+  get standingBy(): readonly Link[] {
+    return [...this.links].filter(
+      ({ lastStatus }) => isHealthy(lastStatus) && lastStatus?.role === 'standby',
+    );
+  }
+
+  /** The links to serving replicas of the primary that have a quorum. */
   get usable(): readonly Link[] {
     return this.#usable;
   }
@@ -63,7 +76,7 @@ export class Replicas {
 
   #isUsable(link: Link): boolean {
     const status = link.lastStatus;
-    if (status === undefined || !status.isServing || !status.hasQuorum) return false;
+    if (status === undefined || !isHealthy(status) || !this.#identity.isPrimary(status)) return false;
     return link.unexplainedMs < SUSPICION_MS_MAX || this.#verdictOn(link) !== 'unknown';
   }
 
@@ -73,7 +86,8 @@ export class Replicas {
     let hasWitness = false;
     for (const witness of this.links) {
       const status = witness.lastStatus;
-      if (status?.isServing !== true || !isTalking(witness)) continue;
+      if (status?.isServing !== true || status.cluster !== lastStatus.cluster || !isTalking(witness))
+        continue;
       if (status.busyPeers.includes(lastStatus.id)) return 'busy';
       hasWitness ||= status.id !== lastStatus.id;
     }
@@ -81,11 +95,17 @@ export class Replicas {
   }
 }
 
+export function isHealthy(status: LinkStatus | undefined): boolean {
+  return status !== undefined && status.isServing && status.hasQuorum;
+}
+
 function isTalking(link: Link): boolean {
   return link.silentMs <= WITNESS_SILENCE_MS_MAX;
 }
 
-/** A replica can have several addresses, and so several links. */
+/** A replica can have several addresses, and so several links. Its id is unique only in its cluster. */
 function isSameReplica(one: Link, other: Link | undefined): boolean {
-  return one.lastStatus?.id === other?.lastStatus?.id;
+  return (
+    one.lastStatus?.id === other?.lastStatus?.id && one.lastStatus?.cluster === other?.lastStatus?.cluster
+  );
 }

@@ -18,6 +18,9 @@ const CHECKPOINT = {
 const STATUS = {
   id: LARGEST,
   cluster: '',
+  role: 'giving' as const,
+  lineage: 'origin',
+  term: { promotions: 1, handover: 2 },
   version: 0,
   leader: undefined,
   ballot: { round: 3, replica: 4 },

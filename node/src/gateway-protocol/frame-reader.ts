@@ -1,4 +1,5 @@
 /** Decodes and validates frames, however they are split into chunks. */
+import { CLUSTER_ROLES, type ClusterRole } from '../../lib/admin-api/replication.ts';
 import { FrameBody, MalformedFrame, NO_BYTES } from './frame-body.ts';
 import {
   type Checkpoint,
@@ -226,6 +227,9 @@ function readStatus(body: FrameBody): LinkStatus {
   return {
     id: body.number(),
     cluster: readName(body, 'cluster'),
+    role: readRole(body),
+    lineage: readName(body, 'lineage'),
+    term: { promotions: body.number(), handover: body.number() },
     version: body.number(),
     leader: (flags & STATUS_FLAG.hasLeader) === 0 ? undefined : body.number(),
     ballot: { round: body.number(), replica: body.number() },
@@ -234,6 +238,16 @@ function readStatus(body: FrameBody): LinkStatus {
     busyPeers: body.list(() => body.number()),
     members: (flags & STATUS_FLAG.hasMembers) === 0 ? undefined : body.list(() => readMember(body)),
   };
+}
+
+function readRole(body: FrameBody): ClusterRole {
+  const name = readName(body, 'role');
+  const role = CLUSTER_ROLES.find((each) => each === name);
+  if (role === undefined)
+    throw new MalformedFrame(
+      `the role of a cluster is "${name}", but must be one of ${CLUSTER_ROLES.join(', ')}`,
+    );
+  return role;
 }
 
 function readMember(body: FrameBody): MemberAddress {

@@ -3,6 +3,7 @@
  * frame: a writer implements it, and a reader calls it. All strings have one character per byte, and all
  * numbers are integers from 0 to 2^48 − 1. See docs/internals/protocol.md for the encoding.
  */
+import type { ClusterRole, Term } from '../../lib/admin-api/replication.ts';
 
 /** Starts or resumes a connection of an application. */
 export interface Opening {
@@ -53,12 +54,16 @@ export interface LinkStatus {
   readonly id: number;
   /** The cluster id, or '' while the replica belongs to no cluster. */
   readonly cluster: string;
+  /** These three are those of `ReplicationStatus`, as far as the replica has applied its log. */
+  readonly role: ClusterRole;
+  readonly lineage: string;
+  readonly term: Term;
   /** The cluster version that the replica knows. */
   readonly version: number;
   readonly leader: number | undefined;
   /** Ballots are ordered by round, and then by replica. */
   readonly ballot: { readonly round: number; readonly replica: number };
-  /** Whether the replica accepts streams. */
+  /** Whether the replica accepts streams while its cluster is the primary. */
   readonly isServing: boolean;
   readonly hasQuorum: boolean;
   /** The members that are known to be alive although they do not answer. */

@@ -94,6 +94,9 @@ export class PlayedReplica implements LinkSocket {
   #status: LinkStatus = {
     id: 0,
     cluster: 'ours',
+    role: 'primary',
+    lineage: 'ours',
+    term: { promotions: 0, handover: 0 },
     version: 5,
     leader: 1,
     ballot: { round: 1, replica: 1 },

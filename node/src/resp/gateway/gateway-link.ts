@@ -29,7 +29,7 @@ export interface LinkOwner {
   readonly host: LinkHost;
   readonly memory: LinkMemory;
   readonly sessions: SessionsApi;
-  readonly isServing: boolean;
+  readonly acceptsStreams: boolean;
   /** Called when the links buffer too much. */
   freeMemory(): void;
   remove(link: GatewayLink): void;
@@ -107,9 +107,14 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     this.inputEnded();
   }
 
-  /** Tells the gateway to resume its connections, and closes the link. */
-  leave(reason: string): void {
+  /** Tells the gateway to resume its connections. */
+  detachStreams(reason: string): void {
     for (const stream of this.#streams.values()) stream.detach(reason);
+  }
+
+  /** Detaches the streams, and closes the link. */
+  leave(reason: string): void {
+    this.detachStreams(reason);
     this.closed();
     this.#transport.endOutput();
     this.#owner.host.loop.after(HALF_CLOSED_MS, () => this.#transport.destroy());
@@ -151,9 +156,9 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
         `stream ${id} was opened after stream ${this.#lastStream}, but the numbers must increase`,
       );
     this.#lastStream = id;
-    const { host, memory, sessions, isServing } = this.#owner;
+    const { host, memory, sessions, acceptsStreams } = this.#owner;
     const { frames } = this.#output;
-    if (!isServing) return frames.detach(id, 'this replica does not serve gateways at the moment');
+    if (!acceptsStreams) return frames.detach(id, 'this replica does not serve gateways at the moment');
     if (memory.stateBytes + opening.state.length > memory.limitBytes)
       return frames.detach(id, 'too many connections are being resumed on this replica');
     const stream = new LinkStream(

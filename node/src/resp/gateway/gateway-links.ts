@@ -10,6 +10,7 @@ import type { LinkHost } from './link-host.ts';
 import { LinkMemory } from './link-memory.ts';
 
 const STOPPING = 'this replica is shutting down';
+const ROLE_CHANGED = 'the role of this cluster has changed';
 
 export class GatewayLinks implements LinkOwner {
   readonly host: LinkHost;
@@ -19,6 +20,8 @@ export class GatewayLinks implements LinkOwner {
   /** The oldest link comes first. */
   readonly #links = new Set<GatewayLink>();
   #members: readonly MemberAddress[] = [];
+  /** The term in which the streams were accepted. Undefined while the cluster is not the primary. */
+  #servedTerm: LinkStatus['term'] | undefined;
   #isTicking = false;
   #isClosed = false;
 
@@ -30,7 +33,11 @@ export class GatewayLinks implements LinkOwner {
     routing.onChange(() => this.#sendStatus(this.#links));
   }
 
-  get isServing(): boolean {
+  get acceptsStreams(): boolean {
+    return this.#isServing() && this.#servedTerm !== undefined;
+  }
+
+  #isServing(): boolean {
     return !this.#isClosed && this.#routing.servesGateways;
   }
 
@@ -104,6 +111,10 @@ export class GatewayLinks implements LinkOwner {
     // A replica that is not serving may not know the users yet.
     const areMembersPublic = status.isServing && !this.host.needsPassword;
     for (const link of links) link.sendStatus(status, areMembersPublic);
+    const term = status.role === 'primary' ? status.term : undefined;
+    if (isDeepStrictEqual(term, this.#servedTerm)) return;
+    this.#servedTerm = term;
+    for (const link of this.#links) link.detachStreams(ROLE_CHANGED);
   }
 
   #status(): LinkStatus {
@@ -117,10 +128,13 @@ export class GatewayLinks implements LinkOwner {
     return {
       id: status.id,
       cluster: status.cluster ?? '',
+      role: status.replication?.role ?? 'primary',
+      lineage: status.replication?.lineage ?? status.cluster ?? '',
+      term: status.replication?.term ?? { promotions: 0, handover: 0 },
       version: this.#routing.clusterVersion,
       leader: status.leader,
       ballot: status.ballot,
-      isServing: this.isServing,
+      isServing: this.#isServing(),
       hasQuorum: this.#routing.hasQuorum,
       busyPeers: this.#routing.busyPeers,
       members: this.#members,

@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Gateway } from './gateway.ts';
+import { GatewayBench, PlayedReplica } from './testing/gateway-bench.ts';
+
+/** It has the same replica id as the primary's leader. */
+const STANDBY = { id: 1, cluster: 'far', role: 'standby' } as const;
+const SWITCHED = { promotions: 0, handover: 1 };
+const PROMOTED = { promotions: 1, handover: 0 };
+
+function newGateway(clusterId?: string): Gateway {
+  return new Gateway({
+    quorumTimeoutMs: 30_000,
+    bufferBytes: 3_000_000,
+    clusterId,
+    observe: () => undefined,
+  });
+}
+
+test('a connection continues after a reclaim, a switchover and a switch back', () => {
+  const bench = new GatewayBench();
+  const [first, second] = bench.replicas;
+  const standby = new PlayedReplica(bench.gateway, { ...STANDBY, ballot: { round: 9, replica: 1 } });
+  const application = bench.connect('aabbccdd');
+  first.send(1, 'A', 2);
+  bench.report({ role: 'giving' });
+  first.link.detach(1, 'frozen');
+  bench.pass(200);
+  assert.deepEqual([second.streams.size, standby.streams.size], [0, 0]);
+  bench.report({ role: 'primary' });
+  first.send(2, 'B', 4);
+
+  bench.report({ role: 'giving' });
+  first.link.detach(2, 'frozen');
+  bench.pass(200);
+  standby.report({ role: 'primary', term: SWITCHED });
+  assert.equal(standby.stream(1).input, 'ccdd');
+  assert.deepEqual(standby.renewals, []);
+  bench.pass(50);
+  assert.deepEqual(standby.renewals, [[1, [[1, 1]]]]);
+  standby.send(1, 'C', 6);
+
+  standby.report({ role: 'giving' });
+  standby.link.detach(1, 'frozen');
+  bench.report({ role: 'primary', term: { promotions: 0, handover: 2 } });
+  bench.pass(200);
+  first.send(3, 'D', 8);
+  assert.deepEqual([application.output, bench.closings], ['ABCD', []]);
+});
+
+test('a connection leaves a replica that has not heard of the switchover', () => {
+  const bench = new GatewayBench();
+  bench.connect('aa');
+  const taker = new PlayedReplica(bench.gateway, { ...STANDBY, role: 'primary', term: SWITCHED });
+  bench.pass(500);
+  assert.equal(taker.stream(1).input, 'aa');
+});
+
+test('a forced promotion closes the connections, and the gateway never returns to the old primary', () => {
+  const bench = new GatewayBench();
+  const standby = new PlayedReplica(bench.gateway, STANDBY);
+  const served = bench.connect('aa');
+  bench.report({ hasQuorum: false });
+  const waiting = bench.connect('bb');
+  standby.report({ role: 'primary', term: PROMOTED });
+  assert.deepEqual([served.isClosed, waiting.isClosed, standby.stream(1).input], [true, false, 'bb']);
+  standby.link.closed();
+  bench.report({ hasQuorum: true, term: { promotions: 0, handover: 5 } });
+  bench.pass(60_000);
+  assert.equal(bench.gateway.replicas.preferred, undefined);
+});
+
+test('the replicas of one cluster do not vouch for those of the other', () => {
+  const bench = new GatewayBench();
+  const [leader] = bench.replicas;
+  const standby = new PlayedReplica(bench.gateway, { ...STANDBY, id: 2 });
+  leader.isSilent = true;
+  for (let step = 0; step < 10; step += 1) {
+    standby.report({ busyPeers: [1] });
+    bench.pass(100);
+  }
+  assert.match(leader.closeReason ?? '', /silent/);
+});
+
+test('a standby that answers first does not choose the lineage, but its term counts', () => {
+  for (const [lineage, isUsed] of [
+    ['obsolete', true],
+    ['ours', false],
+  ] as const) {
+    const gateway = newGateway();
+    const standby = new PlayedReplica(gateway, { ...STANDBY, lineage, term: PROMOTED });
+    assert.deepEqual([standby.closeReason, gateway.hasServed], [undefined, false]);
+    const primary = new PlayedReplica(gateway, { id: 1 });
+    assert.equal(gateway.replicas.preferred === primary.link, isUsed);
+  }
+});
+
+test('a fixed id may name the lineage or any cluster of it', () => {
+  for (const id of ['ours', 'far', 'third', 'unrelated']) {
+    const gateway = newGateway(id);
+    const links = [STANDBY, { id: 1, cluster: 'third' }].map(
+      (status) => new PlayedReplica(gateway, status).link,
+    );
+    assert.equal(gateway.replicas.preferred, id === 'unrelated' ? undefined : links[1]);
+  }
+});
