@@ -202,7 +202,7 @@ groups:
           description: The process uses {{ $value | humanizePercentage }} of the memory of its container or machine. Above the limit, the kernel kills it (OOMKilled).
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVContainerMemoryNearlyFull.md
       - alert: PaxosKVLogGrows
-        expr: (paxoskv_log_size_bytes > 2 * clamp_min(paxoskv_data_bytes, 67108864) + 268435456)
+        expr: ((paxoskv_log_size_bytes - paxoskv_log_retained_bytes or paxoskv_log_size_bytes) > 2 * clamp_min(paxoskv_data_bytes, 67108864) + 268435456)
         for: 15m
         labels:
           severity: warning
@@ -498,13 +498,13 @@ groups:
   - name: paxoskv-gateways
     rules:
       - alert: PaxosKVGatewayUnavailable
-        expr: count by (namespace, job, paxoskv_dev_cluster) (paxoskv_gateway_available == 0)
+        expr: count by (namespace, job, paxoskv_dev_cluster) (paxoskv_gateway_available == 0 unless ignoring (state) (paxoskv_gateway_replicas{state="standby"} > 0 and ignoring (state) max_over_time(paxoskv_gateway_waiting_connections[5m]) == 0))
         for: 2m
         labels:
           severity: critical
         annotations:
           summary: Gateways of {{ $labels.namespace }}/{{ $labels.job }} cannot serve their applications
-          description: 'Gateways that reach no replica with a quorum: {{ $value }}. Requests wait for the quorum timeout, and then their connections close.'
+          description: 'Gateways that reach no primary with a quorum: {{ $value }}. Requests wait for the quorum timeout, and then their connections close.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVGatewayUnavailable.md
       - alert: PaxosKVGatewaysNotReady
         expr: max by (namespace, name) (paxoskv_operator_cluster_condition{type="GatewaysReady"}) == 0
@@ -515,3 +515,41 @@ groups:
           summary: Gateways of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} are missing or outdated
           description: The GatewaysReady condition is False and gives the cause. Applications on a node without a ready gateway cannot connect.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVGatewaysNotReady.md
+  - name: paxoskv-standby
+    rules:
+      - alert: PaxosKVStandbyStopped
+        expr: max by (namespace, job, paxoskv_dev_cluster, cause) (paxoskv_replication_problem == 1 and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_replication_info{role="standby"} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The standby {{ $labels.namespace }}/{{ $labels.job }} has stopped following its primary
+          description: The cause is "{{ $labels.cause }}". The standby keeps its data, but receives no new writes. paxosctl status has the details.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVStandbyStopped.md
+      - alert: PaxosKVStandbyLagging
+        expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_standby_lag_seconds and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1)) > 60 unless on (namespace, job, paxoskv_dev_cluster) ALERTS{alertname="PaxosKVStandbyStopped", alertstate="firing"}
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The standby {{ $labels.namespace }}/{{ $labels.job }} lags behind its primary
+          description: A forced promotion would lose the writes of the last {{ $value | humanizeDuration }}. The replicator is not running, or cannot keep up.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVStandbyLagging.md
+      - alert: PaxosKVSwitchoverStuck
+        expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_replication_info{role="giving"} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The switchover of {{ $labels.namespace }}/{{ $labels.job }} has not finished
+          description: The cluster has stopped accepting writes, and does not know whether its standby has taken over. It waits until the standby answers.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVSwitchoverStuck.md
+      - alert: PaxosKVTwoPrimaries
+        expr: count by (lineage) (group by (lineage, cluster_id) (paxoskv_replication_info{role="primary"} and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))) > 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Several clusters of the lineage {{ $labels.lineage }} accept writes
+          description: '{{ $value }} clusters are primaries of the same data, which is diverging. Stop the one that was replaced by a forced promotion.'
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVTwoPrimaries.md

@@ -177,4 +177,16 @@ testAlerts('capacity', [
     description:
       'The log has grown to 512MiB. Either snapshots are failing, or a peer is still reading an old snapshot. A long log slows down restarts and fills the disk.',
   },
+  {
+    name: 'PaxosKVLogGrows',
+    series: [
+      { series: ofReplica(0, 'paxoskv_data_bytes'), well: 100 * MIB },
+      { series: ofReplica(0, 'paxoskv_log_size_bytes'), well: 512 * MIB },
+      { series: ofReplica(0, 'paxoskv_log_retained_bytes'), well: 56 * MIB, fault: { is: 0 } },
+    ],
+    labels: REPLICA_LABELS,
+    summary: 'The log of demo-0 of shop/demo-peers is not trimmed',
+    description:
+      'The log has grown to 512MiB. Either snapshots are failing, or a peer is still reading an old snapshot. A long log slows down restarts and fills the disk.',
+  },
 ]);

@@ -9,13 +9,16 @@ testAlerts('gateways', [
     series: [
       ...THREE_WELL,
       { series: available('a'), well: 1, fault: { is: 0 } },
-      { series: available('b'), well: 1, fault: { is: 0 } },
+      // This one reaches only a standby, which matters once applications wait.
+      { series: available('b'), well: 0 },
+      { series: available('b').replace('available{', 'replicas{state="standby",'), well: 3 },
+      { series: available('b').replace('available', 'waiting_connections'), well: 0, fault: { is: 1 } },
       { series: available('c'), well: 1 },
     ],
     labels: { namespace: 'shop', job: 'demo-gateway' },
     summary: 'Gateways of shop/demo-gateway cannot serve their applications',
     description:
-      'Gateways that reach no replica with a quorum: 2. Requests wait for the quorum timeout, and then their connections close.',
+      'Gateways that reach no primary with a quorum: 2. Requests wait for the quorum timeout, and then their connections close.',
   },
   {
     name: 'PaxosKVGatewaysNotReady',

@@ -1,16 +1,20 @@
 /** The gateways. Applications depend on the one beside them, even while the replicas are healthy. */
 import { type Alert, CLUSTER } from './alert.ts';
 
+/** A gateway beside a standby needs no primary until applications use it. */
+const STANDING_BY =
+  'paxoskv_gateway_replicas{state="standby"} > 0 and ignoring (state) max_over_time(paxoskv_gateway_waiting_connections[5m]) == 0';
+
 export const GATEWAY_ALERTS: readonly Alert[] = [
   {
     name: 'PaxosKVGatewayUnavailable',
     severity: 'critical',
     for: '2m',
     // One alert covers all gateways, since the loss of a quorum affects every node.
-    expr: 'count by (namespace, job, paxoskv_dev_cluster) (paxoskv_gateway_available == 0)',
+    expr: `count by (namespace, job, paxoskv_dev_cluster) (paxoskv_gateway_available == 0 unless ignoring (state) (${STANDING_BY}))`,
     summary: `Gateways of ${CLUSTER} cannot serve their applications`,
     description:
-      'Gateways that reach no replica with a quorum: {{ $value }}. Requests wait for the quorum timeout, and then their connections close.',
+      'Gateways that reach no primary with a quorum: {{ $value }}. Requests wait for the quorum timeout, and then their connections close.',
   },
   {
     name: 'PaxosKVGatewaysNotReady',

@@ -11,6 +11,7 @@ import { RECORDING_RULES } from './recording-rules.ts';
 import { CAPACITY_ALERTS } from './capacity.ts';
 import { LATENCY_ALERTS } from './latency.ts';
 import { INTEGRITY_ALERTS } from './integrity.ts';
+import { STANDBY_ALERTS } from './standby.ts';
 
 export const REPLICA_ALERTS: readonly Alert[] = [
   ...LEADERSHIP_ALERTS,
@@ -26,6 +27,7 @@ export const ALERTS: readonly Alert[] = [
   ...CLUSTER_ALERTS,
   ...BACKUP_ALERTS,
   ...GATEWAY_ALERTS,
+  ...STANDBY_ALERTS,
   ...OPERATOR_ALERTS,
 ];
 
@@ -64,5 +66,6 @@ export function ruleGroups(): RuleGroup[] {
     { name: 'paxoskv-backups', rules: BACKUP_ALERTS.map(ruleOf) },
     { name: 'paxoskv-operator', rules: OPERATOR_ALERTS.map(ruleOf) },
     { name: 'paxoskv-gateways', rules: GATEWAY_ALERTS.map(ruleOf) },
+    { name: 'paxoskv-standby', rules: STANDBY_ALERTS.map(ruleOf) },
   ];
 }

@@ -1,4 +1,4 @@
-/** Key figures of the cluster: leader, ballot, voters, data. */
+/** Key figures of the cluster: role, leader, ballot, voters, data. */
 import { byId, make, setText } from './elements.js';
 import { counted, grouped, size } from './numbers.js';
 
@@ -6,6 +6,18 @@ import { counted, grouped, size } from './numbers.js';
 
 /** @type {readonly (readonly [string, string, (frame: FeedMessage) => readonly [string, string]])[]} */
 const FIGURES = [
+  [
+    'role',
+    'Role',
+    (frame) => {
+      const { cluster, replication } = leading(frame);
+      const lagMs = replication?.following?.lagMs;
+      return [
+        cluster === undefined ? 'none' : (replication?.role ?? 'primary'),
+        lagMs === undefined ? '' : `lag: ${(lagMs / 1000).toFixed(1)} s`,
+      ];
+    },
+  ],
   [
     'leader',
     'Leader',

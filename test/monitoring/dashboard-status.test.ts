@@ -21,15 +21,22 @@ const HEALTHY = {
   data_bytes: '9 9 9',
   data_evictable_bytes: '0 0 0',
   data_quota_bytes: '0 0 0',
+  standby_lag_seconds: '0 0 0',
+  replication_info: '1 1 1',
 };
 
-const CASES: readonly (readonly [string, Partial<typeof HEALTHY>])[] = [
+const CASES: readonly (readonly [shown: string, Partial<typeof HEALTHY>, role?: string])[] = [
   ['green: serving', {}],
   ['green: serving', { durable_slot: '10 10 11', chosen_slot: '10 10 10' }],
   ['green: serving', { data_quota_bytes: '9 9 9', data_evictable_bytes: '5 5 5' }],
   ['orange: degraded', { is_leader: '0 0 0', members: '3 3 3' }],
   ['red: writes stalled', { chosen_slot: '10 10 10' }],
   ['red: writes stalled', { log_write_under_way_seconds: '0 0 20' }],
+  ['green: standby', {}, 'standby'],
+  ['orange: degraded', { members: '3 3 3' }, 'standby'],
+  ['orange: standby lags', { standby_lag_seconds: '0 1 61' }, 'standby'],
+  ['orange: switching over', {}, 'giving'],
+  ['red: fenced', {}, 'fenced'],
   ['red: disk full', { growth_stopped_by_disk: '0 0 1' }],
   ['red: quota reached', { data_quota_bytes: '9 9 9' }],
 ];
@@ -37,11 +44,11 @@ const CASES: readonly (readonly [string, Partial<typeof HEALTHY>])[] = [
 test('a cluster that has a leader but takes no writes is red', { skip: promtoolMissing() ?? false }, () => {
   const labels = 'namespace="demo", paxoskv_dev_cluster="demo"';
   const expr = STATUS_OR_NO_RESPONSE.replaceAll(/\$\w+/g, 'demo');
-  const tests = CASES.map(([shown, changes]) => ({
+  const tests = CASES.map(([shown, changes, role = 'primary']) => ({
     name: `${shown} with ${JSON.stringify(changes)}`,
     interval: '1m' as const,
     input_series: Object.entries({ ...HEALTHY, ...changes }).map(([name, values]) => ({
-      series: `paxoskv_${name}{${labels}, pod="demo-0"${name === 'members' ? ', role="voter"' : ''}}`,
+      series: `paxoskv_${name}{${labels}, pod="demo-0"${{ members: ', role="voter"', replication_info: `, role="${role}"` }[name] ?? ''}}`,
       values,
     })),
     alert_rule_test: [],

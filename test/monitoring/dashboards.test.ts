@@ -94,6 +94,7 @@ async function whenAllIsWell(scene: DashboardScene): Promise<void> {
   await scene.shows(CLUSTER, 'Spare voters', (count) => count === 1, ONE_CLUSTER);
   await scene.shows(CLUSTER, 'Backup size', (bytes) => bytes > 0);
   await scene.shows(CLUSTER, 'Available gateways', (count) => count === 1);
+  await scene.showsOf(CLUSTER, 'Cluster role', { role: 'primary' }, (count) => count === 1);
   await scene.shows(FLEET, 'Clusters', (count) => count === 1);
   await scene.shows(FLEET, 'Unreachable replicas', (count) => count === 0);
   await scene.shows(OPERATOR, 'Leader', (count) => count === 1);

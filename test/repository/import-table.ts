@@ -462,6 +462,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/observe': [
+    'node/lib/admin-api/replication.ts',
     'node/lib/memory-limit.ts',
     'node/lib/addresses.ts',
     'type node/src/pubsub/',

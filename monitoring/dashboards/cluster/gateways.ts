@@ -17,7 +17,7 @@ export const gateways: PanelRow = {
   panels: [
     graph({
       title: 'Available gateways',
-      shows: 'Gateways that respond, and those that also reach a replica with a quorum.',
+      shows: 'Gateways that respond, and those that also reach a primary with a quorum.',
       normal: 'Both lines are equal. There is no data if the cluster has no gateways.',
       ifNot: "Check the cluster's status, and then the `GatewaysReady` condition and the gateways' logs.",
       queries: [

@@ -27,9 +27,9 @@ export const overview: PanelRow = {
       title: 'Status',
       shows: 'Whether the cluster works, according to the replicas that Prometheus can scrape.',
       normal:
-        '`serving`. During a rolling restart, the cluster is `degraded`: it has a leader, but a voter is not ready or does not respond.',
+        '`serving` or `standby`. During a rolling restart, the cluster is `degraded`: it has a leader, but a voter is not ready or does not respond.',
       ifNot:
-        'With `no response`, the replicas are down or hibernated, or Prometheus cannot reach them. With `no leader`, reads and writes fail. In both cases, see "Replicas". With `writes stalled`, disks or the network hang. With `disk full` or `quota reached`, writes that add data are refused until you delete keys or add capacity.',
+        'With `no response`, the replicas are down or hibernated, or Prometheus cannot reach them. With `no leader`, reads and writes fail. In both cases, see "Replicas". With `writes stalled`, disks or the network hang. With `disk full` or `quota reached`, writes that add data are refused until you delete keys or add capacity. For the other states, see "Standby".',
       query: { expression: STATUS_OR_NO_RESPONSE, legend: 'status' },
       unit: units.count,
       valueTexts: STATUS_TEXTS,

@@ -1,6 +1,6 @@
 /** Whether a cluster works, according to its replicas. This does not depend on the operator. */
 import { CLUSTER_RESPONDS, LEADER_IS_KNOWN, LEADER_RESPONDS } from '../panels/evidence.ts';
-import { ONLY_REPLICAS, ofClusters, PER_CLUSTER } from '../panels/label-selectors.ts';
+import { ONLY_REPLICAS, ofClusters, PER_CLUSTER, PER_POD } from '../panels/label-selectors.ts';
 import { CRITICAL, OK, type ValueText, WARNING } from '../panels/thresholds.ts';
 import { READY_VOTERS, VOTERS } from './shared-queries.ts';
 
@@ -18,6 +18,12 @@ const DATA = ofClusters('paxoskv_data_bytes');
 function atLeader(expression: string): string {
   return `(${expression}) and ${LEADER_RESPONDS}`;
 }
+
+function inRole(role: string): string {
+  return `${ofClusters('paxoskv_replication_info', `role="${role}"`)} and on (${PER_POD}) ${LEADER_RESPONDS}`;
+}
+
+const ALL_READY = `${READY_VOTERS} >= ${VOTERS} and on (${PER_CLUSTER}) ${LEADER_RESPONDS}`;
 
 /** The first state that applies is shown. Its value is its index. */
 const STATES: readonly State[] = [
@@ -39,6 +45,8 @@ const STATES: readonly State[] = [
       `${DURABLE} offset 1m > ${CHOSEN} and ${DURABLE} > ${CHOSEN} or ${ofClusters('paxoskv_log_write_under_way_seconds')} > 10`,
     ),
   },
+  { text: 'fenced', color: CRITICAL, when: inRole('fenced') },
+  { text: 'switching over', color: WARNING, when: inRole('giving') },
   {
     text: 'disk full',
     color: CRITICAL,
@@ -53,10 +61,12 @@ const STATES: readonly State[] = [
     ),
   },
   {
-    text: 'serving',
-    color: OK,
-    when: `${READY_VOTERS} >= ${VOTERS} and on (${PER_CLUSTER}) ${LEADER_RESPONDS}`,
+    text: 'standby lags',
+    color: WARNING,
+    when: atLeader(`${ofClusters('paxoskv_standby_lag_seconds')} > 60`),
   },
+  { text: 'standby', color: OK, when: `${ALL_READY} and on (${PER_CLUSTER}) (${inRole('standby')})` },
+  { text: 'serving', color: OK, when: ALL_READY },
   { text: 'degraded', color: WARNING, when: CLUSTER_RESPONDS },
 ];
 

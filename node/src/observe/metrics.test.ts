@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { totalmem } from 'node:os';
 import { test } from 'node:test';
 import { ResumableClient } from '../replica/testing/resumable-client.ts';
+import { GIVEN, STANDBY_STATUS } from '../replica/testing/standby-status.ts';
 import { SELF, StoreReplica } from '../replica/testing/store-replica.ts';
 import { DiskSpace } from './disk-space.ts';
 import { youngBytes } from './process-gauges.ts';
@@ -58,6 +59,34 @@ test('keys and bytes are reported by database, until a database other than 0 is 
   ]);
   databases = [];
   assert.deepEqual(await scraped(), ['paxoskv_database_keys{db="0"} 0', 'paxoskv_database_bytes{db="0"} 0']);
+});
+
+test('a standby reports its lag and its problem, until it becomes the primary', async () => {
+  let replication: typeof STANDBY_STATUS = {
+    ...STANDBY_STATUS,
+    handover: GIVEN,
+    problem: { cause: 'gap', detail: '' },
+  };
+  const metrics = newMetrics({ status: () => ({ ...replica.status(), replication }) });
+  const nonzero = async (): Promise<string[]> =>
+    [...(await scrape(metrics))]
+      .filter(([name, value]) => value > 0 && /_(standby|switchover|replication)_/.test(name))
+      .map((sample) => sample.join(' '));
+  assert.deepEqual(await nonzero(), [
+    'paxoskv_standby_lag_seconds 0.3',
+    'paxoskv_standby_primary_slot 23',
+    'paxoskv_standby_replayed_slot 20',
+    'paxoskv_standby_verified_slot 18',
+    'paxoskv_switchover_under_way_seconds 2',
+    'paxoskv_replication_info{role="standby",cluster_id="west",lineage="east"} 1',
+    'paxoskv_replication_problem{cause="gap"} 1',
+  ]);
+  replication = { ...STANDBY_STATUS, role: 'primary', following: null, term: { promotions: 1, handover: 2 } };
+  assert.deepEqual(await nonzero(), [
+    'paxoskv_replication_handover 2',
+    'paxoskv_replication_promotions 1',
+    'paxoskv_replication_info{role="primary",cluster_id="west",lineage="east"} 1',
+  ]);
 });
 
 test('the exposition is well-formed and shows the status', async () => {

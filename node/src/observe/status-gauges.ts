@@ -3,6 +3,7 @@ import { Counter, Gauge, type Registry } from 'prom-client';
 import { replicaText } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
 import { hostAndPort } from '../../lib/addresses.ts';
+import { ReplicationGauges } from './replication-gauges.ts';
 
 /** Gauges without labels: name, meaning, and where the number comes from. */
 const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => number])[] = [
@@ -101,6 +102,7 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
 ];
 
 export class StatusGauges {
+  readonly #replication: ReplicationGauges;
   readonly #evicted: Counter;
   readonly #evictedKeys: Counter;
   readonly #plain: readonly (readonly [Gauge, (status: ReplicaStatus) => number])[];
@@ -115,6 +117,7 @@ export class StatusGauges {
 
   constructor(registry: Registry) {
     const registers = [registry];
+    this.#replication = new ReplicationGauges(registry);
     this.#evicted = new Counter({
       name: 'paxoskv_sessions_evicted_total',
       help: 'Sessions evicted because the session limit was reached',
@@ -180,6 +183,7 @@ export class StatusGauges {
     for (const [gauge, numberOf] of this.#plain) gauge.set(numberOf(status));
     for (const [type, keys] of Object.entries(status.keysByType)) this.#keysByType.set({ type }, keys);
     this.#collectDatabases(status);
+    this.#replication.collect(status.replication);
     this.#evicted.reset();
     this.#evicted.inc(status.sessions.evicted);
     this.#evictedKeys.reset();

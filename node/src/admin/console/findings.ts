@@ -12,6 +12,7 @@ import {
   silentMembers,
   unreachableAdminPorts,
 } from './quorum-findings.ts';
+import { replicationFindings } from './replication-findings.ts';
 import { LAG_SLOTS_NOTABLE } from './waiting-reasons.ts';
 
 export type { Finding, Level };
@@ -31,6 +32,7 @@ const RULES: readonly Rule[] = [
   lostQuorum,
   noLeader,
   blockedWrites,
+  replicationFindings,
   refusedWrites,
   quotaNearlyReached,
   safeQuotaNearlyReached,

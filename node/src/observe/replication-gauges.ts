@@ -1,0 +1,80 @@
+/** Gauges for the role of the cluster, and for how well a standby follows its primary. */
+import { Gauge, type Registry } from 'prom-client';
+import { CLUSTER_ROLES, PROBLEM_CAUSES, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
+
+type NumberOf = (status: ReplicationStatus) => number | undefined;
+
+/** Gauges without labels. Each is 0 where it does not apply. */
+const PLAIN: readonly (readonly [name: string, help: string, NumberOf])[] = [
+  [
+    'paxoskv_standby_lag_seconds',
+    "Time since this standby last had all of the primary's writes; 0 in other roles",
+    ({ following }) => (following?.lagMs ?? 0) / 1_000,
+  ],
+  [
+    'paxoskv_standby_primary_slot',
+    'Newest slot that the primary of this standby is known to have',
+    ({ following }) => following?.primarySlot,
+  ],
+  [
+    'paxoskv_standby_replayed_slot',
+    'Newest slot of the primary that this standby has replayed',
+    ({ following }) => following?.slot,
+  ],
+  [
+    'paxoskv_standby_verified_slot',
+    'Newest slot of the primary at which this standby was found to have the same digest',
+    ({ following }) => following?.verifiedSlot,
+  ],
+  [
+    'paxoskv_switchover_under_way_seconds',
+    'Time since the unfinished switchover was requested; 0 if there is none',
+    ({ handover, timeMs }) =>
+      handover?.phase === 'open' || handover?.phase === 'given'
+        ? Math.max(0, timeMs - handover.openedAtMs) / 1_000
+        : 0,
+  ],
+  [
+    'paxoskv_replication_handover',
+    'Number of the last completed switchover; 0 if there was none',
+    ({ term }) => term.handover,
+  ],
+  [
+    'paxoskv_replication_promotions',
+    'Forced promotions in the history of the data',
+    ({ term }) => term.promotions,
+  ],
+];
+
+export class ReplicationGauges {
+  readonly #plain: readonly (readonly [Gauge, NumberOf])[];
+  readonly #info: Gauge;
+  readonly #problem: Gauge;
+
+  constructor(registry: Registry) {
+    const registers = [registry];
+    this.#plain = PLAIN.map(([name, help, numberOf]) => [new Gauge({ name, help, registers }), numberOf]);
+    this.#info = new Gauge({
+      name: 'paxoskv_replication_info',
+      help: `Always 1; the labels contain the role of the cluster (${CLUSTER_ROLES.join(', ')}), its ID, and the lineage that a primary shares with its standbys`,
+      labelNames: ['role', 'cluster_id', 'lineage'],
+      registers,
+    });
+    this.#problem = new Gauge({
+      name: 'paxoskv_replication_problem',
+      help: `1 for the cause that has stopped replication (${PROBLEM_CAUSES.join(', ')})`,
+      labelNames: ['cause'],
+      registers,
+    });
+  }
+
+  /** The status is undefined until the replica has joined a cluster. */
+  collect(status: ReplicationStatus | undefined): void {
+    for (const [gauge, numberOf] of this.#plain) gauge.set((status && numberOf(status)) ?? 0);
+    for (const cause of PROBLEM_CAUSES)
+      this.#problem.set({ cause }, Number(status?.problem?.cause === cause));
+    this.#info.reset();
+    if (status !== undefined)
+      this.#info.set({ role: status.role, cluster_id: status.cluster, lineage: status.lineage }, 1);
+  }
+}
