@@ -964,6 +964,9 @@ components:
         revision:
           type: integer
           format: int64
+        clusterRole:
+          type: string
+          description: 'The role of the cluster: primary, standby, giving or fenced'
     Problem:
       type: object
       required:
@@ -987,6 +990,9 @@ components:
             - unknown
             - done
           description: Whether the request was executed
+        role:
+          type: string
+          description: 'The role of the cluster: primary, standby, giving or fenced'
         currentRevision:
           type:
             - integer

@@ -28,6 +28,8 @@ export interface ReplicaStatus {
   readonly leader: string | null;
   readonly ready: boolean;
   readonly revision: number;
+  /** Only a `primary` cluster accepts writes. Releases up to 0.3.0 do not report this. */
+  readonly clusterRole?: 'primary' | 'giving' | 'standby' | 'fenced';
 }
 
 const TIMEOUT_MS = 30_000;

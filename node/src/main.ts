@@ -6,7 +6,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { openCredentials } from './process/options/credentials.ts';
 import { RecentEvents } from './admin/console/recent-events.ts';
 import type { Capacity } from '../lib/admin-api/capacity.ts';
+import { LogFeed } from './admin/log-feed.ts';
 import { AdminServer } from './admin/server.ts';
+import { SharedRetention } from './admin/shared-retention.ts';
 import { ApplyTrail, TRAIL_NAME, TrailFile } from './process/apply-trail.ts';
 import { Bootstrap } from './process/bootstrap/bootstrap.ts';
 import { optionsOrExit } from '../lib/cli/command-line.ts';
@@ -32,6 +34,7 @@ import { logLines } from './observe/log-lines.ts';
 import { ReplicaMetrics } from './observe/metrics.ts';
 import { registerPlaintextMetrics } from './observe/plaintext-metrics.ts';
 import { heapLimitBytes } from './observe/process-gauges.ts';
+import { registerRetentionMetric } from './observe/retention-metric.ts';
 import { WriteTimer } from './observe/write-timer.ts';
 import { MemberAddresses, REVIEW_INTERVAL_MS } from './process/bootstrap/member-addresses.ts';
 import { parseOptions } from './process/options/options.ts';
@@ -117,6 +120,7 @@ let memberAddresses: MemberAddresses | undefined;
 let identityGuard: IdentityGuard | undefined;
 let diagnostics: Diagnostics | undefined;
 let log: WriteAheadLog | undefined;
+let feed: LogFeed | undefined;
 const writes = new WriteTimer(() => performance.now());
 const hub = new WatchHub({
   defer: setImmediate,
@@ -142,6 +146,7 @@ const metrics = new ReplicaMetrics({
   memoryLimitBytes: options.memoryLimitBytes,
   certificateEndMs: () => access.tls?.certificateEndMs,
 });
+registerRetentionMetric(metrics.registry, () => replica?.snapshots.retention.bytes ?? 0);
 const recentEvents = new RecentEvents(Date.now);
 const writeLine = logLines(logger);
 const observe = (event: ReplicaEvent): void => {
@@ -149,7 +154,8 @@ const observe = (event: ReplicaEvent): void => {
   writeLine(event);
   recentEvents.observe(event);
   diagnostics?.observe(event);
-  if (event.kind === 'retired') leave(EXIT_RETIRED[event.why]);
+  if (event.kind === 'applied') feed?.noteApplied();
+  else if (event.kind === 'retired') leave(EXIT_RETIRED[event.why]);
 };
 /** Replaced by an orderly shutdown once the replica runs. */
 let leave = (code: number): void => process.exit(code);
@@ -438,11 +444,16 @@ function capacityOf(status: ReplicaStatus): Capacity {
 }
 
 /** The disk is measured in the background, so that the status never waits for it. */
-function watchCapacity({ clients, memoryUpdates }: AssembledReplica): void {
+function watchCapacity({ clients, memoryUpdates, snapshots }: AssembledReplica): void {
   const refusals = new RefusalLog(notice);
-  void diskSpace.ask();
+  const reviewDisk = async (): Promise<void> => {
+    await diskSpace.ask();
+    const { diskTotalBytes, diskUsedBytes } = diskSpace.usage;
+    snapshots.reviewRetention(options.standbyRetentionBytes, diskTotalBytes - diskUsedBytes);
+  };
+  void reviewDisk();
   setInterval(() => {
-    void diskSpace.ask();
+    void reviewDisk();
     budget.review();
     memoryUpdates.review();
     refusals.review(capacityOf(clients.status()).writesRefused, performance.now());
@@ -462,6 +473,7 @@ async function disconnectClients(clientServers: readonly Closable[]): Promise<nu
 }
 
 function makeAdminServer(started: Started, clientServers: readonly Closable[]): AdminServer {
+  feed = new LogFeed(started.replica);
   return new AdminServer({
     replica: { status: () => (identityGuard ?? started.replica.clients).status() },
     admin: started.replica.admin,
@@ -469,12 +481,15 @@ function makeAdminServer(started: Started, clientServers: readonly Closable[]): 
     listenHost: options.listenHost,
     listenPort: options.listenPorts.adminPort,
     secrets: access.clusterSecrets,
+    standbySecrets: access.standbySecrets,
     tls: access.tls,
     observer: observe,
     limiter: limiterFor(descriptors.admin),
     liveness,
     metrics,
     log: started.log,
+    feed,
+    retention: new SharedRetention(started.replica.snapshots.retention, started.replica.peerQueries),
     digests,
     backups: started.replica.backups,
     contentChecks: started.replica.contentChecks,

@@ -453,6 +453,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/codec/wal-record.ts',
     'node/src/net/reachable-host.ts',
     'type node/src/snapshot/backup.ts',
+    'type node/src/snapshot/log-retention.ts',
     'type node/src/liveness/',
     // The admin port speaks HTTP, too.
     'node/src/http/',

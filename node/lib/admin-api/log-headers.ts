@@ -10,6 +10,8 @@ export const WAIT_MS_MAX = 1_000;
 
 /** In a request: the first slot that the replica should keep in its log. */
 export const RETAIN_HEADER = 'paxoskv-retain';
+/** In a request: the cluster ID of the standby for which the log is kept, to tell several standbys apart. */
+export const STANDBY_HEADER = 'paxoskv-standby';
 
 /** In a response: the rolling digest after the last entry, or before `from` if there are no entries. */
 export const DIGEST_HEADER = 'paxoskv-digest';

@@ -34,6 +34,7 @@ test('a backup that waits while the replica halts gets status 503', async (t) =>
           halt = { slot: 4, position: 1, command: 'SET', error: 'TypeError' };
         },
       },
+      { hold: () => undefined },
     ),
   );
   const response = await fetch(`http://127.0.0.1:${port}/v1/backup`, {
@@ -63,6 +64,7 @@ test('a client that takes a backup too slowly is cut, and the backup is closed',
       { status: () => ({ halt: undefined }) },
       { openBackup: () => endless },
       { request: (begun) => begun(5) },
+      { hold: () => undefined },
       200,
     ),
   );

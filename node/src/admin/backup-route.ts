@@ -5,16 +5,19 @@
  *
  * With the header `PaxosKV-Content-Check: true`, the backup is taken at the slot of a new content check, so
  * that it can be compared with the data of all replicas. The response has the same header if that was
- * possible.
+ * possible. With `PaxosKV-Retain`, the replica keeps its log from that slot on, for a standby that is seeded.
  */
 import type { Express, Response } from 'express';
 import { BACKUP_BYTES_PER_SECOND_MIN, BACKUP_WINDOW_MS } from '../../lib/admin-api/backup-pace.ts';
+import { RETAIN_HEADER } from '../../lib/admin-api/log-headers.ts';
 import { busy, sendProblem } from '../http/transport/problem.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
 import { Failure } from '../replica/replica-api.ts';
 import type { BackupSource, OpenBackup } from '../snapshot/backup.ts';
+import type { LogRetention } from '../snapshot/log-retention.ts';
 import type { ContentChecking } from './content-check-routes.ts';
 import { type Halting, refuseIfHalted } from './halt-guard.ts';
+import { standbyOf } from './standby-headers.ts';
 
 /** Each backup keeps copies of changed data, so only one runs at a time. */
 const BACKUPS_MAX = 1;
@@ -25,14 +28,15 @@ export function addBackupRoute(
   replica: Halting,
   source: BackupSource,
   checks: Pick<ContentChecking, 'request'>,
+  retention: Pick<LogRetention, 'hold'>,
   windowMs: number = BACKUP_WINDOW_MS,
 ): void {
   let underWay = 0;
-  const begin = (response: Response, isChecked: boolean): void => {
+  const begin = (response: Response, standby: string | undefined, isChecked: boolean): void => {
     // The replica may have halted while this request waited, and then it never finishes its slot.
     if (response.closed || refuseIfHalted(replica, response)) return;
     if (source.mustWait === true) {
-      setImmediate(begin, response, false);
+      setImmediate(begin, response, standby, false);
       return;
     }
     if (underWay === BACKUPS_MAX) {
@@ -51,6 +55,7 @@ export function addBackupRoute(
       return;
     }
     underWay += 1;
+    if (RETAIN_HEADER in response.req.headers) retention.hold(standby, backup.slot);
     if (isChecked) response.setHeader('PaxosKV-Content-Check', 'true');
     send(backup, response, windowMs);
     response.once('close', () => {
@@ -62,10 +67,11 @@ export function addBackupRoute(
     .route('/v1/backup')
     .head(onlyMethods('GET'))
     .get((request, response) => {
+      const standby = standbyOf(request);
       if (request.headers['paxoskv-content-check'] !== 'true' || underWay === BACKUPS_MAX)
-        begin(response, false);
+        begin(response, standby, false);
       // A cluster that cannot write the check to its log still needs its backup.
-      else checks.request((outcome) => begin(response, !(outcome instanceof Failure)));
+      else checks.request((outcome) => begin(response, standby, !(outcome instanceof Failure)));
     })
     .all(onlyMethods('GET'));
 }

@@ -1,4 +1,5 @@
 /** Parses and validates the JSON bodies of admin requests. */
+import { CLUSTER_ID } from '../../lib/admin-api/replication-responses.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { DEFAULT_USER, USERS_MAX } from '../kv/acl/users.ts';
 import { findSetting, settingName, UNSET } from '../kv/state/settings.ts';
@@ -55,11 +56,8 @@ export function parseLogLevel(body: Uint8Array): Level {
 /** `{"cluster": "32 digits", "replica": "0123456789ab", "members": [{"id": …, "host": …, …}]}` */
 export function parseBootstrapRequest(body: Uint8Array): BootstrapRequest {
   const { cluster, replica, members } = parseRecord(body, ['cluster', 'replica', 'members']);
-  if (typeof cluster !== 'string' || !/^[0-9a-f]{32}$/.test(cluster)) {
-    throw new InvalidInput('cluster', cluster, 'must be 32 lowercase hexadecimal digits');
-  }
   return {
-    cluster,
+    cluster: parseClusterId(cluster, 'cluster'),
     replica: replica === undefined || replica === null ? undefined : parseReplica(replica, 'replica'),
     members: members === undefined ? [] : parseInitialMembers(members),
   };
@@ -136,6 +134,11 @@ export function parseReplica(value: unknown, field: string): ReplicaId {
   return id;
 }
 
+export function parseClusterId(value: unknown, field: string): string {
+  if (typeof value === 'string' && CLUSTER_ID.test(value)) return value;
+  throw new InvalidInput(field, value, 'must be 32 lowercase hexadecimal digits');
+}
+
 function parseInitialMembers(value: unknown): Pick<Member, 'id' | 'addresses'>[] {
   if (!Array.isArray(value) || value.length > INITIAL_MEMBERS_MAX) {
     throw new InvalidInput('members', value, `must be a list of at most ${INITIAL_MEMBERS_MAX} objects`);
@@ -174,7 +177,7 @@ function memberIn(fields: Readonly<Record<string, unknown>>, prefix: string): Ne
   };
 }
 
-function recordOf(
+export function recordOf(
   value: unknown,
   name: string,
   fieldsKnown: readonly string[],

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { secretsOf } from '../auth/testing/secret-files.ts';
-import { listeningDuring } from '../http/testing/running-server.ts';
 import { SELF, StoreReplica } from '../replica/testing/store-replica.ts';
 import { DigestCheckpoints } from '../observe/digest-checkpoints.ts';
 import { DiskSpace } from '../observe/disk-space.ts';
@@ -10,12 +9,12 @@ import type { Addresses } from '../paxos/configuration.ts';
 import type { AdminAnswer, BootstrapRequest, ReplicaAdmin } from '../replica/admin-api.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
 import { WATCH_LIMITS } from '../watch/limits.ts';
-import { consoleParts } from './testing/console-parts.ts';
+import { runningAdmin } from './testing/running-admin.ts';
 import { QuietLog } from './testing/quiet-log.ts';
 import { Digest } from '../kv/state/digest.ts';
 import type { ReadableLog } from './log-route.ts';
 import type { Exposition } from './metrics-page.ts';
-import { AdminServer, type AdminServerOptions } from './server.ts';
+import type { AdminServerOptions } from './server.ts';
 
 type Done = (answer: AdminAnswer) => void;
 
@@ -93,29 +92,14 @@ async function runAdmin(
     certificateEndMs: () => undefined,
     writeUnderWayMs: () => 0,
   };
-  const server = new AdminServer({
-    replica: replica,
+  const { port } = await runningAdmin(context, replica, {
     admin,
     metrics: metrics ?? new ReplicaMetrics({ version: '1', status, ...sources }),
-    host: '127.0.0.1',
-    listenHost: '127.0.0.1',
-    listenPort: 0,
-    release: '0.1.0',
-    capacityOf: () => ({}),
     log: new FakeLog(),
     logger,
     digests,
-    backups: { openBackup: () => undefined },
-    contentChecks: { request: (begun) => begun(7), status: () => ({ applied: 7, checks: [] }) },
-    takeSnapshot: (done) => done(undefined, 7),
-    disconnectClients: () => Promise.resolve(0),
-    secrets: undefined,
-    tls: undefined,
-    observer: undefined,
-    console: consoleParts(replica),
     ...changes,
   });
-  const port = await listeningDuring(context, server);
   return {
     replica,
     admin,

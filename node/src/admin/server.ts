@@ -3,13 +3,11 @@ import type { Express, Response } from 'express';
 import type { SecretFile } from '../auth/secret-file.ts';
 import type { ConnectionLimiter } from '../net/connection-limits.ts';
 import { sendJson } from '../http/transport/responses.ts';
-import { guard } from '../http/transport/authorization.ts';
 import { refuseWhere } from '../http/transport/cross-origin.ts';
 import { HttpListener, type Listened } from '../http/transport/listener.ts';
 import { sendProblem } from '../http/transport/problem.ts';
 import { parseQuery, splitTarget } from '../http/transport/query.ts';
 import { application, onlyMethods } from '../http/transport/routes.ts';
-import type { DigestHistory } from '../kv/state/digest-history.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { LivenessThread } from '../liveness/liveness-thread.ts';
 import type { BackupSource } from '../snapshot/backup.ts';
@@ -25,21 +23,20 @@ import { addDisconnectRoute, type Disconnecting } from './disconnect-route.ts';
 import { refuseWhileHalted } from './halt-guard.ts';
 import { type Exposition, MetricsPage } from './metrics-page.ts';
 import { type AdjustableLog, addLogLevelRoute } from './log-level-route.ts';
-import { addLogEntriesRoute } from './log-entries-route.ts';
-import { addLogRoute, type ReadableLog } from './log-route.ts';
+import { addLogEntriesRoute, type LogEntriesParts } from './log-entries-route.ts';
+import { addLogRoute } from './log-route.ts';
 import { addSettingsRoutes } from './settings-routes.ts';
 import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
 import { addMemberRoutes } from './member-routes.ts';
+import { guardWithStandbys } from './standby-guard.ts';
 import { livenessAnswer, type ProcessFacts, readinessAnswer, statusRecord } from './status.ts';
 import { addUsersRoute } from './users-route.ts';
 
-export interface AdminServerOptions extends ProcessFacts {
+export interface AdminServerOptions extends ProcessFacts, LogEntriesParts {
   readonly replica: Pick<ReplicaApi, 'status'>;
   readonly admin: ReplicaAdmin;
   readonly metrics: Exposition;
-  readonly log: ReadableLog;
   readonly logger: AdjustableLog;
-  readonly digests: DigestHistory;
   readonly backups: BackupSource;
   readonly contentChecks: ContentChecking;
   /** Takes a snapshot and reports its slot. See `SnapshotTaker.request`. */
@@ -52,6 +49,8 @@ export interface AdminServerOptions extends ProcessFacts {
   readonly listenPort: number;
   /** Undefined if no secret is required. */
   readonly secrets: SecretFile | undefined;
+  /** The secrets that only allow what a standby cluster needs to read. */
+  readonly standbySecrets?: SecretFile | undefined;
   /** Undefined if TLS is disabled. */
   readonly tls: Tls | undefined;
   readonly observer: Observer | undefined;
@@ -95,10 +94,12 @@ export class AdminServer {
           ),
         );
         this.#console.add(routes);
-        routes.use(guard({ secrets, server: 'admin', open: OPEN, observer }));
+        routes.use(
+          guardWithStandbys({ secrets, server: 'admin', open: OPEN, observer }, options.standbySecrets),
+        );
         routes.use(refuseWhileHalted(options.replica));
         addRoutes(routes, options);
-        addLogEntriesRoute(routes, options.log, options.console.replica);
+        addLogEntriesRoute(routes, options, options.console.replica);
         addUsersRoute(routes, options.console.replica, observer);
         addSettingsRoutes(routes, options.console.replica, observer);
       }),
@@ -167,7 +168,7 @@ function addRoutes(routes: Express, options: AdminServerOptions): void {
     .all(onlyReads);
   addLogRoute(routes, log, replica);
   addLogLevelRoute(routes, logger, observer);
-  addBackupRoute(routes, replica, backups, contentChecks);
+  addBackupRoute(routes, replica, backups, contentChecks, options.retention);
   addContentCheckRoutes(routes, contentChecks);
   addSnapshotRoute(routes, takeSnapshot);
   addDisconnectRoute(routes, options.disconnectClients);

@@ -58,6 +58,7 @@ export function statusRecord(
     contents:
       status.contents === undefined ? null : { slot: status.contents.slot, value: status.contents.digest },
     halt: status.halt ?? null,
+    replication: status.replication ?? null,
     ready: status.ready,
     unreadyReasons: status.unreadyReasons,
     uptimeMs: status.uptimeMs,

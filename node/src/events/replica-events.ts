@@ -54,6 +54,7 @@ export type NoticeName =
   | 'mark-failed'
   | 'no-space'
   | 'preallocation-failed'
+  | 'retention-ended'
   | 'peer-port-failed'
   | 'peer-reached'
   | 'peer-unreachable'

@@ -10,9 +10,10 @@ export function addStatusRoute(routes: Express, replica: ReplicaApi): void {
   routes
     .route('/v1/replica')
     .get((_request, response) => {
-      const { id, role, leader, ready, revision } = replica.status();
+      const { id, role, leader, ready, revision, replication } = replica.status();
       const ids = { id: replicaText(id), leader: leader === undefined ? null : replicaText(leader) };
-      sendJson(response, 200, { ...ids, release: PAXOSKV_VERSION, role, ready, revision });
+      const clusterRole = replication?.role;
+      sendJson(response, 200, { ...ids, release: PAXOSKV_VERSION, role, ready, revision, clusterRole });
     })
     .all(onlyMethods('GET', 'HEAD'));
 }

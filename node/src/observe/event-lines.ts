@@ -42,6 +42,7 @@ export const LINE_LEVELS = {
   'mark-failed': 'warn',
   'no-space': 'warn',
   'preallocation-failed': 'warn',
+  'retention-ended': 'warn',
   'peer-port-failed': 'warn',
   'peer-reached': 'info',
   'peer-unreachable': 'warn',

@@ -52,7 +52,10 @@ export class NotPrimary extends Failure {
 }
 
 /** The cause of a failure and its outcome, in the same words for Redis and HTTP clients. */
-export function failureText({ kind, reason }: Failure): string {
+export function failureText(failure: Failure): string {
+  const { kind, reason } = failure;
+  if (failure instanceof NotPrimary)
+    return `${reason}, so this request was not executed: send it to the primary cluster`;
   return kind === 'notDone'
     ? `${reason}; this request was not executed, but an earlier attempt may have been`
     : `${reason}; the write may or may not take effect`;
@@ -64,6 +67,12 @@ export function failureText({ kind, reason }: Failure): string {
  * an earlier one, which the client abandoned or lost with its connection, may have been executed.
  */
 export function failureReply(failure: Failure): ErrorReply {
+  // Some clients recognize Redis's whole sentence, and then reconnect or ask Sentinel for the master again.
+  if (failure instanceof NotPrimary) {
+    return new ErrorReply(
+      `READONLY You can't write against a read only replica. Reason: ${failureText(failure)}. For stale reads, send READONLY first.`,
+    );
+  }
   const code = failure.kind === 'notDone' ? 'CLUSTERDOWN' : 'UNKNOWNOUTCOME';
   return new ErrorReply(`${code} ${failureText(failure)}`);
 }

@@ -1,7 +1,7 @@
 /**
  * Describes the cluster in the terms of Redis replication, for `INFO`, `ROLE`, `HELLO` and Sentinel. The
- * roles only guide clients: on the Redis port, a replica serves every request in either role. This file is
- * pure.
+ * roles only guide clients: on the Redis port, a replica of a primary cluster serves every request in either
+ * role. No replica of a standby cluster presents itself as a master. This file is pure.
  */
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
@@ -16,6 +16,9 @@ export type Arrangement =
   | { readonly kind: 'single-master'; readonly master: ReplicaId | undefined };
 
 export const STANDALONE: Arrangement = { kind: 'standalone' };
+
+/** A standby that lags this much reports its link as down. It is Redis's default of `repl-timeout`. */
+const LINK_DOWN_LAG_MS = 60_000;
 
 export interface ListedServer {
   readonly host: string;
@@ -32,11 +35,25 @@ export interface Roles {
   readonly replicas: readonly ListedServer[];
 }
 
+/** Whether the replica's cluster serves writes and linearizable reads, unlike a standby. */
+export function isInPrimary({ replication }: Pick<ReplicaStatus, 'replication'>): boolean {
+  return replication === undefined || replication.role === 'primary';
+}
+
+/** A standby does not know the client addresses of its primary. Redis also shows an unknown host as `?`. */
+function primaryOf({ replication }: Pick<ReplicaStatus, 'replication'>): ListedServer {
+  const { slot = 0, lagMs = Infinity } = replication?.following ?? {};
+  const connected = replication?.problem === null && lagMs < LINK_DOWN_LAG_MS;
+  return { host: '?', port: 0, connected, offset: slot, lagSeconds: Math.floor(lagMs / 1000) };
+}
+
 export function rolesOf(
   arrangement: Arrangement,
-  { id, members, applied }: Pick<ReplicaStatus, 'id' | 'members' | 'applied'>,
+  status: Pick<ReplicaStatus, 'id' | 'members' | 'applied' | 'replication'>,
   portName: 'redisPort' | 'clusterPort',
 ): Roles {
+  if (!isInPrimary(status)) return { master: primaryOf(status), replicas: [] };
+  const { id, members, applied } = status;
   const listed = ({ addresses, connected, lagSlots = 0, roundTripMs = 0 }: PeerStatus): ListedServer => ({
     host: addresses.host,
     port: addresses[portName],

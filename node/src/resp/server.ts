@@ -11,7 +11,13 @@ import { ClientIds } from './client/client-ids.ts';
 import type { Connection } from './connection/connection.ts';
 import { closeIdleClients } from './connection/idle-timeout.ts';
 import { SocketTransport } from './connection/socket-transport.ts';
-import { CLIENTS_MAX, CLOSE_SWEEP_MS, CLOSE_TIMEOUT_MS, TOO_MANY_CLIENTS } from './limits.ts';
+import {
+  CLIENTS_MAX,
+  CLOSE_SWEEP_MS,
+  CLOSE_TIMEOUT_MS,
+  CLOSING_SERVICE_MS_MAX,
+  TOO_MANY_CLIENTS,
+} from './limits.ts';
 import { RespPort, type RespPortOptions } from './port.ts';
 import { addressText, createSocketServer } from './socket-server.ts';
 
@@ -111,17 +117,32 @@ export class RespServer extends RespPort {
    * Closes the open connections as `close` does, but keeps accepting new ones. Resolves with their number.
    */
   async disconnectClients(): Promise<number> {
-    const sinceMs = performance.now();
     const count = this.clients.size;
     this.links?.disconnect('this replica was asked to disconnect its clients');
-    let open = [...this.clients.values()];
+    await this.#disconnect([...this.clients.values()], 0);
+    return count;
+  }
+
+  /**
+   * Closes the connections that no gateway carries, as soon as they have the replies to all requests that
+   * were executed. Resolves with their number.
+   */
+  async disconnectDirectClients(): Promise<number> {
+    const direct = [...this.clients.values()].filter(({ client }) => !client.isBehindGateway);
+    await this.#disconnect(direct, CLOSING_SERVICE_MS_MAX);
+    return direct.length;
+  }
+
+  /** `skippedMs` shortens the time for which the connections are still served. */
+  async #disconnect(connections: readonly Connection[], skippedMs: number): Promise<void> {
+    const sinceMs = performance.now();
+    let open = connections;
     while (open.length > 0 && performance.now() - sinceMs < CLOSE_TIMEOUT_MS) {
-      this.#sweepClosing(open, performance.now() - sinceMs);
+      this.#sweepClosing(open, skippedMs + performance.now() - sinceMs);
       await delay(CLOSE_SWEEP_MS);
       open = open.filter(({ client }) => this.clients.has(client.id));
     }
     for (const connection of open) connection.kill();
-    return count;
   }
 
   #sweepClosing(connections: readonly Connection[], elapsedMs: number): void {

@@ -14,7 +14,7 @@ export interface Endpoint {
   readonly port: number;
 }
 
-export type ClusterView = Pick<ReplicaStatus, 'id' | 'leader' | 'ready'> & {
+export type ClusterView = Pick<ReplicaStatus, 'id' | 'leader' | 'ready' | 'replication'> & {
   readonly members: readonly Pick<PeerStatus, 'id' | 'addresses' | 'connected'>[];
 };
 

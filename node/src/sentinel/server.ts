@@ -6,6 +6,7 @@ import type { Observer } from '../events/replica-events.ts';
 import type { ConnectionLimiter } from '../net/connection-limits.ts';
 import type { AvailabilityApi, ReplicaApi } from '../replica/replica-api.ts';
 import { TOO_MANY_CLIENTS } from '../resp/limits.ts';
+import { isInPrimary } from '../resp/replication-roles.ts';
 import { addressText, createSocketServer } from '../resp/socket-server.ts';
 import type { Tls } from '../tls/tls.ts';
 import { SentinelConnection } from './connection.ts';
@@ -102,7 +103,7 @@ export class SentinelServer {
     const { replica, agreement, masterName, portOffset, sentinels } = this.#options;
     const view = replica.status();
     const voters = view.members.filter((member) => member.voter).length;
-    const master = agreement.named(view);
+    const master = isInPrimary(view) ? agreement.named(view) : undefined;
     const hasReplicas = master !== undefined && agreement.arrange(view).kind === 'single-master';
     const replicas = hasReplicas ? replicasBesides(view, master) : [];
     return { name: masterName, portOffset, sentinels, view, voters, master, replicas };
@@ -111,7 +112,12 @@ export class SentinelServer {
   #review(): void {
     const before = this.#state;
     this.#state = this.#nextState();
-    const { name, master, replicas } = this.#state;
+    const { name, master, replicas, view } = this.#state;
+    // No message can name the master in another cluster. Subscribers ask for it again when they reconnect.
+    if (isInPrimary(view) !== isInPrimary(before.view)) {
+      for (const connection of this.#connections) connection.destroy();
+      return;
+    }
     // These are not logged, because the log already reports the links to peers.
     const replicaEvents = replicaEventsBetween(name, master, before.replicas, replicas);
     const masterEvents = eventsBetween(name, before.master, master);

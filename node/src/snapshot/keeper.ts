@@ -20,6 +20,7 @@ import {
   SNAPSHOT_PIECE_BYTES,
   SNAPSHOT_POSTPONED_BYTES_MAX,
 } from './limits.ts';
+import { LogRetention, type RetentionLimits } from './log-retention.ts';
 import type { SnapshotParts } from './parts.ts';
 import { SnapshotFetcher } from './fetcher.ts';
 import { SnapshotServer } from './server.ts';
@@ -67,15 +68,22 @@ export interface SnapshotFigures extends SnapshotHistory {
 }
 
 export class SnapshotKeeper {
+  readonly retention: LogRetention;
   readonly #options: SnapshotKeeperOptions;
   readonly #taker: SnapshotTaker;
   readonly #server: SnapshotServer;
   readonly #fetcher: SnapshotFetcher;
+  #retentionLimits: RetentionLimits = { bytesMax: 0, spareBytes: 0 };
+  /** The slot up to which the log is obsolete, while some of it has not been removed yet. */
+  #postponedThrough: Slot | undefined;
 
   constructor(options: SnapshotKeeperOptions) {
     this.#options = options;
     const parts: SnapshotParts = { ...options, failed: this.#failed };
-    const { sizes } = options;
+    const { sizes, clock, observe } = options;
+    this.retention = new LogRetention(clock, (text) =>
+      observe({ kind: 'notice', name: 'retention-ended', text }),
+    );
     this.#taker = new SnapshotTaker(parts, sizes, options.grownBytes, () => this.#compact());
     this.#server = new SnapshotServer(parts, sizes.pieceBytes);
     this.#fetcher = new SnapshotFetcher(parts, sizes.pieceBytes, {
@@ -148,24 +156,42 @@ export class SnapshotKeeper {
     return this.#server.offer(peer, from);
   }
 
+  /** Removes the log that standbys no longer need, or that no longer fits. Called about once per second. */
+  reviewRetention(bytesMax: number, freeBytes: number): void {
+    // The log grows by the size of the data before a snapshot is due, and the snapshot needs as much again.
+    const neededBytes = 2 * this.#options.applier.store.quota.usedBytes + this.#options.sizes.everyBytes;
+    this.#retentionLimits = { bytesMax, spareBytes: freeBytes - neededBytes };
+    if (this.#postponedThrough !== undefined) this.#trimLog(this.#postponedThrough);
+  }
+
   close(): void {
+    this.#postponedThrough = undefined;
     this.#taker.close();
     this.#fetcher.close();
   }
 
   /** Removes the log segments and the older snapshots that the newest durable snapshot has made obsolete. */
   #compact(): void {
-    const { log, sizes, snapshots } = this.#options;
+    const { snapshots } = this.#options;
     const newest = snapshots.newest?.slot ?? 0;
     const held = this.#server.heldSlot();
-    // A full disk retains nothing: a lagging peer can use the snapshot, but this replica needs space to
-    // continue.
-    const retainedBytes = log.full ? 0 : sizes.logRetainedBytes;
     // A peer that is fetching an older snapshot also needs the log after that snapshot.
-    log.dropThrough(Math.min(newest, held ?? newest), retainedBytes);
+    this.#trimLog(Math.min(newest, held ?? newest));
     snapshots.removeOlder(held, (error) => {
       if (error !== undefined) this.#failed('removing a snapshot', error);
     });
+  }
+
+  #trimLog(through: Slot): void {
+    const { log, sizes } = this.#options;
+    // A full disk retains nothing: a lagging peer can use the snapshot, but this replica needs space to
+    // continue.
+    const retainedBytes = log.full ? 0 : sizes.logRetainedBytes;
+    const limits = log.full ? { ...this.#retentionLimits, spareBytes: 0 } : this.#retentionLimits;
+    const removable = log.removable(through, retainedBytes);
+    const keptFrom = this.retention.review({ firstSlot: log.firstSlot, removable }, limits);
+    this.#postponedThrough = removable.length > 0 ? through : undefined;
+    log.dropThrough(Math.min(through, keptFrom - 1), retainedBytes);
   }
 
   readonly #failed = (what: string, error: Error): void => {

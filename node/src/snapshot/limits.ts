@@ -75,3 +75,10 @@ export const SNAPSHOT_HOLD_MS = 10_000;
  * needs.
  */
 export const SNAPSHOT_SPACE_RETRY_MS = 10_000;
+
+/** The log is kept for a standby for this long after its last request, which covers a seed or an outage. */
+export const STANDBY_HOLD_MS = 3_600_000;
+/** The log that is kept for standbys takes at most this share of the disk space that would be spare. */
+export const STANDBY_DISK_SHARE = 1 / 4;
+/** The number of standbys for which the log is kept. It only bounds the memory for their requests. */
+export const STANDBY_HOLDS_MAX = 16;

@@ -22,6 +22,11 @@ export interface FullSegment {
   readonly bytes: number;
 }
 
+export interface RemovableSegment extends FullSegment {
+  /** The highest slot in this segment and all before it. */
+  readonly highest: Slot;
+}
+
 export interface LogTrimmerOptions {
   readonly files: Files;
   readonly index: SlotIndex;
@@ -62,20 +67,31 @@ export class LogTrimmer {
    */
   plan(slot: Slot, bytesKept: number, currentBytes: number): Trimmed | undefined {
     if (this.#phase !== 'idle') return undefined;
-    let left = currentBytes;
-    for (const { bytes } of this.#full) left += bytes;
-    let planned: Trimmed | undefined;
-    for (const { number, bytes } of this.#full) {
-      left -= bytes;
-      const highest = this.#options.index.highestThrough(number);
-      if (left < bytesKept || highest > slot) break;
-      planned = { kind: 'trimmed', segment: number, slot: Math.max(this.#trimmed.slot, highest) };
-    }
-    if (planned === undefined) return undefined;
+    const last = this.removable(slot, bytesKept, currentBytes).at(-1);
+    if (last === undefined) return undefined;
+    const planned: Trimmed = {
+      kind: 'trimmed',
+      segment: last.number,
+      slot: Math.max(this.#trimmed.slot, last.highest),
+    };
     assert(planned.slot <= slot, 'TrimmedIsCovered: what is removed from the log is held by a snapshot');
     this.#trimmed = planned;
     this.#phase = 'announcing';
     return planned;
+  }
+
+  /** Returns the segments that `plan` would choose, oldest first. */
+  removable(slot: Slot, bytesKept: number, currentBytes: number): RemovableSegment[] {
+    let left = currentBytes;
+    for (const { bytes } of this.#full) left += bytes;
+    const segments: RemovableSegment[] = [];
+    for (const { number, bytes } of this.#full) {
+      left -= bytes;
+      const highest = this.#options.index.highestThrough(number);
+      if (left < bytesKept || highest > slot) break;
+      segments.push({ number, bytes, highest });
+    }
+    return segments;
   }
 
   /**

@@ -24,7 +24,7 @@ import { DiskFailure } from './failures.ts';
 import type { Done, Files } from './files/files.ts';
 import { type BufferedWrites, type RequiredWrite, WriteBuffer } from './write-buffer.ts';
 import { LogReader } from './log-reader.ts';
-import { LogTrimmer } from './log-trimmer.ts';
+import { LogTrimmer, type RemovableSegment } from './log-trimmer.ts';
 import { recover, type Recovery } from './recovery.ts';
 import { batchStart, SECTOR_BYTES } from './segments/sectors.ts';
 import { type SegmentOptions, SegmentPool } from './segments/segment-pool.ts';
@@ -301,6 +301,11 @@ export class WriteAheadLog {
     if (this.#buffer.add(trimmed)) this.#durability.appended();
     this.whenDurable(() => this.#trimmer.remove());
     this.#write();
+  }
+
+  /** Returns the segments that `dropThrough` would remove. */
+  removable(slot: Slot, bytesKept: number): readonly RemovableSegment[] {
+    return this.#trimmer.removable(slot, bytesKept, this.#end);
   }
 
   /**

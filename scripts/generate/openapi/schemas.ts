@@ -50,6 +50,8 @@ const KEY = bytes('key');
 /** A collection has a type, and the value null. */
 const CONTENT = { ...bytes('value', orNull(TEXT)), type: TYPE, expiresAtMs: DEADLINE };
 
+const CLUSTER_ROLE = { ...TEXT, description: 'The role of the cluster: primary, standby, giving or fenced' };
+
 export const SCHEMAS: Properties = {
   Encoding: {
     ...TEXT,
@@ -131,14 +133,17 @@ export const SCHEMAS: Properties = {
       expiresAt: DEADLINE,
     },
   ),
-  ReplicaStatus: object({
-    id: TEXT,
-    release: TEXT,
-    role: TEXT,
-    leader: orNull(TEXT),
-    ready: BOOLEAN,
-    revision: INTEGER,
-  }),
+  ReplicaStatus: object(
+    {
+      id: TEXT,
+      release: TEXT,
+      role: TEXT,
+      leader: orNull(TEXT),
+      ready: BOOLEAN,
+      revision: INTEGER,
+    },
+    { clusterRole: CLUSTER_ROLE },
+  ),
   Problem: object(
     { type: TEXT, title: TEXT, status: { type: 'integer' }, detail: TEXT },
     {
@@ -147,6 +152,7 @@ export const SCHEMAS: Properties = {
         enum: ['not-done', 'unknown', 'done'],
         description: 'Whether the request was executed',
       },
+      role: CLUSTER_ROLE,
       currentRevision: orNull(INTEGER),
       valueType: TYPE,
       bytesMax: INTEGER,

@@ -4,6 +4,7 @@ import { listeningDuring } from '../../http/testing/running-server.ts';
 import { DigestHistory } from '../../kv/state/digest-history.ts';
 import type { ReplicaAdmin } from '../../replica/admin-api.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
+import { LogFeed } from '../log-feed.ts';
 import { AdminServer, type AdminServerOptions } from '../server.ts';
 import { consoleParts } from './console-parts.ts';
 import { QuietLog } from './quiet-log.ts';
@@ -27,6 +28,8 @@ export async function runningAdmin(
     },
     logger: new QuietLog(),
     digests: new DigestHistory(),
+    feed: new LogFeed({ applier: { applied: 0 }, core: { window: new Map() } }),
+    retention: { hold: () => undefined },
     backups: { openBackup: () => undefined },
     contentChecks: { request: (begun) => begun(7), status: () => ({ applied: 7, checks: [] }) },
     takeSnapshot: (done) => done(undefined, 7),

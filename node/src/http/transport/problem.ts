@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import type { InvalidInput } from '../../../lib/errors.ts';
 import { NO_SUCH_DATABASE } from '../../kv/error-replies.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
-import { type Failure, failureText } from '../../replica/replica-api.ts';
+import { type Failure, failureText, NotPrimary } from '../../replica/replica-api.ts';
 
 const TYPE_BASE = 'https://paxoskv.dev/problems/';
 
@@ -91,6 +91,7 @@ export function busy(detail: string): Problem {
 
 /** Converts a failure of the replica. `outcome` describes this request only, not any earlier attempt. */
 export function failed(failure: Failure): Problem {
+  if (failure instanceof NotPrimary) return notPrimary(failure);
   if (failure.kind === 'notDone') return notDone(failureText(failure));
   return {
     status: 504,
@@ -147,6 +148,17 @@ const REFUSALS: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
 /** The problem for a request to end a session that does not exist. */
 export function sessionGone(detail: string): Problem {
   return { ...SESSION_GONE, detail };
+}
+
+/** The status is that of `not-done`, so that clients of all releases move on to their next endpoint. */
+function notPrimary(failure: NotPrimary): Problem {
+  const problem = notDone(`${failureText(failure)}. This cluster serves only stale reads`);
+  return {
+    ...problem,
+    name: 'not-primary',
+    title: 'Not the primary cluster',
+    more: { ...problem.more, role: failure.role },
+  };
 }
 
 function notDone(detail: string): Problem {

@@ -30,13 +30,19 @@ export class DigestHistory {
     return value;
   }
 
+  /** Returns the digest after `slot`, if it is still known. */
+  at(slot: number): string | undefined {
+    const place = slot % KEPT;
+    if (slot === 0 || this.#slots[place] !== slot) return undefined;
+    return hexadecimal(this.#first[place]) + hexadecimal(this.#second[place]);
+  }
+
   /** Returns the digests in ascending slot order. */
   all(): SlotDigest[] {
     const digests: SlotDigest[] = [];
-    for (const [place, slot] of this.#slots.entries()) {
-      if (slot === 0) continue;
-      const value = hexadecimal(this.#first[place]) + hexadecimal(this.#second[place]);
-      digests.push({ slot, value });
+    for (const slot of this.#slots) {
+      const value = this.at(slot);
+      if (value !== undefined) digests.push({ slot, value });
     }
     return digests.toSorted((a, b) => a.slot - b.slot);
   }

@@ -8,6 +8,8 @@ export interface CredentialFiles {
   /** The passwords of clients. */
   readonly password: string | undefined;
   readonly clusterSecret: string | undefined;
+  /** The secret with which a standby cluster reads from the admin port. */
+  readonly standbySecret?: string;
   readonly tls: TlsSettings | undefined;
 }
 
@@ -31,6 +33,11 @@ export const CREDENTIAL_SPECS: readonly OptionSpec[] = [
     value: 'FILE',
     help: 'file with the secret for the peer and admin ports (at most two, one per line)',
   },
+  {
+    name: 'standby-secret-file',
+    value: 'FILE',
+    help: 'file with a read-only secret of the admin port, for a standby cluster',
+  },
   { name: 'tls-cert-file', value: 'FILE', help: 'use TLS on all ports, with this certificate (PEM)' },
   { name: 'tls-key-file', value: 'FILE', help: 'private key of the certificate' },
   {
@@ -48,18 +55,32 @@ export const CREDENTIAL_SPECS: readonly OptionSpec[] = [
 
 /** Throws `InvalidInput`; the files are not read yet. */
 export function parseCredentialFiles(line: CommandLine): CredentialFiles {
+  const clusterSecret = line.text('cluster-secret-file');
+  const standbySecret = line.text('standby-secret-file');
+  if (standbySecret !== undefined && clusterSecret === undefined) {
+    const rule =
+      'must be given together with --cluster-secret-file, without which the admin port is open to all';
+    throw new InvalidInput('--standby-secret-file', standbySecret, rule);
+  }
   return Object.freeze({
     password: line.text('password-file'),
-    clusterSecret: line.text('cluster-secret-file'),
+    clusterSecret,
+    ...(standbySecret === undefined ? {} : { standbySecret }),
     tls: parseTls(line),
   });
 }
 
 /** Converts the file names to command-line options for a replica. */
-export function credentialArguments({ password, clusterSecret, tls }: CredentialFiles): string[] {
+export function credentialArguments({
+  password,
+  clusterSecret,
+  standbySecret,
+  tls,
+}: CredentialFiles): string[] {
   const values = {
     'password-file': password,
     'cluster-secret-file': clusterSecret,
+    'standby-secret-file': standbySecret,
     'tls-cert-file': tls?.certificate,
     'tls-key-file': tls?.key,
     'tls-ca-file': tls?.authority,

@@ -1,4 +1,5 @@
 /** Opens the password, secret and certificate files that the options name. */
+import { InvalidInput } from '../../../lib/errors.ts';
 import { SecretFile } from '../../auth/secret-file.ts';
 import type { Report } from '../../config-files/file-reloader.ts';
 import type { CredentialFiles } from './credential-options.ts';
@@ -10,6 +11,8 @@ export interface Credentials {
   readonly passwords: SecretFile | undefined;
   /** The secrets of replicas and operators. */
   readonly clusterSecrets: SecretFile | undefined;
+  /** The read-only secrets of standby clusters. */
+  readonly standbySecrets: SecretFile | undefined;
   /** The passwords of the Sentinel port. */
   readonly sentinelPasswords: SecretFile | undefined;
   readonly tls: Tls | undefined;
@@ -29,17 +32,26 @@ export function openCredentials(
   report: Report,
   sentinelPassword?: string,
 ): Credentials {
-  const { password, clusterSecret, tls } = files;
+  const { password, clusterSecret, standbySecret, tls } = files;
   const open = (option: string, name: string | undefined, noun: string, bytesMin: number) => {
     if (name === undefined) return undefined;
     const file = new SecretFile({ option, name, noun, bytesMin, report });
     if (file.doubt !== undefined) report(`${option}: ${file.doubt}`, true);
     return file;
   };
-  return {
+  const credentials: Credentials = {
     passwords: open('--password-file', password, 'password', PASSWORD_BYTES_MIN),
     clusterSecrets: open('--cluster-secret-file', clusterSecret, 'cluster secret', CLUSTER_SECRET_BYTES_MIN),
+    standbySecrets: open('--standby-secret-file', standbySecret, 'standby secret', CLUSTER_SECRET_BYTES_MIN),
     sentinelPasswords: open('--sentinel-password-file', sentinelPassword, 'password', PASSWORD_BYTES_MIN),
     tls: tls === undefined ? undefined : new Tls(tls, report),
   };
+  const { clusterSecrets, standbySecrets } = credentials;
+  if (
+    standbySecrets?.current.some((secret) => clusterSecrets?.match(secret.reveal()) !== undefined) === true
+  ) {
+    const rule = 'must not contain the cluster secret, which allows every request';
+    throw new InvalidInput('--standby-secret-file', standbySecret, rule);
+  }
+  return credentials;
 }

@@ -51,6 +51,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     dataQuotaBytes: undefined,
     memoryLimitBytes: undefined,
     lease: false,
+    standbyRetentionBytes: 2 ** 30,
     checksMarks: true,
     crashRoute: false,
     quorumLossTimeoutMs: 30_000,

@@ -63,6 +63,8 @@ export interface Options extends TracesSettings {
   readonly dataQuotaBytes: number | undefined;
   /** Lowers the memory that the replica plans with below the limit of its cgroup or machine. */
   readonly memoryLimitBytes: number | undefined;
+  /** The most log that is kept for standby clusters. */
+  readonly standbyRetentionBytes: number;
   /** Inode numbers and birth times are used to detect a copy of the directory. */
   readonly checksMarks: boolean;
   /** How often this replica starts a content check while it leads. 0 disables the checks. */
@@ -100,6 +102,8 @@ const HELD_VERSION_MAX = 255;
 const OPTION_VARIABLES = {
   '--max-cluster-version': 'PAXOSKV_MAX_CLUSTER_VERSION',
   '--quorum-loss-timeout': 'PAXOSKV_QUORUM_LOSS_TIMEOUT',
+  '--standby-secret-file': 'PAXOSKV_STANDBY_SECRET_FILE',
+  '--standby-retention': 'PAXOSKV_STANDBY_RETENTION',
 } as const;
 
 const PORT_NAMES = ['redis-port', 'peer-port', 'http-port', 'admin-port', 'cluster-port'] as const;
@@ -171,6 +175,12 @@ const SPECS: readonly OptionSpec[] = [
     name: 'memory-limit',
     value: 'SIZE',
     help: 'memory that the replica may use, such as 2GiB (default: the cgroup limit or machine memory)',
+  },
+  {
+    name: 'standby-retention',
+    value: 'SIZE',
+    help: 'most log to keep for a standby cluster that is behind; 0: none',
+    fallback: '1GiB',
   },
   {
     name: 'drain-time',
@@ -256,6 +266,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     lease: line.has('lease'),
     dataQuotaBytes: line.bytes('data-quota', DATA_QUOTA_BYTES_MAX),
     memoryLimitBytes: parseMemoryLimit(line),
+    standbyRetentionBytes: line.bytes('standby-retention', DATA_QUOTA_BYTES_MAX) ?? 0,
     checksMarks: !line.has('no-copy-check'),
     verifyIntervalMs: line.durationMs('verify-interval', 0) ?? 0,
     crashRoute: line.has('enable-crash-route'),

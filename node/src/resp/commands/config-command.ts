@@ -41,6 +41,7 @@ import { requestLimitsOf } from '../../replica/request-limits.ts';
 import { knownCommand } from '../../kv/execution/registry.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { hasNoPassword, REQUIREPASS } from './requirepass.ts';
+import { isInPrimary } from '../replication-roles.ts';
 import { KEEP_ALIVE_DELAY_MS } from '../socket-server.ts';
 
 /**
@@ -103,6 +104,7 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
   const { data, details } = status;
   const rules = agreedRules(status) ?? CURRENT_RULES;
   const { master } = server.topology.roles(status);
+  const readOnly = isInPrimary(status) ? 'no' : 'yes';
   const masterAddress = master === undefined ? '' : `${master.host} ${master.port}`;
   return new Map([
     ['appendfsync', 'always'],
@@ -120,10 +122,10 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
     // Not even the length of a password is shown.
     ...(hasNoPassword(server) ? [[REQUIREPASS, ''] as const] : []),
     ['repl-backlog-size', String(details().snapshots.logRetainedBytes)],
-    ['replica-read-only', 'no'],
+    ['replica-read-only', readOnly],
     ['replicaof', masterAddress],
     ['save', ''],
-    ['slave-read-only', 'no'],
+    ['slave-read-only', readOnly],
     ['slaveof', masterAddress],
     // Streams are trimmed in blocks of a fixed number of entries, regardless of their size in bytes.
     ['stream-node-max-bytes', '0'],

@@ -9,7 +9,7 @@ import {
 import { ballotText, replicaText } from '../../paxos/ballot.ts';
 import type { ReplicaDetails, ReplicaStatus } from '../../replica/replica-api.ts';
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
-import { type ListedServer, mayBeLettuce } from '../replication-roles.ts';
+import { isInPrimary, type ListedServer, mayBeLettuce } from '../replication-roles.ts';
 import { sharedId } from '../topology.ts';
 import type { ServerContext } from '../server-context.ts';
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../../../lib/release.ts';
@@ -363,7 +363,7 @@ function slaveFields({ host, port, connected, lagSeconds }: ListedServer, status
     slave_read_repl_offset: status.chosen,
     slave_repl_offset: status.applied,
     slave_priority: 100,
-    slave_read_only: 0,
+    slave_read_only: Number(!isInPrimary(status)),
     replica_announced: 1,
   };
 }

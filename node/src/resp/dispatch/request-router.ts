@@ -12,6 +12,7 @@ import { withHashes } from '../commands/acl-command.ts';
 import { withoutShownPolicy } from '../commands/config-command.ts';
 import type { Caller, Run } from '../commands/connection-command.ts';
 import { asSetUser, requirepassReply } from '../commands/requirepass.ts';
+import { isInPrimary } from '../replication-roles.ts';
 import type { ResumableConnection } from '../resumable/resumable-connection.ts';
 import { type ClientReply, Confirmations, NO_REPLY } from '../wire/client-reply.ts';
 import type { CommandEntry, QueuedEntry, Submit, TransactionEntry } from './command-entry.ts';
@@ -72,7 +73,7 @@ export class RequestRouter {
 
   /** Passes a data command to the replica. */
   #execute(name: string, command: Command, args: readonly string[], database: number): void {
-    const { access, walk, waiting, watching } = command;
+    const { access, waiting, watching } = command;
     const { replica } = this.#access;
     const plan = watching?.(args);
     const resolved = plan && this.#resumable?.withResolvedIds(args, plan.keys.length);
@@ -81,8 +82,7 @@ export class RequestRouter {
     const mayBlock = waiting !== undefined || plan !== undefined;
     if (mayBlock) this.#awaitOutcome();
     const asRead = access === 'read' && !this.#readsInLog();
-    // A stale read is answered immediately, which rules out long reads: they take many turns.
-    if (asRead && this.#caller.client.readOnly && walk === undefined && !mayBlock) {
+    if (asRead && this.#caller.client.readOnly && !mayBlock && this.#mayBeStale(command)) {
       this.#readStale(name, args, sent.code, sent.args);
     } else if (asRead && this.#parts.server.replica.handovers.involves(args[0] ?? '')) {
       this.#readAfterHandover(name, args[0] ?? '', sent.code, sent.args);
@@ -92,6 +92,11 @@ export class RequestRouter {
       const route = access === 'read' ? 'readInLog' : 'write';
       this.#write(sent.code, sent.args, this.#responder.open(name, route).token);
     }
+  }
+
+  /** A read of the whole keyspace takes many turns anyway, so it is stale only if it would be refused. */
+  #mayBeStale({ walk }: Command): boolean {
+    return walk === undefined || !isInPrimary(this.#parts.server.topology.status());
   }
 
   #readStale(name: string, given: readonly string[], code: number, args: readonly string[]): void {
