@@ -181,7 +181,16 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/errors.ts',
     'node:zlib',
   ],
+  'node/src/replication': [
+    'type node/lib/admin-api/replication.ts',
+    'type node/src/paxos/',
+    'node/src/paxos/cluster-version.ts',
+    'node/src/codec/wal-record.ts',
+    'node/lib/errors.ts',
+  ],
   'node/src/snapshot/format': [
+    'node/src/replication/',
+    'node/src/kv/state/digest.ts',
     'type node/src/paxos/',
     'node/src/paxos/cluster-version.ts',
     'type node/src/kv/',
@@ -321,6 +330,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The driver: the only loop.
   'node/src/replica': [
+    'node/src/replication/',
     'node/lib/addresses.ts',
     'node/src/net/peer-address.ts',
     'node/src/flow/',
@@ -690,6 +700,7 @@ export const PURE_FOLDERS: readonly string[] = [
   'node/src/kv',
   'node/src/lua',
   'node/src/codec',
+  'node/src/replication',
   'node/src/snapshot/format',
   'node/gateway/core',
   'node/src/replication-plan',

@@ -4,7 +4,7 @@
  */
 import type { Mutant } from './mutant.ts';
 
-const APPLIER = 'src/replica/apply/applier.ts';
+const APPLIED_LOG = 'src/replica/apply/applied-log.ts';
 const DEPARTURE = 'src/replica/health/drain.ts';
 const INTAKE = 'src/replica/writes/forwarded-writes.ts';
 const PROPOSER = 'src/replica/writes/proposer.ts';
@@ -14,18 +14,18 @@ const REQUESTS = 'src/replica/writes/pending-writes.ts';
 export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'batch with a lower tag applied',
-    file: APPLIER,
-    replace: 'if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;',
-    by: 'if (order >= 0 && number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;',
+    file: APPLIED_LOG,
+    replace: 'if (order < 0 || number !== (order === 0 ? this.batchNumber + 1 : 1)) return false;',
+    by: 'if (order >= 0 && number !== (order === 0 ? this.batchNumber + 1 : 1)) return false;',
     why: 'a request that was reported as not executed, or was resubmitted, is executed after all',
   },
   {
     // This requires three leaders in a row, each cut off after its first slots, and two quorums that
     // intersect in one particular replica of the three.
     name: 'batch applied although the one before it is lost',
-    file: APPLIER,
-    replace: 'if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;',
-    by: 'if (order < 0) return EMPTY_BATCH;',
+    file: APPLIED_LOG,
+    replace: 'if (order < 0 || number !== (order === 0 ? this.batchNumber + 1 : 1)) return false;',
+    by: 'if (order < 0) return false;',
     why: 'requests of one connection are reordered, because the lost ones are resubmitted later',
     seenBy: {
       file: 'src/replica/apply/applier.test.ts',
@@ -114,8 +114,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'expiry by the local clock',
-    file: APPLIER,
-    replace: 'context.nowMs = this.#stampMs;',
+    file: 'src/replica/apply/batch-executor.ts',
+    replace: 'context.nowMs = log.stampMs;',
     by: 'context.nowMs = Date.now();',
     why: 'replicas that compute expiry times from their own clocks diverge',
   },

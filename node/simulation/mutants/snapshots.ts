@@ -103,8 +103,8 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'snapshot without the number of the last batch',
-    file: 'src/replica/apply/applier.ts',
-    replace: 'this.#batchNumber = state.batchNumber;',
+    file: 'src/replica/apply/applied-log.ts',
+    replace: 'this.batchNumber = position.batchNumber;',
     by: '',
     why: 'the next batch appears to have lost its predecessor, so only this replica skips it',
   },

@@ -216,6 +216,16 @@ export function checkBundle(
   return weight;
 }
 
+/** Throws `Corruption` unless the batch consists of a header and of valid bundles of known commands. */
+export function checkBatch(batch: Uint8Array, isKnown: (code: number) => boolean): void {
+  const reader = new BatchReader(batch);
+  for (let start = BATCH_HEADER_BYTES; reader.nextBundle();) {
+    const end = start + BUNDLE_HEADER_BYTES + readUint32(batch, start);
+    checkBundle(batch.subarray(start, end), (code) => (isKnown(code) ? 0 : undefined));
+    start = end;
+  }
+}
+
 /** Whether `test` holds for a command of a valid bundle. It may read as many of the arguments as it needs. */
 export function someCommand(
   bundle: Uint8Array,

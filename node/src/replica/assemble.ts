@@ -36,10 +36,12 @@ import { MessageRelay } from './pubsub/message-relay.ts';
 import { PendingReads } from './reads/pending-reads.ts';
 import { ReadGuard } from './reads/read-guard.ts';
 import { StaleReads } from './reads/stale-reads.ts';
+import type { ReplicationApi } from './replica-api.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import { Replica } from './replica.ts';
 import { GatewayExpiry } from './resumable/gateway-expiry.ts';
 import type { SessionsApi } from './resumable/sessions-api.ts';
+import { ReplicationService } from './standby/replication-service.ts';
 import { TimeKeeper } from './time/time-keeper.ts';
 import type { Turn } from './turn.ts';
 import { Proposer } from './writes/proposer.ts';
@@ -59,10 +61,22 @@ export interface AssembledReplica {
   readonly router: PeerRouter;
   /** Receives the requests of operators. */
   readonly admin: ClusterAdmin;
+  /** Receives the steps of replication between clusters. */
+  readonly replication: ReplicationApi;
   /** For inspection only: the loop alone steps the core. */
   readonly core: Omit<Paxos, 'step' | 'applied'>;
   /** For inspection only, and much cheaper than a full status. */
-  readonly applier: Pick<Applier, 'applied' | 'digest' | 'store'>;
+  readonly applier: Pick<
+    Applier,
+    | 'applied'
+    | 'digest'
+    | 'store'
+    | 'isPrimary'
+    | 'isReplaying'
+    | 'historySlot'
+    | 'replication'
+    | 'onReplayed'
+  >;
   readonly peerRegistry: PeerRegistry;
   readonly peerQueries: PeerQueries;
   readonly versionUpgrade: ClusterVersionUpgrade;
@@ -93,6 +107,10 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
   const state = buildStateKeeping(options, turn, { ...base, ...membership, ...requests });
   const layers = { ...base, ...membership, ...requests, ...state };
   const clients = buildClientService(options, turn, layers);
+  state.replication.onChange(() => {
+    requests.proposer.noteRoleChange();
+    clients.noteRoleChange();
+  });
   const flowMonitor = new FlowMonitor(layers.flow, { ...layers, applier, pendingWrites, links, clock });
   const gatewayExpiry = new GatewayExpiry({
     core: base.core,
@@ -122,6 +140,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     sessions: clients.sessions,
     router,
     admin,
+    replication: parts.replication,
     core,
     applier,
     peerRegistry,
@@ -328,6 +347,7 @@ interface StateKeeping {
   readonly catchUpServer: CatchUpServer;
   readonly backups: Backups;
   readonly contentChecks: ContentChecks;
+  readonly replication: ReplicationService;
   readonly applyLoop: ApplyLoop;
   readonly quarantine: QuarantineMonitor;
   readonly usageExchange: UsageExchange;
@@ -346,6 +366,15 @@ function buildStateKeeping(
     { core, backups, write: (code, args, sink, token) => admission.write(code, args, sink, token) },
     { applier, clock, observe, defer, rest, verifyIntervalMs },
   );
+  applier.onReplayedCheck = (primary, { slot }) =>
+    contentChecks.beginReplayed(primary, (onAbort) => backups.openReplayed(primary, slot, onAbort));
+  const replication = new ReplicationService({
+    ...parts,
+    self: options.self,
+    applier,
+    observe,
+    memoryPressure: options.memoryPressure,
+  });
   // The core's cache keeps its initial size.
   const { logCacheBytes } = options.memory;
   const applyLoop = new ApplyLoop(core, proposer, snapshots, {
@@ -353,6 +382,7 @@ function buildStateKeeping(
     pendingWrites,
     deliveries: relay.deliveries,
     beginCheck: () => contentChecks.begin(),
+    endSlot: () => replication.review(),
     pacer: parts.flow.pacer,
     get backlogBytesMax() {
       return options.memory.logBytes + logCacheBytes;
@@ -373,8 +403,9 @@ function buildStateKeeping(
     ),
     backups,
     contentChecks,
+    replication,
     applyLoop,
-    quarantine: new QuarantineMonitor(core, admission, { copied, log, observe, step: turn.step }),
+    quarantine: new QuarantineMonitor(core, admission, { copied, log, applier, observe, step: turn.step }),
     usageExchange: new UsageExchange({ ...parts, applier, clock }),
   };
 }

@@ -35,7 +35,7 @@ export interface ClientServiceOptions {
   readonly observe: Observer;
   readonly turn: Pick<Turn, 'step' | 'wake' | 'wakeForReads'>;
   readonly core: Pick<Paxos, 'role' | 'leader' | 'patientMs' | 'configurations'>;
-  readonly applier: Pick<Applier, 'store' | 'applied'>;
+  readonly applier: Pick<Applier, 'store' | 'applied' | 'isPrimary' | 'notPrimary'>;
   readonly timeKeeper: Pick<TimeKeeper, 'nowMs'>;
   readonly lifecycle: ReadonlyLifecycle;
   readonly availability: Availability;
@@ -168,7 +168,8 @@ export class ClientService implements ReplicaApi {
     const { waitingReads, admission, timeKeeper, clock, core, turn } = this.#options;
     this.sessions.work();
     if (waitingReads.work({ nowMs: timeKeeper.nowMs, random: 0 })) turn.wake();
-    admission.waitingClients.work(clock.nowMs(), core.role === 'leader', core.patientMs);
+    const endsWaits = core.role === 'leader' && this.#options.applier.isPrimary;
+    admission.waitingClients.work(clock.nowMs(), endsWaits, core.patientMs);
     admission.uploader.work(clock.nowMs());
   }
 
@@ -215,6 +216,7 @@ export class ClientService implements ReplicaApi {
     const { pendingReads, applier, timeKeeper, random, turn } = this.#options;
     if (pendingReads.count === 0 || applier.store.isReleased) return;
     const { store, applied } = applier;
+    pendingReads.refusal = applier.notPrimary;
     const context = { nowMs: timeKeeper.nowMs, random: random() };
     if (pendingReads.run(applied, store, context, store.work.total + READ_WORK_MAX)) turn.wake();
   }
@@ -225,6 +227,14 @@ export class ClientService implements ReplicaApi {
     this.#options.admission.waitingClients.attach(store);
     this.#options.waitingReads.attach();
     this.broker.attach(store);
+  }
+
+  /** Ends the blocking commands if the cluster is no longer a primary. */
+  noteRoleChange(): void {
+    const { applier, admission, waitingReads } = this.#options;
+    if (applier.notPrimary === undefined) return;
+    admission.waitingClients.refuseForRole(applier.notPrimary);
+    waitingReads.refuseAll(applier.notPrimary);
   }
 
   /** Fails the writes that are blocked or held by the version gate, because the replica is stopping. */
@@ -238,7 +248,7 @@ export class ClientService implements ReplicaApi {
   /** Fails all pending reads. Waiting clients resume, so that their requests are refused too. */
   close(): void {
     this.#options.pendingReads.close(this.#options.lifecycle.refusalReason);
-    this.#options.waitingReads.refuseAll(this.#options.lifecycle.refusalReason);
+    this.#options.waitingReads.refuseAll(new Failure('notDone', this.#options.lifecycle.refusalReason));
     this.sessions.close(this.#options.lifecycle.refusalReason);
     this.#options.flow.review();
   }

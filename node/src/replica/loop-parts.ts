@@ -26,6 +26,7 @@ import type { PeerRegistry } from './peers/peer-registry.ts';
 import type { MessageRelay } from './pubsub/message-relay.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import type { GatewayExpiry } from './resumable/gateway-expiry.ts';
+import type { ReplicationService } from './standby/replication-service.ts';
 import type { TimeKeeper } from './time/time-keeper.ts';
 import type { LargeScripts } from './writes/large-scripts.ts';
 import type { PendingWrites } from './writes/pending-writes.ts';
@@ -56,6 +57,7 @@ export interface LoopParts {
   readonly largeScripts: LargeScripts;
   readonly contentChecks: ContentChecks;
   readonly usageExchange: UsageExchange;
+  readonly replication: ReplicationService;
   // Membership.
   readonly peerRegistry: PeerRegistry;
   readonly memberHealth: MemberHealth;

@@ -71,7 +71,7 @@ export class Replica implements Turn {
     parts.usageExchange.tick();
     parts.clients.retryReads();
     parts.drain.review();
-    parts.memoryAgreement.review();
+    if (parts.applier.isPrimary) parts.memoryAgreement.review();
     parts.largeScripts.review(clock.nowMs(), parts.snapshots);
     if (!parts.lifecycle.isClosed) parts.quarantine.tick();
     parts.contentChecks.tick();
@@ -324,6 +324,7 @@ export class Replica implements Turn {
     this.#options.storeListener?.attach(store);
     clients.attach(store);
     if (core.chosen < header.applier.applied) this.#skipTo(header);
+    this.#parts.replication.review();
     this.wake();
   }
 
@@ -351,6 +352,7 @@ export class Replica implements Turn {
     parts.clients.refuseBlockedClients();
     parts.applier.abandonReplies();
     parts.pendingWrites.close();
+    parts.replication.close(lifecycle.refusalReason);
     parts.relay.close();
     parts.admin.close(lifecycle.refusalReason);
     parts.clients.close();

@@ -1,4 +1,5 @@
 /** Streams the current state to a client in the snapshot format, without writing a file. */
+import type { SnapshotHeader } from './format/header.ts';
 import { SnapshotWriter } from './format/snapshot.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { StoreView } from '../kv/database/store-view.ts';
@@ -88,10 +89,9 @@ export class Backups implements BackupSource, ViewSource {
   }
 
   openView(onAbort: () => void): OpenView {
-    const { store, state } = this.#applier;
-    const view = store.openView();
-    this.#open.set(view, { copies: new CopyAllowance(store, this.#options), onAbort });
-    return { view, stampMs: state.stampMs, close: () => this.#close(view) };
+    const { stampMs } = this.#applier.state;
+    const view = this.#openView(onAbort);
+    return { view, stampMs, close: () => this.#close(view) };
   }
 
   openBackup(onAbort: () => void): OpenBackup | undefined {
@@ -99,18 +99,36 @@ export class Backups implements BackupSource, ViewSource {
     const cluster = this.#cluster();
     const slot = applier.applied;
     if (cluster === undefined || slot === 0) return undefined;
-    const { view } = this.openView(onAbort);
     const configurations = this.#core.configurations.through(slot);
-    const writer = new SnapshotWriter(
-      { cluster, applier: applier.state, configurations, store: view.header },
-      view,
-    );
+    return this.#openWith({ cluster, applier: applier.state, configurations }, onAbort);
+  }
+
+  /**
+   * Opens the store of a standby between two replayed entries, of which the first has the primary's `slot`.
+   * The header is incomplete, so the result is only good for computing a content digest.
+   */
+  openReplayed(primary: string, slot: Slot, onAbort: () => void): OpenBackup {
+    const { timeMs, agreedVersion } = this.#applier.store.state;
+    const applier = { applied: slot, epoch: { round: 0, replica: 0 }, batchNumber: 0, stampMs: timeMs };
+    return this.#openWith({ cluster: primary, applier, configurations: [] }, onAbort, agreedVersion);
+  }
+
+  #openView(onAbort: () => void): StoreView {
+    const { store } = this.#applier;
+    const view = store.openView();
+    this.#open.set(view, { copies: new CopyAllowance(store, this.#options), onAbort });
+    return view;
+  }
+
+  #openWith(header: Omit<SnapshotHeader, 'store'>, onAbort: () => void, agreedVersion?: number): OpenBackup {
+    const view = this.#openView(onAbort);
+    const writer = new SnapshotWriter({ ...header, store: view.header }, view, agreedVersion);
     return {
-      slot,
-      stampMs: applier.state.stampMs,
-      cluster,
+      slot: header.applier.applied,
+      stampMs: header.applier.stampMs,
+      cluster: header.cluster,
       keys: view.header.keys,
-      estimatedBytes: applier.store.quota.usedBytes,
+      estimatedBytes: this.#applier.store.quota.usedBytes,
       next: () => writer.next(),
       close: () => this.#close(view),
     };

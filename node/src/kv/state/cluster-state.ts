@@ -21,8 +21,6 @@ export abstract class ClusterState {
   evictionCandidates: EvictionCandidates | undefined;
   /** Covers everything that has been applied so far. */
   readonly digest = new Digest();
-  /** The digest as it was before the newest batch. */
-  readonly digestBeforeBatch = new Digest();
   readonly definitions = new Definitions(this.digest);
   readonly subscribers = new LoggedSubscriberCounts(this.definitions);
   readonly sessions: Sessions;
@@ -64,7 +62,6 @@ export abstract class ClusterState {
 
   /** Adds a batch to the digest before its commands are executed. */
   mixBatch(slot: number, checksum: number): void {
-    this.digestBeforeBatch.restore(this.digest.state);
     this.digest.mixInteger(slot);
     this.digest.mix(checksum);
   }
@@ -92,7 +89,7 @@ export abstract class ClusterState {
     this.#createSequence = createSequence;
   }
 
-  /** Sets the counters of a new state to those of a snapshot. */
+  /** Sets the counters of a new state to those of a snapshot, or raises the revision. */
   restoreCounters(revision: number, createSequence: number): void {
     this.#revision = revision;
     this.#createSequence = createSequence;

@@ -118,6 +118,10 @@ export class Uploads {
     this.#byId.delete(id);
   }
 
+  dropAll(): void {
+    for (const id of this.#byId.keys()) this.drop(id);
+  }
+
   /** Drops the uploads whose senders have gone silent. It runs before each batch. */
   age(nowMs: number): void {
     if (this.#byId.size === 0) return;

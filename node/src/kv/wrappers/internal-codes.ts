@@ -25,6 +25,8 @@ export const INTERNAL = {
   safeQuota: 226,
   /** The leader proposes this command to have keys evicted: see `state/eviction-candidates.ts`. */
   evict: 227,
+  /** A step of replication to a standby cluster: see `replication/step-command.ts`. */
+  replicate: 228,
   /** Large requests, which travel in pieces: see `state/uploads.ts`. */
   beginUpload: 230,
   uploadPiece: 231,

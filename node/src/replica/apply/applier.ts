@@ -1,46 +1,26 @@
 /**
- * Applies chosen entries to the state machine in slot order, and replies to the requests that came from this
- * process. The resulting state depends only on the log.
- *
- * Each batch is tagged with the ballot of the leader that first proposed it, and numbered within that
- * leadership. A leadership opens with its batch 1. From then on, a batch with a lower tag is ignored wherever
- * it appears: a value accepted by a minority can be chosen long after its leader is gone. A batch with the
- * current tag is ignored too if its number is not the next one, because its predecessor was lost and
- * replaced. So once the first batch of a new leadership is applied, each write submitted to an earlier one
- * has either been applied, along with all writes before it, or never will be (invariant BatchesInOrder).
+ * Applies chosen entries to the state machine in slot order. The resulting state depends only on the log.
+ * `AppliedLog` decides which batches count, `BatchExecutor` runs their commands, and `StepApplier` decides
+ * whether this cluster's log or that of its primary changes the store.
  */
 import assert from 'node:assert/strict';
-import { EXPIRY_POSITION } from '../../../lib/admin-api/halt.ts';
-import { BatchReader } from '../../codec/command-batch.ts';
-import { entryChecksum } from '../../codec/wal-record.ts';
 import type { WorkListener } from '../../flow/cost-model.ts';
-import type { ApplierState } from '../../snapshot/format/header.ts';
-import { commandByCode, storesValue } from '../../kv/execution/registry.ts';
-import { type Context } from '../../kv/declaration/command.ts';
+import { Digest } from '../../kv/state/digest.ts';
 import type { DigestHistory } from '../../kv/state/digest-history.ts';
-import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { SessionLimits } from '../../kv/state/session-limits.ts';
 import { Store } from '../../kv/store.ts';
-import { BALLOT_NONE, type Ballot, compareBallots, type Slot } from '../../paxos/ballot.ts';
+import { BALLOT_NONE, type Ballot, type Slot } from '../../paxos/ballot.ts';
 import type { Entry } from '../../paxos/entry.ts';
-import { type ApplyFailure, applyFailure, type ApplyGate, type ApplyStep } from './apply-failure.ts';
-import { prefetchKeys } from './key-prefetch.ts';
+import { type LogPosition, type ReplicationState, withoutFigures } from '../../replication/state.ts';
+import type { ApplierState } from '../../snapshot/format/header.ts';
 import { type ReadFailed, ReadGuard } from '../reads/read-guard.ts';
-import { UNPAUSED_WORK_MAX } from '../limits.ts';
-import type { PendingBundle } from '../writes/pending-writes.ts';
-import { Failure } from '../replica-api.ts';
-import { PausedRead, PausedWrite } from '../../kv/execution/paused-command.ts';
-import type { Reply } from '../../redis/reply.ts';
+import type { NotPrimary } from '../replica-api.ts';
+import { AppliedLog } from './applied-log.ts';
+import { type ApplyFailure, applyFailure, type ApplyGate } from './apply-failure.ts';
+import { type AppliedBatch, BatchExecutor, type ExecutorOptions } from './batch-executor.ts';
+import { type ReplayListener, StepApplier } from './step-applier.ts';
 
-export interface AppliedBatch {
-  readonly commands: number;
-  /** True if this batch opened a new leadership. See the comment at the top of this file. */
-  readonly opened: boolean;
-}
-
-const EMPTY_BATCH: AppliedBatch = { commands: 0, opened: false };
-
-const ABANDONED = new Failure('unknown', 'this replica stopped applying the log');
+const LOG_START: LogPosition = { applied: 0, epoch: BALLOT_NONE, batchNumber: 0, stampMs: 0 };
 
 export interface ApplierOptions {
   /** Overrides the limits that all replicas share. The simulator uses small ones. */
@@ -62,47 +42,36 @@ export class Applier {
   gate: ApplyGate | undefined;
   /** Receives the work done by each request of this process, just before its reply is delivered. */
   onExecuted: WorkListener | undefined;
-  readonly #readGuard: ReadGuard;
-  readonly #incarnation: number;
-  readonly #takePending: (firstRequest: number) => PendingBundle | undefined;
-  readonly #context: Context = { nowMs: 0, random: 0 };
+  /** Called on a standby after each entry of its primary, and after each that asks for a content check. */
+  onReplayed: ReplayListener['onReplayed'];
+  onReplayedCheck: ReplayListener['onReplayedCheck'];
+  readonly #executorOptions: ExecutorOptions;
   readonly #digests: DigestHistory | undefined;
-  readonly #expireKeysMaxOverride: number | undefined;
+  readonly #digestBeforeSlot = new Digest();
   #store: Store;
-  #applied: Slot = 0;
-  #epoch: Ballot = BALLOT_NONE;
-  /** The number of the last applied batch of the current leadership. */
-  #batchNumber = 0;
-  #stampMs = 0;
-  #checkSlot: Slot = 0;
-  #pauseAtWork = 0;
-  #isTurnOver: (() => boolean) | undefined;
+  #log: AppliedLog;
+  #steps: StepApplier;
+  #executor: BatchExecutor;
   /** The remaining work of the next slot, while that slot is paused. */
-  #applying: Generator<undefined, AppliedBatch> | undefined;
-  /** The first request without a reply, if applying has paused within a bundle of this process. */
-  #unanswered: { readonly pending: PendingBundle; readonly index: number } | undefined;
-  #lacksRoom = false;
-
-  /** The batch of the next slot, from the moment at which it changes the store. */
-  #batch: BatchReader | undefined;
-  /** See `CommandPosition`. */
-  #position = EXPIRY_POSITION;
-  /** Whether the batch holds the command at that position. */
-  #hasCommand = false;
+  #paused: Generator<undefined, AppliedBatch> | undefined;
+  /** True from the beginning of the next slot to its end. */
+  #hasBegun = false;
+  /** Like `#hasBegun`, but false during pauses. */
+  #isRunning = false;
   #failure: ApplyFailure | undefined;
 
-  /** `takePending` returns the local bundle whose first request has the given number. */
   constructor(
     incarnation: number,
-    takePending: (firstRequest: number) => PendingBundle | undefined,
+    takePending: ExecutorOptions['takePending'],
     { sessionLimits, digests, expireKeysMax, hashSeed, readFailed }: ApplierOptions = {},
   ) {
-    this.#readGuard = new ReadGuard(readFailed);
-    this.#store = new Store(sessionLimits, hashSeed);
-    this.#incarnation = incarnation;
-    this.#takePending = takePending;
+    const readGuard = new ReadGuard(readFailed);
+    this.#executorOptions = { incarnation, takePending, readGuard, expireKeysMax, hooks: this };
     this.#digests = digests;
-    this.#expireKeysMaxOverride = expireKeysMax;
+    this.#store = new Store(sessionLimits, hashSeed);
+    this.#log = new AppliedLog('own', LOG_START, this.#store.state.agreedVersion, 'primary');
+    this.#steps = new StepApplier(undefined, this);
+    this.#executor = new BatchExecutor(this.#store, 0, this.#steps, this.#executorOptions);
   }
 
   /** The current state. `takeOver` replaces the store, so do not keep a reference to it. */
@@ -111,17 +80,17 @@ export class Applier {
   }
 
   get applied(): Slot {
-    return this.#applied;
+    return this.#log.applied;
   }
 
   /** True while the store holds part of the slot after `applied`. No snapshot may be taken then. */
   get isWithinSlot(): boolean {
-    return this.#applying !== undefined || this.#failure !== undefined || this.#store.isReleased;
+    return this.#paused !== undefined || this.#failure !== undefined || this.#store.isReleased;
   }
 
   /** True while the next command waits for memory for its reply. See `ReplySink.lacksRoom`. */
   get lacksRoom(): boolean {
-    return this.#lacksRoom && this.#applying !== undefined;
+    return this.#executor.lacksRoom && this.#paused !== undefined;
   }
 
   /** Set when applying has thrown. The store then holds part of a command, and must never be used again. */
@@ -131,28 +100,55 @@ export class Applier {
 
   /** The newest slot that has asked for a content check; 0 if there was none. */
   get checkSlot(): Slot {
-    return this.#checkSlot;
+    return this.#log.checkSlot;
   }
 
   /** The ballot of the newest leadership whose first batch has been applied. */
   get epoch(): Ballot {
-    return this.#epoch;
+    return this.#log.epoch;
   }
 
   /** The timestamp of the newest batch. It never decreases. */
   get stampMs(): number {
-    return this.#stampMs;
+    return this.#log.stampMs;
+  }
+
+  /** Undefined if the cluster has never taken part in replication. Each change replaces the object. */
+  get replication(): ReplicationState | undefined {
+    return this.#steps.state;
+  }
+
+  /** True while the commands in this cluster's own log change the store. */
+  get isPrimary(): boolean {
+    return this.#log.refusal === undefined;
+  }
+
+  /** The outcome of requests while `isPrimary` is false. */
+  get notPrimary(): NotPrimary | undefined {
+    return this.#log.refusal;
+  }
+
+  /** True from the beginning to the end of each replayed entry. */
+  get isReplaying(): boolean {
+    return this.#steps.isReplaying;
+  }
+
+  /**
+   * Like `applied`, but it counts the entries of all successive primaries, as long as they served. It is the
+   * same on a primary and its standby, and equals `applied` in a cluster that has always been the primary.
+   */
+  get historySlot(): number {
+    return this.#isRunning ? this.#executor.historyBegun : this.#executor.historyEnded;
   }
 
   /** The applier's part of a snapshot. Read it in the same turn in which the view of the store is opened. */
   get state(): ApplierState {
     assert(!this.isWithinSlot, 'SameState: a snapshot holds whole slots');
-    return {
-      applied: this.#applied,
-      epoch: this.#epoch,
-      batchNumber: this.#batchNumber,
-      stampMs: this.#stampMs,
-    };
+    const { position, version: ownVersion } = this.#log;
+    if (this.replication === undefined) return position;
+    const { agreedVersion: version, timeMs } = this.#store.state;
+    const data = { historySlot: this.historySlot, version, timeMs };
+    return { ...position, replication: { ...this.replication, ownVersion, data } };
   }
 
   /**
@@ -160,18 +156,21 @@ export class Applier {
    * The applier does not reply to local requests in those slots.
    */
   takeOver(state: ApplierState, store: Store): void {
-    assert(state.applied > this.#applied, 'ApplyInOrder: a snapshot is taken over only to go forward');
+    assert(state.applied > this.applied, 'ApplyInOrder: a snapshot is taken over only to go forward');
     this.abandonReplies();
-    this.#applying = this.#batch = undefined;
+    this.#paused = undefined;
+    this.#hasBegun = false;
     const previous = this.#store;
     for (const { storage } of previous.databases.all)
       storage.records.pageHistory.retire(storage.records.contentBytes);
     this.#store = store;
-    this.#applied = state.applied;
-    this.#epoch = state.epoch;
-    this.#batchNumber = state.batchNumber;
-    this.#stampMs = state.stampMs;
-    store.state.timeMs = state.stampMs;
+    const { replication: saved } = state;
+    const version = saved?.ownVersion ?? store.state.agreedVersion;
+    this.#log = new AppliedLog('own', state, version, saved?.role ?? 'primary');
+    this.#steps = new StepApplier(saved && withoutFigures(saved), this);
+    const historySlot = saved?.data.historySlot ?? state.applied;
+    this.#executor = new BatchExecutor(store, historySlot, this.#steps, this.#executorOptions);
+    store.state.timeMs = saved?.data.timeMs ?? state.stampMs;
     store.evictor.evictedKeys = previous.evictor.evictedKeys;
     store.scripts.onLog = previous.scripts.onLog;
     store.scripts.host = previous.scripts.host;
@@ -181,21 +180,19 @@ export class Applier {
   /** Frees the data ahead of `takeOver`. Nothing may be applied or read until then. */
   releaseStore(): void {
     this.abandonReplies();
-    this.#applying = undefined;
+    this.#paused = undefined;
     this.#store.release();
   }
 
   /** The digest of the applied slots, as this replica reports it. */
   get digest(): string {
-    const digest =
-      this.#batch === undefined ? this.#store.state.digest.text : this.#store.state.digestBeforeBatch.text;
-    return this.#digests?.told(digest) ?? digest;
+    const { text } = this.#hasBegun ? this.#digestBeforeSlot : this.#store.state.digest;
+    return this.#digests?.told(text) ?? text;
   }
 
   /** Fails the unanswered requests of a paused bundle with an unknown outcome. */
   abandonReplies(): void {
-    this.#unanswered?.pending.settleFrom(this.#unanswered.index, ABANDONED);
-    this.#unanswered = undefined;
+    this.#executor.abandonReplies();
   }
 
   apply(entry: Entry): AppliedBatch {
@@ -209,191 +206,38 @@ export class Applier {
    * entry to continue. `isTurnOver` is checked before each command.
    */
   applyStep(entry: Entry, isTurnOver?: () => boolean): AppliedBatch | undefined {
-    assert(entry.slot === this.#applied + 1, 'ApplyInOrder: slots are applied one after the other');
+    assert(entry.slot === this.#log.applied + 1, 'ApplyInOrder: slots are applied one after the other');
     assert(this.#failure === undefined, 'HaltIsFinal: nothing is applied after an exception');
     try {
       return this.#continueWith(entry, isTurnOver);
     } catch (error) {
-      this.#applied = entry.slot - 1;
-      this.#failure = applyFailure(this.#stepIn(entry.slot), error);
+      this.#log.applied = entry.slot - 1;
+      this.#failure = applyFailure(this.#executor.step, error);
       throw error;
     }
   }
 
-  #stepIn(slot: Slot): ApplyStep {
-    const batch = this.#hasCommand ? this.#batch : undefined;
-    return { slot, position: this.#position, command: batch && { code: batch.code, args: batch.args } };
-  }
-
-  #admits(slot: Slot): boolean {
-    return this.gate === undefined || this.gate.admits(this.#stepIn(slot), this.#store);
-  }
-
   #continueWith(entry: Entry, isTurnOver: (() => boolean) | undefined): AppliedBatch | undefined {
-    this.#applied = entry.slot;
-    this.#pauseAtWork = this.#store.work.total + UNPAUSED_WORK_MAX;
-    this.#isTurnOver = isTurnOver;
-    const { value } = entry;
-    if (value.kind === 'configuration') this.#store.state.agreedVersion = value.configuration.version;
-    const applying =
-      value.kind === 'commands' ? (this.#applying ?? this.#applyBatch(entry, value.bytes)) : undefined;
-    const applied = applying === undefined ? EMPTY_BATCH : applying.next().value;
-    this.#applying = applied === undefined ? applying : undefined;
+    this.#log.applied = entry.slot;
+    this.#executor.beginTurn(isTurnOver);
+    const applying = this.#paused ?? this.#begin(entry);
+    this.#isRunning = true;
+    const applied = applying.next().value;
+    this.#isRunning = false;
+    this.#paused = applied === undefined ? applying : undefined;
     if (applied === undefined) {
-      this.#applied -= 1;
+      this.#log.applied -= 1;
       return undefined;
     }
-    this.#batch = undefined;
+    this.#hasBegun = false;
     this.#digests?.note(entry.slot, this.#store.state.digest);
     if (this.gate?.finished(entry.slot) === false) this.gate = undefined;
     return applied;
   }
 
-  *#applyBatch(entry: Entry, bytes: Uint8Array): Generator<undefined, AppliedBatch> {
-    const { slot } = entry;
-    this.#position = 1;
-    this.#hasCommand = false;
-    const batch = new BatchReader(bytes, storesValue);
-    const { tag, number } = batch.header;
-    const order = compareBallots(tag, this.#epoch);
-    if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;
-    this.#batchNumber = number;
-    this.#stampMs = Math.max(this.#stampMs, batch.header.stampMs);
-    this.#store.executor.beginBatch(slot, entryChecksum(entry));
-    this.#store.state.timeMs = this.#stampMs;
-    this.#batch = batch;
-    this.#position = EXPIRY_POSITION;
-    if (batch.header.expire && this.#admits(slot)) yield* this.#expire();
-    this.#store.effects.release();
-    this.#position = 1;
-    let commands = 0;
-    while (batch.nextBundle()) commands += yield* this.#applyBundle(slot, batch);
-    this.#store.usage.review(this.#stampMs);
-    // Set the epoch last. Writes submitted to this leadership before the caller sees `opened` would be
-    // submitted twice.
-    this.#epoch = tag;
-    return { commands, opened: order > 0 };
+  #begin(entry: Entry): Generator<undefined, AppliedBatch> {
+    this.#digestBeforeSlot.restore(this.#store.state.digest.state);
+    this.#hasBegun = true;
+    return this.#executor.applyEntry(this.#log, entry);
   }
-
-  /**
-   * Expiry can pause, because it is slow: keys with equal expiry times are ordered by comparing their names,
-   * and among a million of them each deletion takes ten times as long as a write.
-   */
-  *#expire(): Generator<undefined, void> {
-    const steps = this.#store.expiry.expireInSteps(this.#stampMs, this.#expireKeysMax());
-    while (steps.next().done !== true) {
-      if (this.#isTurnOver?.() !== true) continue;
-      this.#store.effects.release();
-      yield* this.#pause(undefined, 0);
-    }
-  }
-
-  #expireKeysMax(): number {
-    return this.#expireKeysMaxOverride ?? this.#store.rules.expireKeysMax;
-  }
-
-  *#applyBundle(slot: Slot, batch: BatchReader): Generator<undefined, number> {
-    const pending = batch.process === this.#incarnation ? this.#takePending(batch.firstRequest) : undefined;
-    const context = this.#context;
-    context.nowMs = this.#stampMs;
-    let index = 0;
-    let answered = 0;
-    try {
-      while (this.#nextCommand(batch)) {
-        this.#hasCommand = true;
-        if (this.#store.work.total > this.#pauseAtWork || this.#isTurnOver?.() === true)
-          yield* this.#pause(pending, index);
-        while ((this.#lacksRoom = pending?.lacksRoom(index) === true)) yield* this.#pause(pending, index);
-        if (batch.code === INTERNAL.check) this.#checkSlot = slot;
-        // A read is in the log only to stay ordered after the writes of its connection. Only the replica that
-        // received it executes it, unless a session keeps its reply.
-        const isRead = batch.sessionTag === undefined && commandByCode(batch.code)?.access === 'read';
-        if (isRead ? pending !== undefined : this.#admits(slot)) {
-          context.random = deterministicRandom(slot, index);
-          const workBefore = this.#store.work.total;
-          const bytesBefore = this.#store.quota.usedBytes;
-          let reply = isRead
-            ? this.#readGuard.begin(this.#store, batch.code, batch.args, context)
-            : this.#beginWrite(batch);
-          if (reply instanceof PausedWrite) reply = yield* this.#complete(reply, pending, index);
-          answered = index + 1;
-          if (pending !== undefined)
-            this.onExecuted?.(batch.code, batch.args, this.#store.work.total - workBefore);
-          if (reply instanceof PausedRead) pending?.settleInSteps(index, reply);
-          else pending?.settle(index, reply);
-          this.#store.effects.release();
-          if (!isRead && this.#store.evictor.isDue) yield* this.#evict(batch, bytesBefore, pending, answered);
-        } else if (batch.sessionTag !== undefined) {
-          // The later requests of the connection must still run.
-          this.#store.executor.beginInSession(batch.sessionTag, INTERNAL.nop, [], context);
-        }
-        this.#hasCommand = false;
-        this.#position += 1;
-        index += 1;
-      }
-    } catch (error) {
-      this.#unanswered = pending === undefined ? undefined : { pending, index: answered };
-      throw error;
-    }
-    return index;
-  }
-
-  #beginWrite({ sessionTag, code, args, longArgument }: BatchReader): Reply | PausedRead | PausedWrite {
-    const store = this.#store;
-    const { executor } = store;
-    store.longArgument = longArgument;
-    const begun =
-      sessionTag === undefined
-        ? executor.begin(code, args, this.#context)
-        : executor.beginInSession(sessionTag, code, args, this.#context);
-    store.longArgument = undefined;
-    return begun;
-  }
-
-  /** Makes room after the batch's current command. The requests from `index` on have no reply yet. */
-  *#evict(
-    batch: BatchReader,
-    bytesBefore: number,
-    pending: PendingBundle | undefined,
-    index: number,
-  ): Generator<undefined, void> {
-    const { evictor, effects, quota } = this.#store;
-    const steps = evictor.evictInSteps(batch.code, batch.args, quota.usedBytes - bytesBefore);
-    while (steps.next().done !== true) {
-      effects.release();
-      if (this.#isTurnOver?.() === true) yield* this.#pause(pending, index);
-    }
-  }
-
-  #nextCommand(batch: BatchReader): boolean {
-    prefetchKeys(this.#store, batch);
-    return batch.nextCommand();
-  }
-
-  /** Yields to the event loop. The requests from `index` on have no reply yet. */
-  *#pause(pending: PendingBundle | undefined, index: number): Generator<undefined, void> {
-    this.#unanswered = pending === undefined ? undefined : { pending, index };
-    yield;
-    this.#unanswered = undefined;
-    this.#store.effects.dropReads();
-  }
-
-  *#complete(
-    write: PausedWrite,
-    pending: PendingBundle | undefined,
-    index: number,
-  ): Generator<undefined, Reply> {
-    let reply: Reply | undefined;
-    while (reply === undefined) {
-      yield* this.#pause(pending, index);
-      reply = write.step();
-    }
-    return reply;
-  }
-}
-
-/** Returns a pseudorandom number in [0, 1) that depends only on the position in the log. */
-function deterministicRandom(slot: Slot, index: number): number {
-  const mixed = Math.imul((slot ^ Math.imul(index + 1, 0x9e3779b1)) | 0, 0x85ebca6b);
-  return ((mixed ^ (mixed >>> 15)) >>> 0) / 0x1_0000_0000;
 }

@@ -15,6 +15,8 @@ const MASKED_LENGTH_MIN = 3;
 export interface ApplyStep extends CommandPosition {
   /** Undefined for the deletion of expired keys, and where the batch itself cannot be read. */
   readonly command: QueuedCommand | undefined;
+  /** True for the deletion of expired keys. A replayed one is not at `EXPIRY_POSITION`. */
+  readonly isExpiry?: boolean;
 }
 
 export interface ApplyGate {
@@ -37,9 +39,9 @@ export interface ErrorDetails {
   readonly frames: string;
 }
 
-export function stepLabel({ position, command }: ApplyStep): string {
+export function stepLabel({ position, command, isExpiry = position === EXPIRY_POSITION }: ApplyStep): string {
   if (command !== undefined) return commandLabel(command.code, command.args);
-  return position === EXPIRY_POSITION ? 'key expiry' : 'unreadable command';
+  return isExpiry ? 'key expiry' : 'unreadable command';
 }
 
 export function applyFailure(step: ApplyStep, error: unknown): ApplyFailure {

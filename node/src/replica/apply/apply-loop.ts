@@ -32,6 +32,8 @@ export interface ApplyLoopOptions {
   readonly deliveries: Pick<DeliveryQueue, 'deliverDue'>;
   /** Called at the end of a slot that asks for a content check. */
   readonly beginCheck?: () => void;
+  /** Called at the end of every slot. */
+  readonly endSlot?: () => void;
   readonly pacer: Pick<Pacer, 'noteApplied'>;
   /**
    * The limit on the entries in memory. Chosen entries beyond it are applied immediately, because bounding
@@ -162,6 +164,7 @@ export class ApplyLoop {
     this.#proposer.noteApplied(slot, batch, clock.nowMs());
     if (applier.checkSlot === slot) this.#options.beginCheck?.();
     if (batch.opened) pendingWrites.resubmit();
+    this.#options.endSlot?.();
     return batch.commands;
   }
 }

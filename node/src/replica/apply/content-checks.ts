@@ -4,13 +4,15 @@
  * must have equal digests (invariant SameContents).
  *
  * The replicas do not exchange the digests. `paxosctl verify`, the archiver and the alert rules compare them.
+ * A standby also runs the checks in its primary's log, and the replicator compares those.
  */
-import type { ContentChecksStatus } from '../../../lib/admin-api/content-checks.ts';
+import type { ContentChecksStatus, ContentCheckStatus } from '../../../lib/admin-api/content-checks.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
+import type { ReplicationState } from '../../replication/state.ts';
 import type { BackupSource, OpenBackup } from '../../snapshot/backup.ts';
 import { ContentDigest, contentOf } from '../../snapshot/format/content-digest.ts';
 import type { Clock } from '../time/clock.ts';
@@ -40,7 +42,7 @@ export interface CheckedReplica extends Pick<ReplicaApi, 'write'> {
 }
 
 export interface ContentCheckOptions {
-  readonly applier: { readonly applied: Slot };
+  readonly applier: { readonly applied: Slot; readonly replication?: ReplicationState | undefined };
   readonly clock: Clock;
   readonly observe: Observer;
   readonly defer: (run: () => void) => void;
@@ -50,6 +52,8 @@ export interface ContentCheckOptions {
 }
 
 interface OpenCheck {
+  /** The cluster in whose log a replayed check is. It is undefined for this cluster's own checks. */
+  readonly primary: string | undefined;
   readonly snapshot: OpenBackup;
   readonly digest: ContentDigest;
   readonly beganAtMs: number;
@@ -68,7 +72,7 @@ export class ContentChecks {
   readonly #options: ContentCheckOptions;
   /** Oldest first. Only the first one is being computed. */
   readonly #open: OpenCheck[] = [];
-  readonly #results: CheckResult[] = [];
+  readonly #results: { readonly primary: OpenCheck['primary']; readonly result: CheckResult }[] = [];
   /** Requests whose command has been applied while its slot is not complete yet. */
   readonly #waiting: CheckBegun[] = [];
   #dueAtMs: number;
@@ -82,22 +86,31 @@ export class ContentChecks {
 
   /** The newest finished check, if it describes the current store. */
   get latest(): CheckResult | undefined {
-    return this.#results.at(-1);
+    return this.#results.findLast(({ primary }) => primary === undefined)?.result;
   }
 
   status(): ContentChecksStatus {
+    const { applied, replication } = this.#options.applier;
+    const primary = replication?.following?.primary;
     return {
-      applied: this.#options.applier.applied,
-      checks: [
-        ...this.#results.map((result) => ({ ...result, estimatedBytes: result.bytes })),
-        ...this.#open.map(({ snapshot: { slot, estimatedBytes }, bytes }) => ({
-          slot,
-          digest: null,
-          bytes,
-          estimatedBytes,
-        })),
-      ],
+      applied,
+      checks: this.#checksOf(undefined),
+      ...(primary !== undefined && { replayed: this.#checksOf(primary) }),
     };
+  }
+
+  #checksOf(primary: OpenCheck['primary']): ContentCheckStatus[] {
+    const finished = this.#results.filter((check) => check.primary === primary);
+    const open = this.#open.filter((check) => check.primary === primary);
+    return [
+      ...finished.map(({ result }) => ({ ...result, estimatedBytes: result.bytes })),
+      ...open.map(({ snapshot: { slot, estimatedBytes }, bytes }) => ({
+        slot,
+        digest: null,
+        bytes,
+        estimatedBytes,
+      })),
+    ];
   }
 
   /** Asks all replicas for a check. */
@@ -122,18 +135,36 @@ export class ContentChecks {
 
   /** A slot that holds `kv.check` has just been applied completely. */
   begin(): void {
-    const snapshot: OpenBackup | undefined = this.#replica.backups.openBackup(() => {
+    const slot = this.#begin(undefined, (onAbort) => this.#replica.backups.openBackup(onAbort));
+    if (slot === undefined) return this.abandon('this replica has not joined a cluster');
+    this.#dueAtMs = this.#options.clock.nowMs() + this.#intervalMs();
+    for (const begun of this.#waiting.splice(0)) begun(slot);
+  }
+
+  /** An entry of the primary that holds `kv.check` has just been replayed completely. */
+  beginReplayed(primary: string, open: BackupSource['openBackup']): void {
+    this.#begin(primary, open);
+  }
+
+  #begin(primary: OpenCheck['primary'], open: BackupSource['openBackup']): Slot | undefined {
+    const snapshot: OpenBackup | undefined = open(() => {
       const index = this.#open.findIndex((check) => check.snapshot === snapshot);
       this.#open.splice(index, 1);
     });
-    if (snapshot === undefined) return this.abandon('this replica has not joined a cluster');
+    if (snapshot === undefined) return undefined;
     // A replica that is catching up meets many checks in a row. Keep the running one and the newest ones.
     if (this.#open.length === OPEN_CHECKS_MAX) this.#open.splice(1, 1)[0]?.snapshot.close();
     const beganAtMs = this.#options.clock.nowMs();
-    this.#open.push({ snapshot, digest: new ContentDigest(), beganAtMs, bytes: 0, longestStepMs: 0 });
-    this.#dueAtMs = beganAtMs + this.#intervalMs();
+    this.#open.push({
+      primary,
+      snapshot,
+      digest: new ContentDigest(),
+      beganAtMs,
+      bytes: 0,
+      longestStepMs: 0,
+    });
     this.#queueStep();
-    for (const begun of this.#waiting.splice(0)) begun(snapshot.slot);
+    return snapshot.slot;
   }
 
   /**
@@ -175,11 +206,12 @@ export class ContentChecks {
     this.#open.shift();
     check.snapshot.close();
     const digest = check.digest.finish();
-    this.#results.push({ slot, digest, bytes: check.bytes });
+    this.#results.push({ primary: check.primary, result: { slot, digest, bytes: check.bytes } });
     if (this.#results.length > RESULTS_MAX) this.#results.shift();
     const durationMs = Math.round(clock.nowMs() - check.beganAtMs);
+    const place = check.primary === undefined ? 'slot' : "the primary's slot";
     const text =
-      `the content digest at slot ${slot} is ${digest}: ${keys} keys in ${durationMs} ms, ` +
+      `the content digest at ${place} ${slot} is ${digest}: ${keys} keys in ${durationMs} ms, ` +
       `longest step ${check.longestStepMs.toFixed(1)} ms`;
     observe({ kind: 'notice', name: 'contents-checked', text });
   }

@@ -23,7 +23,7 @@ import { type Wait, WAITING, type WaitListener } from '../../kv/state/waits.ts';
 import type { WaitPlan } from '../../kv/keyspace/wait-plan.ts';
 import { Handovers } from './handovers.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
-import { blockingDeadlineMs, Failure, type Outcome } from '../replica-api.ts';
+import { blockingDeadlineMs, Failure, NotPrimary, type Outcome } from '../replica-api.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
 import { isQuorumFailure } from '../quorum-failures.ts';
 import type { WriteSink } from '../writes/pending-writes.ts';
@@ -181,6 +181,14 @@ export class WaitingClients implements WaitListener {
       this.#answer(client, new Failure(isTaking(client) ? 'unknown' : 'notDone', reason));
   }
 
+  /**
+   * Fails the blocked clients of a cluster that has stopped serving. Their waits are removed before it serves
+   * again, so only a command that begins a wait can still take an element. Its client awaits its outcome.
+   */
+  refuseForRole(failure: NotPrimary): void {
+    for (const client of this.#clients.values()) if (!client.isBeginning) this.#answer(client, failure);
+  }
+
   // --- Called by the store while commands are applied ---------------------------------------------
 
   began(wait: Wait): void {
@@ -225,7 +233,8 @@ export class WaitingClients implements WaitListener {
       (outcome) => {
         client.isBeginning = false;
         if (outcome === WAITING || !this.#isBlocked(client)) return;
-        if (!(outcome instanceof Failure)) return this.#answer(client, outcome);
+        if (!(outcome instanceof Failure) || outcome instanceof NotPrimary)
+          return this.#answer(client, outcome);
         if (outcome.kind === 'notDone' && (ticket > 0 || (client.awaitsQuorum && isQuorumFailure(outcome)))) {
           this.#announce(client);
           return this.#schedule(WAIT_RETRY_MS, () => this.#begin(client));
@@ -275,7 +284,8 @@ export class WaitingClients implements WaitListener {
   #writeUntilDone(code: number, args: readonly string[], done: () => void, delayMs = 0): void {
     this.#schedule(delayMs, () =>
       this.#write(code, args, (outcome) => {
-        if (outcome instanceof Failure) this.#writeUntilDone(code, args, done, WAIT_RETRY_MS);
+        if (outcome instanceof Failure && !(outcome instanceof NotPrimary))
+          this.#writeUntilDone(code, args, done, WAIT_RETRY_MS);
         else done();
       }),
     );

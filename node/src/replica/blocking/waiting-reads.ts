@@ -17,7 +17,7 @@ import { isQuorumFailure } from '../quorum-failures.ts';
 import type { ReadGuard } from '../reads/read-guard.ts';
 import {
   blockingDeadlineMs,
-  Failure,
+  type Failure,
   handOver,
   type Outcome,
   type ReplicaApi,
@@ -159,9 +159,9 @@ export class WaitingReads {
     return false;
   }
 
-  refuseAll(reason: string): void {
-    for (const { sink, token } of this.#retries.splice(0)) sink.settle(token, new Failure('notDone', reason));
-    for (const read of this.#reads) this.#answer(read, new Failure('notDone', reason));
+  refuseAll(failure: Failure): void {
+    for (const { sink, token } of this.#retries.splice(0)) sink.settle(token, failure);
+    for (const read of this.#reads) this.#answer(read, failure);
   }
 
   /** Blocks a read that found nothing. The store has not changed since that read ran. */

@@ -10,7 +10,7 @@ import type { WaitingReads } from '../blocking/waiting-reads.ts';
 import { TICK_MS } from '../limits.ts';
 import type { MemberHealth } from '../members/member-health.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
-import type { PeerStatus, ReplicaDetails, ReplicaStatus } from '../replica-api.ts';
+import type { PeerStatus, ReplicaDetails, ReplicaStatus, ReplicationApi } from '../replica-api.ts';
 import type { Clock } from '../time/clock.ts';
 import type { WriteAdmission } from '../writes/write-admission.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
@@ -33,6 +33,7 @@ export interface StatusSources {
   readonly applier: Applier;
   readonly peerRegistry: PeerRegistry;
   readonly contentChecks: Pick<ContentChecks, 'latest'>;
+  readonly replication: Pick<ReplicationApi, 'status'>;
   readonly lifecycle: ReadonlyLifecycle;
   readonly drain: Pick<Drain, 'reasons'>;
   readonly readiness: Readiness;
@@ -99,13 +100,14 @@ function statusOf(
     revision: store.state.revision,
     ...keyCounts(store),
     data: dataStatus(store),
-    refusal: writeRefusal(store, sources.disk, sources.memoryPressure),
+    refusal: writeRefusal(store, sources.disk, sources.memoryPressure, applier.isPrimary),
     scriptMemory: {
       budgetBytes: store.units.memoryBudgetBytes,
       affordableBytes: store.scripts.host.affordableBytes,
     },
     sessions: { open: store.state.sessions.size, evicted: store.state.sessions.evicted },
     gateways: gatewayStatus(store),
+    replication: sources.replication.status(),
     digest: { slot: applier.applied, value: applier.digest },
     quarantined: core.quarantine !== undefined,
     contents: sources.contentChecks.latest,

@@ -9,8 +9,12 @@ export function writeRefusal(
   { state, quota, databases }: Store,
   disk: Pick<DiskMonitor, 'blocksCluster' | 'fullMembers'>,
   memory: Pick<MemoryPressure, 'isCritical'>,
+  isPrimary: boolean,
 ): WriteRefusal | undefined {
-  if (state.growth.diskFull || disk.blocksCluster) return { cause: 'disk', members: disk.fullMembers };
+  if ((isPrimary && state.growth.diskFull) || disk.blocksCluster)
+    return { cause: 'disk', members: disk.fullMembers };
+  // The limits in the store of a standby are those of its primary.
+  if (!isPrimary) return memory.isCritical ? { cause: 'memory' } : undefined;
   if (quota.refusal !== undefined) return { cause: 'quota' };
   if (memory.isCritical) return { cause: 'memory' };
   const full = quota.fullDatabases;

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import type { Observer } from '../../events/replica-events.ts';
 import { commandByName } from '../../kv/execution/registry.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { replicaText } from '../../paxos/ballot.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
@@ -23,6 +24,7 @@ export interface CopiedDirectory {
 export interface QuarantineMonitorOptions {
   readonly copied?: CopiedDirectory | undefined;
   readonly log: Pick<WriteAheadLog, 'whenDurable'>;
+  readonly applier: { readonly isPrimary: boolean };
   readonly observe: Observer;
   readonly step: (event: Event) => void;
 }
@@ -56,8 +58,8 @@ export class QuarantineMonitor implements ReplySink {
   }
 
   #sendProbe(): void {
-    // `DBSIZE` changes nothing, and every release supports it.
-    const code = commandByName('DBSIZE')?.code;
+    // `DBSIZE` changes nothing, and every release supports it. Only a primary executes it.
+    const code = this.#options.applier.isPrimary ? commandByName('DBSIZE')?.code : INTERNAL.nop;
     assert(code !== undefined, 'command-is-known: DBSIZE has a code');
     this.#probe = 'inFlight';
     this.#replica.write(code, [], this.#copied?.watchProbe?.(code, this) ?? this, 0);

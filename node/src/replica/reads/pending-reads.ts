@@ -4,6 +4,7 @@
  */
 import type { Context } from '../../kv/declaration/command.ts';
 import type { Store } from '../../kv/store.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { ReadReady } from '../../paxos/message.ts';
 import { CostModel, type WorkListener } from '../../flow/cost-model.ts';
@@ -41,6 +42,8 @@ export class PendingReads {
   clock: Pick<Clock, 'nowMs'> | undefined;
   /** Receives the work done by each read, just before its reply is delivered. */
   onExecuted: WorkListener | undefined;
+  /** While it is set, it is the outcome of every read that becomes runnable, except for `kv.nop`. */
+  refusal: Failure | undefined;
   #queued: Read[] = [];
   /** Reads whose round failed. They wait for the next tick, because an immediate retry would fail too. */
   #awaitingRetry: Read[] = [];
@@ -170,6 +173,9 @@ export class PendingReads {
   }
 
   #runOne(read: Read, store: Store, context: Context): void {
+    // The sender of `kv.nop` only waits for this replica to catch up.
+    if (read.code === INTERNAL.nop) return this.#settle(read, 0);
+    if (this.refusal !== undefined) return this.#settle(read, this.refusal);
     const workBefore = store.work.total;
     const reply = this.#guard.begin(store, read.code, read.args, context);
     const work = store.work.total;

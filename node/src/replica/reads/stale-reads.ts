@@ -83,8 +83,15 @@ export class StaleReads {
   get staleness(): Staleness {
     return {
       slot: this.#applier.applied,
-      ageMs: Math.max(0, Math.ceil(this.#clock.nowMs() - this.#caughtUpAtMs)),
+      ageMs: Math.max(0, Math.ceil(this.#clock.nowMs() - this.#caughtUpAtMs), this.#clusterLagMs()),
     };
+  }
+
+  /** For how long another cluster may have been acknowledging writes that this replica lacks. */
+  #clusterLagMs(): number {
+    const { isPrimary, replication, store } = this.#applier;
+    if (isPrimary) return 0;
+    return Math.ceil(this.#time.nowMs - (replication?.following?.completeThroughMs ?? store.state.timeMs));
   }
 
   get isInUse(): boolean {

@@ -26,6 +26,7 @@ import { ENFORCE_MEMORY_SETTING, settingOf, UNSET } from '../../kv/state/setting
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
+import { type Capacity, UNLIMITED } from '../../replication/step-command.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
 import type { LeaderCommandSource } from './leader-commands.ts';
@@ -76,6 +77,14 @@ export class MemoryAgreement implements LeaderCommandSource {
 
   affordableBy(peer: ReplicaId): number | undefined {
     return this.#figures.get(peer)?.scriptMemory;
+  }
+
+  /** What the smallest member can afford, among those that have stated it. */
+  get capacity(): Capacity {
+    return {
+      scriptBytes: Math.min(UNLIMITED.scriptBytes, this.#smallest('scriptMemory', undefined, Infinity)),
+      dataBytes: Math.min(UNLIMITED.dataBytes, this.#smallest('dataMemory', undefined, Infinity)),
+    };
   }
 
   begin(): void {

@@ -1,7 +1,7 @@
 /**
  * Submits the writes of this replica's clients to the current leadership: a leader proposes them, and a
  * follower forwards them. It waits until the leadership's first batch has been applied here, which settles
- * everything submitted to earlier leaderships (see `applier.ts`).
+ * everything submitted to earlier leaderships (see `applied-log.ts`).
  */
 import { encodeBatch } from '../../codec/command-batch.ts';
 import type { Forward } from '../../codec/peer-message.ts';
@@ -15,7 +15,8 @@ import type { Leader } from '../../paxos/leader.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Subscriptions } from '../../pubsub/subscriptions.ts';
-import type { AppliedBatch, Applier } from '../apply/applier.ts';
+import type { Applier } from '../apply/applier.ts';
+import type { AppliedBatch } from '../apply/batch-executor.ts';
 import { leaderBundle, type LeaderCommandSource, type NextBatch } from './leader-commands.ts';
 import { SpaceLimitProposer } from './space-limit-proposer.ts';
 import { SubscriberCountProposer } from './subscriber-count-proposer.ts';
@@ -107,6 +108,8 @@ export class Proposer {
   #expiryPace = new ExpiryPace();
   /** The leadership whose first batch has been proposed here. */
   #openedLeadership: Leader | undefined;
+  /** After a change of the cluster's role, nothing is proposed until this slot has been applied. */
+  #resumeAfter: Slot = 0;
   #batchNumber = 0;
   #stampMs = 0;
   #localGoesFirst = false;
@@ -160,6 +163,16 @@ export class Proposer {
     this.#options.observe({ kind: 'roundDone', slot, durationMs, commands: batch.commands });
   }
 
+  /**
+   * The leader's own commands have no effect while the cluster is not a primary, so it forgets what it has
+   * proposed. As in a new leadership, it continues from a state that includes all its batches.
+   */
+  noteRoleChange(): void {
+    for (const source of this.#sources) source.begin();
+    this.#subscriberCounts.reset();
+    this.#resumeAfter = this.#core.leadership?.last ?? 0;
+  }
+
   /** Retransmits the oldest forwarded bundles, after a timeout or when a link has been reestablished. */
   resend(): void {
     const ballot = this.#core.promised;
@@ -178,6 +191,7 @@ export class Proposer {
       if (!leadership.roomToPropose) return;
       this.#openedLeadership = leadership;
       this.#batchNumber = 0;
+      this.#resumeAfter = 0;
       this.#forwardedWrites.begin(leadership.ballot);
       for (const source of this.#sources) source.begin();
       this.#dropHeldBatch();
@@ -190,6 +204,7 @@ export class Proposer {
       return;
     }
     if (!mayWrite || !sameBallot(this.#applier.epoch, leadership.ballot)) return;
+    if (this.#applier.applied < this.#resumeAfter) return;
     const nowMs = this.#options.clock.nowMs();
     if (!this.#options.pacer.mayPropose(nowMs) || this.#gathers(leadership, nowMs)) return;
     while (this.#mayProposeMore(leadership))
@@ -216,7 +231,7 @@ export class Proposer {
     const counts = this.#subscriberCounts;
     const batch = this.#heldBatch ?? this.#collectBatch(leadership);
     if (this.#core.configurations.version < SINCE.subscriberCounts) return batch;
-    if (this.#heldBatch === undefined)
+    if (this.#heldBatch === undefined && this.#applier.isPrimary)
       counts.prepareFor(batch.bundles, this.#applier.store.state.subscribers);
     this.#heldBatch = undefined;
     const bundle = counts.nextBundle();
@@ -269,6 +284,7 @@ export class Proposer {
     if (this.#heldBatch !== undefined) return inFlight < BATCHES_IN_FLIGHT_MAX;
     if (inFlight === 0) {
       if (this.#forwardedWrites.bytes > 0 || this.#pendingWrites.hasUnsubmitted) return true;
+      if (!this.#applier.isPrimary) return false;
       const isApplied = this.#applier.applied === this.#core.chosen;
       if (this.#sources.some((source) => source.isDue(isApplied))) return true;
       // Wait for the applier, because a chosen batch may already delete the same keys.
@@ -289,7 +305,7 @@ export class Proposer {
     const header = { tag: leadership.ballot, stampMs: this.#stampMs, number: this.#batchNumber, expire };
     // Before a leadership's first batch, the state that the sources read may not be applied here yet.
     const own =
-      this.#batchNumber > 1
+      this.#batchNumber > 1 && this.#applier.isPrimary
         ? this.#leaderBundles({ slot: leadership.last + 1, bundles, work, stampMs: this.#stampMs })
         : [];
     const value = encodeBatch(header, own.length > 0 ? [...own, ...bundles] : bundles);
@@ -311,6 +327,7 @@ export class Proposer {
   }
 
   #expiryIsDue(leadership: Leader): boolean {
+    if (!this.#applier.isPrimary) return false;
     const deadlineMs = this.#applier.store.expiry.earliestDeadlineMs();
     return deadlineMs !== undefined && deadlineMs <= this.#stamp(leadership);
   }

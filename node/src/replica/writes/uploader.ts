@@ -29,6 +29,7 @@ const LOST = new Failure(
   'notDone',
   'the cluster discarded this large request because its parts arrived too slowly',
 );
+const TIMED_OUT = new Failure('notDone', 'timed out replicating this large request to a quorum');
 const IGNORED: ReplySink = { settle: () => undefined };
 
 export interface UploaderOptions {
@@ -170,9 +171,7 @@ export class Uploader {
     if (!this.#active.delete(upload)) return;
     if (outcome instanceof ErrorReply) return upload.sink.settle(upload.token, outcome);
     this.#abandoned.push(upload.id);
-    const reason =
-      outcome.kind === 'notDone' ? outcome.reason : 'timed out replicating this large request to a quorum';
-    const failure = new Failure('notDone', reason);
+    const failure = outcome.kind === 'notDone' ? outcome : TIMED_OUT;
     upload.sink.settle(upload.token, failure);
     // The cluster is not making progress, and the queued uploads must not each wait for a timeout in turn.
     if (outcome !== LOST) this.#refuseQueued(failure);

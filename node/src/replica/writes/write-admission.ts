@@ -1,7 +1,7 @@
 /**
  * Decides whether and when a write enters the queue for the log. A write passes these checks in order:
  *
- *     shutdown ──► version gate ──► blocking commands ──► quota, disk and memory ──► PendingWrites
+ *     shutdown ──► version gate ──► blocking commands ──► role, quota, disk and memory ──► PendingWrites
  *
  * A large write goes to the `Uploader` instead, whose pieces take the last two steps.
  */
@@ -10,13 +10,16 @@ import type { FairQueue } from '../../flow/fair-queue.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { WHOLE_REQUEST_BYTES_MAX } from '../../kv/limits.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { encodedBytes } from '../../kv/wrappers/uploaded-request.ts';
 import type { MemoryPressure } from '../../memory/pressure.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
+import { isHandoverUnderWay } from '../../replication/state.ts';
 import type { Applier } from '../apply/applier.ts';
+import { runsInEveryRole } from '../apply/batch-executor.ts';
 import type { Availability } from '../availability.ts';
 import { WaitingClients } from '../blocking/waiting-clients.ts';
 import type { WaitingReads } from '../blocking/waiting-reads.ts';
@@ -36,7 +39,7 @@ export interface WriteAdmissionOptions {
   readonly incarnation: number;
   readonly clock: Clock;
   readonly core: Pick<Paxos, 'role' | 'chosen' | 'configurations'>;
-  readonly applier: Pick<Applier, 'store' | 'applied'>;
+  readonly applier: Pick<Applier, 'store' | 'applied' | 'isPrimary' | 'notPrimary' | 'replication'>;
   readonly pendingWrites: PendingWrites;
   readonly waitingReads: WaitingReads;
   readonly versionUpgrade: Pick<ClusterVersionUpgrade, 'hasMemberBelow' | 'isHeldBelow'>;
@@ -106,6 +109,8 @@ export class WriteAdmission {
     return (
       encodedBytes(args) > WHOLE_REQUEST_BYTES_MAX &&
       this.#options.core.configurations.version >= SINCE.largeRequests &&
+      // Uploads are part of the store, which a standby must not change.
+      code !== INTERNAL.replicate &&
       commandByCode(code)?.access === 'write'
     );
   }
@@ -128,9 +133,20 @@ export class WriteAdmission {
   #refusalOf(code: number, args: readonly string[]): ErrorReply | Failure | undefined {
     const { lifecycle, core, applier, pendingWrites, memoryPressure } = this.#options;
     if (lifecycle.isClosed) return new Failure('notDone', lifecycle.refusalReason);
+    if (!applier.isPrimary) return this.#refuseForRole(code);
     const isCaughtUp = core.role === 'leader' && applier.applied === core.chosen;
     const isSizeCurrent = isCaughtUp && !pendingWrites.mayShrink;
     const refusal = growthRefusal(applier.store, isSizeCurrent, code, args);
     return refusal ?? (memoryPressure.isCritical ? pressureRefusal(code, args) : undefined);
+  }
+
+  /**
+   * During a switchover, a standby may already be the primary without this replica knowing, so the log
+   * decides.
+   */
+  #refuseForRole(code: number): Failure | undefined {
+    const { replication, notPrimary } = this.#options.applier;
+    const mayHaveTaken = replication?.role === 'standby' && isHandoverUnderWay(replication);
+    return mayHaveTaken || runsInEveryRole(code) ? undefined : notPrimary;
   }
 }

@@ -5,14 +5,15 @@
  *     batch number 6 · stamp ms 6 · revision 6 · create sequence 6 · digest 4 · 4 ·
  *     revision at which all keys were last deleted together 6 · data quota 6 ·
  *     the leader's disk is full 1 · number of keys 6 · number of configurations 4 ·
- *     configurations, each: from slot 6 · length 4 · configuration, as in an entry
+ *     configurations, each: from slot 6 · length 4 · configuration, as in an entry ·
+ *     the replication state as JSON, if the cluster has one
  *
  * No field is specific to a replica, so replicas that have applied the same slots write the same bytes.
  */
 import { Corruption, NewerData } from '../../../lib/errors.ts';
 import type { StoreHeader } from '../../kv/database/store-view.ts';
-import type { Ballot, Slot } from '../../paxos/ballot.ts';
 import type { ActiveConfiguration } from '../../paxos/configuration.ts';
+import type { LogPosition, SavedReplication } from '../../replication/state.ts';
 import {
   readUint16,
   readUint32,
@@ -34,14 +35,9 @@ const FIXED_BYTES = 99;
 /** The sum of the fields above. */
 const CONFIGURATION_FIXED_BYTES = 10;
 
-/** How far the log has been applied, and the state that determines which batch is valid next. */
-export interface ApplierState {
-  readonly applied: Slot;
-  /** The newest leadership that has opened, and the number of its last applied batch. */
-  readonly epoch: Ballot;
-  readonly batchNumber: number;
-  /** The timestamp of the newest batch. */
-  readonly stampMs: number;
+export interface ApplierState extends LogPosition {
+  /** Undefined if the cluster has never taken part in replication. */
+  readonly replication?: SavedReplication | undefined;
 }
 
 export interface SnapshotHeader {
@@ -63,9 +59,12 @@ export function encodeHeader(header: SnapshotHeader, buffer: ChunkBuffer): Buffe
     (sum, each) => sum + CONFIGURATION_FIXED_BYTES + each.configuration.length,
     0,
   );
-  const chunk = buffer.begin(KIND_HEADER, FIXED_BYTES + configurationsBytes);
-  const target = chunk.subarray(CHUNK_HEADER_BYTES);
   const { cluster, applier, store } = header;
+  const replication = Buffer.from(
+    applier.replication === undefined ? '' : JSON.stringify(applier.replication),
+  );
+  const chunk = buffer.begin(KIND_HEADER, FIXED_BYTES + configurationsBytes + replication.length);
+  const target = chunk.subarray(CHUNK_HEADER_BYTES);
   target.set(MAGIC, 0);
   writeUint16(target, 8, SNAPSHOT_VERSION);
   target.set(Buffer.from(cluster, 'hex'), 10);
@@ -90,6 +89,7 @@ export function encodeHeader(header: SnapshotHeader, buffer: ChunkBuffer): Buffe
     target.set(configuration, offset + CONFIGURATION_FIXED_BYTES);
     offset += CONFIGURATION_FIXED_BYTES + configuration.length;
   }
+  target.set(replication, offset);
   return chunk;
 }
 
@@ -103,6 +103,7 @@ export function decodeHeader(fields: Buffer): SnapshotHeader {
     );
   }
   if (fields.length < FIXED_BYTES) throw new Corruption('the header is too short');
+  const { configurations, rest } = decodeConfigurations(fields);
   return {
     cluster: fields.toString('hex', 10, 26),
     applier: {
@@ -110,8 +111,9 @@ export function decodeHeader(fields: Buffer): SnapshotHeader {
       epoch: { round: readUint48(fields, 32), replica: readUint48(fields, 38) },
       batchNumber: readUint48(fields, 44),
       stampMs: readUint48(fields, 50),
+      ...(rest.length > 0 && { replication: decodeReplication(rest) }),
     },
-    configurations: decodeConfigurations(fields),
+    configurations,
     store: {
       revision: readUint48(fields, 56),
       createSequence: readUint48(fields, 62),
@@ -129,7 +131,15 @@ function readFlag(fields: Buffer, offset: number): boolean {
   return flag === 1;
 }
 
-function decodeConfigurations(fields: Buffer): ActiveConfiguration[] {
+function decodeReplication(bytes: Buffer): SavedReplication {
+  try {
+    return JSON.parse(bytes.toString()) as SavedReplication;
+  } catch (cause) {
+    throw new Corruption('the replication state in the header is not valid JSON', { cause });
+  }
+}
+
+function decodeConfigurations(fields: Buffer): { configurations: ActiveConfiguration[]; rest: Buffer } {
   const count = readUint32(fields, 95);
   const configurations: ActiveConfiguration[] = [];
   let offset = FIXED_BYTES;
@@ -140,8 +150,9 @@ function decodeConfigurations(fields: Buffer): ActiveConfiguration[] {
     configurations.push({ from: readUint48(fields, offset), configuration });
     offset = end;
   }
-  if (configurations.length !== count || offset !== fields.length) {
+  const rest = fields.subarray(offset);
+  if (configurations.length !== count || (rest.length > 0 && rest.toString('latin1', 0, 1) !== '{')) {
     throw new Corruption(`the header does not hold exactly ${count} configurations`);
   }
-  return configurations;
+  return { configurations, rest };
 }

@@ -113,9 +113,13 @@ export class SnapshotWriter {
    * `header.store` must be the view's header. The other fields must be captured in the event loop iteration
    * in which the view was opened.
    */
-  constructor(header: SnapshotHeader, view: ViewContent) {
+  constructor(
+    header: SnapshotHeader,
+    view: ViewContent,
+    agreedVersion: number | undefined = agreedVersionOf(header),
+  ) {
     this.#header = header;
-    this.#sections = sectionsOf(view, agreedVersionOf(header));
+    this.#sections = sectionsOf(view, agreedVersion);
   }
 
   /** Bytes that have been yielded. */
@@ -152,12 +156,20 @@ export class SnapshotWriter {
     }
     if (this.#ended) return undefined;
     this.#ended = true;
-    const chunk = this.#buffer.begin(KIND_END, END_BYTES);
-    writeUint48(chunk, CHUNK_HEADER_BYTES, this.#chunks);
-    writeUint48(chunk, CHUNK_HEADER_BYTES + 6, this.#bytes);
-    writeUint48(chunk, CHUNK_HEADER_BYTES + 12, this.#items);
-    return chunk;
+    return encodeEnd({ chunks: this.#chunks, bytes: this.#bytes, items: this.#items }, this.#buffer);
   }
+}
+
+/** Takes the totals of everything before the end. */
+export function encodeEnd(
+  { chunks, bytes, items }: Omit<SnapshotSummary, 'header'>,
+  buffer: ChunkBuffer,
+): Buffer {
+  const chunk = buffer.begin(KIND_END, END_BYTES);
+  writeUint48(chunk, CHUNK_HEADER_BYTES, chunks);
+  writeUint48(chunk, CHUNK_HEADER_BYTES + 6, bytes);
+  writeUint48(chunk, CHUNK_HEADER_BYTES + 12, items);
+  return chunk;
 }
 
 /** A summary of a snapshot's contents. */
@@ -343,8 +355,9 @@ export function readSection(chunk: SnapshotChunk, header: SnapshotHeader, restor
   inChunk(chunk, () => read(chunk.fields, header, restorer));
 }
 
+/** The cluster version of the store. On a standby, it is that of the primary. */
 export function agreedVersionOf(header: SnapshotHeader): number | undefined {
-  return header.configurations.at(-1)?.configuration.version;
+  return header.applier.replication?.data.version ?? header.configurations.at(-1)?.configuration.version;
 }
 
 /** Adds the chunk's offset to any `Corruption` that `work` throws. */

@@ -29,6 +29,16 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     flags: ['write'],
     run: () => OK,
   }),
+  // The applier handles it instead of the store: see `replica/apply/step-applier.ts`.
+  command({
+    syntax: 'kv.replicate step [records]',
+    summary: 'Apply a step of replication between clusters',
+    group: 'internal',
+    code: INTERNAL.replicate,
+    since: 5,
+    flags: ['write'],
+    run: () => OK,
+  }),
   storeCommand({
     syntax: 'kv.growth quota-bytes disk-full',
     summary: 'Set the data quota and the state of the disk',

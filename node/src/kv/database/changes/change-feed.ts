@@ -27,6 +27,11 @@ export class ChangeFeed {
     this.#listener?.beforeFlush(database);
   }
 
+  /** See `ChangeListener.reset`. */
+  reset(revision: number): void {
+    this.#listener?.reset?.(revision);
+  }
+
   /** Replaces the listener, which receives all changes from now on. */
   setListener(listener: ChangeListener): void {
     this.#sink = this.#listener = listener;

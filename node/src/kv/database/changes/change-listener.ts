@@ -80,6 +80,8 @@ export interface ChangeListener extends ChangeSink {
   readonly forgottenThrough: number;
   /** Called before a flush takes effect. It is the last chance to read the long values of that database. */
   beforeFlush(database: number): void;
+  /** A forced promotion has raised the revision. Clients may have seen changes before it that are lost. */
+  reset?(revision: number): void;
   /**
    * Replaces the changes of a revision that exceeds that size, with one call for each database. An undefined
    * key stands for all keys.

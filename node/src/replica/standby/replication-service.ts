@@ -1,0 +1,176 @@
+/** Logs the steps of replication, and tells the rest of the process when the role of the cluster changes. */
+import type {
+  FollowedRun,
+  ReplicationProblem,
+  ReplicationStatus,
+  ReplicationStep,
+  StepOutcome,
+} from '../../../lib/admin-api/replication.ts';
+import type { Observer } from '../../events/replica-events.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import type { MemoryPressure } from '../../memory/pressure.ts';
+import type { ReplicaId } from '../../paxos/ballot.ts';
+import type { Paxos } from '../../paxos/paxos.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import { initialState, type ReplicationState } from '../../replication/state.ts';
+import { replicationStatus } from '../../replication/status.ts';
+import { encodeRun, encodeStep } from '../../replication/step-command.ts';
+import { isSameTerm } from '../../replication/steps.ts';
+import type { Applier } from '../apply/applier.ts';
+import type { DiskMonitor } from '../health/disk-monitor.ts';
+import type { PeerRegistry } from '../peers/peer-registry.ts';
+import {
+  Failure,
+  type Outcome,
+  type ReplicaApi,
+  type ReplicationApi,
+  type RoleChange,
+} from '../replica-api.ts';
+import type { TimeKeeper } from '../time/time-keeper.ts';
+import type { MemoryAgreement } from '../writes/memory-agreement.ts';
+import { memoryProblem } from './memory-problem.ts';
+import { replicationNotices } from './replication-notices.ts';
+import { runDamage } from './run-damage.ts';
+
+/**
+ * A replicator has one or two runs in flight. Runs bypass the flow control of clients, so they need a bound.
+ */
+const PENDING_BYTES_MAX = 8 * 1024 * 1024;
+
+const UNJOINED = new Failure('notDone', 'this replica has not joined a cluster');
+const BUSY = new Failure('notDone', 'too many entries of the primary are waiting to be replayed');
+const OWN_DISK_FULL = new Failure('notDone', 'the disk of this replica is full: use another replica');
+const DISK_FULL: ReplicationProblem = {
+  cause: 'disk',
+  detail: 'the disks of the standby are full. Enlarge its volumes or free space on them',
+};
+const LOW_ON_MEMORY: ReplicationProblem = {
+  cause: 'memory',
+  detail: "a replica of the standby is low on memory. If this lasts, give the standby's replicas more memory",
+};
+
+type StepDone = (outcome: StepOutcome | Failure) => void;
+
+export interface ReplicationServiceOptions {
+  readonly self: ReplicaId;
+  readonly core: Pick<Paxos, 'configurations'>;
+  readonly applier: Pick<Applier, 'replication' | 'isPrimary' | 'store'>;
+  readonly admission: Pick<ReplicaApi, 'write'>;
+  readonly peerRegistry: Pick<PeerRegistry, 'cluster'>;
+  readonly timeKeeper: Pick<TimeKeeper, 'nowMs'>;
+  readonly memoryAgreement: Pick<MemoryAgreement, 'capacity'>;
+  readonly disk: Pick<DiskMonitor, 'full' | 'isFullInMinority'>;
+  readonly memoryPressure: MemoryPressure;
+  readonly observe: Observer;
+}
+
+export class ReplicationService implements ReplicationApi {
+  readonly #options: ReplicationServiceOptions;
+  readonly #listeners: ((change: RoleChange) => void)[] = [];
+  /** The steps that have been applied while their slot is not complete yet. */
+  readonly #applied: { readonly refusal: string | null; readonly done: StepDone }[] = [];
+  /** The state at the end of the last complete slot. */
+  #settled: ReplicationState | undefined;
+  #pendingBytes = 0;
+
+  constructor(options: ReplicationServiceOptions) {
+    this.#options = options;
+    this.#settled = options.applier.replication;
+  }
+
+  get isPrimary(): boolean {
+    return this.#options.applier.isPrimary;
+  }
+
+  status(): ReplicationStatus | undefined {
+    const { core, applier, peerRegistry, timeKeeper } = this.#options;
+    const { cluster } = peerRegistry;
+    // A new member does not know the role of its cluster until it has received the state.
+    if (cluster === undefined || !core.configurations.known) return undefined;
+    // The store freezes in the middle of a slot, and the status must agree with `isPrimary`.
+    const state = applier.replication?.role === this.#settled?.role ? this.#settled : applier.replication;
+    const { version } = core.configurations;
+    return replicationStatus(state ?? initialState(cluster), { cluster, version, timeMs: timeKeeper.nowMs });
+  }
+
+  submit(cluster: string, step: ReplicationStep, done: StepDone): void {
+    const refusal = this.#refuseCluster(cluster);
+    if (refusal === undefined) this.#log(encodeStep(cluster, step), done);
+    else this.#answer(refusal, done);
+  }
+
+  follow(cluster: string, run: FollowedRun, done: StepDone): void {
+    const { self, core, disk, memoryAgreement } = this.#options;
+    if (this.#pendingBytes >= PENDING_BYTES_MAX) return done(BUSY);
+    if (disk.isFullInMinority(self)) return done(OWN_DISK_FULL);
+    const refusal = this.#refuseCluster(cluster) ?? runDamage(run, core.configurations.version);
+    if (refusal !== undefined) return this.#answer(refusal, done);
+    const problem = this.#settled?.role === 'standby' ? this.#lackOfRoom() : undefined;
+    if (problem !== undefined) return this.#report(cluster, problem, done);
+    const bytes = run.records.length;
+    this.#pendingBytes += bytes;
+    this.#log(encodeRun(cluster, run, memoryAgreement.capacity), (outcome) => {
+      this.#pendingBytes -= bytes;
+      done(outcome);
+    });
+  }
+
+  onChange(listener: (change: RoleChange) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Must be called after each slot, and after a snapshot has been installed. */
+  review(): void {
+    const state = this.#options.applier.replication;
+    if (state !== undefined && state !== this.#settled) this.#announce(state);
+    if (this.#applied.length === 0) return;
+    for (const { refusal, done } of this.#applied.splice(0)) this.#answer(refusal, done);
+  }
+
+  close(reason: string): void {
+    for (const { done } of this.#applied.splice(0)) done(new Failure('unknown', reason));
+  }
+
+  #announce(after: ReplicationState): void {
+    const before = this.#settled ?? initialState(after.lineage);
+    this.#settled = after;
+    for (const notice of replicationNotices(before, after)) this.#options.observe(notice);
+    if (before.role === after.role && isSameTerm(before.term, after.term)) return;
+    const isPromotion = after.term.promotions > before.term.promotions;
+    for (const listener of this.#listeners) listener({ from: before.role, to: after.role, isPromotion });
+  }
+
+  #refuseCluster(named: string): string | undefined {
+    const { cluster } = this.#options.peerRegistry;
+    return named === cluster ? undefined : `this is cluster ${cluster}, not ${named}`;
+  }
+
+  #lackOfRoom(): ReplicationProblem | undefined {
+    const { applier, disk, memoryAgreement, memoryPressure } = this.#options;
+    if (disk.full) return DISK_FULL;
+    return (
+      memoryProblem(applier.store, memoryAgreement.capacity) ??
+      (memoryPressure.isCritical ? LOW_ON_MEMORY : undefined)
+    );
+  }
+
+  /** Refuses a run without logging it. The problem is logged once, so that every replica shows it. */
+  #report(cluster: string, problem: ReplicationProblem, done: StepDone): void {
+    const { term, problem: known } = this.#settled as ReplicationState;
+    if (known?.cause === problem.cause) return this.#answer(problem.detail, done);
+    this.submit(cluster, { step: 'report', term, problem }, () => this.#answer(problem.detail, done));
+  }
+
+  #log(args: readonly string[], done: StepDone): void {
+    const settle = (_token: number, outcome: Outcome): void => {
+      if (outcome instanceof Failure) done(outcome);
+      else this.#applied.push({ refusal: outcome instanceof ErrorReply ? outcome.message : null, done });
+    };
+    this.#options.admission.write(INTERNAL.replicate, args, { settle }, 0);
+  }
+
+  #answer(refusal: string | null, done: StepDone): void {
+    const status = this.status();
+    done(status === undefined ? UNJOINED : { refusal, status });
+  }
+}

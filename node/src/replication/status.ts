@@ -1,0 +1,41 @@
+/** Presents the replication state to the admin port. */
+import type { FollowingStatus, ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import type { Following, ReplicationState } from './state.ts';
+
+export function replicationStatus(
+  state: ReplicationState,
+  { cluster, version, timeMs }: Pick<ReplicationStatus, 'cluster' | 'version' | 'timeMs'>,
+): ReplicationStatus {
+  const { role, lineage, term, peerEndpoints, problem, handover, declined, taken, promotion } = state;
+  const following = state.following && followingStatus(state.following, timeMs);
+  return {
+    cluster,
+    role,
+    lineage,
+    term,
+    version,
+    timeMs,
+    peerEndpoints,
+    following,
+    problem,
+    handover,
+    declined,
+    taken,
+    promotion,
+  };
+}
+
+function followingStatus(following: Following, timeMs: number): FollowingStatus {
+  const { primary, position, checksum, digest, verifiedSlot, primarySlot, completeThroughMs } = following;
+  const lagMs = Math.max(0, timeMs - completeThroughMs);
+  return {
+    primary,
+    slot: position.applied,
+    checksum,
+    digest,
+    verifiedSlot,
+    primarySlot,
+    completeThroughMs,
+    lagMs,
+  };
+}

@@ -1,0 +1,112 @@
+/** The effects of the steps whose conditions (`steps.ts`) hold. */
+import type { Handover } from '../../lib/admin-api/replication.ts';
+import { digestProblem } from './problems.ts';
+import { decodeReceipt, encodeReceipt, type Receipt } from './receipt.ts';
+import { isHandoverUnderWay, type ReplicationState } from './state.ts';
+import type { LoggedStep } from './step-command.ts';
+import type { StepOf } from './steps.ts';
+
+/** These steps let a log change the store again. They take effect at the end of their batch. */
+export type ResumingStep = StepOf<'take' | 'drop' | 'reclaim' | 'promote'>;
+
+export function isResuming(step: LoggedStep): step is ResumingStep {
+  return step.step === 'take' || step.step === 'drop' || step.step === 'reclaim' || step.step === 'promote';
+}
+
+/** The end of the batch of a resuming step, after the store has been prepared for its next primary. */
+export interface BatchEnd extends Omit<Receipt, 'cluster' | 'number'> {
+  /** The log time at which the store last changed before this batch. */
+  readonly frozenAtMs: number;
+  /** False if an offline tool has skipped a command, so that the digests are expected to differ. */
+  readonly isExact: boolean;
+}
+
+export function afterStep(
+  state: ReplicationState,
+  step: Exclude<LoggedStep, ResumingStep>,
+  stampMs: number,
+): ReplicationState {
+  switch (step.step) {
+    case 'open': {
+      const { number, cluster: from, to, endpoints } = step;
+      const handover: Handover = { number, from, to, phase: 'open', openedAtMs: stampMs, reason: null };
+      return { ...state, handover, peerEndpoints: endpoints };
+    }
+    case 'abort':
+      return inPhase(state, 'aborted', step.reason);
+    case 'give':
+      return { ...inPhase(state, 'given'), role: 'giving' };
+    case 'decline':
+      return { ...state, declined: Math.max(state.declined, step.number) };
+    case 'fence':
+      return { ...overtaken(state), role: 'fenced', fencedBy: step.promotions, problem: null };
+    case 'report':
+      return { ...state, problem: step.problem };
+  }
+}
+
+export function afterResuming(state: ReplicationState, step: ResumingStep, end: BatchEnd): ReplicationState {
+  switch (step.step) {
+    case 'take': {
+      const { cluster, number } = step;
+      const taken = { number, receipt: encodeReceipt({ ...end, cluster, number }) };
+      return { ...serving(completed(state, number)), taken };
+    }
+    case 'drop':
+      return followingFrom(completed(state, step.number), decodeReceipt(step.receipt) as Receipt, end);
+    case 'reclaim':
+      return serving(inPhase(state, 'reclaimed', step.reason));
+    case 'promote': {
+      const promotions = Math.max(state.term.promotions, state.fencedBy) + 1;
+      const completeThroughMs = state.following?.completeThroughMs ?? end.frozenAtMs;
+      const promotion = { atMs: end.position.stampMs, completeThroughMs };
+      return { ...serving(overtaken(state)), term: { ...state.term, promotions }, promotion };
+    }
+  }
+}
+
+function inPhase(
+  state: ReplicationState,
+  phase: Handover['phase'],
+  reason: string | null = null,
+): ReplicationState {
+  return { ...state, handover: { ...(state.handover as Handover), phase, reason } };
+}
+
+function completed(state: ReplicationState, number: number): ReplicationState {
+  return { ...inPhase(state, 'completed'), term: { ...state.term, handover: number } };
+}
+
+function overtaken(state: ReplicationState): ReplicationState {
+  return isHandoverUnderWay(state) ? inPhase(state, 'aborted', 'a cluster was promoted by force') : state;
+}
+
+function serving(state: ReplicationState): ReplicationState {
+  return { ...state, role: 'primary', following: null, problem: null };
+}
+
+function followingFrom(
+  state: ReplicationState,
+  receipt: Receipt,
+  { digest, isExact }: BatchEnd,
+): ReplicationState {
+  const { cluster, position, version, checksum } = receipt;
+  const differs = isExact && digest !== receipt.digest;
+  return {
+    ...state,
+    role: 'standby',
+    problem: differs ? digestProblem(position.applied, digest, receipt.digest) : null,
+    following: {
+      primary: cluster,
+      position,
+      role: 'primary',
+      version,
+      peerEndpoints: [],
+      checksum,
+      digest,
+      verifiedSlot: differs ? 0 : position.applied,
+      primarySlot: position.applied,
+      completeThroughMs: position.stampMs,
+    },
+  };
+}
