@@ -477,6 +477,7 @@ function makeAdminServer(started: Started, clientServers: readonly Closable[]): 
   return new AdminServer({
     replica: { status: () => (identityGuard ?? started.replica.clients).status() },
     admin: started.replica.admin,
+    replication: started.replica.replication,
     host: options.addresses.host,
     listenHost: options.listenHost,
     listenPort: options.listenPorts.adminPort,
@@ -594,7 +595,16 @@ function makeClientServers(
   const { listenHost, listenPorts, sentinel } = options;
   const limiter = limiterFor(descriptors.clients);
   const { availability } = started.replica.clients;
-  const shared = { replica: served, availability, listenHost, observer: observe, tls: access.tls, limiter };
+  const { replication } = started.replica;
+  const shared = {
+    replica: served,
+    availability,
+    replication,
+    listenHost,
+    observer: observe,
+    tls: access.tls,
+    limiter,
+  };
   diagnostics = new Diagnostics(served, Date.now);
   const redis = {
     ...shared,

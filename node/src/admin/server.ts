@@ -12,7 +12,7 @@ import type { Observer } from '../events/replica-events.ts';
 import type { LivenessThread } from '../liveness/liveness-thread.ts';
 import type { BackupSource } from '../snapshot/backup.ts';
 import type { ReplicaAdmin } from '../replica/admin-api.ts';
-import type { ReplicaApi } from '../replica/replica-api.ts';
+import type { ReplicaApi, ReplicationApi } from '../replica/replica-api.ts';
 import type { Tls } from '../tls/tls.ts';
 import { addBackupRoute } from './backup-route.ts';
 import { refusedBrowser } from './browser-guard.ts';
@@ -25,6 +25,7 @@ import { type Exposition, MetricsPage } from './metrics-page.ts';
 import { type AdjustableLog, addLogLevelRoute } from './log-level-route.ts';
 import { addLogEntriesRoute, type LogEntriesParts } from './log-entries-route.ts';
 import { addLogRoute } from './log-route.ts';
+import { addReplicationRoutes } from './replication-routes.ts';
 import { addSettingsRoutes } from './settings-routes.ts';
 import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
 import { addMemberRoutes } from './member-routes.ts';
@@ -35,6 +36,7 @@ import { addUsersRoute } from './users-route.ts';
 export interface AdminServerOptions extends ProcessFacts, LogEntriesParts {
   readonly replica: Pick<ReplicaApi, 'status'>;
   readonly admin: ReplicaAdmin;
+  readonly replication: ReplicationApi;
   readonly metrics: Exposition;
   readonly logger: AdjustableLog;
   readonly backups: BackupSource;
@@ -100,6 +102,7 @@ export class AdminServer {
         routes.use(refuseWhileHalted(options.replica));
         addRoutes(routes, options);
         addLogEntriesRoute(routes, options, options.console.replica);
+        addReplicationRoutes(routes, options.console.replica, options.replication, observer);
         addUsersRoute(routes, options.console.replica, observer);
         addSettingsRoutes(routes, options.console.replica, observer);
       }),

@@ -132,7 +132,7 @@ class JudgedSink implements Required<ReplySink> {
 
 /**
  * Calls back when the replica has applied everything that was acknowledged before this call. If it goes
- * through the log, it also waits for earlier writes.
+ * through the log, it also waits for earlier writes. Unlike other requests, it works in a standby cluster.
  */
 export function catchUp(
   replica: RequestTarget,
@@ -140,8 +140,8 @@ export function catchUp(
   done: (failure: Failure | undefined) => void,
 ): void {
   replica[way](
-    INTERNAL.watch,
-    [''],
+    INTERNAL.nop,
+    [],
     { settle: (_, outcome) => done(outcome instanceof Failure ? outcome : undefined) },
     0,
   );

@@ -4,7 +4,7 @@ import type { SecretFile } from '../auth/secret-file.ts';
 import type { ConnectionLimiter } from '../net/connection-limits.ts';
 import type { StartTimer } from '../net/patient-timer.ts';
 import type { Observer } from '../events/replica-events.ts';
-import type { AvailabilityApi, ReplicaApi } from '../replica/replica-api.ts';
+import type { AvailabilityApi, ReplicaApi, ReplicationApi } from '../replica/replica-api.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import type { Tls } from '../tls/tls.ts';
 import { clientGuard, refuseRestricted } from './client-guard.ts';
@@ -33,6 +33,8 @@ export interface HttpApiServerOptions {
   readonly replica: ReplicaApi;
   /** By default the replica is always available. */
   readonly availability?: AvailabilityApi;
+  /** By default the cluster is always a primary. */
+  readonly replication?: Pick<ReplicationApi, 'isPrimary' | 'onChange'>;
   /** Receives the changes of the replica's store. */
   readonly hub: WatchHub;
   readonly listenHost: string;
@@ -84,6 +86,7 @@ export class HttpApiServer {
     const kv = new KvRoutes(calls, responses, bodies);
     this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords, memory.limitBytes);
     options.availability?.onCutOff((beforeMs) => this.#watch.closeCutOff(beforeMs));
+    if (options.replication !== undefined) this.#watch.serveOnlyAsPrimary(options.replication);
     this.#listener = new HttpListener(
       application((routes) => {
         // With passwords, cross-site requests fail anyway: a page cannot add the header without a CORS

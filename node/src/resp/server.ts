@@ -6,6 +6,7 @@ import { REAL_LOOP } from '../flow/event-loop.ts';
 import { UNSENT_BYTES_MIN } from '../flow/memory/limits.ts';
 import { ConnectionLimiter } from '../net/connection-limits.ts';
 import { startRealTimer } from '../net/patient-timer.ts';
+import type { ReplicationApi } from '../replica/replica-api.ts';
 import type { Tls } from '../tls/tls.ts';
 import { ClientIds } from './client/client-ids.ts';
 import type { Connection } from './connection/connection.ts';
@@ -33,6 +34,8 @@ const CLIENT_IDS = new ClientIds();
 export interface RespServerOptions extends RespPortOptions {
   /** Limits the connections of all client ports together. By default there is no limit. */
   readonly limiter?: ConnectionLimiter;
+  /** By default the cluster is always a primary. */
+  readonly replication?: Pick<ReplicationApi, 'onChange'>;
   readonly listenHost: string;
   /** 0 lets the kernel choose. */
   readonly listenPort: number;
@@ -62,6 +65,10 @@ export class RespServer extends RespPort {
       ),
     );
     this.#server.once('close', closeIdleClients(this.replica, this.clients));
+    options.replication?.onChange(({ from }) => {
+      // The replica must not be called from within its own turn.
+      if (from === 'primary') process.nextTick(() => void this.#disconnectDirectClients());
+    });
     limiter.guard(this.#server, {
       callers: 'Redis clients',
       max: CLIENTS_MAX,
@@ -125,12 +132,14 @@ export class RespServer extends RespPort {
 
   /**
    * Closes the connections that no gateway carries, as soon as they have the replies to all requests that
-   * were executed. Resolves with their number.
+   * were executed.
    */
-  async disconnectDirectClients(): Promise<number> {
+  async #disconnectDirectClients(): Promise<void> {
     const direct = [...this.clients.values()].filter(({ client }) => !client.isBehindGateway);
     await this.#disconnect(direct, CLOSING_SERVICE_MS_MAX);
-    return direct.length;
+    if (direct.length === 0) return;
+    const text = `closed connections of Redis clients, because this cluster stopped being the primary: ${direct.length}`;
+    this.observer?.({ kind: 'notice', name: 'clients-closed', text });
   }
 
   /** `skippedMs` shortens the time for which the connections are still served. */

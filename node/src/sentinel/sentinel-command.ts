@@ -3,6 +3,7 @@ import { wrongArity } from '../kv/declaration/command.ts';
 import { quotable } from '../kv/error-replies.ts';
 import { ErrorReply, mapOf, NULL_ARRAY, type Reply, Status } from '../redis/reply.ts';
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../../lib/release.ts';
+import { isInPrimary } from '../resp/replication-roles.ts';
 import { nodeId } from '../resp/topology.ts';
 import { DOWN_AFTER_MS } from './limits.ts';
 import type { ClusterView, Endpoint, ListedReplica, NamedMaster } from './named-master.ts';
@@ -28,6 +29,9 @@ const NO_SUCH_MASTER = new ErrorReply('ERR No such master with that name');
 /** Clients ask the next Sentinel after an error, whereas some take nil for a wrong name and give up. */
 const NO_MASTER = new ErrorReply(
   'IDONTKNOW This replica knows no healthy master; ask another Sentinel, or try again',
+);
+const NOT_PRIMARY = new ErrorReply(
+  'IDONTKNOW This cluster is not the primary; ask a Sentinel of the primary cluster',
 );
 
 const MANAGED_BY_MEMBERSHIP = 'the cluster monitors itself; use paxosctl member to change its replicas';
@@ -114,6 +118,7 @@ function isUp(master: NamedMaster | undefined): master is NamedMaster {
  * which may be cut off from the others while it still accepts connections.
  */
 function masterAddress({ master, view }: SentinelState): Reply {
+  if (!isInPrimary(view)) return NOT_PRIMARY;
   if (master === undefined || (master.isDown && master.id === view.id)) return NO_MASTER;
   return [master.host, String(master.port)];
 }

@@ -1,9 +1,9 @@
-/** An admin port under test. Requests that change members throw. */
+/** An admin port under test. Requests that concern members or replication throw. */
 import type { TestContext } from 'node:test';
 import { listeningDuring } from '../../http/testing/running-server.ts';
 import { DigestHistory } from '../../kv/state/digest-history.ts';
 import type { ReplicaAdmin } from '../../replica/admin-api.ts';
-import type { ReplicaApi } from '../../replica/replica-api.ts';
+import type { ReplicaApi, ReplicationApi } from '../../replica/replica-api.ts';
 import { LogFeed } from '../log-feed.ts';
 import { AdminServer, type AdminServerOptions } from '../server.ts';
 import { consoleParts } from './console-parts.ts';
@@ -20,6 +20,7 @@ export async function runningAdmin(
   const server = new AdminServer({
     replica,
     admin: {} as ReplicaAdmin,
+    replication: {} as ReplicationApi,
     metrics: { contentType: 'text/plain', text: () => Promise.resolve('') },
     log: {
       firstSlot: 0,

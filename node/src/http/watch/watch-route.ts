@@ -14,7 +14,7 @@ import { databaseCountOf } from '../../kv/state/settings.ts';
 import { inDatabase } from '../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../redis/reply.ts';
-import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
+import { Failure, type ReplicaApi, type ReplicationApi } from '../../replica/replica-api.ts';
 import { futureRevision } from '../../watch/end-reasons.ts';
 import type { WatchHub } from '../../watch/watch-hub.ts';
 import { type Subscriber, Watch, type WatchEnd, type WatchRequest } from '../../watch/watch.ts';
@@ -54,6 +54,7 @@ export class WatchRoute {
   readonly #replica: ReplicaApi;
   readonly #passwords: SecretFile | undefined;
   readonly #context: WatchContext;
+  #replication: Pick<ReplicationApi, 'isPrimary'> = { isPrimary: true };
   readonly #webSockets = new WebSocketServer({
     noServer: true,
     // Changes are small and go out in many messages: deflate would cost more CPU than all the rest.
@@ -114,6 +115,14 @@ export class WatchRoute {
   /** See `AvailabilityApi.onCutOff`. The watchers resume on another replica. */
   closeCutOff(beforeMs: number): void {
     this.#context.connections.closeAll('this replica has no quorum', beforeMs);
+  }
+
+  /** Any other cluster may stop receiving changes, and its watchers would not notice. */
+  serveOnlyAsPrimary(replication: Pick<ReplicationApi, 'isPrimary' | 'onChange'>): void {
+    this.#replication = replication;
+    replication.onChange(({ from }) => {
+      if (from === 'primary') this.#context.connections.closeAll('this cluster is no longer the primary');
+    });
   }
 
   #refusalOf(
@@ -180,7 +189,7 @@ export class WatchRoute {
    * that was acknowledged before the request arrived. A watch from a revision that this replica has applied
    * starts locally. A watch from a later revision also needs the read, because either this replica lags or
    * the cluster has never reached that revision. The same holds for a database that this replica does not
-   * know.
+   * know. In a standby cluster, the read fails.
    */
   #begin(
     login: ClientLogin,
@@ -192,7 +201,7 @@ export class WatchRoute {
     const { database, from } = request;
     const isKnown =
       from !== undefined && from <= hub.revision + 1 && database < databaseCountOf(this.#replica.definitions);
-    if (isKnown && this.#refusalOf(login, [request]) === undefined) {
+    if (isKnown && this.#replication.isPrimary && this.#refusalOf(login, [request]) === undefined) {
       done(hub.create(request, subscriber));
       return;
     }

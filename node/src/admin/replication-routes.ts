@@ -1,0 +1,71 @@
+/**
+ * `/v1/replication` shows and changes the role of the cluster, and takes the entries that a standby replays.
+ */
+import type { Express, Request, RequestHandler } from 'express';
+import type { StepOutcome } from '../../lib/admin-api/replication.ts';
+import { catchUp, type RequestTarget } from '../auth/replica-as-user.ts';
+import type { Observer } from '../events/replica-events.ts';
+import { BodyReader } from '../http/transport/body.ts';
+import { busy, failed, sendProblem } from '../http/transport/problem.ts';
+import { splitTarget } from '../http/transport/query.ts';
+import { sendJson } from '../http/transport/responses.ts';
+import { onlyMethods } from '../http/transport/routes.ts';
+import { Failure, type ReplicationApi } from '../replica/replica-api.ts';
+import { parseRun, parseStep } from './replication-requests.ts';
+
+/** Throws `InvalidInput`. The body is valid only during the call. */
+type Submit = (request: Request, body: Buffer, done: (outcome: StepOutcome | Failure) => void) => void;
+
+export function addReplicationRoutes(
+  routes: Express,
+  replica: RequestTarget,
+  replication: ReplicationApi,
+  observer: Observer | undefined,
+): void {
+  const bodies = new BodyReader(observer);
+  routes
+    .route('/v1/replication')
+    .get((_request, response) => {
+      catchUp(replica, 'read', (failure) => {
+        const status = replication.status();
+        if (status === undefined) sendProblem(response, busy('this replica has not joined a cluster'));
+        else if (failure === undefined) sendJson(response, 200, status);
+        else sendProblem(response, failed(failure));
+      });
+    })
+    .all(onlyMethods('GET', 'HEAD'));
+  routes
+    .route('/v1/replication/steps')
+    .post(
+      submitting(bodies, (_request, body, done) => {
+        const { cluster, step } = parseStep(body);
+        replication.submit(cluster, step, done);
+      }),
+    )
+    .all(onlyMethods('POST'));
+  routes
+    .route('/v1/replication/entries')
+    .post(
+      submitting(bodies, ({ url }, body, done) => {
+        const { cluster, run } = parseRun(splitTarget(url).query, body);
+        replication.follow(cluster, run, done);
+      }),
+    )
+    .all(onlyMethods('POST'));
+}
+
+function submitting(bodies: BodyReader, submit: Submit): RequestHandler {
+  return (request, response, next) => {
+    bodies.read(request, (problem, body) => {
+      if (problem !== undefined) return sendProblem(response, problem);
+      try {
+        submit(request, body, (outcome) => {
+          if (outcome instanceof Failure) sendProblem(response, failed(outcome));
+          else sendJson(response, 200, outcome);
+        });
+      } catch (error) {
+        next(error);
+      }
+    });
+  };
+}
