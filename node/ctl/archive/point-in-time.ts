@@ -71,17 +71,19 @@ async function readState(
   );
 }
 
-async function archiveFor(
+/** Returns the archive of the one cluster that fits the target. Throws `CommandFailure`. */
+export async function archiveFor(
   destination: Destination,
   target: RestoreTarget,
   warn: Warn,
+  option = 'from',
 ): Promise<ListedArchive> {
   const all = await listArchives(destination, warn, target.cluster);
   if (!all.some(hasBackup)) {
     const of = target.cluster === undefined ? '' : ` of cluster ${target.cluster}`;
     throw refused(
       `${destination.url} has no backup${of}`,
-      'set --from to the --to value of paxosctl archive',
+      `set --${option} to the --to value of paxosctl archive`,
     );
   }
   // The latest state may belong to a cluster that has no backup yet. Its predecessor must not be restored in
@@ -109,7 +111,7 @@ function isNewest({ timeMs, backup }: RestoreTarget): boolean {
 }
 
 /** The backups from which the target can be reached, best first. */
-function startsFor(catalog: Catalog, { timeMs, backup }: RestoreTarget): ArchivedBackup[] {
+export function startsFor(catalog: Catalog, { timeMs, backup }: RestoreTarget): ArchivedBackup[] {
   if (backup !== undefined) return catalog.backups.filter(({ name }) => name === backup);
   return backupsFor(catalog, timeMs ?? Date.parse(windowsOf(catalog).at(-1)?.to ?? ''));
 }

@@ -19,6 +19,7 @@ import { MEMBER_TRUST } from '../commands/member-trust.ts';
 import { PREPARE } from '../commands/prepare.ts';
 import { RECOVER } from '../commands/recover.ts';
 import { RESTORE } from '../commands/restore.ts';
+import { SEED } from '../commands/seed.ts';
 import { SNAPSHOT } from '../commands/snapshot.ts';
 import { STATUS } from '../commands/status.ts';
 import { VERIFY } from '../commands/verify.ts';
@@ -51,6 +52,7 @@ export const COMMANDS: readonly Command[] = [
   ARCHIVE_LIST,
   RESTORE,
   RECOVER,
+  SEED,
   PREPARE,
   VERIFY,
   DIFF,

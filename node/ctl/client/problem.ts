@@ -13,12 +13,16 @@ export function problemOf(status: number, body: Buffer): Problem {
 export class Refusal extends CommandFailure {
   readonly status: number;
   readonly detail: string;
+  /** Whether the request may succeed after an election or a restart. A standby keeps refusing it. */
+  readonly isTransient: boolean;
 
   constructor(endpoint: Endpoint, { status, name, detail, members }: Problem) {
     const [exitCode, hint] = exitCodeAndHint(status, members['outcome']);
     super(exitCode, `${endpoint} refused: ${detail}`, HINTS.get(name) ?? hint, { problem: name });
     this.status = status;
     this.detail = detail;
+    const isLasting = name === 'not-primary' && members['role'] !== 'giving';
+    this.isTransient = (status === 503 || status === 504) && !isLasting;
   }
 }
 
@@ -38,6 +42,10 @@ const HINTS: ReadonlyMap<string, string> = new Map([
   [
     'removed-before',
     'stop that replica, empty its data directory and restart it: it gets a new id, which you can add',
+  ],
+  [
+    'not-primary',
+    'pass the admin ports of the primary cluster with --endpoints; paxosctl status shows the role',
   ],
   ['unknown-id', 'paxosctl status shows the ids of the members'],
   ['compacted', 'read the keys again, then watch from their revision + 1'],

@@ -9,7 +9,7 @@ import type { Connections } from './connections.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { sendToReplica } from './key-transport.ts';
-import { isRefusal } from './problem.ts';
+import { Refusal } from './problem.ts';
 
 /** This is longer than an election or the restart of a cluster. */
 const RETRY_TIMEOUT_MS = 30_000;
@@ -36,7 +36,7 @@ export class RetryingClient implements Transport {
   /** Throws `Refusal`, or `CommandFailure` if the cluster stays unavailable or the user interrupts. */
   async read(request: ApiRequest): Promise<ApiResponse> {
     return await withFailover(
-      this.#policy((failure) => isRefusal(failure, 503, 504)),
+      this.#policy((failure) => failure instanceof Refusal && failure.isTransient),
       ({ http }) => sendToReplica(this.#connections, http, request, this.#signal),
     );
   }

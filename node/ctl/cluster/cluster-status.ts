@@ -40,6 +40,29 @@ export interface Survey {
 
 /** Throws `CommandFailure` if no replica responds. */
 export async function survey(connections: Connections, signal?: AbortSignal): Promise<Survey> {
+  return await collect(connections, () => true, signal);
+}
+
+/**
+ * Like `survey`, for a cluster that may be behind a proxy or a load balancer. The addresses of its members
+ * can then mean other machines here, so they are used only if a replica was reached at its own address.
+ */
+export async function surveyDistant(connections: Connections, signal?: AbortSignal): Promise<Survey> {
+  return await collect(connections, isDirect, signal);
+}
+
+function isDirect({ endpoint, status }: Reached): boolean {
+  return status.members.some(
+    ({ id, addresses }) =>
+      id === status.id && isSameEndpoint(endpoint, endpointOf(endpoint, addresses, addresses.adminPort)),
+  );
+}
+
+async function collect(
+  connections: Connections,
+  namesOthers: (replica: Reached) => boolean,
+  signal: AbortSignal | undefined,
+): Promise<Survey> {
   const reached = new Map<string, Reached>();
   const failures = new Map<Endpoint, CommandFailure>();
   const answers = new Map<Endpoint, ReplicaStatus>();
@@ -59,7 +82,7 @@ export async function survey(connections: Connections, signal?: AbortSignal): Pr
         }
       }),
     );
-    next = unaskedMembers([...reached.values()], asked);
+    next = unaskedMembers([...reached.values()].filter(namesOthers), asked);
   }
   if (reached.size === 0) throw noReplicaAnswers(failures);
   return buildSurvey([...reached.values()], answers, failures);

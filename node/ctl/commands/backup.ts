@@ -12,6 +12,7 @@ import { bytesText } from '../../lib/cli/output.ts';
 import { problemOf, Refusal } from '../client/problem.ts';
 import { Progress } from '../../lib/cli/progress.ts';
 import { readBody } from '../../lib/admin-api/response-body.ts';
+import { stalenessNotes } from '../offline/replicated-data.ts';
 import { type Reached, survey } from '../cluster/cluster-status.ts';
 
 /**
@@ -51,7 +52,8 @@ export const BACKUP: Command = {
     }
     const summary = await receive(response, target, source, invocation);
     const { header, bytes } = summary;
-    const { applied } = header.applier;
+    const { applied, replication } = header.applier;
+    for (const note of stalenessNotes(replication)) output.warn(note);
     printSummary(
       output,
       file,

@@ -11,6 +11,7 @@ import { endpointOf } from '../client/endpoint.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { readRecords } from '../offline/log-records.ts';
+import { stepsIn } from '../offline/logged-steps.ts';
 import { requireDirectory } from '../offline/read-only-files.ts';
 import type { Row } from '../../lib/cli/output.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
@@ -28,6 +29,7 @@ const KINDS = [
   'noop',
   'commands',
   'configuration',
+  'replication',
 ];
 const SLOT_MAX = 2 ** 48 - 1;
 
@@ -73,8 +75,11 @@ function printDirectory({ line, output }: Invocation, directory: string): ExitCo
       throw new CommandFailure(EXIT.no, found.text, `paxosctl verify --dir ${directory}`);
     const { record, file, offset } = found;
     if (from !== undefined && !((slotOf(record) ?? 0) >= from)) continue;
-    if (kinds !== undefined && !kindsOf(record).some((kind) => kinds.includes(kind))) continue;
-    output.row({ file, offset, ...recordRow(record) }, `${file} ${offset} ${recordText(record)}`);
+    const steps = stepsIn(record);
+    if (kinds !== undefined && !kindsOf(record, steps).some((kind) => kinds.includes(kind))) continue;
+    const [row, text] = [{ file, offset, ...recordRow(record) }, `${file} ${offset} ${recordText(record)}`];
+    if (steps.length === 0) output.row(row, text);
+    else output.row({ ...row, steps }, `${text}, replication: ${steps.join(', ')}`);
     printed += 1;
     if (printed === limit) break;
   }
@@ -88,8 +93,9 @@ function slotOf(record: LogRecord): number | undefined {
     : undefined;
 }
 
-function kindsOf(record: LogRecord): string[] {
-  return record.kind === 'entry' ? ['entry', record.entry.value.kind] : [record.kind];
+function kindsOf(record: LogRecord, steps: readonly string[]): string[] {
+  if (record.kind !== 'entry') return [record.kind];
+  return ['entry', record.entry.value.kind, ...(steps.length === 0 ? [] : ['replication'])];
 }
 
 function recordRow(record: LogRecord): Row {

@@ -3,7 +3,6 @@
  * This may lose acknowledged writes, so the command first reports that, and acts only when the id of the old
  * cluster is given.
  */
-import { randomBytes } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { InvalidInput } from '../../lib/errors.ts';
@@ -21,7 +20,9 @@ import { requireSurvivableReplay } from '../offline/fatal-commands.ts';
 import type { Omissions } from '../offline/omissions.ts';
 import { requireDirectory } from '../offline/read-only-files.ts';
 import { consequencesOf, highestRound, planRecovery, type RecoveryPlan } from '../offline/recovery-plan.ts';
-import { revisionAfter } from '../offline/new-revisions.ts';
+import { revisionAfter } from '../../src/replication/revisions.ts';
+import type { SavedReplication } from '../../src/replication/state.ts';
+import { recoveryNotes, stateAfterRecovery } from '../offline/replicated-data.ts';
 import type { ReplicaDirectory } from '../offline/replica-directory.ts';
 import type { ReplicaState } from '../offline/replica-state.ts';
 import { salvage } from '../offline/salvage.ts';
@@ -35,9 +36,7 @@ import {
 } from '../offline/skip-rules.ts';
 import { bytesText } from '../../lib/cli/output.ts';
 import { Progress } from '../../lib/cli/progress.ts';
-import { bootstrapConfiguration, newReplicaId } from './restore.ts';
-
-const CLUSTER_ID_BYTES = 16;
+import { bootstrapConfiguration, newClusterId, newVoter } from '../offline/new-cluster.ts';
 
 export const RECOVER: Command = {
   name: 'recover',
@@ -53,7 +52,9 @@ export const RECOVER: Command = {
     'choose which commands to drop. A transaction or script is dropped as a whole. When all replicas have ' +
     'halted, you should still specify all directories. If you can specify only one, choose the directory ' +
     'of the replica that got furthest in the log, because the others may lack acknowledged writes. ' +
-    'paxosctl status names that replica.',
+    'paxosctl status names that replica.\n' +
+    'A standby is recovered as a standby. A primary that was fenced or in a switchover is recovered as ' +
+    'fenced, and accepts writes only after paxosctl promote.',
   options: [
     {
       name: 'dir',
@@ -105,6 +106,11 @@ export const RECOVER: Command = {
       const made = await make(found, into, addresses, progress);
       progress.end();
       const { plan, state, consequences } = found;
+      const next = made.revisions?.next;
+      const continuation =
+        next === undefined
+          ? ''
+          : ` Its revisions continue at ${next}, so that no revision known to clients is reused.`;
       output.result(
         {
           ...rowOf(found),
@@ -112,10 +118,10 @@ export const RECOVER: Command = {
           newCluster: made.cluster,
           newReplica: replicaText(made.replica),
           into,
-          revision: made.revisions.next,
+          revision: next ?? state.applier.store.state.revision,
         },
         `${consequences.join('\n')}\n\n${into}: replica ${replicaText(made.replica)} of the new cluster ${made.cluster}, ` +
-          `${state.applier.store.databases.size - found.omissions.omittedKeys.size} keys at slot ${plan.through}. Its revisions continue at ${made.revisions.next}, so that no revision known to clients is reused.\n` +
+          `${state.applier.store.databases.size - found.omissions.omittedKeys.size} keys at slot ${plan.through}.${continuation}\n` +
           'Start it, check the data, take a backup, then add replicas with empty directories.',
       );
       return EXIT.ok;
@@ -136,6 +142,8 @@ export interface Found {
   /** The revision up to which all data is certain. */
   readonly certainRevision: number;
   readonly omissions: Omissions;
+  /** Undefined if the new cluster is an independent primary. */
+  readonly replication: SavedReplication | undefined;
   readonly consequences: readonly string[];
 }
 
@@ -164,15 +172,17 @@ export async function examine(
   const { state, active, revision, omissions } = await replayAround(rules, replay, beginPass);
   if (active === undefined) throw refused(`no survivor knows the members of cluster ${cluster}`);
   const certainRevision = Math.min(revision, omissions.intactRevision);
+  const replication = stateAfterRecovery(state.applier.state.replication, omissions.droppedAtMs);
   const consequences = [
     ...consequencesOf(plan, survivors, active.configuration, replicaText, omissions.report),
+    ...recoveryNotes(state.applier.replication, replication),
     ...omissionWarnings(omissions, survivors),
     ...unusable.map(
       ({ name, damage }) =>
         `${name} is not used because it is damaged: ${damage.join('; ')}. Keep this directory: it may contain the last copy of some data.`,
     ),
   ];
-  return { survivors, cluster, plan, state, certainRevision, omissions, consequences };
+  return { survivors, cluster, plan, state, certainRevision, omissions, replication, consequences };
 }
 
 /** A snapshot proves that its replica has applied all slots in it. */
@@ -213,20 +223,23 @@ function tellOnly(
 
 /** Writes the first replica of the new cluster into an empty directory. */
 export async function make(
-  { survivors, state, certainRevision, omissions }: Found,
+  { survivors, state, certainRevision, omissions, replication }: Found,
   into: string,
   addresses: Addresses,
   progress: Progress,
-  cluster = randomBytes(CLUSTER_ID_BYTES).toString('hex'),
+  cluster = newClusterId(),
 ): Promise<Seed> {
-  const replica = newReplicaId();
+  const member = newVoter(addresses);
   const { revision } = state.applier.store.state;
+  // A cluster that does not serve has issued no revisions of its own. A promotion raises them.
+  const isExact = replication !== undefined && omissions.dropped.length === 0;
   const seed = {
-    replica,
+    replica: member.id,
     cluster,
-    configuration: bootstrapConfiguration(state, [{ id: replica, voter: true, addresses }]),
+    configuration: bootstrapConfiguration(state.active, [member]),
     round: highestRound([state.applier.epoch, ...survivors.map(({ highestBallot }) => highestBallot)]),
-    revisions: { certain: certainRevision, next: revisionAfter(revision, Date.now()) },
+    replication,
+    revisions: isExact ? undefined : { certain: certainRevision, next: revisionAfter(revision, Date.now()) },
     omittedKeys: omissions.omittedKeys,
   };
   makeDirectory(into);
@@ -236,10 +249,11 @@ export async function make(
   return seed;
 }
 
-function rowOf({ plan, cluster, consequences, omissions }: Found) {
+function rowOf({ plan, cluster, consequences, omissions, replication }: Found) {
   const { base, certain, through, holes } = plan;
   return {
     cluster,
+    role: replication?.role ?? 'primary',
     base: base.name,
     certainThrough: certain,
     through,

@@ -2,22 +2,29 @@
  * `paxosctl restore`: creates the directories of a new cluster from a backup, or from any moment of an
  * archive.
  */
-import { randomBytes, randomInt } from 'node:crypto';
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import { Corruption, InvalidInput } from '../../lib/errors.ts';
-import { replicaText } from '../../src/paxos/ballot.ts';
-import type { Addresses, Configuration, Member } from '../../src/paxos/configuration.ts';
+import type { Member } from '../../src/paxos/configuration.ts';
 import { DiskFiles } from '../../src/storage/files/disk-files.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../lib/cli/failure.ts';
-import { localAddress, parseMemberAddress } from '../cluster/member-address.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
+import {
+  bootstrapConfiguration,
+  DIRECTORY_OPTIONS,
+  MEMBER_COLUMNS,
+  memberAddresses,
+  memberRows,
+  newClusterId,
+  newVoter,
+} from '../offline/new-cluster.ts';
 import { STANDARD_STREAM } from '../../lib/cli/output-file.ts';
-import { revisionAfter } from '../offline/new-revisions.ts';
+import { revisionAfter } from '../../src/replication/revisions.ts';
+import { restoreNotes } from '../offline/replicated-data.ts';
 import type { Omissions } from '../offline/omissions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
 import type { ReplicaState } from '../offline/replica-state.ts';
@@ -32,10 +39,6 @@ import { SKIP_OPTIONS, skipRulesOf } from '../offline/skip-rules.ts';
 import { StreamedFile } from '../offline/streamed-file.ts';
 import { bytesText } from '../../lib/cli/output.ts';
 import { Progress } from '../../lib/cli/progress.ts';
-import { hostAndPort } from '../../lib/addresses.ts';
-
-const CLUSTER_ID_BYTES = 16;
-const REPLICA_ID_MAX = 2 ** 48 - 1;
 
 export const RESTORE: Command = {
   name: 'restore',
@@ -44,21 +47,10 @@ export const RESTORE: Command = {
   notes:
     'Reads standard input if FILE is -. Each directory must be empty or contain only what an interrupted ' +
     'restore left behind. The cluster and its replicas get new IDs, and all replicas are voters. Start ' +
-    'each replica with the address that you gave in --address, and without --peers.',
+    'each replica with the address that you gave in --address, and without --peers. The new cluster is ' +
+    'always an independent primary, even if the data comes from a standby.',
   options: [
-    {
-      name: 'dir',
-      value: 'DIR',
-      help: 'directory of a new replica (repeatable)',
-      repeatable: true,
-    },
-    {
-      name: 'address',
-      value: 'ADDRESS',
-      help: 'address for each --dir, as for member add (default: the addresses that npm start uses)',
-      repeatable: true,
-    },
-    { name: 'if-empty', help: 'succeed without a change if the directories already hold replicas' },
+    ...DIRECTORY_OPTIONS,
     {
       name: 'from',
       value: 'URL',
@@ -83,9 +75,9 @@ export const RESTORE: Command = {
 
     // All data is checked before the first directory is created.
     const { state, origin, time, omissions } = await read().finally(() => progress.end());
-    const cluster = randomBytes(CLUSTER_ID_BYTES).toString('hex');
-    const members = addresses.map((each): Member => ({ id: newReplicaId(), voter: true, addresses: each }));
-    const configuration = bootstrapConfiguration(state, members);
+    const cluster = newClusterId();
+    const members = addresses.map(newVoter);
+    const configuration = bootstrapConfiguration(state.active, members);
     const { round } = state.applier.epoch;
     const { size } = state.applier.store.databases;
     const { revision } = state.applier.store.state;
@@ -106,27 +98,18 @@ export const RESTORE: Command = {
     }
     finishRestore(directories);
     progress.end();
-    const rows = members.map((member, index) => ({
-      directory: directories[index],
-      replica: replicaText(member.id),
-      host: member.addresses.host,
-      peerPort: member.addresses.peerPort,
-    }));
+    const rows = memberRows(directories, members);
     const dropped = omissions?.dropped.length ? omissions.fields : {};
     output.rows(
       rows.map((row) => ({ ...row, cluster, revision: revisions.next, time, ...dropped })),
-      [
-        { field: 'directory' },
-        { field: 'replica' },
-        { field: 'host' },
-        { field: 'peerPort', heading: 'PEER PORT' },
-      ],
+      MEMBER_COLUMNS,
     );
     output.note(
       `Cluster ${cluster}: ${keys} keys at slot ${state.applier.applied} (revision ${revision}), from ${origin}.\n` +
         `Its revisions continue at ${revisions.next}, so that no revision known to clients is reused.`,
     );
-    for (const paragraph of omissions?.report ?? []) output.note(paragraph);
+    for (const paragraph of [...restoreNotes(state.applier.replication), ...(omissions?.report ?? [])])
+      output.note(paragraph);
     return EXIT.ok;
   },
 };
@@ -194,47 +177,4 @@ async function headerOf(state: ReplicaState, file: string): Promise<SnapshotHead
       { cause },
     );
   }
-}
-
-/** One address for each directory; by default those of `npm start`. Throws `InvalidInput`. */
-export function memberAddresses(directories: readonly string[], texts: readonly string[]): Addresses[] {
-  if (directories.length === 0)
-    throw new InvalidInput('--dir', undefined, 'must be given, once for each replica');
-  if (new Set(directories.map((directory) => path.resolve(directory))).size < directories.length) {
-    throw new InvalidInput('--dir', directories, 'must name each directory once');
-  }
-  if (texts.length === 0) return directories.map((_, index) => localAddress(index));
-  if (texts.length !== directories.length) {
-    throw new InvalidInput(
-      '--address',
-      texts,
-      `must be given once for each of ${directories.length} directories`,
-    );
-  }
-  const addresses = texts.map((text) => parseMemberAddress('--address', text));
-  const places = new Map<string, string>();
-  for (const [index, { host, ...ports }] of addresses.entries()) {
-    for (const port of Object.values(ports)) {
-      const place = hostAndPort(host, port);
-      const other = places.get(place);
-      if (other !== undefined) {
-        const text = texts[index] ?? '';
-        throw new InvalidInput('--address', text, `must not use ${place}, which ${other} already uses`);
-      }
-      places.set(place, texts[index] ?? '');
-    }
-  }
-  return addresses;
-}
-
-/** Keeps alpha, which never changes. */
-export function bootstrapConfiguration(state: ReplicaState, members: readonly Member[]): Configuration {
-  const before = state.active?.configuration;
-  if (before === undefined)
-    throw refused('the data has no configuration, so it does not come from a cluster');
-  return { ...before, members };
-}
-
-export function newReplicaId(): number {
-  return randomInt(1, REPLICA_ID_MAX);
 }

@@ -7,6 +7,7 @@ import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import type { Column, Row } from '../../lib/cli/output.ts';
 import { capacityNotes } from '../cluster/capacity-notes.ts';
+import { replicationNotes } from '../cluster/replication-notes.ts';
 import { type Reached, type Survey, survey, type Unreached } from '../cluster/cluster-status.ts';
 
 const WATCH_INTERVAL_MS = 1_000;
@@ -44,6 +45,8 @@ export const STATUS: Command = {
     'cannot apply an entry of the log.\n' +
     'LAG: how many slots (log positions) the replica is behind the leader.\n' +
     'VERSION: the cluster version that the replicas have agreed on.\n' +
+    'For a standby cluster, or a primary that has taken part in a switchover, further lines show the role ' +
+    'of the cluster, the lag of a standby, and any problem that keeps it from following.\n' +
     'If a database other than 0 has keys, the last line shows the number of keys in each database.',
   options: [{ name: 'watch', help: 'refresh every second until Ctrl-C' }],
   async run(invocation: Invocation): Promise<ExitCode> {
@@ -69,6 +72,7 @@ async function showOnce({ connections, output, signal }: Invocation, before: str
   if (before !== '' && !output.json) output.streams.out(before);
   output.rows(rowsOf(found), COLUMNS);
   output.note(votersText(found));
+  for (const note of replicationNotes(joinedReplicas(found)[0]?.replication)) output.note(note);
   for (const note of capacityNotes(joinedReplicas(found))) output.note(note);
   const databases = databasesText(found);
   if (databases !== undefined) output.note(databases);
@@ -80,11 +84,11 @@ async function showOnce({ connections, output, signal }: Invocation, before: str
   return EXIT.no;
 }
 
-/** The leader comes first. */
+/** The leader comes first, and then those that have applied the most. */
 function joinedReplicas({ reached, leader }: Survey): ReplicaStatus[] {
   return reached
     .filter(({ status }) => status.role !== 'stranger')
-    .toSorted((a, b) => Number(b === leader) - Number(a === leader))
+    .toSorted((a, b) => Number(b === leader) - Number(a === leader) || b.status.applied - a.status.applied)
     .map(({ status }) => status);
 }
 
@@ -134,6 +138,7 @@ function reachedRow(found: Survey, { endpoint, status }: Reached): Row {
     databases: status.databases ?? null,
     usage: status.usage ?? null,
     writesRefused: status.writesRefused ?? null,
+    replication: status.replication ?? null,
     digest,
     uptimeMs: Math.round(status.uptimeMs),
     ...(status.halt === undefined ? {} : { halt: status.halt }),

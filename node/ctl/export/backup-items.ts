@@ -42,7 +42,7 @@ export async function* backupItems(
     verifier.push(part);
     for (let chunk = verifier.next(); chunk !== undefined; chunk = verifier.next()) {
       const header = verifier.header as SnapshotHeader;
-      collector ??= new ItemCollector(header.applier.stampMs);
+      collector ??= new ItemCollector(header.applier.replication?.data.timeMs ?? header.applier.stampMs);
       if (EXPORTED_KINDS.has(chunk.kind)) readSection(chunk, header, collector);
       yield collector.items.splice(0);
     }

@@ -31,7 +31,9 @@ export function rdbOfArchive(
     item !== undefined && 'key' in item && omittedKeys.has(qualifiedKey(item.database, item.key));
   return encodeFile(function* () {
     const view = applier.store.openView();
-    yield itemsOfView(view, applier.stampMs).filter((item) => !isOmitted(item));
+    yield itemsOfView(view, applier.state.replication?.data.timeMs ?? applier.stampMs).filter(
+      (item) => !isOmitted(item),
+    );
     view.close();
   }, target);
 }

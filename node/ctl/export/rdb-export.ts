@@ -13,6 +13,7 @@ import { RDB_VERSION, type RdbTarget } from '../../src/redis/rdb/versions.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
 import type { Invocation } from '../cli/command.ts';
+import { stalenessNotes } from '../offline/replicated-data.ts';
 import { SKIP_OPTIONS, skipRulesOf } from '../offline/skip-rules.ts';
 import { rdbOfCluster } from './live-rdb.ts';
 
@@ -113,7 +114,8 @@ async function openSource(invocation: Invocation, target: RdbTarget, progress: P
     skipRulesOf(line),
   );
   const { cluster, time, omissions } = past;
-  for (const paragraph of omissions.report) output.warn(paragraph);
+  for (const paragraph of [...stalenessNotes(past.state.applier.replication), ...omissions.report])
+    output.warn(paragraph);
   return { chunks: rdbOfArchive(past, target), origin: `cluster ${cluster} as it was at ${time}`, time };
 }
 

@@ -10,7 +10,7 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { type ClientEndpoint, clientEndpoints } from '../client/client-endpoint.ts';
 import type { Endpoint } from '../client/endpoint.ts';
-import { isRefusal, problemOf, Refusal } from '../client/problem.ts';
+import { problemOf, Refusal } from '../client/problem.ts';
 
 const RETRY_DELAY_MS = 500;
 /** This limits only the start of a watch. Once it has started, it is resumed indefinitely. */
@@ -106,7 +106,7 @@ export class Watcher {
     const refusal = new Refusal(endpoint, problem);
     const { resumeFrom } = problem.members;
     if (problem.status === 410 && typeof resumeFrom === 'number') this.#compacted.set(endpoint, resumeFrom);
-    else if (!isRefusal(refusal, 503, 504)) throw refusal;
+    else if (!refusal.isTransient) throw refusal;
     // Another attempt may succeed, so this must not be a failure of the command.
     throw new Error(refusal.message);
   }

@@ -62,6 +62,8 @@ export class Omissions implements ApplyGate {
   readonly dropped: Dropped[] = [];
   /** The revision before the first dropped step. */
   intactRevision = Number.POSITIVE_INFINITY;
+  /** The log time of the first dropped step. */
+  droppedAtMs: number | undefined;
   /** Everything after the first failure is dropped. */
   hasStopped = false;
   readonly #rules: SkipRules;
@@ -97,6 +99,7 @@ export class Omissions implements ApplyGate {
     if (!isNamed && failure === undefined) return this.#next?.admits(step, store) ?? true;
     this.dropped.push({ slot, position, command: stepLabel(step), error: failure?.error ?? null });
     this.intactRevision = Math.min(this.intactRevision, store.state.revision);
+    this.droppedAtMs ??= store.state.timeMs;
     this.#isExpirySuspended ||= isExpiry;
     this.hasStopped = isNamed
       ? this.#rules.skips.some((skip) => skip.option === 'stop-at' && names(skip, step))

@@ -1,6 +1,6 @@
 /**
- * A directory that `paxosctl restore` fills. It contains a marker file until all directories are complete, so
- * that an interrupted run can be repeated.
+ * A directory that `paxosctl restore` or `paxosctl seed` fills. It contains a marker file until all
+ * directories are complete, so that an interrupted run can be repeated.
  */
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -7,8 +7,9 @@
 import { type SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import { SnapshotWriter } from '../../src/snapshot/format/snapshot.ts';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
-import type { Configuration, ActiveConfiguration } from '../../src/paxos/configuration.ts';
+import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { Applier } from '../../src/replica/apply/applier.ts';
+import type { SavedReplication } from '../../src/replication/state.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import type { Files } from '../../src/storage/files/files.ts';
 import { WriteAheadLog } from '../../src/storage/write-ahead-log.ts';
@@ -21,14 +22,20 @@ import { type Revisions, withRevisions } from './new-revisions.ts';
 /** The size of the first segment. The replica uses its own size for later ones. */
 const SEGMENT_BYTES = 1024 * 1024;
 
-export interface Seed {
+export interface SeedIdentity {
   readonly replica: ReplicaId;
   /** 32 hexadecimal digits. */
   readonly cluster: string;
-  readonly configuration: Configuration;
   /** The replica's ballots begin above this round, so that they are above every ballot in the state. */
   readonly round: number;
-  readonly revisions: Revisions;
+}
+
+export interface Seed extends SeedIdentity {
+  readonly configuration: Configuration;
+  /** If this is undefined, the data is copied exactly, including blocked clients and gateways. */
+  readonly revisions: Revisions | undefined;
+  /** Without this, the new cluster is an independent primary. */
+  readonly replication?: SavedReplication | undefined;
   /** Keys of the state that the new cluster does not get. */
   readonly omittedKeys?: ReadonlySet<string> | undefined;
 }
@@ -41,32 +48,72 @@ export async function writeSeed(
   progress: (bytes: number) => void,
 ): Promise<void> {
   const slot = applier.applied;
-  await writeLog(files, seed, slot);
-  const configurations: ActiveConfiguration[] = [{ from: slot + 1, configuration: seed.configuration }];
+  const target = await SeedFiles.create(files, seed, slot);
   const view = applier.store.openView();
-  const content = withoutKeys(withRevisions(view, seed.revisions), seed.omittedKeys ?? new Set());
-  const header: SnapshotHeader = {
-    cluster: seed.cluster,
-    applier: applier.state,
-    configurations,
-    store: content.header,
-  };
-  const writer = new SnapshotWriter(header, content);
-  const snapshots = await toPromise<Snapshots>((done) => Snapshots.open(files, done));
-  const part = await toPromise<SnapshotPart>((done) => snapshots.create(slot, done));
-  for (;;) {
-    const offset = writer.bytes;
-    const chunk = writer.next();
-    if (chunk === undefined) break;
-    await toPromise<void>((done) => part.write(offset, chunk, done));
+  const { revisions, omittedKeys = new Set() } = seed;
+  const content = revisions === undefined ? view : withoutKeys(withRevisions(view, revisions), omittedKeys);
+  const writer = new SnapshotWriter({ ...headerOf(seed, applier), store: content.header }, content);
+  for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) {
+    await target.append(chunk);
     progress(writer.bytes);
   }
   view.close();
-  await toPromise<void>((done) => snapshots.publish(part, done));
-  await toPromise<void>((done) => snapshots.close(done));
+  await target.publish();
 }
 
-async function writeLog(files: Files, { replica, cluster, round }: Seed, slot: number): Promise<void> {
+function headerOf(
+  { cluster, configuration, replication }: Seed,
+  applier: Applier,
+): Omit<SnapshotHeader, 'store'> {
+  const { replication: previous, ...position } = applier.state;
+  const from = position.applied + 1;
+  if (replication !== undefined)
+    return { cluster, applier: { ...position, replication }, configurations: [{ from, configuration }] };
+  // The data of a standby has the version and the time of its primary's log.
+  const { version = configuration.version, timeMs = position.stampMs } = previous?.data ?? {};
+  return {
+    cluster,
+    applier: { ...position, stampMs: timeMs },
+    configurations: [{ from, configuration: { ...configuration, version } }],
+  };
+}
+
+/** The files of a new replica, while its snapshot is being written. */
+export class SeedFiles {
+  readonly #snapshots: Snapshots;
+  readonly #part: SnapshotPart;
+
+  /** `files` is an empty directory. */
+  static async create(files: Files, identity: SeedIdentity, slot: number): Promise<SeedFiles> {
+    await writeLog(files, identity, slot);
+    const snapshots = await toPromise<Snapshots>((done) => Snapshots.open(files, done));
+    return new SeedFiles(snapshots, await toPromise<SnapshotPart>((done) => snapshots.create(slot, done)));
+  }
+
+  private constructor(snapshots: Snapshots, part: SnapshotPart) {
+    this.#snapshots = snapshots;
+    this.#part = part;
+  }
+
+  async append(chunk: Uint8Array): Promise<void> {
+    await toPromise<void>((done) => this.#part.write(this.#part.bytes, chunk, done));
+  }
+
+  async publish(): Promise<void> {
+    await toPromise<void>((done) => this.#snapshots.publish(this.#part, done));
+    await toPromise<void>((done) => this.#snapshots.close(done));
+  }
+
+  async discard(): Promise<void> {
+    await toPromise<void>((done) => this.#snapshots.discard(this.#part, done));
+  }
+}
+
+async function writeLog(
+  files: Files,
+  { replica, cluster, round }: SeedIdentity,
+  slot: number,
+): Promise<void> {
   let failure: Error | undefined;
   const { log } = await toPromise<{ log: WriteAheadLog; recovered: Recovered }>((done) =>
     WriteAheadLog.open(

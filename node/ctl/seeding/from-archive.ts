@@ -1,0 +1,96 @@
+/** Seeds a standby from the newest intact backup of an archive. The replicator then replays its log. */
+import type { ArchivedBackup } from '../../lib/admin-api/archive-status.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure } from '../../lib/cli/failure.ts';
+import { Corruption } from '../../lib/errors.ts';
+import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
+import { SnapshotVerifier, SnapshotWriter } from '../../src/snapshot/format/snapshot.ts';
+import type { Destination } from '../archive/destination.ts';
+import { archiveFor, type PastState, startsFor, stateAt } from '../archive/point-in-time.ts';
+import { requirePrimary } from './require-primary.ts';
+import { requireMemory } from './room.ts';
+import { type Seeded, type SeedTarget, writeStandby } from './write-standby.ts';
+
+/** `cluster` is a prefix of the primary's ID. Throws `CommandFailure`. */
+export async function copyFromArchive(
+  destination: Destination,
+  cluster: string | undefined,
+  peerEndpoints: readonly string[],
+  target: SeedTarget,
+): Promise<Seeded> {
+  const { progress, memoryBytes } = target;
+  const warn = (message: string): void => progress.warn(message);
+  const { archive, catalog } = await archiveFor(destination, { cluster }, warn, 'archive');
+  for (const backup of startsFor(catalog, {})) {
+    requireMemory(backup.bytes, memoryBytes);
+    const header = await archive.readBackup(backup.name, (chunks) =>
+      headerOf(chunks, archive.cluster, backup),
+    );
+    if (header === undefined) continue;
+    if ((header.applier.replication?.role ?? 'primary') !== 'primary') {
+      const past = await stateAt(destination, { cluster }, warn, (text) => progress.show(undefined, text));
+      return await copyState(past, peerEndpoints, target);
+    }
+    const source = {
+      name: `backup ${backup.name}`,
+      estimatedBytes: backup.bytes,
+      completeThroughMs: Date.parse(backup.time),
+      peerEndpoints,
+    };
+    const seeded = await archive.readBackup(backup.name, (chunks) =>
+      writeStandby({ ...source, chunks }, target),
+    );
+    if (seeded !== undefined) return seeded;
+  }
+  throw new CommandFailure(
+    EXIT.no,
+    `every backup from which the log of ${destination.url} continues is damaged or missing`,
+    'let the archiver take a new backup, or copy from the primary with --primary',
+  );
+}
+
+/** Reads only the beginning of the backup. Throws `Corruption`. */
+async function headerOf(
+  chunks: AsyncIterable<Buffer>,
+  cluster: string,
+  { slot }: ArchivedBackup,
+): Promise<SnapshotHeader> {
+  const verifier = new SnapshotVerifier();
+  for await (const chunk of chunks) {
+    verifier.verify(chunk);
+    if (verifier.header !== undefined) break;
+  }
+  const header = verifier.header ?? verifier.finish().header;
+  if (header.cluster === cluster && header.applier.applied === slot) return header;
+  throw new Corruption(`it holds slot ${header.applier.applied} of cluster ${header.cluster}`);
+}
+
+/**
+ * A standby cannot replay the part of a log that a cluster wrote while it was a standby itself. If the newest
+ * backup is from that time, the data must be loaded and brought up to date here.
+ */
+async function copyState(
+  { state: { applier, active }, cluster, backup, time }: PastState,
+  peerEndpoints: readonly string[],
+  target: SeedTarget,
+): Promise<Seeded> {
+  requirePrimary(`the archived cluster ${cluster}`, applier.replication);
+  const view = applier.store.openView();
+  const configurations = active === undefined ? [] : [active];
+  const writer = new SnapshotWriter(
+    { cluster, applier: applier.state, configurations, store: view.header },
+    view,
+  );
+  function* chunks(): Generator<Uint8Array> {
+    for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) yield chunk;
+    view.close();
+  }
+  const source = {
+    name: `backup ${backup} and the log after it`,
+    chunks: chunks(),
+    estimatedBytes: applier.store.quota.usedBytes,
+    completeThroughMs: Date.parse(time),
+    peerEndpoints,
+  };
+  return await writeStandby(source, target);
+}

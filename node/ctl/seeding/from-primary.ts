@@ -1,0 +1,184 @@
+/** Seeds a standby from a backup of a running primary, which retains the log from that backup on. */
+import type { IncomingMessage } from 'node:http';
+import { setTimeout as pause } from 'node:timers/promises';
+import { RETAIN_HEADER, STANDBY_HEADER } from '../../lib/admin-api/log-headers.ts';
+import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
+import { readBody } from '../../lib/admin-api/response-body.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
+import { bytesText } from '../../lib/cli/output.ts';
+import { Corruption } from '../../lib/errors.ts';
+import { memoryBudget } from '../../lib/memory/budget.ts';
+import { backoffMs, type BackoffPolicy } from '../../lib/retry/backoff.ts';
+import type { Connections } from '../client/connections.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import { isRefusal, problemOf, Refusal } from '../client/problem.ts';
+import { type Reached, surveyDistant } from '../cluster/cluster-status.ts';
+import { peerFailure } from '../replication/peer-options.ts';
+import { requirePrimary } from './require-primary.ts';
+import { requireMemory } from './room.ts';
+import { type Seeded, type SeedTarget, writeStandby } from './write-standby.ts';
+
+/** The pauses add up to more than a minute, which outlasts an election, a restart or a burst of writes. */
+const ATTEMPTS_MAX = 12;
+const BACKOFF: BackoffPolicy = { initialMs: 250, maxMs: 15_000, jitter: 'none' };
+/** A replica streams a backup continuously. It is considered dead after this multiple of `--timeout`. */
+const SILENT_TIMEOUTS = 6;
+/** A replica forgets a request to retain its log after an hour, or when it restarts. */
+const RETAIN_INTERVAL_MS = 10_000;
+
+interface Primary {
+  readonly connections: Connections;
+  readonly endpoints: readonly Endpoint[];
+  /** Ready followers come first, because they have less load. */
+  readonly replicas: readonly Reached[];
+}
+
+/**
+ * With `needsLog`, no archive can bridge a gap, so the copy is repeated if the primary has trimmed the log
+ * that follows it. Throws `CommandFailure`.
+ */
+export async function copyFromPrimary(
+  connections: Connections,
+  target: SeedTarget,
+  { needsLog }: { readonly needsLog: boolean },
+): Promise<Seeded> {
+  const { progress, signal } = target;
+  // This is not retried, so that a wrong address or secret is reported at once.
+  const primary = await findPrimary(connections, signal);
+  const { endpoint, status } = primary.replicas[0] as Reached;
+  requirePrimary(endpoint, status.replication);
+  checkMemory(status, target);
+  for (let attempt = 0; ; attempt += 1) {
+    const source = primary.replicas[attempt % primary.replicas.length] as Reached;
+    try {
+      const seeded = await copy(primary, source.endpoint, target);
+      const statuses = await retainLog(primary, seeded.slot, target, `?from=${seeded.slot + 1}`);
+      if (needsLog && statuses.includes(410) && !statuses.includes(200)) throw trimmed(seeded.slot);
+      return seeded;
+    } catch (error) {
+      throwIfInterrupted(signal);
+      if (!(error instanceof CommandFailure)) throw error;
+      const isTransient = error.exitCode === EXIT.unreachable || isRefusal(error, 429, 502, 503, 504);
+      if (!isTransient || attempt + 1 === ATTEMPTS_MAX) throw peerFailure(error);
+      progress.warn(`${error.message}; starting again (attempt ${attempt + 2} of ${ATTEMPTS_MAX})`);
+      await pause(backoffMs(attempt, BACKOFF), undefined, { signal });
+    }
+  }
+}
+
+async function findPrimary(connections: Connections, signal: AbortSignal): Promise<Primary> {
+  try {
+    const { reached, leader } = await surveyDistant(connections, signal);
+    const endpoints = [...new Set([...connections.endpoints, ...reached.map(({ endpoint }) => endpoint)])];
+    const replicas = reached.toSorted(
+      (a, b) =>
+        Number(b.status.ready) - Number(a.status.ready) || Number(a === leader) - Number(b === leader),
+    );
+    return { connections, endpoints, replicas };
+  } catch (error) {
+    throw error instanceof CommandFailure ? peerFailure(error) : error;
+  }
+}
+
+function checkMemory({ usage }: ReplicaStatus, { memoryBytes, progress }: SeedTarget): void {
+  // A primary can exceed its quota slightly. A replica of the same size can hold that too.
+  if (usage === undefined || memoryBytes >= usage.memoryLimitBytes) return;
+  requireMemory(usage.dataBytes, memoryBytes);
+  if (memoryBudget({ memoryBytes }).dataBytes >= usage.safeQuotaBytes) return;
+  progress.warn(
+    `the replicas of the standby have ${bytesText(memoryBytes)} of memory, but those of the primary have ` +
+      `${bytesText(usage.memoryLimitBytes)}. A standby stops following if it cannot afford the data or the scripts of its primary`,
+  );
+}
+
+async function copy(primary: Primary, endpoint: Endpoint, target: SeedTarget): Promise<Seeded> {
+  const { connections } = primary;
+  const ended = new AbortController();
+  const signal = AbortSignal.any([target.signal, ended.signal]);
+  const end = await connections.send('admin', endpoint, { path: '/v1/log/entries', signal });
+  if (end.status !== 200) throw new Refusal(endpoint, problemOf(end.status, end.body));
+  const headers = { [RETAIN_HEADER]: '1', [STANDBY_HEADER]: target.cluster };
+  const response = await connections.open('admin', endpoint, { path: '/v1/backup', headers, signal });
+  if (response.statusCode !== 200)
+    throw new Refusal(endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
+  const slot = Number(response.headers['paxoskv-slot']);
+  const retain = (): void => void retainLog(primary, slot, { ...target, signal });
+  const timer = setInterval(retain, RETAIN_INTERVAL_MS);
+  retain();
+  // The end of the log is unconfirmed without a quorum. Behind a load balancer, it may be another replica's.
+  const isCurrent = slot >= Number(end.headers['paxoskv-slot']);
+  const source = {
+    name: endpoint,
+    chunks: chunksOf(response, endpoint, SILENT_TIMEOUTS * connections.timeoutMs),
+    estimatedBytes: Number(response.headers['paxoskv-estimated-bytes']),
+    completeThroughMs: Math.floor(Number((isCurrent ? end : response).headers['paxoskv-time'])),
+    peerEndpoints: primary.endpoints,
+  };
+  try {
+    return await writeStandby(source, target);
+  } catch (error) {
+    throw error instanceof Corruption ? aborted(endpoint, error) : error;
+  } finally {
+    clearInterval(timer);
+    response.destroy();
+    ended.abort();
+  }
+}
+
+async function* chunksOf(
+  response: IncomingMessage,
+  endpoint: Endpoint,
+  silenceMs: number,
+): AsyncGenerator<Buffer> {
+  const watch = (): NodeJS.Timeout =>
+    setTimeout(() => response.destroy(new Error(`no data received for ${silenceMs} ms`)), silenceMs);
+  let silence = watch();
+  try {
+    for await (const chunk of response as AsyncIterable<Buffer>) {
+      clearTimeout(silence);
+      yield chunk;
+      silence = watch();
+    }
+  } catch (cause) {
+    throw aborted(endpoint, cause as Error);
+  } finally {
+    clearTimeout(silence);
+  }
+}
+
+/** Returns the HTTP statuses of the replicas that respond. Release 0.3.0 ignores the request to retain. */
+async function retainLog(
+  { connections, replicas }: Primary,
+  slot: number,
+  { cluster, signal }: SeedTarget,
+  query = '',
+): Promise<number[]> {
+  const headers = { [RETAIN_HEADER]: String(slot), [STANDBY_HEADER]: cluster };
+  const request = { path: `/v1/log/entries${query}`, headers, signal };
+  const answers = await Promise.allSettled(
+    replicas.map(async ({ endpoint }) => {
+      const response = await connections.open('admin', endpoint, request);
+      response.destroy();
+      return response.statusCode ?? 0;
+    }),
+  );
+  return answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
+}
+
+function aborted(endpoint: Endpoint, cause: Error): CommandFailure {
+  return new CommandFailure(
+    EXIT.unreachable,
+    `the backup from ${endpoint} did not arrive completely: ${cause.message}`,
+    'check the network and the log of that replica. If it lacks the memory for a backup under load, seed at a quieter time or from an archive',
+    { cause },
+  );
+}
+
+function trimmed(slot: number): CommandFailure {
+  return new CommandFailure(
+    EXIT.unreachable,
+    `the primary trimmed its log beyond slot ${slot} during the copy, so the standby could not follow`,
+    'raise --standby-retention on the primary (release 0.3.0 lacks it), seed at a quieter time, or add --archive',
+  );
+}
