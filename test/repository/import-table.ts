@@ -404,7 +404,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/tls/',
     'node:',
   ],
-  'node/src/replication-plan': ['type node/lib/admin-api/replication.ts'],
+  'node/src/replication-plan': ['node/src/replication/problems.ts', 'type node/lib/admin-api/replication.ts'],
   'node/src/sentinel': [
     'node/lib/addresses.ts',
     'node/src/resp/',

@@ -5,8 +5,9 @@
 import { buffer } from 'node:stream/consumers';
 import type { ArchivedBackup } from '../../lib/admin-api/archive-status.ts';
 import { Corruption } from '../../lib/errors.ts';
+import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
-import { type Catalog, expired, joined, type LogSpan, type Retention } from './catalog.ts';
+import { type Catalog, expired, isEmpty, joined, type LogSpan, type Retention } from './catalog.ts';
 import { type Chunks, type Destination, MissingFile } from './destination.ts';
 import {
   backupNameOf,
@@ -14,8 +15,10 @@ import {
   decodeManifest,
   encodeLog,
   encodeManifest,
+  type LogFile,
   logName,
   logSpanOf,
+  slotText,
 } from './format.ts';
 import { inOrder } from './in-order.ts';
 
@@ -56,10 +59,8 @@ export class ClusterArchive {
     const changes: Change[] = [];
     this.#changedMeanwhile.add(changes);
     try {
-      const log = (await this.#destination.list(this.#log))
-        .toSorted()
-        .flatMap((file) => logSpanOf(file) ?? []);
-      const backups = await this.#listBackups();
+      const log = await this.listLog(0);
+      const backups = await this.listBackups();
       this.#known = changes.reduce<Catalog>((catalog, change) => change(catalog), {
         backups,
         log: joined(log),
@@ -70,9 +71,15 @@ export class ClusterArchive {
     }
   }
 
+  /** Lists the log files that begin at `from` or later, sorted by their first slot. */
+  async listLog(from: Slot): Promise<LogSpan[]> {
+    const files = await this.#destination.list(this.#log, from === 0 ? undefined : slotText(from));
+    return files.toSorted().flatMap((file) => logSpanOf(file) ?? []);
+  }
+
   /** Resolves with the size of the file. */
-  async writeLog(span: LogSpan, records: readonly Uint8Array[]): Promise<number> {
-    const bytes = encodeLog(this.cluster, span, records);
+  async writeLog(span: LogSpan, records: readonly Uint8Array[], digest?: string): Promise<number> {
+    const bytes = encodeLog(this.cluster, span, records, digest);
     await this.#destination.write(this.#log + logName(span), [bytes]);
     this.#change(({ backups, log }) => ({ backups, log: joined([...log, span]) }));
     return bytes.length;
@@ -80,9 +87,20 @@ export class ClusterArchive {
 
   /** Returns undefined if the file is damaged or missing. */
   async readLog(span: LogSpan): Promise<Entry[] | undefined> {
-    return await this.#read(this.#log + logName(span), async (chunks) =>
-      decodeLog(this.cluster, span, await buffer(chunks)),
-    );
+    return (await this.readLogFile(span))?.entries;
+  }
+
+  /** Like `readLog`, but also returns the digest. */
+  async readLogFile(span: LogSpan): Promise<LogFile | undefined> {
+    return await this.#read(this.#log + logName(span), async (chunks) => {
+      try {
+        return decodeLog(this.cluster, span, await buffer(chunks));
+      } catch (error) {
+        // An archiver removes an empty file as soon as it has written the next file.
+        if (error instanceof MissingFile && isEmpty(span)) return undefined;
+        throw error;
+      }
+    });
   }
 
   async removeLog(span: LogSpan): Promise<void> {
@@ -145,9 +163,13 @@ export class ClusterArchive {
     for (const changes of this.#changedMeanwhile) changes.push(change);
   }
 
-  async #listBackups(): Promise<ArchivedBackup[]> {
+  /** Returns all backups, or those of the given slots, oldest first. */
+  async listBackups(slots?: readonly Slot[]): Promise<ArchivedBackup[]> {
     const files = await this.#destination.list(this.#backups);
-    const names = files.filter((file) => file.endsWith('.json')).flatMap((file) => backupNameOf(file) ?? []);
+    const names = files
+      .filter((file) => file.endsWith('.json'))
+      .flatMap((file) => backupNameOf(file) ?? [])
+      .filter((name) => slots?.some((slot) => name.endsWith(`-${slot}`)) ?? true);
     const manifests = inOrder(names, (name) =>
       this.#read(`${this.#backups}${name}.json`, async (chunks) => {
         if (!files.includes(`${name}.backup`))

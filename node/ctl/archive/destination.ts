@@ -9,8 +9,11 @@ export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 export interface Destination {
   /** Identifies the destination in messages. */
   readonly url: string;
-  /** The names of the files and folders in a folder, in no order. `folder` is empty or ends with a slash. */
-  list(folder: string): Promise<string[]>;
+  /**
+   * The names of the files and folders in a folder, in no order. `folder` is empty or ends with a slash. With
+   * `after`, only the names that sort after it are listed.
+   */
+  list(folder: string, after?: string): Promise<string[]>;
   /** Throws `MissingFile` if the file does not exist. */
   read(name: string): AsyncIterable<Buffer>;
   /** Resolves when the file is durable. If `chunks` throws, no file appears. */

@@ -25,8 +25,8 @@ export class DirectoryDestination implements Destination {
     this.#signal = signal;
   }
 
-  async list(folder: string): Promise<string[]> {
-    return (await this.#names(folder)).filter((name) => !name.endsWith(UNFINISHED));
+  async list(folder: string, after = ''): Promise<string[]> {
+    return (await this.#names(folder)).filter((name) => name > after && !name.endsWith(UNFINISHED));
   }
 
   async *read(name: string): AsyncIterable<Buffer> {

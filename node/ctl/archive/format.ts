@@ -18,6 +18,12 @@ const BACKUP_FILE = /^(\d{8}T\d{6}\.\d{3}Z-\d+)\.(?:backup|json)$/;
 /** The fastest level, because compression must keep up with the cluster. */
 const GZIP_LEVEL = 1;
 
+export interface LogFile {
+  readonly entries: Entry[];
+  /** The rolling digest at the file's last slot. Releases up to 0.3.0 neither write nor read it. */
+  readonly digest: string | undefined;
+}
+
 export function backupName(timeMs: number, slot: Slot): string {
   return `${compactTime(timeMs)}-${slot}`;
 }
@@ -27,8 +33,13 @@ export function backupNameOf(file: string): string | undefined {
   return BACKUP_FILE.exec(file)?.[1];
 }
 
+/** The name of a log file begins with this form of its first slot, so the names sort by slot. */
+export function slotText(slot: Slot): string {
+  return String(slot).padStart(SLOT_DIGITS, '0');
+}
+
 export function logName({ first, last, timeMs }: LogSpan): string {
-  return `${[first, last].map((slot) => String(slot).padStart(SLOT_DIGITS, '0')).join('-')}-${compactTime(timeMs)}.log`;
+  return `${slotText(first)}-${slotText(last)}-${compactTime(timeMs)}.log`;
 }
 
 /** Returns undefined if the file is not a log file. */
@@ -59,13 +70,18 @@ export function decodeManifest(cluster: string, name: string, bytes: Buffer): Ar
   }
 }
 
-export function encodeLog(cluster: string, span: LogSpan, records: readonly Uint8Array[]): Buffer {
-  const header = Buffer.from(`${JSON.stringify({ format: FORMAT, cluster, name: logName(span) })}\n`);
+export function encodeLog(
+  cluster: string,
+  span: LogSpan,
+  records: readonly Uint8Array[],
+  digest?: string,
+): Buffer {
+  const header = Buffer.from(`${JSON.stringify({ format: FORMAT, cluster, name: logName(span), digest })}\n`);
   return gzipSync(Buffer.concat([header, ...records]), { level: GZIP_LEVEL });
 }
 
 /** Throws `Corruption`. */
-export function decodeLog(cluster: string, span: LogSpan, file: Buffer): Entry[] {
+export function decodeLog(cluster: string, span: LogSpan, file: Buffer): LogFile {
   let bytes: Buffer;
   try {
     bytes = gunzipSync(file);
@@ -73,10 +89,10 @@ export function decodeLog(cluster: string, span: LogSpan, file: Buffer): Entry[]
     throw new Corruption((cause as Error).message, { cause });
   }
   const headerBytes = bytes.indexOf('\n') + 1;
-  checkedHeader(cluster, logName(span), bytes.subarray(0, headerBytes));
+  const { digest } = checkedHeader(cluster, logName(span), bytes.subarray(0, headerBytes));
   const entries = decodeEntries(bytes.subarray(headerBytes), span.first);
   if (span.first + entries.length !== span.last + 1) throw new Corruption(`it has ${entries.length} entries`);
-  return entries;
+  return { entries, digest: typeof digest === 'string' ? digest : undefined };
 }
 
 /** Decodes log records, one for each slot starting at `first`. Throws `Corruption`. */

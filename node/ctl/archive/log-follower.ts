@@ -51,6 +51,8 @@ export class LogFollower {
   #span: LogSpan | undefined;
   #records: Buffer[] = [];
   #bytes = 0;
+  /** The rolling digest at the end of the span, if the replica knew it. */
+  #digest: string | undefined;
   #hasNews = false;
   #written: LogSpan | undefined;
   #hasReadBack = false;
@@ -105,7 +107,7 @@ export class LogFollower {
     if (span === undefined || !this.#hasNews) return;
     // Do not add files while reading back fails, because they could not be restored.
     await this.#readBack();
-    const bytes = await this.archive.writeLog(span, this.#records);
+    const bytes = await this.archive.writeLog(span, this.#records, this.#digest);
     this.#written = span;
     this.#beginAfter(span.last, span.timeMs);
     if (before?.first === span.first && before.timeMs < span.timeMs) this.#events.superseded(before);
@@ -133,7 +135,7 @@ export class LogFollower {
     }
   }
 
-  #add(span: LogSpan, { records, entries, end }: LogPiece): boolean {
+  #add(span: LogSpan, { records, entries, end, digest }: LogPiece): boolean {
     if (end !== undefined && end.last < span.last) throw new Diverged(end.last + 1);
     const last = span.last + entries.length;
     const isAtEnd = end !== undefined && end.last <= last;
@@ -141,6 +143,7 @@ export class LogFollower {
     for (const entry of entries) timeMs = Math.max(timeMs, stampOf(entry));
     this.#span = { first: span.first, last, timeMs };
     this.#records.push(records);
+    this.#digest = digest;
     this.#bytes += records.length;
     this.#hasNews ||= last > span.last || timeMs > span.timeMs;
     this.#newest = entries.at(-1) ?? this.#newest;

@@ -1,5 +1,7 @@
 /** The archiver's requests to replicas. Failures are `CommandFailure`s. */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { HttpResponse } from '../../lib/admin-api/http-client.ts';
+import { DIGEST_HEADER } from '../../lib/admin-api/log-headers.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { survey } from '../cluster/cluster-status.ts';
@@ -25,6 +27,8 @@ export interface LogPiece {
   readonly entries: readonly Entry[];
   /** The end of the whole log. Undefined unless a quorum has confirmed it. */
   readonly end: LogPosition | undefined;
+  /** The rolling digest after these entries, if the replica knows it. */
+  readonly digest: string | undefined;
 }
 
 /**
@@ -68,26 +72,17 @@ export class ReplicaReader {
    */
   async read(from?: Slot): Promise<LogPiece | undefined> {
     const path = `/v1/log/entries${from === undefined ? '' : `?from=${from}`}`;
-    const { status, headers, body } = await this.#connections.send('admin', this.endpoint, {
+    const response = await this.#connections.send('admin', this.endpoint, {
       path,
       signal: this.#signal,
     });
-    if (status === 404)
-      throw refused(`${this.endpoint} runs a release that does not send its log`, 'upgrade it');
-    if (status !== 200 && status !== 410) throw new Refusal(this.endpoint, problemOf(status, body));
-    this.#requireCluster(headers);
-    if (status === 410) return undefined;
-    const time = headers['paxoskv-time'];
-    if (time === undefined && body.length === 0) throw this.#withoutQuorum();
-    const end =
-      time === undefined ? undefined : { last: Number(headers['paxoskv-slot']), timeMs: Number(time) };
-    return { records: body, entries: decodeEntries(body, from ?? 0), end };
+    return logPieceOf(this.endpoint, this.cluster, from ?? 0, response);
   }
 
   /** The current end of the log, which the replica has applied. */
   async end(): Promise<LogPosition> {
     const end = (await this.read())?.end;
-    if (end === undefined) throw this.#withoutQuorum();
+    if (end === undefined) throw withoutQuorum(this.endpoint);
     return end;
   }
 
@@ -111,20 +106,42 @@ export class ReplicaReader {
     try {
       if (response.statusCode !== 200)
         throw new Refusal(this.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
-      this.#requireCluster(response.headers);
+      requireCluster(this.endpoint, this.cluster, response.headers);
       return response;
     } catch (error) {
       response.destroy();
       throw error;
     }
   }
+}
 
-  #requireCluster(headers: IncomingHttpHeaders): void {
-    if (headers['paxoskv-cluster'] !== this.cluster)
-      throw refused(`${this.endpoint} has left cluster ${this.cluster}`);
-  }
+/** Parses a response of `/v1/log/entries`. Returns undefined if the replica has trimmed the entries. */
+export function logPieceOf(
+  endpoint: Endpoint,
+  cluster: string,
+  from: Slot,
+  { status, headers, body }: HttpResponse,
+): LogPiece | undefined {
+  if (status === 404) throw refused(`${endpoint} runs a release that does not send its log`, 'upgrade it');
+  if (status !== 200 && status !== 410) throw new Refusal(endpoint, problemOf(status, body));
+  requireCluster(endpoint, cluster, headers);
+  if (status === 410) return undefined;
+  const time = headers['paxoskv-time'];
+  if (time === undefined && body.length === 0) throw withoutQuorum(endpoint);
+  const end =
+    time === undefined ? undefined : { last: Number(headers['paxoskv-slot']), timeMs: Number(time) };
+  return {
+    records: body,
+    entries: decodeEntries(body, from),
+    end,
+    digest: headers[DIGEST_HEADER]?.toString(),
+  };
+}
 
-  #withoutQuorum(): CommandFailure {
-    return refused(`${this.endpoint} has no contact with a quorum`, 'paxosctl status shows the replicas');
-  }
+function requireCluster(endpoint: Endpoint, cluster: string, headers: IncomingHttpHeaders): void {
+  if (headers['paxoskv-cluster'] !== cluster) throw refused(`${endpoint} has left cluster ${cluster}`);
+}
+
+function withoutQuorum(endpoint: Endpoint): CommandFailure {
+  return refused(`${endpoint} has no contact with a quorum`, 'paxosctl status shows the replicas');
 }

@@ -1,7 +1,6 @@
 /** Starts and stops the archiver and its server. */
 import { once } from 'node:events';
 import { SecretFile } from '../../src/auth/secret-file.ts';
-import type { CommandLine } from '../../lib/cli/command-line.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
 import { loggingOptions } from '../../lib/logging/logging-options.ts';
@@ -9,6 +8,7 @@ import { processLogger } from '../../lib/logging/process-logger.ts';
 import { parseSchedule, type Schedule } from '../../lib/schedule/schedule.ts';
 import type { Invocation } from '../cli/command.ts';
 import { Connections } from '../client/connections.ts';
+import { renewed } from '../client/renewed-connections.ts';
 import { Archiver } from './archiver.ts';
 import { destinationOf } from './destination-options.ts';
 import { statusServer } from './status-server.ts';
@@ -28,6 +28,7 @@ export async function runArchiver({ line, connections, signal }: Invocation): Pr
   );
   const late = new AbortController();
   signal.addEventListener('abort', () => setTimeout(() => late.abort(), STOP_MS).unref());
+  const warn = (message: string): void => logger.log('warn', 'archive-credentials', message);
   let current = connections;
   const archiver = new Archiver({
     destination: destinationOf(line, 'to', late.signal),
@@ -37,7 +38,7 @@ export async function runArchiver({ line, connections, signal }: Invocation): Pr
       days: line.integer('keep-days', 0, KEEP_DAYS_MAX),
     },
     logIntervalMs: line.durationMs('log-interval', 1, LOG_INTERVAL_MS_MAX) ?? 0,
-    connect: () => (current = renewed(current, line, logger)),
+    connect: () => (current = renewed(current, () => new Connections(line, process.env), warn)),
     logger,
     stop: signal,
     abort: late.signal,
@@ -53,28 +54,6 @@ export async function runArchiver({ line, connections, signal }: Invocation): Pr
     server.close().closeAllConnections();
     tokens?.close();
     current.close();
-  }
-}
-
-/**
- * Creates connections from the current contents of the files. The old connections may still be in use, so
- * they are left for the replicas to close when idle.
- */
-function renewed(old: Connections, line: CommandLine, logger: Logger): Connections {
-  try {
-    const next = new Connections(line, process.env);
-    const isSame =
-      next.secretFor('admin') === old.secretFor('admin') &&
-      JSON.stringify(next.tls) === JSON.stringify(old.tls);
-    return isSame ? old : next;
-  } catch (error) {
-    if (!(error instanceof InvalidInput)) throw error;
-    logger.log(
-      'warn',
-      'archive-credentials',
-      `still using the previous credentials, because ${error.message}`,
-    );
-    return old;
   }
 }
 

@@ -1,4 +1,7 @@
 /** All commands of paxosctl, in the order of the help. */
+import { FOLLOW } from '../commands/follow.ts';
+import { PROMOTE } from '../commands/promote.ts';
+import { SWITCHOVER } from '../commands/switchover.ts';
 import type { Command } from './command.ts';
 import { ARCHIVE, ARCHIVE_LIST } from '../commands/archive.ts';
 import { BACKUP } from '../commands/backup.ts';
@@ -54,6 +57,9 @@ export const COMMANDS: readonly Command[] = [
   RECOVER,
   SEED,
   PREPARE,
+  FOLLOW,
+  SWITCHOVER,
+  PROMOTE,
   VERIFY,
   DIFF,
   LOG,

@@ -3,12 +3,8 @@
  * observations may be outdated. That is safe because the cluster checks a step's condition when it applies
  * the step, and because `drop`, `reclaim` and `fence` rest on facts of the peer that never change again.
  */
-import type {
-  Handover,
-  ReplicationProblem,
-  ReplicationStatus,
-  ReplicationStep,
-} from '../../lib/admin-api/replication.ts';
+import type { Handover, ReplicationStatus, ReplicationStep } from '../../lib/admin-api/replication.ts';
+import { isPermanent } from '../replication/problems.ts';
 import { obstacleToGiving, type PeerObservation } from './readiness.ts';
 
 /** A switchover whose standby is not ready within this time is aborted. The primary serves meanwhile. */
@@ -54,11 +50,6 @@ export function isUnderWay(handover: Handover | null): boolean {
   return handover?.phase === 'open' || handover?.phase === 'given';
 }
 
-/** Whether the problem lasts until the standby is seeded again. */
-export function isPermanent(problem: ReplicationProblem | null): boolean {
-  return problem?.cause === 'digest' || problem?.cause === 'history';
-}
-
 function stepWhileOpen(
   { own, peer, isCancelled }: Observation,
   { number, to, openedAtMs }: Handover,
@@ -102,7 +93,9 @@ function stepOfStandby({ own, peer, isCancelled }: Observation): ReplicationStep
   const handover = [own.handover, announced].find(isUndecided);
   if (handover === undefined) return undefined;
   const { number } = handover;
-  if (isCancelled === true || isPermanent(problem)) return { step: 'decline', number };
+  // The version of either cluster may rise after the primary has checked it.
+  const hasOtherVersion = announced?.phase === 'given' && peer?.status.version !== own.version;
+  if (isCancelled === true || isPermanent(problem) || hasOtherVersion) return { step: 'decline', number };
   const hasReplayedGive = handover === own.handover && handover.phase === 'given';
   if (hasReplayedGive && following.verifiedSlot === following.slot) return { step: 'take', number };
   const isStuck = problem !== null && (problem.cause !== 'unreachable' || following.lagMs > DECLINE_LAG_MS);

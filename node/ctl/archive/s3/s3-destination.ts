@@ -41,13 +41,19 @@ export class S3Destination implements Destination {
     this.#encryption = encryption;
   }
 
-  async list(folder: string): Promise<string[]> {
+  async list(folder: string, after?: string): Promise<string[]> {
     const { name, endpoint } = this.#bucket.address;
     const prefix = this.#prefix + folder;
     const keys: string[] = [];
     let token: string | undefined;
     do {
-      const request = { Bucket: name, Prefix: prefix, Delimiter: '/', ContinuationToken: token };
+      const request = {
+        Bucket: name,
+        Prefix: prefix,
+        Delimiter: '/',
+        StartAfter: after && prefix + after,
+        ContinuationToken: token,
+      };
       const page = await this.#bucket.call((s3) => s3.listObjectsV2(request));
       // The SDK takes any XML document, and an empty response, for an empty listing.
       if (page.Name === undefined && page.IsTruncated === undefined) throw notAnS3Api(endpoint);

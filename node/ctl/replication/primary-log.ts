@@ -1,0 +1,159 @@
+/** Reads the log of a primary from its admin ports. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { RETAIN_HEADER, STANDBY_HEADER, WAIT_HEADER } from '../../lib/admin-api/log-headers.ts';
+import type { FollowingStatus } from '../../lib/admin-api/replication.ts';
+import { ResponseFields } from '../../lib/admin-api/response-fields.ts';
+import type { Slot } from '../../src/paxos/ballot.ts';
+import { type LogPiece, logPieceOf } from '../archive/replica-reader.ts';
+import { CannotFollow, otherHistory, RESEED } from './cannot-follow.ts';
+import { type Answer, type ClusterLink, jsonOf } from './cluster-link.ts';
+import { checksumOf, type Excerpt } from './runs.ts';
+
+/** How often the standby of an idle primary learns that it is still current. */
+const HEARTBEAT_MS = 250;
+/** Each read costs both clusters a round of messages, so a standby that is current reads in batches. */
+const READ_INTERVAL_MS = 20;
+/** Release 0.3.0 neither waits for entries nor sends a digest with them, so it is polled for both. */
+const POLL_MS = 50;
+const DIGEST_POLL_MS = 1_000;
+/** A different history is a final verdict, so a primary's log must be too short for this long. */
+const SHORT_LOG_MS = 2_000;
+
+type Position = Pick<FollowingStatus, 'primary' | 'slot' | 'checksum'>;
+type Piece = LogPiece & Pick<Answer, 'endpoint' | 'connection'>;
+
+export class PrimaryLog {
+  readonly #link: ClusterLink;
+  readonly #standby: string;
+  readonly #replayed: () => Position | null | undefined;
+
+  /** `standby` is a cluster ID, and `replayed` returns how far that cluster is known to be. */
+  constructor(link: ClusterLink, standby: string, replayed: () => Position | null | undefined) {
+    this.#link = link;
+    this.#standby = standby;
+    this.#replayed = replayed;
+  }
+
+  /** A `LogSource` that ends only by failing. */
+  async *read(start: FollowingStatus, signal: AbortSignal): AsyncGenerator<Excerpt, void> {
+    const { primary } = start;
+    // Any new connection may lead to a primary that has restarted with older disks.
+    const verified = new WeakSet<object>();
+    let position: Position = start;
+    let heartbeatAtMs = 0;
+    let digestAtMs = 0;
+    for (let waitMs = 0; ; waitMs = HEARTBEAT_MS) {
+      const beganMs = performance.now();
+      const replayed = this.#replayed();
+      if (replayed?.primary === primary && replayed.slot > position.slot) position = replayed;
+      const piece = await this.#readFrom(primary, position.slot + 1, waitMs, signal);
+      const { entries, end, connection } = piece;
+      if (!verified.has(connection) || (end?.last ?? Infinity) < position.slot) {
+        await this.#requireSameHistory(position, start, piece, signal);
+        verified.add(connection);
+      }
+      const last = entries.at(-1);
+      if (last !== undefined) position = { primary, slot: last.slot, checksum: checksumOf(last) };
+      const through = position.slot;
+      const isAtEnd = end !== undefined && end.last <= through;
+      if (last !== undefined || performance.now() >= heartbeatAtMs) {
+        heartbeatAtMs = performance.now() + HEARTBEAT_MS - POLL_MS;
+        let { digest } = piece;
+        if (digest === undefined && isAtEnd && beganMs >= digestAtMs) {
+          digestAtMs = beganMs + DIGEST_POLL_MS;
+          digest = await this.#digestAt(through, piece, signal);
+        }
+        const completeThroughMs = isAtEnd ? Math.floor(end.timeMs) : 0;
+        yield {
+          primary,
+          entries,
+          through,
+          digest,
+          completeThroughMs,
+          primarySlot: Math.max(through, end?.last ?? 0),
+        };
+      }
+      const restMs = beganMs + (last === undefined ? POLL_MS : READ_INTERVAL_MS) - performance.now();
+      if (restMs > 0 && (isAtEnd || last === undefined)) await pause(restMs, undefined, { signal });
+    }
+  }
+
+  async #readFrom(primary: string, from: Slot, waitMs: number, signal: AbortSignal): Promise<Piece> {
+    const retained = Math.min(from, this.#replayed()?.slot ?? from);
+    return await this.#link.ask({
+      path: `/v1/log/entries?from=${from}`,
+      headers: {
+        [WAIT_HEADER]: String(waitMs),
+        [RETAIN_HEADER]: String(retained),
+        [STANDBY_HEADER]: this.#standby,
+      },
+      signal,
+      parse: (answer) => {
+        const piece = pieceOf(answer, primary, from);
+        if (piece !== undefined)
+          return { ...piece, endpoint: answer.endpoint, connection: answer.connection };
+        throw new CannotFollow(
+          'gap',
+          `the primary has removed slot ${from} from its log before the standby read it`,
+          'the standby keeps its data; to follow again, pass an --archive that has this slot, or seed it anew',
+        );
+      },
+    });
+  }
+
+  /**
+   * Compares the last entry that was read. If either side no longer has it, compares the digest instead. If
+   * that is unknown too, only the digest at the end of the next run can reveal a difference.
+   */
+  async #requireSameHistory(
+    { primary, slot, checksum }: Position,
+    start: FollowingStatus,
+    next: Piece,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const path = `/v1/log/entries?from=${slot}`;
+    const deadlineMs = performance.now() + SHORT_LOG_MS;
+    for (;;) {
+      const isLate = performance.now() > deadlineMs;
+      const piece = await this.#link.ask({ path, signal, parse: (answer) => pieceOf(answer, primary, slot) });
+      const entry = piece?.entries[0];
+      if (entry !== undefined && checksum !== null) {
+        if (checksumOf(entry) === checksum) return;
+        break;
+      }
+      if (piece === undefined || entry !== undefined) {
+        const digest = await this.#digestAt(start.slot, next, signal);
+        if (digest === undefined || digest === start.digest) return;
+        break;
+      }
+      if (isLate) break;
+      await pause(HEARTBEAT_MS, undefined, { signal });
+    }
+    throw otherHistory(next.endpoint, slot);
+  }
+
+  /** Asks the replica that sent the piece, because this response does not name its cluster. */
+  async #digestAt(slot: Slot, { endpoint }: Piece, signal: AbortSignal): Promise<string | undefined> {
+    const find = (json: unknown): string | undefined =>
+      new ResponseFields(json)
+        .objects('digests')
+        .find((each) => each.number('slot') === slot)
+        ?.text('value');
+    const { results, failures } = await this.#link.askAll(
+      { path: '/v1/digests', signal, parse: (answer) => jsonOf(answer, find) },
+      [endpoint],
+    );
+    if (failures[0] !== undefined) throw failures[0];
+    return results[0];
+  }
+}
+
+function pieceOf(answer: Answer, primary: string, from: Slot): LogPiece | undefined {
+  const cluster = String(answer.headers['paxoskv-cluster'] ?? '');
+  if (cluster === '' || cluster === primary) return logPieceOf(answer.endpoint, primary, from, answer);
+  throw new CannotFollow(
+    'cluster',
+    `${answer.endpoint} belongs to cluster ${cluster}, but the standby follows cluster ${primary}`,
+    `check --primary. If the primary was restored or recovered, ${RESEED}`,
+  );
+}

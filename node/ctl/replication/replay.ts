@@ -1,0 +1,67 @@
+/** Copies a primary's log from a source into the log of a standby. */
+import type { FollowingStatus } from '../../lib/admin-api/replication.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, isExpected } from '../../lib/cli/failure.ts';
+import { failureText } from './cannot-follow.ts';
+import type { ReplicationClient } from './replication-client.ts';
+import { type LogSource, runsOf } from './runs.ts';
+
+/** The standby did not replay a run, so another source would not help. */
+export class NotReplayed extends CommandFailure {}
+
+export interface Replay {
+  readonly standby: ReplicationClient;
+  /** The ID of the standby. */
+  readonly cluster: string;
+  readonly start: FollowingStatus;
+  readonly signal: AbortSignal;
+  /** Is called after each run that the standby has accepted. */
+  readonly progress?: (following: FollowingStatus) => void;
+}
+
+/**
+ * Reads ahead while the standby replays. Resolves when the source ends, or the standby no longer follows this
+ * primary. Throws `NotReplayed`, or the failure of the source.
+ */
+export async function replay(
+  source: LogSource,
+  { standby, cluster, start, signal, progress }: Replay,
+): Promise<void> {
+  signal.throwIfAborted();
+  const ended = new AbortController();
+  const end = (): void => ended.abort();
+  signal.addEventListener('abort', end);
+  const excerpts = source(start, ended.signal);
+  let replayed = start.slot;
+  try {
+    let read = await excerpts.next();
+    while (read.done !== true) {
+      const ahead = excerpts.next();
+      // Prevents Node.js from reporting an early rejection as unhandled.
+      void Promise.allSettled([ahead]);
+      for (const run of runsOf(read.value, replayed)) {
+        const { refusal, status } = await standby.follow(cluster, run).catch(notReplayed);
+        const { following, problem } = status;
+        if (following?.primary !== start.primary) return;
+        // A run is also refused if another replicator was faster.
+        if (following.slot < run.through || problem !== null)
+          throw new NotReplayed(
+            EXIT.refused,
+            refusal ?? problem?.detail ?? `the standby stopped at slot ${following.slot}`,
+          );
+        replayed = following.slot;
+        progress?.(following);
+      }
+      read = await ahead;
+    }
+  } finally {
+    signal.removeEventListener('abort', end);
+    end();
+  }
+}
+
+function notReplayed(cause: unknown): never {
+  throw isExpected(cause)
+    ? new NotReplayed(EXIT.unreachable, failureText(cause), undefined, { cause })
+    : cause;
+}

@@ -1,0 +1,96 @@
+/** The requests to `/v1/replication` of one cluster. Failures are `CommandFailure`s. */
+import { parseReplicaStatus } from '../../lib/admin-api/replica-status.ts';
+import { parseReplicationStatus, parseStepOutcome } from '../../lib/admin-api/replication-responses.ts';
+import type {
+  FollowedRun,
+  ReplicationStatus,
+  ReplicationStep,
+  StepOutcome,
+} from '../../lib/admin-api/replication.ts';
+import { refused } from '../../lib/cli/failure.ts';
+import { CannotFollow } from './cannot-follow.ts';
+import { type Answer, type ClusterLink, jsonOf } from './cluster-link.ts';
+import type { Patience } from './hedging.ts';
+
+/** A run may contain long commands, and each repetition adds it to the standby's log again. */
+const RUN_PATIENCE: Patience = { hedgeMs: 3_000, silenceMs: 15_000 };
+
+export interface StatusWanted extends Partial<Patience> {
+  /** The endpoints may belong to several clusters. This selects among them by cluster ID. */
+  readonly isWanted?: (cluster: string) => boolean;
+}
+
+export class ReplicationClient {
+  readonly link: ClusterLink;
+  readonly #signal: AbortSignal;
+  #latest: ReplicationStatus | undefined;
+
+  constructor(link: ClusterLink, signal: AbortSignal) {
+    this.link = link;
+    this.#signal = signal;
+  }
+
+  /** The status in the last response. */
+  get latest(): ReplicationStatus | undefined {
+    return this.#latest;
+  }
+
+  async status({ isWanted, ...patience }: StatusWanted = {}): Promise<ReplicationStatus> {
+    const parse = (answer: Answer): ReplicationStatus => {
+      if (answer.status === 404)
+        throw refused(
+          `${answer.endpoint} does not support switchovers and promotions`,
+          'check that it is an admin port, and upgrade the cluster if it runs release 0.3.0 or older',
+        );
+      const status = jsonOf(answer, parseReplicationStatus);
+      if (isWanted?.(status.cluster) === false)
+        throw new CannotFollow(
+          'cluster',
+          `${answer.endpoint} belongs to cluster ${status.cluster}, which is not the expected one`,
+          'check --endpoints',
+        );
+      return status;
+    };
+    this.#latest = await this.link.ask({ path: '/v1/replication', signal: this.#signal, parse, ...patience });
+    return this.#latest;
+  }
+
+  async hasAllVoters(): Promise<boolean> {
+    const { id, members } = await this.link.ask({
+      path: '/v1/status',
+      signal: this.#signal,
+      parse: (answer) => jsonOf(answer, parseReplicaStatus),
+    });
+    return members.every((member) => !member.voter || member.connected || member.id === id);
+  }
+
+  async submit(cluster: string, step: ReplicationStep): Promise<StepOutcome> {
+    return await this.#post('steps', 'application/json', JSON.stringify({ cluster, ...step }));
+  }
+
+  async follow(cluster: string, { records, ...fields }: FollowedRun): Promise<StepOutcome> {
+    const query = new URLSearchParams({ cluster });
+    for (const [name, value] of Object.entries(fields))
+      if (value !== undefined) query.set(name, String(value));
+    return await this.#post(`entries?${query.toString()}`, 'application/octet-stream', records, RUN_PATIENCE);
+  }
+
+  async #post(
+    route: string,
+    type: string,
+    body: Uint8Array | string,
+    patience?: Patience,
+  ): Promise<StepOutcome> {
+    const outcome = await this.link.ask({
+      method: 'POST',
+      path: `/v1/replication/${route}`,
+      headers: { 'Content-Type': type },
+      body,
+      signal: this.#signal,
+      parse: (answer) => jsonOf(answer, parseStepOutcome),
+      ...patience,
+    });
+    this.#latest = outcome.status;
+    return outcome;
+  }
+}

@@ -1,0 +1,168 @@
+/**
+ * Runs the tasks of `paxosctl follow`, in whichever role its cluster has. It writes only to its own cluster,
+ * and has no persistent state. The tasks are independent, and each is retried after a failure.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import type { Logger } from '../../lib/logging/logger.ts';
+import { isUnderWay, nextStep, type Observation, OPEN_MS_MAX } from '../../src/replication-plan/next-step.ts';
+import { isPermanent } from '../../src/replication/problems.ts';
+import type { Destination } from '../archive/destination.ts';
+import { attempt } from './attempt.ts';
+import type { ClusterLink } from './cluster-link.ts';
+import { FaultLog, type Task } from './fault-log.ts';
+import { Following } from './following.ts';
+import { observe, SWITCHOVER_POLL_MS } from './observation.ts';
+import { ReplicationClient } from './replication-client.ts';
+
+/** How soon a replicator notices that a switchover was requested, or that its peer was promoted. */
+const OBSERVE_MS = 500;
+/** How often a waiting task looks at the status that the other tasks have received. */
+const TICK_MS = 50;
+/** The interval for finding replicas, renewing credentials and comparing content checks. */
+const MAINTAIN_MS = 3_000;
+/** A standby can decide without the primary's status, and writes may be paused while it waits. */
+const STANDBY_PATIENCE_MS = 750;
+
+export interface ReplicatorOptions {
+  readonly own: ClusterLink;
+  readonly peer: ClusterLink;
+  readonly destination: Destination | undefined;
+  readonly renewCredentials: () => void;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+export class Replicator {
+  readonly #options: ReplicatorOptions;
+  readonly #own: ReplicationClient;
+  readonly #peer: ReplicationClient;
+  readonly #faults: FaultLog;
+  #following: Following | undefined;
+  #logged: ReplicationStatus | undefined;
+  #observeAtMs = 0;
+
+  constructor(options: ReplicatorOptions) {
+    this.#options = options;
+    this.#own = new ReplicationClient(options.own, options.signal);
+    this.#peer = new ReplicationClient(options.peer, options.signal);
+    this.#faults = new FaultLog(options.logger);
+  }
+
+  get hasReachedCluster(): boolean {
+    return this.#own.latest !== undefined;
+  }
+
+  /** Resolves after the signal has aborted. */
+  async run(): Promise<void> {
+    await Promise.all([
+      this.#repeat('own', TICK_MS, () => this.#move()),
+      this.#repeat('report', OBSERVE_MS, async () => (await this.#currentFollowing()?.follow()) ?? TICK_MS),
+      this.#repeat('audit', MAINTAIN_MS, () => this.#maintain()),
+    ]);
+  }
+
+  /** `work` returns the time until it is repeated. */
+  async #repeat(task: Task, retryMs: number, work: () => Promise<number>): Promise<void> {
+    const { signal } = this.#options;
+    for (;;) {
+      const outcome = await attempt(work());
+      if (signal.aborted) return;
+      this.#faults.note(task, outcome);
+      await attempt(pause(outcome instanceof Error ? retryMs : outcome, undefined, { signal }));
+    }
+  }
+
+  async #move(): Promise<number> {
+    const { logger, signal } = this.#options;
+    while (performance.now() < this.#observeAtMs && !isUrgent(this.#own.latest))
+      await pause(TICK_MS, undefined, { signal });
+    this.#observeAtMs = performance.now() + OBSERVE_MS;
+    const observation = await this.#observe();
+    this.#logChanges(observation.own);
+    const step = nextStep(observation);
+    if (step === undefined) return SWITCHOVER_POLL_MS;
+    const { refusal } = await this.#own.submit(observation.own.cluster, step);
+    const fields = { step: step.step };
+    if (refusal === null)
+      logger.log(
+        'info',
+        'step-logged',
+        `logged the step ${step.step}${'reason' in step ? `, because ${step.reason}` : ''}`,
+        fields,
+      );
+    else logger.log('debug', 'step-refused', `the step ${step.step} had no effect: ${refusal}`, fields);
+    return SWITCHOVER_POLL_MS;
+  }
+
+  async #observe(): Promise<Observation> {
+    let before = this.#own.latest;
+    if (before === undefined || !this.#needsPeer(before)) {
+      before = await this.#own.status();
+      if (!this.#needsPeer(before)) return { own: before, peer: undefined };
+    }
+    const { cluster, role, handover } = before;
+    const target = role !== 'standby' && isUnderWay(handover) ? handover?.to : undefined;
+    const { own, peer } = await observe(this.#own, this.#peer, {
+      countsVoters: role === 'primary' && target !== undefined,
+      isWanted: (id) => id !== cluster && (role === 'giving' || id === (target ?? id)),
+      ...(role === 'standby' ? { silenceMs: STANDBY_PATIENCE_MS } : {}),
+    });
+    this.#options.signal.throwIfAborted();
+    if (role !== 'standby') this.#faults.note('peer', peer);
+    if (own instanceof Error) throw own;
+    return { own, peer: peer instanceof Error ? undefined : peer };
+  }
+
+  #needsPeer(status: ReplicationStatus): boolean {
+    this.#learnPeer(status);
+    if (this.#options.peer.endpoints.length === 0 || status.role === 'fenced') return false;
+    return status.role !== 'standby' || isUnderWay(status.handover) || status.problem !== null;
+  }
+
+  #learnPeer({ peerEndpoints }: ReplicationStatus): void {
+    if (this.#options.destination === undefined) this.#options.peer.defaultTo(peerEndpoints);
+  }
+
+  async #maintain(): Promise<number> {
+    const { own, peer, renewCredentials, signal } = this.#options;
+    renewCredentials();
+    await own.discover('leader', signal);
+    // The leader limits the throughput of the primary, so its followers are read instead.
+    const { results } = await peer.discover('follower', signal);
+    await this.#currentFollowing()?.compareContents(results);
+    return MAINTAIN_MS;
+  }
+
+  #currentFollowing(): Following | undefined {
+    const status = this.#own.latest;
+    if (status === undefined || status.following === null || isPermanent(status.problem)) return undefined;
+    this.#learnPeer(status);
+    if (this.#following?.positionIn(status) === undefined)
+      this.#following = new Following(
+        { ...this.#options, own: this.#own, faults: this.#faults },
+        status,
+        status.following.primary,
+      );
+    return this.#following;
+  }
+
+  #logChanges(status: ReplicationStatus): void {
+    const { logger } = this.#options;
+    const { cluster, role, problem } = status;
+    const before = this.#logged;
+    this.#logged = status;
+    if (cluster !== before?.cluster || role !== before.role)
+      logger.log('info', 'cluster-role', `cluster ${cluster} has the role ${role}`, { cluster, role });
+    if (problem !== null && problem.cause !== before?.problem?.cause)
+      logger.log('error', 'standby-stopped', `the standby does not follow: ${problem.detail}`, {
+        cause: problem.cause,
+      });
+  }
+}
+
+/** A switchover that has waited for a long time no longer justifies frequent requests. */
+function isUrgent(status: ReplicationStatus | undefined): boolean {
+  if (status === undefined || status.handover === null) return false;
+  return isUnderWay(status.handover) && status.timeMs - status.handover.openedAtMs < 2 * OPEN_MS_MAX;
+}

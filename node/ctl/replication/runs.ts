@@ -1,0 +1,55 @@
+/** Divides what was read from a primary's log into runs that fit into the standby's log. */
+import type { FollowedRun, FollowingStatus } from '../../lib/admin-api/replication.ts';
+import { valueSummary } from '../../src/codec/value-checksum.ts';
+import { entryRecord } from '../../src/codec/wal-record.ts';
+import type { Slot } from '../../src/paxos/ballot.ts';
+import type { Entry } from '../../src/paxos/entry.ts';
+import { stampOf } from '../archive/log-follower.ts';
+
+/** A run is a single request in the standby's log. Only a run with one entry may be larger. */
+const RUN_BYTES_MAX = 1024 * 1024;
+
+/** Any number of consecutive entries of the primary. */
+export interface Excerpt extends Omit<FollowedRun, 'records'> {
+  readonly entries: readonly Entry[];
+}
+
+/** Reads the entries after the standby's position. It ends if it has no more for now. */
+export type LogSource = (start: FollowingStatus, signal: AbortSignal) => AsyncGenerator<Excerpt, void>;
+
+export function checksumOf(entry: Entry): number {
+  return Number.parseInt(valueSummary(entry).checksum, 16);
+}
+
+/** Leaves out the entries up to `replayed`. */
+export function* runsOf({ entries, ...end }: Excerpt, replayed: Slot): Generator<FollowedRun> {
+  // A heartbeat would clear the problem of a standby that cannot replay the next entry.
+  if (end.through < replayed || (end.through === replayed && end.primarySlot > replayed)) return;
+  let records: Uint8Array[] = [];
+  let bytes = 0;
+  let stampMs = 0;
+  for (const entry of entries) {
+    if (entry.slot <= replayed) continue;
+    const record = entryRecord(entry);
+    if (bytes > 0 && bytes + record.length > RUN_BYTES_MAX) {
+      yield {
+        ...end,
+        records: Buffer.concat(records),
+        through: entry.slot - 1,
+        digest: undefined,
+        completeThroughMs: stampMs,
+      };
+      records = [];
+      bytes = 0;
+    }
+    records.push(record);
+    bytes += record.length;
+    // A write that was acknowledged before an entry was proposed is in an earlier slot.
+    stampMs = Math.max(stampMs, stampOf(entry));
+  }
+  yield {
+    ...end,
+    records: Buffer.concat(records),
+    completeThroughMs: Math.max(stampMs, end.completeThroughMs),
+  };
+}

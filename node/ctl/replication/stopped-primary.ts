@@ -1,0 +1,81 @@
+/**
+ * Looks for signs that the old primary still runs, before a forced promotion. Their absence proves nothing,
+ * because the primary may only be cut off. That is why a person must confirm that it is stopped.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { refused } from '../../lib/cli/failure.ts';
+import { joined, timeText } from '../archive/catalog.ts';
+import type { ArchivedLog } from './archived-log.ts';
+import { causeOf, failureText } from './cannot-follow.ts';
+import type { ClusterLink } from './cluster-link.ts';
+
+const STOP_IT = 'stop all of its replicas first, or use paxosctl switchover, which loses nothing';
+const ARCHIVE_POLL_MS = 500;
+/** This is longer than any interval of an archiver, so an older archive need not be watched. */
+const ABANDONED_MS = 15 * 60_000;
+/** An archiver writes what it has buffered even after its cluster has stopped. */
+const LATE_FILES_MAX = 2;
+
+/**
+ * Returns true if the old primary responds, but is fenced. Throws `CommandFailure` if a cluster
+ * with the same data may accept writes.
+ */
+export async function requireNoPrimary(
+  own: ReplicationStatus,
+  peer: ClusterLink,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { results, failures } = await peer.discover('leader', signal);
+  const denied = failures.find(
+    (failure) => causeOf(failure) === 'credentials' || /requires TLS|not use TLS/.test(failure.message),
+  );
+  if (denied !== undefined)
+    throw refused(`the old primary may still be running: ${failureText(denied)}`, STOP_IT);
+  for (const { endpoint, status } of results) {
+    const { cluster, replication } = status;
+    const isRelated = cluster === own.following?.primary || (replication?.lineage ?? cluster) === own.lineage;
+    if (cluster === undefined || cluster === own.cluster || !isRelated) continue;
+    const role = replication?.role ?? 'primary';
+    if (role === 'primary' || role === 'giving')
+      throw refused(
+        `the primary is still running: ${endpoint} responds as a replica of cluster ${cluster}`,
+        STOP_IT,
+      );
+    if (role === 'standby' && own.role === 'giving' && cluster === own.handover?.to)
+      throw refused(
+        `cluster ${cluster} responds at ${endpoint}, and may still complete the switchover`,
+        'run paxosctl switchover to finish it, with --cancel to undo it, or stop all replicas of that cluster',
+      );
+  }
+  return results.some(
+    ({ status }) => status.replication?.role === 'fenced' && status.cluster === own.following?.primary,
+  );
+}
+
+/** Resolves when the archive has not grown for `quietMs`. Throws `CommandFailure` if it keeps growing. */
+export async function requireQuietArchive(
+  own: ReplicationStatus,
+  log: ArchivedLog,
+  quietMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const readEndMs = async (): Promise<number> =>
+    joined(await log.filesAround(own.following?.slot ?? 0)).at(-1)?.timeMs ?? 0;
+  let endMs = await readEndMs();
+  if (own.timeMs - endMs > ABANDONED_MS) return;
+  let files = 0;
+  for (let sinceMs = performance.now(); performance.now() - sinceMs < quietMs;) {
+    await pause(ARCHIVE_POLL_MS, undefined, { signal });
+    const nextMs = await readEndMs();
+    if (nextMs <= endMs) continue;
+    endMs = nextMs;
+    sinceMs = performance.now();
+    files += 1;
+    if (endMs > own.timeMs || files > LATE_FILES_MAX)
+      throw refused(
+        `the primary is still running: its archive has just advanced to ${timeText(endMs)}`,
+        STOP_IT,
+      );
+  }
+}
