@@ -22,12 +22,16 @@ const READ_KEYS = 500;
 /** The outcome of a request: executed with a reply, certainly not executed, or unknown. */
 type Fate = { readonly kind: 'done'; readonly value: ReplyValue } | { readonly kind: 'notDone' | 'unknown' };
 
+type Replicas = Pick<RealCluster, 'address' | 'addresses' | 'indexes'>;
+
 export class Load {
   /** Opens the connections. A test that replaces it changes only new ones. */
   open = (port: number): Promise<RespConnection> => RespConnection.open(port);
   /** What a closed connection means for its unanswered requests. The final check verifies the claim. */
   unanswered: 'unknown' | 'notDone' = 'unknown';
-  readonly #cluster: RealCluster;
+  /** Matches the errors that mean that a request was not executed. */
+  refusal = /^-CLUSTERDOWN /;
+  readonly #cluster: Replicas;
   readonly #clients: Promise<void>[];
   /** The calls on registers and counters, by key. */
   readonly #histories = new Map<string, Call[]>();
@@ -45,7 +49,7 @@ export class Load {
   #stopped = false;
   #done = 0;
 
-  constructor(t: TestContext, cluster: RealCluster, clients: number) {
+  constructor(t: TestContext, cluster: Replicas, clients: number) {
     this.#cluster = cluster;
     // Stop the clients even if the test fails, so that they do not retry forever.
     t.after(() => {
@@ -288,7 +292,7 @@ export class Load {
 
   #fateOf(raw: RawReply): Fate {
     if (raw === undefined) return this.#failed(this.unanswered);
-    if (raw.startsWith('-CLUSTERDOWN ')) return this.#failed('notDone');
+    if (this.refusal.test(raw)) return this.#failed('notDone');
     if (raw.startsWith('-UNKNOWNOUTCOME ')) return this.#failed('unknown');
     if (raw.startsWith('-')) {
       this.#undocumented.push(raw);
