@@ -5,7 +5,7 @@ import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { NULL_ARRAY } from '../../redis/reply.ts';
 import { Caller } from '../../kv/testing/caller.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
-import { Failure, type Outcome, type ReplySink } from '../replica-api.ts';
+import { Failure, NotPrimary, type Outcome, type ReplySink } from '../replica-api.ts';
 import { WaitingClients } from './waiting-clients.ts';
 
 interface Written {
@@ -67,6 +67,18 @@ describe('the clients of a replica that wait', () => {
     assert.deepEqual(replica.answers.at(-1), NULL_ARRAY);
     replica.apply();
     assert.equal(replica.store.state.waits.size, 0);
+  });
+
+  it('are refused when the cluster stops serving, unless their first command may still take an element', () => {
+    const replica = new Waiting();
+    const refusal = new NotPrimary('giving');
+    replica.wait('BLPOP l 0');
+    replica.apply();
+    replica.wait('BLPOP l 0');
+    replica.clients.refuseForRole(refusal);
+    assert.deepEqual(replica.answers, [refusal]);
+    replica.log.shift()?.sink.settle(0, refusal);
+    assert.deepEqual(replica.answers, [refusal, refusal]);
   });
 
   it('take nothing with them when they go', () => {

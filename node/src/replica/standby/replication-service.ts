@@ -12,6 +12,7 @@ import type { MemoryPressure } from '../../memory/pressure.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { ErrorReply } from '../../redis/reply.ts';
+import { isPermanent } from '../../replication/problems.ts';
 import { initialState, type ReplicationState } from '../../replication/state.ts';
 import { replicationStatus } from '../../replication/status.ts';
 import { encodeRun, encodeStep } from '../../replication/step-command.ts';
@@ -157,7 +158,8 @@ export class ReplicationService implements ReplicationApi {
   /** Refuses a run without logging it. The problem is logged once, so that every replica shows it. */
   #report(cluster: string, problem: ReplicationProblem, done: StepDone): void {
     const { term, problem: known } = this.#settled as ReplicationState;
-    if (known?.cause === problem.cause) return this.#answer(problem.detail, done);
+    if (known !== null && (known.cause === problem.cause || isPermanent(known)))
+      return this.#answer(known.detail, done);
     this.submit(cluster, { step: 'report', term, problem }, () => this.#answer(problem.detail, done));
   }
 
