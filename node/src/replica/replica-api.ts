@@ -204,7 +204,7 @@ export interface RoutingApi {
 export interface ReplicationApi {
   /** True unless the applied log shows another role. This is much cheaper than `status`. */
   readonly isPrimary: boolean;
-  /** The state as of the last applied slot, or undefined while this replica belongs to no cluster. */
+  /** The state as of the last applied slot, or undefined while this replica has applied none. */
   status(): ReplicationStatus | undefined;
   /**
    * Logs a step, and calls `done` once its slot has been applied here. The step is refused unless `cluster`
@@ -386,7 +386,7 @@ export interface ReplicaStatus {
    */
   readonly sessions: { readonly open: number; readonly evicted: number };
   readonly gateways: GatewayStatus;
-  /** Undefined while this replica belongs to no cluster. */
+  /** Undefined until this replica has applied a slot. */
   readonly replication?: ReplicationStatus | undefined;
   readonly digest: { readonly slot: Slot; readonly value: string };
   /** True while its votes are limited because its data directory is a copy. */

@@ -82,4 +82,4 @@ export const LOGGED_REQUESTS: readonly string[] = requests(`
   kv.function.delete DELETE large; kv.function.flush FLUSH; kv.script.flush FLUSH; kv.nop; kv.check
   kv.settings manage 200*(maxmemory-samples,5); kv.settings manage
   kv.config.set SET 200*(notify-keyspace-events,KEA); kv.scriptmemory 33554432; kv.safequota 999999999 1
-  kv.evict 0 $A; kv.growth 999999999 0`);
+  kv.replicate {}; kv.evict 0 $A; kv.growth 999999999 0`);

@@ -48,7 +48,7 @@ test("expiry and random choices follow the primary's time and slots", () => {
 
 test('eviction and a script that is rolled back replay alike', () => {
   const [primary, standby] = primaryAndStandby();
-  primary.accepts('CONFIG SET maxmemory 4000 maxmemory-policy allkeys-random work-budget 100000');
+  primary.accepts('CONFIG SET maxmemory 4000 maxmemory-policy allkeys-random work-budget 1000000');
   primary.write(...Array.from({ length: 60 }, (_, index) => `SET key${index} ${'v'.repeat(80)}`));
   const [outcome] = primary.write(script("redis.call('SET', 'partial', 1) while true do end"));
   assert.match(refusalOf(outcome), /budget/);

@@ -55,7 +55,7 @@ type StepDone = (outcome: StepOutcome | Failure) => void;
 export interface ReplicationServiceOptions {
   readonly self: ReplicaId;
   readonly core: Pick<Paxos, 'configurations'>;
-  readonly applier: Pick<Applier, 'replication' | 'isPrimary' | 'store'>;
+  readonly applier: Pick<Applier, 'applied' | 'replication' | 'isPrimary' | 'store'>;
   readonly admission: Pick<ReplicaApi, 'write'>;
   readonly peerRegistry: Pick<PeerRegistry, 'cluster'>;
   readonly timeKeeper: Pick<TimeKeeper, 'nowMs'>;
@@ -87,7 +87,7 @@ export class ReplicationService implements ReplicationApi {
     const { core, applier, peerRegistry, timeKeeper } = this.#options;
     const { cluster } = peerRegistry;
     // A new member does not know the role of its cluster until it has received the state.
-    if (cluster === undefined || !core.configurations.known) return undefined;
+    if (cluster === undefined || applier.applied === 0) return undefined;
     // The store freezes in the middle of a slot, and the status must agree with `isPrimary`.
     const state = applier.replication?.role === this.#settled?.role ? this.#settled : applier.replication;
     const { version } = core.configurations;
