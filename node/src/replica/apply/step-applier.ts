@@ -80,15 +80,15 @@ export class StepApplier implements StepHandler {
   }
 
   #stateOf(log: AppliedLog, cluster: string): ReplicationState {
-    return log.isOwn ? (this.state ?? initialState(cluster)) : stateOfPrimary(this.#standby);
+    return log.isOwn ? (this.state ?? initialState(cluster)) : stateOfPrimary(this.#standby());
   }
 
   #setStateOf(log: AppliedLog, state: ReplicationState): void {
-    this.state = log.isOwn ? state : withStateOfPrimary(this.#standby, state);
+    this.state = log.isOwn ? state : withStateOfPrimary(this.#standby(), state);
     log.setRole(state.role);
   }
 
-  get #standby(): ReplicationState & { readonly following: Following } {
+  #standby(): ReplicationState & { readonly following: Following } {
     assert(this.state?.role === 'standby', 'OnePrimary: only a standby replays the log of another cluster');
     return this.state as ReplicationState & { readonly following: Following };
   }
@@ -102,7 +102,7 @@ export class StepApplier implements StepHandler {
     const { first, entries } = entriesOf(run, ownVersion);
     const refusal = refuseRun(before, run, first);
     if (refusal !== undefined) return refusal;
-    const { position, version, role, checksum, primarySlot } = this.#standby.following;
+    const { position, version, role, checksum, primarySlot } = this.#standby().following;
     if (run.through < position.applied) return undefined;
     const known = entries[position.applied - first];
     if (known !== undefined && checksum !== null && entryChecksum(known) !== checksum)
@@ -117,7 +117,7 @@ export class StepApplier implements StepHandler {
       if (log.refusal?.role === 'standby') return undefined;
     }
     if (log.applied < run.through) return this.#stop(versionProblem(log.applied + 1, ownVersion));
-    this.state = afterRun(this.#standby, run, executor.isExact);
+    this.state = afterRun(this.#standby(), run, executor.isExact);
     return this.state.problem?.detail;
   }
 
@@ -134,7 +134,7 @@ export class StepApplier implements StepHandler {
     yield* executor.applyEntry(log, entry);
     this.isReplaying = false;
     const { digest, timeMs } = executor.store.state;
-    const standby = this.#standby;
+    const standby = this.#standby();
     if (standby.following.primary === primary) {
       this.state = withFollowing(standby, {
         position: log.position,
@@ -150,7 +150,7 @@ export class StepApplier implements StepHandler {
   }
 
   #stop(problem: ReplicationProblem): string {
-    this.state = { ...this.#standby, problem };
+    this.state = { ...this.#standby(), problem };
     return problem.detail;
   }
 }
