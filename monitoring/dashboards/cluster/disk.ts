@@ -84,7 +84,7 @@ export const disk: PanelRow = {
       shows: "Size of each selected pod's log files, including preallocated space.",
       normal: 'It grows in files of 32 MiB and falls after each snapshot.',
       ifNot:
-        'If the log never shrinks, the pod is not taking snapshots, or a replica that is catching up is still reading an old snapshot.',
+        'If the log never shrinks, the pod is not taking snapshots, a standby still needs the log, or a replica that is catching up is still reading an old snapshot.',
       queries: [{ expression: ofPods('paxoskv_log_size_bytes'), legend: '{{pod}}' }],
       unit: units.bytes,
       width: 12,

@@ -9,9 +9,8 @@ import { eventClassesOf } from '../kv/state/event-classes.ts';
 import { settingOf } from '../kv/state/settings.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
-import type { LogPosition } from './delivery-queue.ts';
 import { messagesOf } from './keyspace-events.ts';
-import { LoggedMessages } from './logged-messages.ts';
+import { type HistoryPosition, LoggedMessages } from './logged-messages.ts';
 import type { Peers } from './peers.ts';
 import { Redirects } from './redirects.ts';
 import { SubscriptionExchange } from './subscription-exchange.ts';
@@ -21,7 +20,7 @@ import { TrackingTable } from './tracking-table.ts';
 /** The log, as a source of messages. */
 export interface MessageLog {
   /** While a command runs, `applied` is the slot of that command. */
-  readonly position: LogPosition;
+  readonly position: HistoryPosition & { readonly isPrimary: boolean };
   /**
    * True until the replica has caught up after startup. An earlier process may already have delivered the
    * messages of the slots that are being applied.
@@ -129,8 +128,17 @@ export class Broker {
       this.#isMonitored || this.tracking.clients > 0 || this.#eventClasses() !== '';
   }
 
+  /** A standby keeps the primary's messages for the subscribers that a switchover will bring. */
+  #recordOnly(effects: readonly Effect[]): void {
+    if (!this.logged.isOn) return;
+    // A replica that catches up across a switchover may still have some, whose positions must not advance.
+    for (const reader of this.logged.readers) reader.missedMessages();
+    for (const message of messagesOf(effects, '')) this.logged.record(message);
+  }
+
   readonly #takeEffects = (effects: readonly Effect[]): void => {
     this.tracking.takeEffects(effects);
+    if (!this.#log.position.isPrimary) return this.#recordOnly(effects);
     // A subscriber behind a gateway has a position, and must receive everything after it.
     const isSilent = this.#log.isReplaying() && this.logged.readers.size === 0;
     if (isSilent && !this.logged.isOn) return;

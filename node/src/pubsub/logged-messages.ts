@@ -5,11 +5,16 @@
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
 import { messageLoggingOf } from '../kv/state/message-logging.ts';
-import { BALLOT_NONE } from '../paxos/ballot.ts';
+import { BALLOT_NONE, type Slot } from '../paxos/ballot.ts';
 import type { LogPosition } from './delivery-queue.ts';
 import { isUnloggedChannel } from './unlogged-channels.ts';
 import { POSITION_UPDATE_MS } from './limits.ts';
 import { MessageHistory, type MessagePosition } from './message-history.ts';
+
+export interface HistoryPosition extends LogPosition {
+  /** Like `applied`, but equal on a primary and its standbys, so that subscribers can move between them. */
+  readonly historySlot: Slot;
+}
 
 /** A subscriber of this replica that relies on message logging. */
 export interface HistoryReader {
@@ -22,13 +27,13 @@ export interface HistoryReader {
 export class LoggedMessages {
   readonly history = new MessageHistory();
   readonly readers = new Set<HistoryReader>();
-  readonly #log: LogPosition;
+  readonly #log: HistoryPosition;
   #isOn = false;
   #unchangedSince: LogPosition = { applied: 0, epoch: BALLOT_NONE };
   #advancedAtMs = 0;
   #advancedAtBytes = 0;
 
-  constructor(log: LogPosition, definitions: ReadonlyDefinitions) {
+  constructor(log: HistoryPosition, definitions: ReadonlyDefinitions) {
     this.#log = log;
     this.restart(definitions);
   }
@@ -44,7 +49,7 @@ export class LoggedMessages {
 
   /** Returns the position after the last message. The object stays the same until the position changes. */
   position(): MessagePosition {
-    this.history.reach(this.#log.applied);
+    this.history.reach(this.#log.historySlot);
     return this.history.end;
   }
 
@@ -52,7 +57,7 @@ export class LoggedMessages {
   restart(definitions: ReadonlyDefinitions): void {
     const logging = messageLoggingOf(definitions);
     if (logging !== undefined) this.#set(logging === 'on');
-    this.history.reach(this.#log.applied + 1);
+    this.history.reach(this.#log.historySlot + 1);
     this.history.clear();
   }
 
@@ -61,13 +66,14 @@ export class LoggedMessages {
     const isOn = messageLoggingOf(definitions) === 'on';
     if (isOn === this.#isOn) return;
     this.#set(isOn);
-    this.history.recordGap(this.#log.applied);
+    this.history.recordGap(this.#log.historySlot);
     for (const reader of this.readers) reader.missedMessages();
   }
 
   /** Called for each message of the current slot, directly before it is delivered. */
   record(message: ChannelMessage): void {
-    if (this.#isOn && !isUnloggedChannel(message.channel)) this.history.record(this.#log.applied, message);
+    if (this.#isOn && !isUnloggedChannel(message.channel))
+      this.history.record(this.#log.historySlot, message);
   }
 
   /** Keeps the positions of idle subscribers recent. Call it in each turn while logging is on. */

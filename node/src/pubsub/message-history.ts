@@ -3,7 +3,9 @@ import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import { ENTRY_BYTES, HISTORY_BYTES_MAX } from './limits.ts';
 
-/** The point in the log after the first `count` messages of `slot`. It means the same on all replicas. */
+/**
+ * The point in the log after the first `count` messages of a history slot. It means the same on all replicas.
+ */
 export interface MessagePosition {
   readonly slot: Slot;
   readonly count: number;

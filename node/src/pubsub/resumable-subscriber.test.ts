@@ -12,7 +12,7 @@ const NEWS: Topic = ['channel', 'news'];
 
 /** A store with message logging, whose log the test applies. */
 class Replica {
-  readonly position = { applied: 0, epoch: BALLOT_NONE };
+  readonly position = { applied: 0, historySlot: 0, epoch: BALLOT_NONE, isPrimary: true };
   readonly store = new Store();
   readonly broker = new Broker(
     this.store,
@@ -26,6 +26,7 @@ class Replica {
 
   applySlot(...lines: string[]): void {
     this.position.applied += 1;
+    this.position.historySlot += 1;
     for (const [name = '', ...args] of lines.map((line) => line.split(' '))) {
       const code = name === 'LOG' ? INTERNAL.logMessages : (commandByName(name)?.code ?? assert.fail(name));
       this.store.executor.execute(code, args, { nowMs: 0, random: 0 });
@@ -150,4 +151,17 @@ test('malformed saved subscriptions are rejected', () => {
     ...lists.map((topics) => ({ slot: 1, count: 0, topics })),
   ];
   assert.deepEqual(values.filter(isSavedSubscriptions), []);
+});
+
+test('a standby delivers no message, but a subscriber can continue there after a switchover', () => {
+  const [primary, standby] = [new Replica(), new Replica()];
+  const [moving, leftOver] = [primary.subscribe([NEWS]), standby.subscribe([NEWS])];
+  Object.assign(standby.position, { applied: 500, isPrimary: false });
+  for (const replica of [primary, standby]) replica.applySlot('PUBLISH news a', 'PUBLISH news b');
+  assert.deepEqual(new Set(leftOver.heard), new Set(['closed']));
+  standby.position.isPrimary = true;
+  standby.applySlot('PUBLISH news c');
+  const { subscriber, heard } = standby.subscribe([NEWS]);
+  assert.ok(subscriber.replay(moving.saved[0] ?? assert.fail()));
+  assert.deepEqual(heard, ['b', 'c']);
 });

@@ -85,12 +85,17 @@ export class RealPrometheus {
   }
 
   async firing(): Promise<FiringAlert[]> {
+    return await this.active(['firing']);
+  }
+
+  /** By default, this includes the alerts whose condition has not lasted long enough yet. */
+  async active(states: readonly string[] = ['pending', 'firing']): Promise<FiringAlert[]> {
     const response = await fetch(`${this.#url}/api/v1/alerts`);
     const { data } = (await response.json()) as {
       data: { alerts: (Omit<FiringAlert, 'name'> & { state: string })[] };
     };
     return data.alerts
-      .filter(({ state }) => state === 'firing')
+      .filter(({ state }) => states.includes(state))
       .map(({ labels, annotations }) => ({ name: labels['alertname'] ?? '', labels, annotations }));
   }
 

@@ -21,7 +21,7 @@ export async function watchedCluster(
   return { cluster, prometheus };
 }
 
-function jobOf(cluster: RealCluster, scheme: 'http' | 'https'): ScrapeJob {
+export function jobOf(cluster: RealCluster, scheme: 'http' | 'https'): ScrapeJob {
   return {
     job: 'demo-peers',
     scheme,

@@ -84,6 +84,7 @@ export class MessageRelay {
       return this.broker.missedMessages();
     }
     if (logged.isOn) return this.#pending.cancelled(batch);
+    if (!this.#options.applier.isPrimary) return this.#pending.dropped(batch);
     // A client that has subscribed to its own channel gets the reply first.
     this.#pending.delivered(batch);
     for (const message of batch.messages) this.broker.deliver(message);
@@ -153,12 +154,12 @@ export class MessageRelay {
       this.#sequencer = new Sequencer(leadership.ballot, [...connected, self], peers);
     }
     const isOpen = leader !== undefined && sameBallot(applier.epoch, promised);
-    this.#pending.work(isOpen ? promised : undefined);
+    this.#pending.work(isOpen ? promised : undefined, applier.isPrimary);
     // Hold messages during a leadership transfer: the batch could arrive after those of the next leader.
     if (isOpen && leadership?.roomToPropose === true) this.#sequencer?.broadcast(leadership.last);
     this.deliveries.deliverDue();
     this.broker.exchange.work();
-    if (this.broker.logged.isOn) this.#reviewLogging();
+    if (this.broker.logged.isOn && applier.isPrimary) this.#reviewLogging();
     else this.#loggingUnusedSinceMs = undefined;
   }
 

@@ -66,13 +66,16 @@ export class PendingMessages {
     this.#peers.wake();
   }
 
-  /** Called in every turn. `leadership` is undefined until the current leader's first batch is applied. */
-  work(leadership: Ballot | undefined): void {
+  /**
+   * Called in every turn. `leadership` is undefined until the current leader's first batch is applied. A
+   * cluster that is not the primary treats messages as writes, which it refuses.
+   */
+  work(leadership: Ballot | undefined, isPrimary = true): void {
     if (this.#requests.length === 0) return;
     const nowMs = this.#peers.nowMs();
     if (leadership !== undefined) this.#retransmit(leadership, nowMs);
     if (leadership === undefined || this.#inFlight !== undefined || this.#requests.length === 0) return;
-    if (this.#broker.logged.isOn) return this.#writeToLog();
+    if (this.#broker.logged.isOn || !isPrimary) return this.#writeToLog();
     if (this.#inLog > 0) return;
     if (this.#declinedIn === undefined || !sameBallot(this.#declinedIn, leadership))
       this.#submit(leadership, nowMs);

@@ -22,7 +22,7 @@ const STEP_MS = 1_000;
 export interface GatewayExpiryOptions {
   readonly sessions: Pick<SessionHost, 'log'>;
   readonly core: Pick<Paxos, 'role' | 'leader' | 'promised' | 'window' | 'mayHaveLostWrites'>;
-  readonly applier: Pick<Applier, 'store' | 'applied' | 'epoch'>;
+  readonly applier: Pick<Applier, 'store' | 'applied' | 'epoch' | 'isPrimary' | 'replication'>;
   readonly log: { readonly exhausted: boolean };
   readonly observe: Observer;
 }
@@ -44,7 +44,7 @@ export class GatewayExpiry {
   review(nowMs: number): void {
     const { core, applier, log } = this.#options;
     if (core.mayHaveLostWrites && !this.#hasEndedAll) this.#endAll();
-    if (core.role !== 'leader') {
+    if (core.role !== 'leader' || !applier.isPrimary) {
       this.#silentMs = undefined;
       return;
     }
@@ -78,7 +78,9 @@ export class GatewayExpiry {
   #endAll(): void {
     const { core, applier, sessions } = this.#options;
     if (core.leader === undefined || !sameBallot(applier.epoch, core.promised)) return;
-    this.#hasEndedAll = true;
+    // A standby replays what it has lost. A frozen cluster waits until it knows whether it serves again.
+    this.#hasEndedAll = applier.replication?.role !== 'giving';
+    if (!applier.isPrimary) return;
     for (const { id } of applier.store.state.gateways.all())
       sessions.log(INTERNAL.dropGateway, [id, 0], (outcome) => {
         if (outcome instanceof Failure) this.#hasEndedAll = false;

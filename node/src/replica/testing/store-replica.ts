@@ -44,7 +44,7 @@ export class StoreReplica implements ReplicaApi {
   readonly store = new Store();
   readonly handovers = new Handovers();
   readonly definitions = this.store.state.definitions;
-  readonly #position = { applied: 0, epoch: BALLOT_NONE };
+  readonly #position = { applied: 0, historySlot: 0, epoch: BALLOT_NONE, isPrimary: true };
   readonly broker = new Broker(
     this.store,
     { send: () => false, nowMs: () => 0, wake: () => undefined },
@@ -80,6 +80,7 @@ export class StoreReplica implements ReplicaApi {
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
     this.writes += 1;
     this.#position.applied += 1;
+    this.#position.historySlot += 1;
     const before = this.beforeWrite;
     this.beforeWrite = undefined;
     before?.();
