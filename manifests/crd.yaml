@@ -41,6 +41,14 @@ spec:
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
+        - name: Role
+          type: string
+          jsonPath: .status.standby.role
+          description: Whether the cluster is the primary or the standby of a pair
+        - name: Lag
+          type: string
+          jsonPath: .status.standby.lag.text
+          description: How far a standby is behind its primary
         - name: Quorum
           type: string
           jsonPath: .status.conditions[?(@.type=="QuorumAvailable")].status
@@ -3722,6 +3730,601 @@ spec:
                       x-kubernetes-validations:
                         - rule: '!has(self.time) || !has(self.backup)'
                           message: 'must not have both time and backup: remove one'
+                standby:
+                  description: Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role. Requires release 0.4.0 or later.
+                  type: object
+                  properties:
+                    source:
+                      description: The other cluster. A standby follows it, and a primary needs it for a switchover. A change does not restart the replicas.
+                      type: object
+                      properties:
+                        endpoints:
+                          description: Addresses of its admin port, usually that of its Service <name>-replication. Connections always use TLS.
+                          type: array
+                          minItems: 1
+                          maxItems: 7
+                          x-kubernetes-list-type: atomic
+                          items:
+                            description: A host and a port.
+                            type: string
+                            maxLength: 259
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|\x5b[0-9a-f:]+\x5d):[1-9][0-9]{0,4}$')
+                                message: must be a host and a port without a scheme, such as kv.example.com:9379
+                        secretName:
+                          description: 'A Secret with its read-only secret in the key "secret", and its CA in ca.crt: a copy of its Secret <name>-replication.'
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                        authoritySecretName:
+                          description: A Secret with its ca.crt, if that is not in secretName.
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                        serverName:
+                          description: The name in its certificate. Defaults to the host of each endpoint.
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
+                              message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
+                        gatewayEndpoints:
+                          description: Addresses of its Redis port. With them, the gateways of this cluster use whichever cluster is the primary.
+                          type: array
+                          minItems: 1
+                          maxItems: 7
+                          x-kubernetes-list-type: atomic
+                          items:
+                            description: A host and a port.
+                            type: string
+                            maxLength: 259
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|\x5b[0-9a-f:]+\x5d):[1-9][0-9]{0,4}$')
+                                message: must be a host and a port without a scheme, such as kv.example.com:6379
+                        archive:
+                          description: Its backup.destination. Together with endpoints, the archive bridges long outages.
+                          type: object
+                          properties:
+                            s3:
+                              description: A bucket in Amazon S3 or on an S3-compatible server.
+                              type: object
+                              required:
+                                - bucket
+                              properties:
+                                bucket:
+                                  description: The name of the bucket, which must exist.
+                                  type: string
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9][-a-z0-9._]+[a-z0-9]$')
+                                      message: must be the name of a bucket, without s3:// and without a path, such as my-backups
+                                prefix:
+                                  description: The key prefix in the bucket.
+                                  type: string
+                                  maxLength: 512
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^\w[-\w.]*([/]\w[-\w.]*)*$')
+                                      message: must be a relative path such as shop/demo, whose segments consist of letters, digits, "_", "-" and "." and do not start with "." or "-"
+                                endpoint:
+                                  description: The URL of the server. Defaults to Amazon S3 in the given region.
+                                  type: string
+                                  maxLength: 270
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^https?:[/][/][-\w.:\x5b\x5d]+[/]?$')
+                                      message: must be a URL without a path, such as https://s3.example.com:9000
+                                region:
+                                  description: The region of the bucket, by default us-east-1.
+                                  type: string
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[-\w]+$')
+                                      message: must be the name of a region, such as eu-west-1
+                                addressing:
+                                  description: Whether requests name the bucket in the path or in the host name. Defaults to Path if endpoint is set, and to Virtual otherwise.
+                                  type: string
+                                  enum:
+                                    - Path
+                                    - Virtual
+                                secretName:
+                                  description: A Secret in the same namespace with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, for temporary keys, AWS_SESSION_TOKEN.
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                serviceAccountName:
+                                  description: A ServiceAccount to use instead of access keys. Give it an IAM role through either EKS Pod Identity or IAM Roles for Service Accounts (IRSA). If the ServiceAccount has no role, the pod that accesses the bucket uses its node's instance profile.
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                authoritySecretName:
+                                  description: A Secret with ca.crt, if the server's certificate is signed by a private CA.
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                encryption:
+                                  description: Server-side encryption of new files. Defaults to the bucket's setting. A restore ignores this field, because S3 decrypts automatically.
+                                  type: object
+                                  required:
+                                    - type
+                                  properties:
+                                    type:
+                                      description: AES256 uses S3-managed keys, and aws:kms uses a KMS key.
+                                      type: string
+                                      enum:
+                                        - AES256
+                                        - aws:kms
+                                    kmsKeyId:
+                                      description: The ID, ARN or alias of the key, by default aws/s3.
+                                      type: string
+                                      maxLength: 2048
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^[-\w:/.]+$')
+                                          message: must be the ID, the ARN or the alias of a key, such as alias/backups
+                                    bucketKey:
+                                      description: Whether to use an S3 Bucket Key, which saves most requests to KMS.
+                                      type: boolean
+                                  x-kubernetes-validations:
+                                    - rule: self.type == 'aws:kms' || (!has(self.kmsKeyId) && !has(self.bucketKey))
+                                      message: must have the type field set to aws:kms if kmsKeyId or bucketKey is set
+                                proxy:
+                                  description: An HTTP proxy for requests to S3 and AWS STS.
+                                  type: object
+                                  properties:
+                                    url:
+                                      description: The URL of the proxy.
+                                      type: string
+                                      maxLength: 270
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^https?:[/][/][-\w.:\x5b\x5d]+[/]?$')
+                                          message: 'must be a URL without a path and a password, such as http://proxy.example.com:3128: use secretName for a password'
+                                    secretName:
+                                      description: 'An alternative to url: a Secret whose key "url" contains the URL with a user name and password.'
+                                      type: string
+                                      maxLength: 253
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                    noProxy:
+                                      description: Comma-separated domains and addresses that bypass the proxy, as in NO_PROXY.
+                                      type: string
+                                      maxLength: 4096
+                                  x-kubernetes-validations:
+                                    - rule: has(self.url) != has(self.secretName)
+                                      message: must have either url or secretName
+                              x-kubernetes-validations:
+                                - rule: has(self.secretName) != has(self.serviceAccountName)
+                                  message: must have either secretName or serviceAccountName
+                            volume:
+                              description: An existing volume. The operator never changes or deletes its claim.
+                              type: object
+                              required:
+                                - claimName
+                              properties:
+                                claimName:
+                                  description: A PersistentVolumeClaim in the same namespace.
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                                path:
+                                  description: The directory on the volume.
+                                  type: string
+                                  maxLength: 512
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^\w[-\w.]*([/]\w[-\w.]*)*$')
+                                      message: must be a relative path such as shop/demo, whose segments consist of letters, digits, "_", "-" and "." and do not start with "." or "-"
+                          x-kubernetes-validations:
+                            - rule: has(self.s3) != has(self.volume)
+                              message: must have either s3 or volume
+                        clusterId:
+                          description: Its status.clusterId. Set it to seed from a location that contains archives of several clusters.
+                          type: string
+                          maxLength: 32
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[0-9a-f]{32}$')
+                              message: 'must be the id of a cluster: 32 hexadecimal digits'
+                      x-kubernetes-validations:
+                        - rule: has(self.endpoints) || has(self.archive)
+                          message: must have endpoints, archive or both
+                        - rule: '!has(self.endpoints) || has(self.secretName)'
+                          message: must be set together with endpoints, because the other cluster requires its read-only secret
+                          fieldPath: .secretName
+                        - rule: '!has(self.secretName) || has(self.endpoints)'
+                          message: must be absent unless endpoints is set
+                          fieldPath: .secretName
+                        - rule: '!has(self.authoritySecretName) || has(self.endpoints)'
+                          message: must be absent unless endpoints is set
+                          fieldPath: .authoritySecretName
+                        - rule: '!has(self.serverName) || has(self.endpoints)'
+                          message: must be absent unless endpoints is set
+                          fieldPath: .serverName
+                        - rule: '!has(self.gatewayEndpoints) || has(self.endpoints)'
+                          message: must be absent unless endpoints is set
+                          fieldPath: .gatewayEndpoints
+                    seed:
+                      description: Whether a cluster without data copies the source and becomes its standby, which is the default. With false, it starts as an empty primary, so that you can create both clusters at once. This field has no effect once the cluster has data, or together with bootstrap.
+                      type: boolean
+                    access:
+                      description: Lets the other cluster read this one, through the Service <name>-replication and with a read-only secret. Adding or removing this field restarts the pods one at a time.
+                      type: object
+                      properties:
+                        secretName:
+                          description: A Secret with the read-only secret in the key "secret". By default, the operator creates <name>-replication with a random secret and ca.crt.
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                        hosts:
+                          description: External names and addresses of the Service. They are added to the certificate that the operator or cert-manager issues.
+                          type: array
+                          maxItems: 7
+                          x-kubernetes-list-type: atomic
+                          items:
+                            description: A DNS name or an IP address.
+                            type: string
+                            maxLength: 253
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
+                                message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
+                        gateways:
+                          description: Whether the Service also has the Redis port, for the gateways of the other cluster.
+                          type: boolean
+                        from:
+                          description: The sources that the NetworkPolicy admits to the ports of the Service. By default, it admits all sources to the admin port, and networkPolicy.clients to the Redis port.
+                          type: array
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          items:
+                            description: Pods selected by label, or an IP range.
+                            type: object
+                            properties:
+                              podSelector:
+                                description: Selects objects by their labels. An empty selector matches all.
+                                type: object
+                                properties:
+                                  matchLabels:
+                                    description: Required labels.
+                                    type: object
+                                    maxProperties: 32
+                                    additionalProperties:
+                                      description: The value to match.
+                                      type: string
+                                      maxLength: 63
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                                          message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                    x-kubernetes-validations:
+                                      - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                                        message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                  matchExpressions:
+                                    description: Conditions that must all hold.
+                                    type: array
+                                    maxItems: 16
+                                    x-kubernetes-list-type: atomic
+                                    items:
+                                      description: One condition.
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          description: The label key.
+                                          type: string
+                                          maxLength: 317
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                        operator:
+                                          description: The comparison.
+                                          type: string
+                                          enum:
+                                            - In
+                                            - NotIn
+                                            - Exists
+                                            - DoesNotExist
+                                        values:
+                                          description: The values to match.
+                                          type: array
+                                          maxItems: 32
+                                          x-kubernetes-list-type: atomic
+                                          items:
+                                            description: A value.
+                                            type: string
+                                            maxLength: 63
+                                            x-kubernetes-validations:
+                                              - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                                                message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                      x-kubernetes-validations:
+                                        - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                          message: must be set with In and NotIn, and absent with Exists and DoesNotExist
+                                          fieldPath: .values
+                              namespaceSelector:
+                                description: Selects objects by their labels. An empty selector matches all.
+                                type: object
+                                properties:
+                                  matchLabels:
+                                    description: Required labels.
+                                    type: object
+                                    maxProperties: 32
+                                    additionalProperties:
+                                      description: The value to match.
+                                      type: string
+                                      maxLength: 63
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                                          message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                    x-kubernetes-validations:
+                                      - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                                        message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                  matchExpressions:
+                                    description: Conditions that must all hold.
+                                    type: array
+                                    maxItems: 16
+                                    x-kubernetes-list-type: atomic
+                                    items:
+                                      description: One condition.
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          description: The label key.
+                                          type: string
+                                          maxLength: 317
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                                              message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                        operator:
+                                          description: The comparison.
+                                          type: string
+                                          enum:
+                                            - In
+                                            - NotIn
+                                            - Exists
+                                            - DoesNotExist
+                                        values:
+                                          description: The values to match.
+                                          type: array
+                                          maxItems: 32
+                                          x-kubernetes-list-type: atomic
+                                          items:
+                                            description: A value.
+                                            type: string
+                                            maxLength: 63
+                                            x-kubernetes-validations:
+                                              - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                                                message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                                      x-kubernetes-validations:
+                                        - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                          message: must be set with In and NotIn, and absent with Exists and DoesNotExist
+                                          fieldPath: .values
+                              ipBlock:
+                                description: An IP range.
+                                type: object
+                                required:
+                                  - cidr
+                                properties:
+                                  cidr:
+                                    description: The range.
+                                    type: string
+                                    maxLength: 43
+                                    x-kubernetes-validations:
+                                      - rule: isCIDR(self)
+                                        message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                                  except:
+                                    description: Excluded ranges.
+                                    type: array
+                                    maxItems: 16
+                                    x-kubernetes-list-type: atomic
+                                    items:
+                                      description: A range.
+                                      type: string
+                                      maxLength: 43
+                                      x-kubernetes-validations:
+                                        - rule: isCIDR(self)
+                                          message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                            x-kubernetes-validations:
+                              - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
+                                message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
+                        service:
+                          description: Settings of the Service <name>-replication.
+                          type: object
+                          properties:
+                            type:
+                              description: The type of the Service.
+                              type: string
+                              enum:
+                                - ClusterIP
+                                - NodePort
+                                - LoadBalancer
+                              default: ClusterIP
+                            labels:
+                              description: Labels of the Service.
+                              type: object
+                              maxProperties: 32
+                              additionalProperties:
+                                description: A label value.
+                                type: string
+                                maxLength: 63
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                                    message: must be a label value of letters, digits, "-", "_" and "." that starts and ends with a letter or digit
+                              x-kubernetes-validations:
+                                - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                                  message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                                  message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
+                            annotations:
+                              description: Annotations of the Service, for example for load balancers and DNS.
+                              type: object
+                              maxProperties: 32
+                              additionalProperties:
+                                description: Any text.
+                                type: string
+                                maxLength: 4096
+                              x-kubernetes-validations:
+                                - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                                  message: must have keys of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                                - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                                  message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
+                            nodePorts:
+                              description: The node ports. By default, Kubernetes assigns them.
+                              type: object
+                              properties:
+                                admin:
+                                  description: The node port for the replicator.
+                                  type: integer
+                                  format: int32
+                                  minimum: 1
+                                  maximum: 65535
+                                redis:
+                                  description: The node port for gateways.
+                                  type: integer
+                                  format: int32
+                                  minimum: 1
+                                  maximum: 65535
+                            externalTrafficPolicy:
+                              description: How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.
+                              type: string
+                              enum:
+                                - Cluster
+                                - Local
+                            loadBalancerClass:
+                              description: Which controller provides the load balancer.
+                              type: string
+                              maxLength: 317
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                                  message: must be a label key of at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                            loadBalancerSourceRanges:
+                              description: The client IP ranges that the load balancer allows.
+                              type: array
+                              maxItems: 64
+                              x-kubernetes-list-type: atomic
+                              items:
+                                description: A CIDR range.
+                                type: string
+                                maxLength: 43
+                                x-kubernetes-validations:
+                                  - rule: isCIDR(self)
+                                    message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                          x-kubernetes-validations:
+                            - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
+                              message: must be absent unless the type is NodePort or LoadBalancer
+                              fieldPath: .nodePorts
+                            - rule: '!has(self.externalTrafficPolicy) || self.type in ["NodePort","LoadBalancer"]'
+                              message: must be absent unless the type is NodePort or LoadBalancer
+                              fieldPath: .externalTrafficPolicy
+                            - rule: '!has(self.loadBalancerClass) || self.type in ["LoadBalancer"]'
+                              message: must be absent unless the type is LoadBalancer
+                              fieldPath: .loadBalancerClass
+                            - rule: '!has(self.loadBalancerSourceRanges) || self.type in ["LoadBalancer"]'
+                              message: must be absent unless the type is LoadBalancer
+                              fieldPath: .loadBalancerSourceRanges
+                    resources:
+                      description: Resource requests and limits of the replicator, the pod that copies the log.
+                      type: object
+                      properties:
+                        requests:
+                          description: Reserved resources.
+                          type: object
+                          properties:
+                            cpu:
+                              description: CPUs, such as 2, 0.5 or 500m.
+                              x-kubernetes-preserve-unknown-fields: true
+                              pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                              minimum: 0
+                              maxLength: 32
+                            memory:
+                              description: Memory, such as 2Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
+                            ephemeral-storage:
+                              description: Disk space on the node, such as 1Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
+                        limits:
+                          description: Upper limits.
+                          type: object
+                          properties:
+                            cpu:
+                              description: CPUs, such as 2, 0.5 or 500m.
+                              x-kubernetes-preserve-unknown-fields: true
+                              pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
+                              minimum: 0
+                              maxLength: 32
+                            memory:
+                              description: Memory, such as 2Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
+                            ephemeral-storage:
+                              description: Disk space on the node, such as 1Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || !isQuantity(string(self)) || quantity(string(self)).compareTo(quantity('0')) <= 0 || quantity(string(self)).compareTo(quantity('1M')) >= 0
+                                  message: 'must be 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
+                                  optionalOldSelf: true
+                      x-kubernetes-validations:
+                        - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
+                          message: 'must not set the memory request above the memory limit: lower the request or raise the limit'
+                        - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
+                          message: 'must not set the ephemeral-storage request above the ephemeral-storage limit: lower the request or raise the limit'
+                        - rule: '!has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.limits.memory)) || quantity(string(self.limits.memory)).compareTo(quantity(''128Mi'')) >= 0'
+                          message: 'must be at least 128Mi: the container cannot start with less'
+                          fieldPath: .limits.memory
+                      default:
+                        requests:
+                          cpu: 50m
+                          memory: 256Mi
+                  x-kubernetes-validations:
+                    - rule: has(self.source) || has(self.access)
+                      message: must have source, access or both
               x-kubernetes-validations:
                 - rule: '!has(self.engine.dataQuota) || !isQuantity(self.engine.dataQuota) || !isQuantity(self.storage.size) || quantity(self.engine.dataQuota).add(quantity(self.engine.dataQuota)).add(quantity(self.engine.dataQuota)).compareTo(quantity(self.storage.size)) <= 0'
                   message: 'must be at most a third of storage.size, since a volume holds the log and up to two snapshots: lower the quota or enlarge the volume'
@@ -3738,6 +4341,12 @@ spec:
                 - rule: '!has(self.gateway) || !has(self.tls) || !has(self.tls.clientAuthoritySecretName) || has(self.gateway.clientCertificateSecretName)'
                   message: must be set together with tls.clientAuthoritySecretName, because gateways are clients of the replicas
                   fieldPath: .gateway.clientCertificateSecretName
+                - rule: has(self.tls) || !has(self.standby) || !(has(self.standby.access) || (has(self.standby.source) && has(self.standby.source.endpoints)))
+                  message: 'must be set together with standby.access and standby.source.endpoints, because all data passes between the clusters: enable TLS, or follow only an archive'
+                  fieldPath: .tls
+                - rule: '!has(self.standby) || !self.image.matches(''node:0[.][123][.]0(@|$)'')'
+                  message: 'must be absent with an image of a release before 0.4.0: upgrade spec.image first'
+                  fieldPath: .standby
                 - rule: '!has(self.bootstrap) || has(oldSelf.bootstrap)'
                   message: 'must not be added, since a restore never replaces the data of a cluster: create a new PaxosCluster with it'
                   fieldPath: .bootstrap
@@ -4384,7 +4993,7 @@ spec:
                           type: string
                           maxLength: 1024
                 restore:
-                  description: The restore requested in spec.bootstrap.recovery.
+                  description: The restore requested in spec.bootstrap.recovery, or the seeding of a standby.
                   type: object
                   required:
                     - phase
@@ -4402,6 +5011,119 @@ spec:
                       description: A human-readable message.
                       type: string
                       maxLength: 1024
+                standby:
+                  description: The role of the cluster, as its leader last reported it.
+                  type: object
+                  required:
+                    - role
+                    - lineage
+                    - token
+                  properties:
+                    role:
+                      description: Only a Primary accepts writes. Giving means that the data is frozen for a switchover, and Fenced that the standby was promoted by force.
+                      type: string
+                      enum:
+                        - Primary
+                        - Giving
+                        - Standby
+                        - Fenced
+                    lineage:
+                      description: The id of the cluster in which the data originated. A primary and its standby share it.
+                      type: string
+                      maxLength: 32
+                    primary:
+                      description: The id of the cluster that this standby follows.
+                      type: string
+                      maxLength: 32
+                    lag:
+                      description: How far this standby is behind. It is updated when it changes by 10%, but at most twice a minute.
+                      type: object
+                      required:
+                        - seconds
+                        - text
+                        - time
+                      properties:
+                        seconds:
+                          description: The lag, rounded down.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                          maximum: 9007199254740991
+                        text:
+                          description: The human-readable lag, such as <1s or 12m.
+                          type: string
+                          maxLength: 32
+                        time:
+                          description: When the leader reported it.
+                          type: string
+                          format: date-time
+                          maxLength: 40
+                    token:
+                      description: The part after the slash in the annotations paxoskv.dev/switchover and paxoskv.dev/promote. It changes with every request and every change of the role, so an annotation acts only once.
+                      type: string
+                      maxLength: 64
+                    switchover:
+                      description: The last request with the annotation paxoskv.dev/switchover.
+                      type: object
+                      required:
+                        - request
+                        - phase
+                        - message
+                        - number
+                      properties:
+                        request:
+                          description: The annotation's value.
+                          type: string
+                          maxLength: 128
+                        phase:
+                          description: The state of the request. A failed request is never retried.
+                          type: string
+                          enum:
+                            - Running
+                            - Completed
+                            - Failed
+                        message:
+                          description: A human-readable message.
+                          type: string
+                          maxLength: 1024
+                        number:
+                          description: The number of the switchover in the history of the data.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                          maximum: 9007199254740991
+                    promotion:
+                      description: The last request with the annotation paxoskv.dev/promote.
+                      type: object
+                      required:
+                        - request
+                        - phase
+                        - message
+                      properties:
+                        request:
+                          description: The annotation's value.
+                          type: string
+                          maxLength: 128
+                        phase:
+                          description: The state of the request. A failed request is never retried.
+                          type: string
+                          enum:
+                            - Running
+                            - Completed
+                            - Failed
+                        message:
+                          description: A human-readable message.
+                          type: string
+                          maxLength: 1024
+                    ignoredRequest:
+                      description: Why one of these annotations has no effect.
+                      type: string
+                      maxLength: 1024
+                    completeThrough:
+                      description: After a forced promotion of this cluster, the time up to which it has all writes of the former primary.
+                      type: string
+                      format: date-time
+                      maxLength: 40
                 binding:
                   description: The Secret with everything that a client needs to connect (servicebinding.io).
                   type: object

@@ -138,3 +138,5 @@ databases: null
 backup: null
 # -- The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once the cluster has data. Fields: recovery.
 bootstrap: null
+# -- Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role. Requires release 0.4.0 or later. Fields: source, seed, access, resources.
+standby: null

@@ -35,7 +35,7 @@ const REQUEST_MS_MAX = 120_000;
 const LOGIN_MS_MAX = 900_000;
 /** A credential plugin, or a browser that it has opened, can keep standard error open after the exit. */
 const STDERR_LINGER_MS = 1_000;
-const WRITING_VERBS = new Set(['create', 'patch', 'delete', 'exec']);
+const WRITING_VERBS = new Set(['apply', 'create', 'patch', 'delete', 'exec']);
 
 const children = new Set<ChildProcess>();
 process.once('exit', () => {
@@ -57,7 +57,7 @@ export class Kubectl {
   #environment: NodeJS.ProcessEnv | undefined;
 
   /** `showPrompt` gets what a credential plugin prints while kubectl waits for it. */
-  constructor(line: CommandLine, showPrompt: (text: string) => void) {
+  constructor(line: Pick<CommandLine, 'texts'>, showPrompt: (text: string) => void) {
     this.#options = KUBECTL_OPTIONS.flatMap(({ name }) =>
       line.texts(name).map((value) => `--${name}=${value}`),
     );

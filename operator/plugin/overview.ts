@@ -2,6 +2,7 @@
  * The state of a cluster as `status` shows it. Health comes from the replicas, since the operator may be
  * gone.
  */
+import type { ReplicationStatus } from '../../node/lib/admin-api/replication.ts';
 import { CommandFailure } from '../../node/lib/cli/failure.ts';
 import type { WritesRefused } from '../../node/lib/admin-api/capacity.ts';
 import type { MemberStatus } from '../../node/lib/admin-api/replica-status.ts';
@@ -53,6 +54,8 @@ export interface Overview {
   readonly data: { readonly bytes: number; readonly quotaBytes: number } | null;
   /** Why writes that add data are refused, or null if no ready replica says that they are. */
   readonly writesRefused: WritesRefused | null;
+  /** Null unless the cluster has a standby or is one. */
+  readonly replication: ReplicationStatus | null;
   readonly replicas: readonly ReplicaRow[];
   /** `running` is null for a user who may not see its pods. */
   readonly operator: { readonly running: boolean | null; readonly observedSpec: boolean };
@@ -111,6 +114,7 @@ export function overviewOf(
     namespace,
     health: healthOf(facts, replicas.filter(({ failure }) => failure !== undefined).length),
     ...facts,
+    replication: (spec.standby ?? status.standby) === undefined ? null : (best?.replication ?? null),
     operator: {
       running: operators instanceof CommandFailure ? null : operators.some(isReady),
       observedSpec: isObserved(cluster),

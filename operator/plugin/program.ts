@@ -9,6 +9,10 @@ import { LOGS } from './commands/logs.ts';
 import { REPLACE } from './commands/replace.ts';
 import { REPORT } from './commands/report.ts';
 import { RESTORE } from './commands/restore.ts';
+import { STANDBY_PAIR } from './commands/standby-pair.ts';
+import { STANDBY_PROMOTE } from './commands/standby-promote.ts';
+import { STANDBY_STATUS } from './commands/standby-status.ts';
+import { STANDBY_SWITCHOVER } from './commands/standby-switchover.ts';
 import { STATUS } from './commands/status.ts';
 import { SWITCHOVER } from './commands/switchover.ts';
 import { KUBECTL_OPTIONS } from './kubectl.ts';
@@ -16,7 +20,22 @@ import { KUBECTL_OPTIONS } from './kubectl.ts';
 export const PLUGIN: Program<Command> = {
   name: 'kubectl paxoskv',
   about: 'Manages PaxosKV clusters on Kubernetes. NAME is the name of a PaxosCluster.',
-  commands: [STATUS, LOGS, CLI, SWITCHOVER, REPLACE, BACKUP, RESTORE, HIBERNATE_ON, HIBERNATE_OFF, REPORT],
+  commands: [
+    STATUS,
+    LOGS,
+    CLI,
+    SWITCHOVER,
+    REPLACE,
+    BACKUP,
+    RESTORE,
+    HIBERNATE_ON,
+    HIBERNATE_OFF,
+    STANDBY_PAIR,
+    STANDBY_STATUS,
+    STANDBY_SWITCHOVER,
+    STANDBY_PROMOTE,
+    REPORT,
+  ],
   commonOptions: [
     { name: 'output', short: 'o', value: 'FORMAT', help: 'text or json', fallback: 'text' },
     ...KUBECTL_OPTIONS,

@@ -12,7 +12,7 @@ const REDACTED = '[redacted]';
  * Container names in the other pods that the operator runs. In a replica's pod, a sidecar may use these
  * names.
  */
-const OTHER_CONTAINERS = ['archiver', 'restore', 'gateway', 'operator'];
+const OTHER_CONTAINERS = ['archiver', 'restore', 'replicator', 'promote', 'gateway', 'operator'];
 /** Fields that contain free text, at any depth. */
 const FREE_FIELDS = new Set(['rules', 'httpHeaders', 'exec', 'lifecycle', 'podTemplate']);
 const OWN_ANNOTATION = /^paxoskv\.dev\//;

@@ -3,6 +3,7 @@ import { CommandFailure } from '../../node/lib/cli/failure.ts';
 import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { authSecretName } from '../src/desired/auth-secret.ts';
 import { clusterSecretName, ordersName, userSecretName } from '../src/desired/names.ts';
+import { accessSecretName } from '../src/desired/standby/access.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { AdminPorts } from './admin-ports.ts';
 import { ContainerLog } from './container-log.ts';
@@ -79,6 +80,9 @@ export class Report {
       spec.sentinel?.secretName,
       spec.backup?.destination.s3?.secretName,
       spec.bootstrap?.recovery?.source.s3?.secretName,
+      accessSecretName(this.#cluster),
+      spec.standby?.source?.secretName,
+      spec.standby?.source?.archive?.s3?.secretName,
     ]);
     for (const secret of names) {
       if (secret === undefined) continue;

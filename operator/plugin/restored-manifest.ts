@@ -25,12 +25,13 @@ export interface RestoreRequest {
 }
 
 /**
- * Two clusters must not share an archive or an external address, and the new cluster must start running. A
- * copy does not need a pod on every node.
+ * Two clusters must not share an archive, a standby or an external address, and the new cluster must start
+ * running. A copy does not need a pod on every node.
  */
 const NOT_COPIED = new Set([
   'backup',
   'bootstrap',
+  'standby',
   'service',
   'readService',
   'writeService',

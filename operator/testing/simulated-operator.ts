@@ -259,6 +259,9 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
         throw new Error('an intent is a matter of the status');
       case 'startRestore':
         throw new Error('the simulated world has no archive');
+      case 'logStep':
+      case 'startPromotion':
+        throw new Error('the simulated world has no standby');
       case 'takeSnapshot':
         throw new Error('the simulated world has no memory limits');
       case 'deleteStatefulSet':

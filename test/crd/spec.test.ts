@@ -200,7 +200,7 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
     const patched = await patchStatus('shown', status);
     assert.ok(patched.accepted, patched.stderr);
     const [header, row] = (await mustKubectl(['-n', namespace, 'get', 'pxc', 'shown'])).split('\n');
-    assert.match(header ?? '', /^NAME +READY +AVAILABLE +LEADER +REASON +AGE *$/);
+    assert.match(header ?? '', /^NAME +READY +AVAILABLE +LEADER +REASON +AGE +ROLE +LAG *$/);
     assert.match(row ?? '', /^shown +2\/3 +True +shown-1 +Serving +\d+s *$/);
     const wide = await mustKubectl(['-n', namespace, 'get', 'pxc', 'shown', '-o', 'wide']);
     assert.match(wide, /QUORUM +PROGRESSING +DEGRADED +UPDATED +IMAGE +CLUSTER-ID/);

@@ -31,6 +31,7 @@ export const STORIES: readonly Story[] = [
   { name: 'node-failures', labels: [] },
   { name: 'gateways', labels: [] },
   { name: 'gateways-encrypted', labels: [] },
+  { name: 'standby', labels: [] },
   { name: 'spread', labels: [] },
   { name: 'node-replaced', labels: [] },
   { name: 'customized', labels: [] },

@@ -518,6 +518,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'operator/src/plan': [
     'type node/lib/admin-api/archive-status.ts',
     'type node/lib/admin-api/capacity.ts',
+    'type node/lib/admin-api/replication.ts',
     'node/lib/admin-api/halt.ts',
     'node/lib/memory/budget.ts',
     'operator/src/resource/',

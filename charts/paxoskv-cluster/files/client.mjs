@@ -1,4 +1,5 @@
-// Tests PING, SET, GET and DEL. Retries for two minutes until the cluster serves.
+// Tests PING, SET, GET and DEL. Retries for two minutes until the cluster serves. A standby passes if it
+// refuses the write.
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import net from 'node:net';
@@ -23,6 +24,7 @@ const exchange = [
 ];
 const request = exchange.map(([command]) => encoded(command)).join('');
 const answer = exchange.map(([, reply]) => reply).join('');
+const answerOfStandby = `${answer.split('+PONG')[0]}+PONG\r\n-READONLY `;
 
 function encoded(command) {
   return `*${command.length}\r\n${command.map(bulk).join('')}`;
@@ -48,10 +50,10 @@ function tried() {
     socket.once('close', () => reject(new Error(`${host} answered ${JSON.stringify(received)}`)));
     socket.on('data', (data) => {
       received += data;
-      if (received === answer) {
-        resolve();
+      if (received === answer || received.startsWith(answerOfStandby)) {
+        resolve(received === answer ? 'PING, SET, GET and DEL' : 'PING, and refused SET because it is not a primary');
         socket.destroy();
-      } else if (!answer.startsWith(received)) socket.destroy();
+      } else if (!answer.startsWith(received) && !answerOfStandby.startsWith(received)) socket.destroy();
     });
     socket.write(request);
   });
@@ -60,8 +62,7 @@ function tried() {
 let lastError = '';
 for (;;) {
   try {
-    await tried();
-    console.log(`${host} answered PING, SET, GET and DEL`);
+    console.log(`${host} answered ${await tried()}`);
     break;
   } catch (error) {
     if (error.message !== lastError) console.error(error.message);

@@ -9,6 +9,7 @@ import { readCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
 import { asFailure } from '../kubectl.ts';
 import { type Health, type Overview, overviewOf } from '../overview.ts';
+import { roleText } from '../pair.ts';
 import { operatorPods } from '../pods.ts';
 
 const MEANINGS: Readonly<Record<Health, readonly [ExitCode, string]>> = {
@@ -77,6 +78,7 @@ function textOf(overview: Overview, cluster: PaxosCluster): string {
     `Cluster:   ${namespace}/${name}${clusterId === null ? '' : ` (${clusterId})`}`,
     `Health:    ${health}: ${MEANINGS[health][1]}`,
     ...(overview.writesRefused === null ? [] : [`Writes:    ${overview.writesRefused.message}`]),
+    ...(overview.replication === null ? [] : [`Role:      ${roleText(overview.replication)}`]),
     `Leader:    ${recorded === undefined ? (leader ?? '-') : `${recorded}, as the operator last saw it`}`,
     `Voters:    ${voters.total === 0 ? '-' : `${voters.reachable} of ${voters.total} reachable (quorum: ${voters.quorum})`}`,
     `Data:      ${dataText(overview)}`,

@@ -12,7 +12,7 @@ export const SWITCHOVER: Command = {
   operands: [CLUSTER_NAME, { name: 'POD', optional: true }],
   summary: 'Make another replica the leader',
   notes:
-    'POD is a pod name or ordinal. The default is the most up-to-date ready voter. No pod restarts, and clients keep their connections.',
+    'POD is a pod name or ordinal. The default is the most up-to-date ready voter. No pod restarts, and clients keep their connections. To make a standby cluster the primary, use "standby switchover".',
   examples: ['demo', 'demo demo-2'],
   options: [],
   async run({ kubectl, name, operands: [wanted], output }) {

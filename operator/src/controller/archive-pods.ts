@@ -1,4 +1,4 @@
-/** Converts the pods of the archiver and of a restore to the observed state. */
+/** Converts the pods that run `paxosctl` to the observed state. */
 import { type ArchiveComponent, COMPONENT_LABEL } from '../desired/labels.ts';
 import { DESTINATION_ANNOTATION } from '../desired/archive/archiver.ts';
 import { GENERATION_ANNOTATION } from '../desired/owned-object.ts';
@@ -12,13 +12,16 @@ const START_PATIENCE_MS = 120_000;
 /** How long a pod may remain unscheduled before the scheduler's reason is reported. */
 const SCHEDULING_PATIENCE_MS = 20_000;
 
-function archivePodsOf({ archivePods = [] }: ClusterObjects, component: ArchiveComponent): LooseObject[] {
+export function archivePodsOf(
+  { archivePods = [] }: ClusterObjects,
+  component: ArchiveComponent,
+): LooseObject[] {
   return archivePods.filter(({ metadata }) => metadata.labels?.[COMPONENT_LABEL] === component);
 }
 
 /** The newest comes first. Evicted pods remain beside their successor, and are left out. */
-export function activeArchiverPods(objects: ClusterObjects): LooseObject[] {
-  return archivePodsOf(objects, 'archiver')
+export function activePods(objects: ClusterObjects, component: ArchiveComponent): LooseObject[] {
+  return archivePodsOf(objects, component)
     .filter((pod) => pod.metadata.deletionTimestamp === undefined)
     .filter((pod) => !['Failed', 'Succeeded'].includes(statusOf(pod).phase ?? ''))
     .toSorted((a, b) => createdAt(b).localeCompare(createdAt(a)));
@@ -34,6 +37,11 @@ export function writesTo({ metadata }: LooseObject, destination: ArchiveLocation
 
 export function isRunning(pod: LooseObject): boolean {
   return containerOf(pod)?.state?.running !== undefined;
+}
+
+/** Returns 0 until the container has ended. An injected sidecar can keep the pod running afterwards. */
+export function exitCodeOf(pod: LooseObject): number {
+  return containerOf(pod)?.state?.terminated?.exitCode ?? 0;
 }
 
 /** Whether a pod cannot start while the others, which have the same claim, are running. */

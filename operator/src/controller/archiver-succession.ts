@@ -8,7 +8,7 @@ import { archiverDeployment, DESTINATION_ANNOTATION } from '../desired/archive/a
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { OwnedObject } from '../desired/owned-object.ts';
 import { type BackupSpec, DEFAULT_SCHEDULE } from '../resource/spec/backup.ts';
-import { activeArchiverPods, waitsForClaim } from './archive-pods.ts';
+import { activePods, waitsForClaim } from './archive-pods.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 
 interface Container {
@@ -33,7 +33,7 @@ export function nextArchiver(
   live: LooseObject | undefined,
 ): OwnedObject {
   const settings = { ...backup, schedule: usableSchedule(backup, live) };
-  const overlaps = !holdsBackSuccessor(activeArchiverPods(objects), backup.destination.volume?.claimName);
+  const overlaps = !holdsBackSuccessor(activePods(objects, 'archiver'), backup.destination.volume?.claimName);
   // An upgrade of the operator restarts no pod, so a Deployment of an earlier release stays as it is. The
   // next pod can have the new probe whatever its image is, since earlier releases ignore the header.
   const earlier = archiverDeployment(input, settings, { overlaps, provesItself: false });

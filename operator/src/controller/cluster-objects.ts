@@ -69,7 +69,7 @@ export interface ClusterObjects {
   readonly resource: LooseObject;
   readonly statefulSet: LooseObject | undefined;
   readonly pods: readonly LooseObject[];
-  /** The archiver and restore pods. */
+  /** The pods that run `paxosctl`: the archiver, the replicator, a restore and a promotion. */
   readonly archivePods?: readonly LooseObject[];
   readonly claims: readonly LooseObject[];
   readonly orders: LooseObject | undefined;

@@ -1,6 +1,6 @@
 /** The state of a cluster for the operator's metrics. */
 import { parsePaxosCluster } from '../resource/paxos-cluster.ts';
-import { CONDITION_TYPES, type ConditionType } from '../resource/status/conditions.ts';
+import { CONDITION_TYPES, type ConditionType, NOT_PRIMARY } from '../resource/status/conditions.ts';
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
 import type { LooseObject } from './cluster-objects.ts';
 
@@ -32,7 +32,9 @@ export function clusterSummary(resource: LooseObject): ClusterSummary {
   const parsed = parsePaxosCluster(resource);
   // The status is useful even if the spec is invalid.
   const status = (resource['status'] ?? {}) as PaxosClusterStatus;
-  const statuses = new Map((status.conditions ?? []).map((each) => [each.type, each.status]));
+  // A standby is not meant to be writable, so it must not fire the alert for refused writes.
+  const applicable = (status.conditions ?? []).filter(({ reason }) => reason !== NOT_PRIMARY);
+  const statuses = new Map(applicable.map((each) => [each.type, each.status]));
   const conditions = Object.fromEntries(
     CONDITION_TYPES.map((type) => {
       const text = statuses.get(type);

@@ -2,6 +2,7 @@
 import { LEADER_ROLE, ROLE_LABEL, SERVING_LABEL } from '../desired/labels.ts';
 import { podHost } from '../desired/names.ts';
 import { PORTS } from '../desired/ports.ts';
+import type { Promotion } from '../desired/standby/replicator.ts';
 import { PERSISTENT_VOLUME_CLAIM, POD, STATEFUL_SET } from '../kube/builtin-kinds.ts';
 import { NotFound, Unavailable } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
@@ -31,6 +32,7 @@ export interface ActionContext {
   /** Undefined while the pod has no IP address. */
   endpointOf(pod: string): ReplicaEndpoint | undefined;
   startRestore(): Promise<void>;
+  startPromotion(promotion: Promotion): Promise<void>;
 }
 
 /** @throws {Refused} if a replica or a PodDisruptionBudget refuses. */
@@ -62,6 +64,10 @@ async function perform(action: Action, context: ActionContext): Promise<void> {
     }
     case 'startRestore':
       return await context.startRestore();
+    case 'startPromotion':
+      return await context.startPromotion(action);
+    case 'logStep':
+      return await replicas.logStep(at(action.leaderPod), action.clusterId, action.step);
     case 'addLearner':
       return await replicas.addLearner(at(action.leaderPod), newMember(action.id, action.pod, cluster));
     case 'promote':

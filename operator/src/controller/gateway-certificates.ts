@@ -13,6 +13,8 @@ export interface GatewayCertificates {
   readonly fault?: string | undefined;
   /** The name of the Secret with the certificate that the operator has issued. */
   readonly managedSecret?: string | undefined;
+  /** The CA of the other cluster of a pair. */
+  readonly sourceAuthority?: string | undefined;
 }
 
 export async function gatewayCertificates(
@@ -43,7 +45,9 @@ export async function gatewayCertificates(
       ? await certificates.maintainForGateways(cluster, nowMs)
       : undefined;
   const files = managed === undefined ? await named.read(namespace, server) : managed.files;
+  const ofSource = spec.standby?.source?.authoritySecretName ?? spec.standby?.source?.secretName;
   return {
+    sourceAuthority: ofSource && (await named.read(namespace, ofSource))?.['ca.crt'],
     managedSecret: managed?.secretNames[0],
     fault:
       managed?.problem ??

@@ -1,6 +1,9 @@
 /** Reads the archiver and the restore of one cluster, and asks for backups. */
 import { ARCHIVER_PORT } from '../desired/archive/archiver.ts';
-import { archiverName } from '../desired/names.ts';
+import { archiveSecrets } from '../desired/archive/location.ts';
+import { SEED_STATUS_PORT } from '../desired/archive/restore-pod.ts';
+import { archiverName, restorePodName } from '../desired/names.ts';
+import { sourceSecrets } from '../desired/standby/source.ts';
 import { DEPLOYMENT } from '../kube/builtin-kinds.ts';
 import type { ArchiverReport, Observed } from '../plan/observed.ts';
 import {
@@ -11,7 +14,7 @@ import {
 import { BACKUP_ANNOTATION } from '../resource/annotations.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import {
-  activeArchiverPods,
+  activePods,
   creationFailureOf,
   isRunning,
   readRestorePod,
@@ -20,6 +23,7 @@ import {
 } from './archive-pods.ts';
 import { scheduleFault, usableSchedule } from './archiver-succession.ts';
 import type { CachedObjects, ClusterObjects, LooseObject } from './cluster-objects.ts';
+import { seedSource } from './live-standby.ts';
 import { isReady, podAddress } from './read-objects.ts';
 import type { SharedSecrets } from './shared-secrets.ts';
 
@@ -47,7 +51,7 @@ export class LiveArchive {
     this.#deployment = tools.cached.find(DEPLOYMENT, { name: archiverName(name), namespace });
     this.#archiverPod =
       creationFailureOf(this.#deployment) === undefined
-        ? activeArchiverPods(objects).find((pod) => paused || writesTo(pod, backup?.destination))
+        ? activePods(objects, 'archiver').find((pod) => paused || writesTo(pod, backup?.destination))
         : undefined;
   }
 
@@ -77,7 +81,7 @@ export class LiveArchive {
     const pod = this.#archiverPod;
     const report = await this.#reportOf(pod);
     const hasTakenOver = pod !== undefined && isReady(pod);
-    const ready = hasTakenOver ? undefined : activeArchiverPods(this.#objects).find(isReady);
+    const ready = hasTakenOver ? undefined : activePods(this.#objects, 'archiver').find(isReady);
     const fault = scheduleFault(spec.backup.schedule);
     const until = status.backup?.restorableUntil;
     return {
@@ -99,7 +103,7 @@ export class LiveArchive {
     const { secrets, clockMs } = this.#tools;
     const { metadata, spec } = this.#cluster;
     return (
-      (await secrets.lackingFor(metadata.namespace, spec.backup?.destination)) ??
+      (await secrets.lackingOf(metadata.namespace, archiveSecrets(spec.backup?.destination))) ??
       creationFailureOf(this.#deployment) ??
       (this.#archiverPod && troubleOf(this.#archiverPod, clockMs()))
     );
@@ -109,8 +113,24 @@ export class LiveArchive {
     const { metadata, spec } = this.#cluster;
     const pod = readRestorePod(this.#objects, this.#tools.clockMs());
     if (pod === undefined) return undefined;
-    const lacking = await this.#tools.secrets.lackingFor(metadata.namespace, spec.bootstrap?.recovery.source);
-    return { ...pod, trouble: lacking ?? pod.trouble };
+    const source = seedSource(this.#cluster);
+    const needed =
+      source === undefined ? archiveSecrets(spec.bootstrap?.recovery.source) : sourceSecrets(source);
+    const lacking = await this.#tools.secrets.lackingOf(metadata.namespace, needed);
+    return { ...pod, trouble: lacking ?? pod.trouble, percent: source && (await this.#seedPercent()) };
+  }
+
+  async #seedPercent(): Promise<number | undefined> {
+    const [address] = activePods(this.#objects, 'restore').filter(isRunning).map(podAddress);
+    if (address === undefined) return undefined;
+    const host = restorePodName(this.#cluster.metadata.name);
+    return await this.#tools.replicas.seedPercent({
+      address,
+      port: SEED_STATUS_PORT,
+      host,
+      secret: undefined,
+      authority: undefined,
+    });
   }
 
   /** Also generates the token, without which the pod cannot start. */

@@ -3,12 +3,13 @@
  * only to the observed versions and uids.
  */
 import { randomBytes } from 'node:crypto';
-import { firstClaim, restorePod } from '../desired/archive/restore-pod.ts';
+import { firstClaim, restorePod, seedPod } from '../desired/archive/restore-pod.ts';
 import { firstSecret } from '../desired/cluster-secret.ts';
 import { podHost } from '../desired/names.ts';
 import { IMAGE_USER } from '../desired/pod-user.ts';
 import { PORTS } from '../desired/ports.ts';
 import { keepsEarlierSpreading } from '../desired/spreading.ts';
+import { promotionPod } from '../desired/standby/replicator.ts';
 import { statefulSet as desiredStatefulSet } from '../desired/stateful-set.ts';
 import { NO_TLS } from '../desired/tls-settings.ts';
 import type {
@@ -27,6 +28,7 @@ import type { KubeObject } from '../kube/kube-object.ts';
 import { openRequest } from '../plan/backup-status.ts';
 import type { Action, Decision, PlannedEvent } from '../plan/decision.ts';
 import type { MemorySettings, Observed, RecordedStatus, ReplicaReport } from '../plan/observed.ts';
+import { isNotPrimary } from '../plan/standby/standby-status.ts';
 import { holdMemoryLimit, isLimitLowered } from '../plan/steps/memory-limit.ts';
 import {
   type ReplicaClient,
@@ -48,6 +50,7 @@ import { isFollowerKnown } from './follower-labels.ts';
 import type { Infrastructure } from './infrastructure.ts';
 import { LiveArchive } from './live-archive.ts';
 import { observeGateways } from './live-gateways.ts';
+import { observeStandby, seedSource } from './live-standby.ts';
 import { authorityFor } from './live-tls.ts';
 import { applySettings } from './managed-settings.ts';
 import { applyUsers } from './managed-users.ts';
@@ -159,15 +162,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       generation: metadata.generation,
       deleting: metadata.deletionTimestamp !== undefined,
       faults: [],
-      spec: {
-        replicas: spec.replicas,
-        paused: spec.paused,
-        hibernated: spec.hibernated,
-        rolls: spec.updateStrategy.type === 'LeaderLast',
-        replacement: spec.replacement,
-        restores: spec.bootstrap !== undefined,
-        storageClassName: spec.storage.storageClassName,
-      },
+      spec: plannedSpec(cluster),
       recover: metadata.annotations[RECOVER_ANNOTATION],
       awaitRestore: metadata.annotations[AWAIT_RESTORE_ANNOTATION],
       replaceRequest,
@@ -180,6 +175,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       ...readPodsAndVolumes(name, objects, spec.storage.size),
       ...archive,
       gateways: gateways.observed,
+      standby: await observeStandby(this.#dependencies, cluster, objects),
       reports,
       orders: readOrders(objects.orders),
       missingSecrets: credentials.missing,
@@ -342,6 +338,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       voterCount: voters.length,
       lostVoterCount: lost.length,
       gateways,
+      isNotPrimary: isNotPrimary(status),
     });
     const { refusals, volumes } = await this.#dependencies.writer.write(input, objects);
     for (const message of volumes)
@@ -368,6 +365,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const { objects, credentials, observed } = await this.#lastObservation();
     const cluster = this.#clusterOf(objects);
     const { users: before = [], ...rest } = status;
+    if (isNotPrimary(status)) return rest;
     const isUnused = cluster.spec.users === undefined && before.length === 0;
     if (isUnused || cluster.spec.paused || cluster.spec.hibernated === true || observed.deleting)
       return status;
@@ -391,6 +389,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const report = observed.reports.get(status.leader ?? '');
     if (report === undefined || spec.paused || spec.hibernated === true || observed.deleting) return status;
     const { settings: before, ...rest } = status;
+    if (isNotPrimary(status)) return rest;
     const settings = await applySettings(spec, report.managedSettings, async (wanted) => {
       const leader = this.#endpoint(status.leader ?? '', objects, credentials);
       if (leader === undefined) throw new ReplicaFailure('not-leader', 'the cluster has no leader');
@@ -435,6 +434,11 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       cluster: this.#cluster.metadata,
       endpointOf: (pod) => this.#endpoint(pod, objects, credentials),
       startRestore: async () => await this.#startRestore(),
+      startPromotion: async (promotion) => {
+        const cluster = this.#clusterOf(objects);
+        const input = this.#input(cluster, objects, { ...NOTHING_DECIDED, ...credentials });
+        await this.#dependencies.api.create(POD, promotionPod(input, promotion, cluster.metadata.generation));
+      },
     });
   }
 
@@ -443,15 +447,21 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const { objects, credentials } = await this.#lastObservation();
     const cluster = this.#clusterOf(objects);
     const { bootstrap } = cluster.spec;
-    if (bootstrap === undefined) return;
+    const { generation } = cluster.metadata;
+    const source = seedSource(cluster);
     const input = this.#input(cluster, objects, { ...NOTHING_DECIDED, ...credentials });
+    const pod =
+      source === undefined
+        ? bootstrap && restorePod(input, bootstrap.recovery, generation)
+        : seedPod(input, source, generation);
+    if (pod === undefined) return;
     try {
       await api.create(PERSISTENT_VOLUME_CLAIM, firstClaim(input));
     } catch (error) {
       // An earlier attempt or the user has already created it.
       if (!(error instanceof AlreadyExists)) throw error;
     }
-    await api.create(POD, restorePod(input, bootstrap.recovery, cluster.metadata.generation));
+    await api.create(POD, pod);
   }
 
   async #lastObservation(): Promise<Observation> {
@@ -479,6 +489,21 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
   }
 }
 
+function plannedSpec(cluster: PaxosCluster): Observed['spec'] {
+  const { spec } = cluster;
+  const seeds = seedSource(cluster) !== undefined;
+  return {
+    replicas: spec.replicas,
+    paused: spec.paused,
+    hibernated: spec.hibernated,
+    rolls: spec.updateStrategy.type === 'LeaderLast',
+    replacement: spec.replacement,
+    restores: spec.bootstrap !== undefined || seeds,
+    seeds,
+    storageClassName: spec.storage.storageClassName,
+  };
+}
+
 type Decided = Pick<
   DesiredStateInput,
   | 'podCount'
@@ -494,6 +519,7 @@ type Decided = Pick<
   | 'userPasswords'
   | 'podUser'
   | 'gateways'
+  | 'isNotPrimary'
 >;
 
 /** Placeholder values for generating objects that do not depend on any of these fields. */

@@ -1,8 +1,9 @@
 /** Reads the gateways of one cluster, and finds out whether they can get the settings of the spec. */
 import type { GatewayState } from '../desired/desired-state-input.ts';
+import { SOURCE_AUTHORITY_KEY } from '../desired/gateway/gateway-tls.ts';
 import { CLUSTER_LABEL } from '../desired/labels.ts';
 import { ALLOW_PLAINTEXT_OPTION, CERTIFICATE_OPTION } from '../desired/mounts.ts';
-import { gatewayBindingName, gatewayName } from '../desired/names.ts';
+import { gatewayAuthorityName, gatewayBindingName, gatewayName } from '../desired/names.ts';
 import { GENERATION_ANNOTATION } from '../desired/owned-object.ts';
 import type { TlsObstacle } from '../desired/tls-transition.ts';
 import { DAEMON_SET, NETWORK_POLICY, SECRET } from '../kube/builtin-kinds.ts';
@@ -42,7 +43,7 @@ export function observeGateways(
   cached: CachedObjects,
   cluster: PaxosCluster,
   reports: Observed['reports'],
-  { fault, managedSecret }: GatewayCertificates,
+  { fault, managedSecret, sourceAuthority }: GatewayCertificates,
 ): { readonly state: GatewayState; readonly observed?: ObservedGateways } {
   const { name, namespace, generation } = cluster.metadata;
   const daemonSet = cached.find(DAEMON_SET, { namespace, name: gatewayName(name) });
@@ -56,7 +57,10 @@ export function observeGateways(
     // Gateways that exist can be changed during an outage, too.
     (exist ? undefined : versionObstacle(cluster, reports));
   const { status, isCurrent } = readDaemonSet(daemonSet, cluster);
-  const { clusterId } = cluster.status;
+  // With the lineage, a gateway accepts the other cluster even if its own has never answered.
+  const isPaired = cluster.spec.standby?.source?.gatewayEndpoints !== undefined;
+  const clusterId = isPaired ? cluster.status.standby?.lineage : cluster.status.clusterId;
+  const published = dataOf(cached.find(SECRET, { namespace, name: gatewayAuthorityName(name) }));
   const isUpdating = exist && (obstacle !== undefined || !isCurrent || status.updatedNodes < status.nodes);
   const bound = isUpdating
     ? dataOf(cached.find(SECRET, { namespace, name: gatewayBindingName(name) }))
@@ -67,6 +71,7 @@ export function observeGateways(
       exist,
       havePolicy,
       managedSecret,
+      sourceAuthority: sourceAuthority ?? published?.[SOURCE_AUTHORITY_KEY],
       rollout: obstacle === undefined && clusterId !== undefined ? { clusterId, generation } : undefined,
       outdated: bound && { acceptsTls: 'tls-uri' in bound, acceptsPlaintext: bound['ssl'] !== 'true' },
     },

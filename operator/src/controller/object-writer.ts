@@ -9,7 +9,7 @@ import {
   surplusUserSecrets,
 } from '../desired/desired-objects.ts';
 import { CLUSTER_LABEL, USER_LABEL } from '../desired/labels.ts';
-import { gatewayBindingName, serviceBindingName } from '../desired/names.ts';
+import { archiverName, gatewayBindingName, serviceBindingName } from '../desired/names.ts';
 import { inheritedMetadata } from '../desired/owned-object.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
@@ -177,7 +177,9 @@ export class ObjectWriter {
   #wanted(input: DesiredStateInput, objects: ClusterObjects): KubeObject[] {
     const { backup } = input.spec;
     return desiredObjects(input).map((object) => {
-      if (backup === undefined || kindOf(object) !== DEPLOYMENT) return object;
+      const isArchiver =
+        kindOf(object) === DEPLOYMENT && object.metadata.name === archiverName(input.metadata.name);
+      if (backup === undefined || !isArchiver) return object;
       return nextArchiver(input, backup, objects, this.#tools.cached.find(DEPLOYMENT, object.metadata));
     });
   }

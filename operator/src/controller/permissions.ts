@@ -53,7 +53,7 @@ export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   // replaces.
   { kind: PERSISTENT_VOLUME_CLAIM, verbs: [...WATCHED, 'create', 'patch', 'delete'] },
   { kind: STATEFUL_SET, verbs: ['get', ...WATCHED, ...APPLIED] },
-  // The archiver.
+  // The archiver and the replicator.
   { kind: DEPLOYMENT, verbs: ['get', ...WATCHED, ...APPLIED] },
   // The gateways.
   { kind: DAEMON_SET, verbs: ['get', ...WATCHED, ...APPLIED] },

@@ -1,7 +1,7 @@
 /** The secret that a cluster's replicas share, the passwords of clients and the other Secrets of a spec. */
 import { randomBytes } from 'node:crypto';
 import { TOKEN_KEY, tokenSecret } from '../desired/archive/archiver.ts';
-import { archiveSecrets } from '../desired/archive/location.ts';
+import type { NeededSecret } from '../desired/archive/location.ts';
 import { bindingSecret, PASSWORD_KEY } from '../desired/auth-secret.ts';
 import { CLUSTER_SECRET_KEY, clusterSecret } from '../desired/cluster-secret.ts';
 import {
@@ -12,13 +12,13 @@ import {
   serviceBindingName,
 } from '../desired/names.ts';
 import { PASSWORD_SOURCE } from '../desired/service-binding.ts';
+import { accessSecret, accessSecretName, generatesAccessSecret } from '../desired/standby/access.ts';
 import { userSecret } from '../desired/user-secrets.ts';
 import type { DesiredStateInput, UserPassword } from '../desired/desired-state-input.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { ObjectName } from '../kube/kube-object.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
-import type { ArchiveLocation } from '../resource/spec/archive-location.ts';
 import { boundPassword } from './bound-password.ts';
 import type { CachedObjects, LooseObject } from './cluster-objects.ts';
 import { type GatewayCertificates, gatewayCertificates } from './gateway-certificates.ts';
@@ -83,7 +83,13 @@ export class SharedSecrets {
     const bound = this.#cached.find(SECRET, { namespace, name: serviceBindingName(name) });
     const passwords = await this.#passwords(served, workload, bound);
     const ofSentinel = await this.#namedPassword(namespace, sentinel?.secretName);
-    const lacking = [shared.lacking, passwords.lacking, ofSentinel.lacking, ...tls.missing];
+    const lacking = [
+      shared.lacking,
+      passwords.lacking,
+      ofSentinel.lacking,
+      await this.#lackingAccessSecret(served, workload),
+      ...tls.missing,
+    ];
     const missing = lacking.filter((message) => message !== undefined);
     const canConnect = passwords.lacking === undefined && (!tls.isRequired || tls.authority !== undefined);
     const binding = canConnect ? boundPassword(passwords.value ?? '', bound, nowMs) : undefined;
@@ -107,14 +113,28 @@ export class SharedSecrets {
     return value;
   }
 
-  /** A message for the first missing or incomplete Secret of an archive. The replicas do not need these. */
-  async lackingFor(namespace: string, location: ArchiveLocation | undefined): Promise<string | undefined> {
-    for (const { name, keys } of archiveSecrets(location)) {
+  /** A message for the first missing or incomplete Secret. */
+  async lackingOf(namespace: string, needed: readonly NeededSecret[]): Promise<string | undefined> {
+    for (const { name, keys } of needed) {
       const data = await this.#named.read(namespace, name);
       const key = keys.find((each) => data?.[each] === undefined);
       if (key !== undefined) return lackingText(name, [key], data);
     }
     return undefined;
+  }
+
+  /**
+   * Also generates the secret. A lost one is replaced, since only the other cluster is locked out by that.
+   */
+  async #lackingAccessSecret(cluster: Served, workload: Workload): Promise<string | undefined> {
+    const secretName = accessSecretName(cluster);
+    if (secretName === undefined) return undefined;
+    const key = CLUSTER_SECRET_KEY;
+    if (!generatesAccessSecret(cluster.spec))
+      return await this.lackingOf(cluster.metadata.namespace, [{ name: secretName, keys: [key] }]);
+    const inUse = isMounted(secretName, workload) ? {} : undefined;
+    const wanted = { secretName, key, generate: randomSecret, build: () => accessSecret(cluster), inUse };
+    return (await this.#generated.valueOf(cluster, wanted)).lacking;
   }
 
   async #clusterSecret(cluster: PaxosCluster, workload: Workload): Promise<StoredValue> {

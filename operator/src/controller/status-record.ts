@@ -5,9 +5,10 @@
 import { authSecretName } from '../desired/auth-secret.ts';
 import { podSelectorText } from '../desired/labels.ts';
 import { ownAuthSecretName, serviceBindingName } from '../desired/names.ts';
-import type { RecordedStatus, RecordedUsage, RecordedMember } from '../plan/observed.ts';
+import type { RecordedStandby, RecordedStatus, RecordedUsage, RecordedMember } from '../plan/observed.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import { roundedQuantity } from '../resource/quantity.ts';
+import { lagText, type StandbyStatus } from '../resource/status/standby.ts';
 import type { MemberStatus, PaxosClusterStatus } from '../resource/status/status.ts';
 import type { UsageStatus } from '../resource/status/usage.ts';
 
@@ -45,6 +46,7 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
     ...(status.gateway === undefined ? {} : { gateway: status.gateway }),
     ...(status.backup === undefined ? {} : { backup: status.backup }),
     ...(status.restore === undefined ? {} : { restore: status.restore }),
+    ...(status.standby === undefined ? {} : { standby: readStandby(status.standby) }),
     conditions: (status.conditions ?? []).map((condition) => ({
       type: condition.type,
       status: condition.status,
@@ -91,6 +93,17 @@ function readLatch<Latch extends { readonly startedAt: string }>({
 
 function writtenLatch({ startedMs, ...latch }: { readonly startedMs: number }): object {
   return { ...latch, startedAt: timeText(startedMs) };
+}
+
+function readStandby({ lag, ...rest }: StandbyStatus): RecordedStandby {
+  return { ...rest, ...(lag && { lag: { seconds: lag.seconds, reportedMs: Date.parse(lag.time) } }) };
+}
+
+function writtenStandby({ lag, ...rest }: RecordedStandby): StandbyStatus {
+  return {
+    ...rest,
+    ...(lag && { lag: { seconds: lag.seconds, text: lagText(lag.seconds), time: timeText(lag.reportedMs) } }),
+  };
 }
 
 function readUsage({
@@ -163,6 +176,7 @@ export function writtenStatus(
     gateway: status.gateway,
     backup: status.backup,
     restore: status.restore,
+    standby: status.standby && writtenStandby(status.standby),
     binding: isHeldUp || isBoundToAuth ? last?.binding : { name: serviceBindingName(metadata.name) },
     conditions: status.conditions.map(({ sinceMs, ...condition }) => ({
       ...condition,

@@ -4,6 +4,7 @@ import {
   leaderServiceName,
   peerServiceName,
   readServiceName,
+  replicationName,
   serviceHost,
   certManagerSecretName,
 } from './names.ts';
@@ -69,6 +70,7 @@ function certificateHosts({ metadata, spec }: Pick<DesiredStateInput, 'metadata'
   const { name: cluster, namespace } = metadata;
   const services = [cluster, leaderServiceName(cluster)];
   if (spec.readService !== undefined) services.push(readServiceName(cluster));
+  if (spec.standby?.access !== undefined) services.push(replicationName(cluster));
   const hosts = [
     `*.${serviceHost(peerServiceName(cluster), namespace)}`,
     ...services.flatMap((service) => serviceHosts(service, namespace)),
@@ -76,6 +78,7 @@ function certificateHosts({ metadata, spec }: Pick<DesiredStateInput, 'metadata'
     'localhost',
     '127.0.0.1',
     ...externalAddresses(spec).map(({ host }) => host),
+    ...(spec.standby?.access?.hosts ?? []),
   ];
   return [...new Set(hosts)];
 }

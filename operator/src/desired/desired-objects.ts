@@ -12,6 +12,8 @@ import {
   ownAuthSecretName,
   ownUserSecretName,
   readServiceName,
+  replicationName,
+  replicatorName,
   certManagerSecretName,
   userSecretName,
 } from './names.ts';
@@ -23,6 +25,8 @@ import { podDisruptionBudget } from './pod-disruption-budget.ts';
 import { readService } from './read-service.ts';
 import { serviceAccount } from './service-account.ts';
 import { serviceBinding } from './service-binding.ts';
+import { accessSecret, accessService, generatesAccessSecret } from './standby/access.ts';
+import { replicatorDeployment } from './standby/replicator.ts';
 import { statefulSet } from './stateful-set.ts';
 import { userSecrets } from './user-secrets.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
@@ -37,14 +41,19 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
       ? undefined
       : withoutGenerated(clusterSecret(input, input.clusterSecret), CLUSTER_SECRET_KEY),
     withoutGenerated(authSecret(input), PASSWORD_KEY),
+    generatesAccessSecret(input.spec) ? accessSecret(input) : undefined,
     certificate(input),
     ...input.tls.managedSecrets.map((name) => managedTlsSecret(input, name)),
     orders(input),
     // Network access, and how pods and clients find each other.
     networkPolicy(input),
-    ...[peerService(input), clientService(input), leaderService(input), readService(input)].map(
-      (service) => service && withAppProtocols(service, input.tls),
-    ),
+    ...[
+      peerService(input),
+      clientService(input),
+      leaderService(input),
+      readService(input),
+      accessService(input),
+    ].map((service) => service && withAppProtocols(service, input.tls)),
     podDisruptionBudget(input),
     statefulSet(input),
     // For clients.
@@ -53,6 +62,7 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
     // For Prometheus.
     monitor(input),
     ...archiverObjects(input),
+    replicatorDeployment(input),
     ...gatewayObjects(input),
   ];
   return objects.filter((object) => object !== undefined);
@@ -104,6 +114,11 @@ export function surplusObjects(input: DesiredStateInput): ObjectReference[] {
       : []),
     ...(served.podMonitor ? [{ apiVersion: 'monitoring.coreos.com/v1', kind: 'PodMonitor', name }] : []),
     ...archiverReferences(name),
+    { apiVersion: 'apps/v1', kind: 'Deployment', name: replicatorName(name) },
+    { apiVersion: 'v1', kind: 'Service', name: replicationName(name) },
+    ...(namedSecrets(input).includes(replicationName(name))
+      ? []
+      : [{ apiVersion: 'v1', kind: 'Secret', name: replicationName(name) }]),
     ...optionalGatewayObjects(input).map(({ apiVersion, kind, metadata }) => ({
       apiVersion,
       kind,
@@ -128,8 +143,13 @@ export function surplusUserSecrets(input: DesiredStateInput, users: readonly str
 /** Secrets that the spec names or its users need. The operator never deletes them. */
 function namedSecrets({
   metadata,
-  spec: { auth, tls, users = [] },
+  spec: { auth, tls, standby, users = [] },
 }: DesiredStateInput): (string | undefined)[] {
+  const ofStandby = [
+    standby?.access?.secretName,
+    standby?.source?.secretName,
+    standby?.source?.authoritySecretName,
+  ];
   const ofUsers = users.map((user) => userSecretName(metadata.name, user));
-  return [auth.secretName, tls?.secretName, tls?.clientAuthoritySecretName, ...ofUsers];
+  return [auth.secretName, tls?.secretName, tls?.clientAuthoritySecretName, ...ofUsers, ...ofStandby];
 }

@@ -53,6 +53,8 @@ export interface DesiredStateInput {
   /** Which optional kinds exist. */
   readonly served: ServedKinds;
   readonly gateways?: GatewayState;
+  /** A standby needs a way to be promoted, even without `spec.standby`. */
+  readonly isNotPrimary?: boolean;
 }
 
 export interface GatewayState {
@@ -64,11 +66,14 @@ export interface GatewayState {
   readonly rollout?: GatewayRollout | undefined;
   /** The name of the existing Secret with their managed certificate. */
   readonly managedSecret?: string | undefined;
+  /** The CA of the other cluster of a pair, once it is known. */
+  readonly sourceAuthority?: string | undefined;
   /** During an update, the protocols that the old gateways are known to accept. */
   readonly outdated?: { readonly acceptsTls: boolean; readonly acceptsPlaintext: boolean } | undefined;
 }
 
 export interface GatewayRollout {
+  /** The lineage, if the gateways know both clusters of a pair. */
   readonly clusterId: string;
   /** The generation of the spec. */
   readonly generation: number;

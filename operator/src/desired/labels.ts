@@ -7,7 +7,7 @@ export const SERVING_LABEL = 'paxoskv.dev/serving';
 export const SERVING = { [SERVING_LABEL]: 'true' } as const;
 /** Set on the generated Secret of a user. The value is the user name. */
 export const USER_LABEL = 'paxoskv.dev/user';
-/** On the pods of the archiver and of a restore, in place of `CLUSTER_LABEL`. */
+/** On the pods that run `paxosctl`, such as the archiver, in place of `CLUSTER_LABEL`. */
 export const ARCHIVE_LABEL = 'paxoskv.dev/archive-of';
 /** On the pods of the gateways, in place of `CLUSTER_LABEL`. */
 const GATEWAY_LABEL = 'paxoskv.dev/gateway-of';
@@ -54,7 +54,7 @@ export function podSelectorText(cluster: string): string {
     .join(',');
 }
 
-export type ArchiveComponent = 'archiver' | 'restore';
+export type ArchiveComponent = 'archiver' | 'restore' | 'replicator' | 'promote';
 export const COMPONENT_LABEL = 'app.kubernetes.io/component';
 
 export function archivePodSelector(

@@ -9,6 +9,7 @@ import type { Manifest } from './manifest.ts';
 import { clusterSecretName, ordersName } from './names.ts';
 import { ORDERS_KEY } from './orders.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
+import { accessSecretName } from './standby/access.ts';
 import type { TlsSettings } from './tls-settings.ts';
 
 const directoryOf = (mount: string): string => `/run/paxoskv/${mount}`;
@@ -33,6 +34,7 @@ export function mounts(input: DesiredStateInput): Mount[] {
   const { metadata, spec, tls } = input;
   const password = authSecretName(input);
   const sentinelPassword = spec.sentinel?.secretName;
+  const standbySecret = accessSecretName(input);
   return [
     ordersMount(metadata.name),
     clusterSecretMount(metadata.name),
@@ -41,6 +43,9 @@ export function mounts(input: DesiredStateInput): Mount[] {
     ...(sentinelPassword === undefined
       ? []
       : [secretMount('sentinel-auth', sentinelPassword, { 'sentinel-password-file': PASSWORD_KEY })]),
+    ...(standbySecret === undefined
+      ? []
+      : [secretMount('standby-secret', standbySecret, { 'standby-secret-file': CLUSTER_SECRET_KEY })]),
   ];
 }
 

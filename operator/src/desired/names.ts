@@ -11,6 +11,10 @@ export const managedAuthorityName = (cluster: string): string => `${cluster}-tls
 export const ordersName = (cluster: string): string => `${cluster}-orders`;
 export const archiverName = (cluster: string): string => `${cluster}-archiver`;
 export const restorePodName = (cluster: string): string => `${cluster}-restore`;
+export const replicatorName = (cluster: string): string => `${cluster}-replicator`;
+export const promotionPodName = (cluster: string): string => `${cluster}-promote`;
+/** The Service and the generated Secret of `spec.standby.access`. */
+export const replicationName = (cluster: string): string => `${cluster}-replication`;
 export const gatewayName = (cluster: string): string => `${cluster}-gateway`;
 export const gatewayBindingName = (cluster: string): string => `${cluster}-gateway-binding`;
 export const gatewayAuthorityName = (cluster: string): string => `${cluster}-gateway-ca`;

@@ -51,9 +51,26 @@ export function networkPolicy(input: DesiredStateInput): Owned<V1NetworkPolicy> 
         ...allow(spec.backup === undefined ? [] : [archiver], ['admin']),
         // Without their own policy, the gateways would let every pod in.
         ...allow(input.gateways?.havePolicy === true ? [gateways] : [], ['redis']),
+        ...standbyRules(input),
       ],
     },
   };
+}
+
+function standbyRules({
+  metadata,
+  spec,
+  isNotPrimary,
+}: DesiredStateInput): Manifest<V1NetworkPolicyIngressRule>[] {
+  const { source, access } = spec.standby ?? {};
+  const own = (['replicator', 'promote'] as const).map((component) => ({
+    podSelector: { matchLabels: archivePodSelector(metadata.name, component) },
+  }));
+  return [
+    ...allow(source !== undefined || isNotPrimary === true ? own : [], ['admin']),
+    ...allow(access === undefined ? [] : access.from, ['admin']),
+    ...allow(access?.gateways === true ? (access.from ?? []) : [], ['redis']),
+  ];
 }
 
 /**

@@ -2,7 +2,7 @@
  * The state of all clusters from the informers' caches, for the console. Clusters with problems come first.
  */
 import type { LooseObject } from '../controller/cluster-objects.ts';
-import type { ConditionType } from '../resource/status/conditions.ts';
+import { type ConditionType, NOT_PRIMARY } from '../resource/status/conditions.ts';
 
 export type Health = 'serves' | 'impaired' | 'down' | 'unknown' | 'hibernated';
 
@@ -24,7 +24,7 @@ export interface ClusterSummary {
   readonly image: string;
   /** The column REASON. */
   readonly reason: string;
-  /** How full the cluster is, such as `data 12Mi` and `disk 80Mi/1Gi`. Empty until its replicas report it. */
+  /** Its role and usage, such as `role Standby` and `disk 80Mi/1Gi`. Empty until its replicas report it. */
   readonly usage: readonly string[];
   /** Conditions that report a problem or a change. */
   readonly conditions: readonly ShownCondition[];
@@ -81,15 +81,22 @@ function summaryOf(cluster: LooseObject): ClusterSummary {
   };
 }
 
-function isShown({ type, status }: ShownCondition): boolean {
+function isShown({ type, status, reason }: ShownCondition): boolean {
+  if (reason === NOT_PRIMARY) return false;
   return SHOWN_WHEN_FALSE.has(type) ? status === 'False' : (status === 'True') === SHOWN_WHEN_TRUE.has(type);
 }
 
 function usageOf(status: Readonly<Record<string, unknown>>): string[] {
   const { data, memory, disk } = recordOf(status['usage']);
-  return Object.entries({ data, quota: status['dataQuota'], memory, disk }).flatMap(([name, value]) =>
-    typeof value === 'string' ? [`${name} ${value}`] : [],
-  );
+  const { role, lag } = recordOf(status['standby']);
+  return Object.entries({
+    role,
+    lag: recordOf(lag)['text'],
+    data,
+    quota: status['dataQuota'],
+    memory,
+    disk,
+  }).flatMap(([name, value]) => (typeof value === 'string' ? [`${name} ${value}`] : []));
 }
 
 function healthOf(all: readonly ShownCondition[], shown: readonly ShownCondition[], reason: string): Health {

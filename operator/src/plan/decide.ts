@@ -10,6 +10,7 @@ import { shouldHibernate } from './hibernation.ts';
 import type { Observed } from './observed.ts';
 import { type Plan, type ClusterState, clusterStateOf } from './cluster-state.ts';
 import { replaceMember } from './replacement/replace-member.ts';
+import { requestActions } from './standby/requests.ts';
 import { statusOf } from './status.ts';
 import { proposeBootstrap } from './steps/bootstrap.ts';
 import { correctStorage } from './steps/correct-storage.ts';
@@ -44,7 +45,7 @@ export function decide(observed: Observed): Decision {
   const takesNoStep = isReadOnly || shouldHibernate(observed);
   const plan = takesNoStep ? { step: undefined, waiting: [] } : planOf(state);
   const status = statusOf(state, plan, conditionsOf(state, plan));
-  const actions = takesNoStep ? [] : actionsOf(state, plan);
+  const actions = takesNoStep ? [] : actionsOf(state, plan, requestActions(state, status.standby));
   const podCount =
     restore(observed, state.clusterId) === undefined ? podCountOf(observed, state.clusterId, state.view) : 0;
   const events = observed.deleting ? [] : eventsOf(observed, plan, status);
@@ -126,13 +127,23 @@ function updatesOf({ observed, view, quorum }: ClusterState): (Step | undefined)
   return [observed.spec.rolls ? roll(observed, view, quorum) : undefined, blockedTlsChange(observed, quorum)];
 }
 
-function actionsOf({ observed, view, excluded }: ClusterState, { step }: Plan): Action[] {
+function actionsOf(
+  { observed, view, excluded }: ClusterState,
+  { step }: Plan,
+  requested: readonly Action[],
+): Action[] {
   const actions = step?.actions ?? [];
   // The status must hold the intent before the operator acts on it.
   if (actions.some(isIntent)) return [...actions];
   const routing = labelServing(observed, excluded);
-  if (view === undefined) return [...routing, ...actions];
-  return [...routing, ...annotateVolumes(observed, view), ...labelLeader(observed, view), ...actions];
+  if (view === undefined) return [...routing, ...requested, ...actions];
+  return [
+    ...routing,
+    ...annotateVolumes(observed, view),
+    ...labelLeader(observed, view),
+    ...requested,
+    ...actions,
+  ];
 }
 
 function pauseAfter(
@@ -140,7 +151,7 @@ function pauseAfter(
   actions: readonly Action[],
   { step, waiting }: Plan,
 ): number {
-  if (actions.length > 0) return BUSY_MS;
+  if (actions.length > 0 || observed.status.standby?.switchover?.phase === 'Running') return BUSY_MS;
   // If the node of a silent pod has died, a quorum is about to report it.
   const isSilent = servingPods(observed, excluded).some(({ name }) => !observed.reports.has(name));
   if (view !== undefined && isSilent) return BUSY_MS;

@@ -1,6 +1,7 @@
 /**
  * The result of `decide()`: actions, status and events. The controller executes it without further decisions.
  */
+import type { ReplicationStep } from '../../../node/lib/admin-api/replication.ts';
 import type { RestoreStatus } from '../resource/status/backup.ts';
 import type { ConditionType } from '../resource/status/conditions.ts';
 import type {
@@ -30,6 +31,20 @@ export type Action =
     }
   /** Creates the first volume, and the pod that restores an archive onto it. */
   | { readonly kind: 'startRestore' }
+  /** Opens or aborts a switchover. The cluster ignores a step that is repeated or outdated. */
+  | {
+      readonly kind: 'logStep';
+      readonly leaderPod: string;
+      readonly clusterId: string;
+      readonly step: ReplicationStep;
+    }
+  /** Creates the pod that promotes a standby by force. */
+  | {
+      readonly kind: 'startPromotion';
+      readonly request: string;
+      readonly clusterId: string;
+      readonly term: string;
+    }
   /** Requests to the leader in `leaderPod` about the replica `id`. */
   | { readonly kind: 'addLearner'; readonly leaderPod: string; readonly id: string; readonly pod: string }
   | { readonly kind: 'promote'; readonly leaderPod: string; readonly id: string }
@@ -70,6 +85,7 @@ export type Action =
 export type DeletionReason =
   | 'Broken'
   | 'Outdated'
+  | 'Promotion'
   | 'RemovedReplica'
   | 'RetiredCluster'
   | 'Recovery'

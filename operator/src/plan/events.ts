@@ -6,12 +6,14 @@ import type { Condition, PlannedEvent } from './decision.ts';
 import { isHibernationReason } from './hibernation.ts';
 import type { Observed, RecordedStatus } from './observed.ts';
 import { OOM_KILLED, podFailureEvents } from './pod-trouble.ts';
+import { standbyEvents } from './standby/standby-status.ts';
 import { LIMIT_BELOW_DATA } from './steps/memory-limit.ts';
 import { restoreEvents } from './steps/restore.ts';
 
 export function eventsOf(observed: Observed, { step, waiting }: Plan, next: RecordedStatus): PlannedEvent[] {
   const events = [
     ...restoreEvents(observed.status.restore, next.restore),
+    ...standbyEvents(observed.status.standby, next.standby),
     ...backupEvents(observed.status, next),
     ...podFailureEvents(observed.status, next),
   ];
@@ -37,6 +39,8 @@ function eventType(condition: Condition, last: Condition | undefined): PlannedEv
     if (status === 'True' || isHibernationReason(reason)) return 'Normal';
     return status === 'False' && reason !== 'NotFounded' ? 'Warning' : undefined;
   }
+  if (type === 'StandbyReady')
+    return status === 'False' && reason !== 'SwitchingOver' ? 'Warning' : undefined;
   if (refusesWrites(condition)) return 'Warning';
   if (last !== undefined && refusesWrites(last) && status === 'True') return 'Normal';
   // These two reasons have events of their own.

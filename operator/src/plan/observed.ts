@@ -5,10 +5,12 @@
 import type { Capacity } from '../../../node/lib/admin-api/capacity.ts';
 import type { Halt } from '../../../node/lib/admin-api/halt.ts';
 import type { ArchiveStatus } from '../../../node/lib/admin-api/archive-status.ts';
+import type { ReplicationStatus } from '../../../node/lib/admin-api/replication.ts';
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { GatewayStatus } from '../resource/status/gateway.ts';
 import type { ReplacementStatus } from '../resource/status/replacement.ts';
 import type { SettingsStatus } from '../resource/status/settings.ts';
+import type { StandbyStatus } from '../resource/status/standby.ts';
 import type { TlsStatus } from '../resource/status/tls.ts';
 import type { UserStatus } from '../resource/status/users.ts';
 import type { Condition as ResourceCondition, ConditionType } from '../resource/status/conditions.ts';
@@ -21,8 +23,10 @@ export interface PlannedSpec {
   readonly hibernated?: boolean | undefined;
   /** Whether the operator restarts outdated pods; false with `updateStrategy.type: OnDelete`. */
   readonly rolls: boolean;
-  /** Whether it has `bootstrap.recovery`. */
+  /** Whether a pod fills the first volume, for `bootstrap.recovery` or for a standby. */
   readonly restores?: boolean;
+  /** Whether that pod seeds a standby. */
+  readonly seeds?: boolean;
   readonly replacement?: PaxosClusterSpec['replacement'];
   readonly storageClassName?: string | undefined;
 }
@@ -101,13 +105,41 @@ export interface ObservedGateways {
   readonly obstacle: Pick<ResourceCondition, 'status' | 'reason' | 'message'> | undefined;
 }
 
-/** The pod that restores an archive. */
+export interface ObservedStandby {
+  readonly isInSpec: boolean;
+  readonly hasSource: boolean;
+  /** The URLs of the other cluster's admin port. */
+  readonly endpoints: readonly string[];
+  readonly isReplicatorReady: boolean;
+  readonly replicatorTrouble?: string | undefined;
+  /** The annotation `paxoskv.dev/switchover`. */
+  readonly switchoverRequest?: string | undefined;
+  /** The annotation `paxoskv.dev/promote`. */
+  readonly promotionRequest?: string | undefined;
+  readonly promotionPod?: PromotionPod | undefined;
+}
+
+export interface PromotionPod extends ObjectIdentity {
+  /** The value of the annotation that it was created for. */
+  readonly request: string;
+  readonly deleting: boolean;
+  /** It has not started, and was made for another spec. */
+  readonly obsolete: boolean;
+  /** Why it does not start. */
+  readonly trouble?: string | undefined;
+  /** Why it has ended without success. */
+  readonly failure?: string | undefined;
+}
+
+/** The pod that restores an archive or seeds a standby. */
 export interface RestorePod extends ObjectIdentity {
   readonly deleting: boolean;
   /** It was evicted, or made for another spec. */
   readonly obsolete: boolean;
   /** What it has restored, once it has succeeded. */
   readonly result: string | undefined;
+  /** How much a running seed has copied. */
+  readonly percent?: number | undefined;
   readonly trouble: string | undefined;
 }
 
@@ -242,6 +274,10 @@ export interface ReplicaReport extends Capacity {
   readonly unreadyReasons: readonly string[];
   readonly version: string;
   readonly clusterVersion?: number | undefined;
+  /** Absent before release 0.4.0. */
+  readonly replication?: ReplicationStatus | undefined;
+  /** The `completeThroughMs` of its last forced promotion, as a timestamp. */
+  readonly completeThrough?: string;
 }
 
 export type ConditionStatus = ResourceCondition['status'];
@@ -315,6 +351,10 @@ export interface RecordedUsage {
   readonly reportedMs: number;
 }
 
+export interface RecordedStandby extends Omit<StandbyStatus, 'lag'> {
+  readonly lag?: { readonly seconds: number; readonly reportedMs: number };
+}
+
 export interface PodFailure extends ContainerFailure {
   readonly pod: string;
 }
@@ -356,6 +396,7 @@ export interface RecordedStatus {
   readonly gateway?: GatewayStatus;
   readonly backup?: BackupStatus;
   readonly restore?: RestoreStatus;
+  readonly standby?: RecordedStandby;
 }
 
 /** In bytes. A field is undefined if it is not set. */
@@ -406,6 +447,7 @@ export interface Observed {
   readonly archiver?: ObservedArchiver | undefined;
   /** Undefined without `spec.gateway`. */
   readonly gateways?: ObservedGateways | undefined;
+  readonly standby?: ObservedStandby;
   readonly status: RecordedStatus;
   readonly statefulSet: ObservedStatefulSet | undefined;
   readonly pods: readonly ObservedPod[];

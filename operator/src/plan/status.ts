@@ -10,6 +10,7 @@ import type { Plan, ClusterState } from './cluster-state.ts';
 import { podFailuresOf } from './pod-trouble.ts';
 import { replacesByDefault } from './replacement/policy.ts';
 import { nodeOf, unreachableSinceMs } from './replacement/unreachable.ts';
+import { standbyStatusOf } from './standby/standby-status.ts';
 import { refusalOf } from './steps/recovery-request.ts';
 import { restoreStatusOf } from './steps/restore.ts';
 import { usageOf } from './usage.ts';
@@ -30,6 +31,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
   const usage = usageOf(state, conditions);
   const podFailures = podFailuresOf(observed);
   const backup = backupStatusOf(observed);
+  const standby = standbyStatusOf(state, conditions);
   const restore = restoreStatusOf(observed, clusterId, plan.step ?? plan.waiting[0]);
   return {
     observedGeneration: generation,
@@ -52,6 +54,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     ...(observed.gateways === undefined ? {} : { gateway: observed.gateways.status }),
     ...(backup === undefined ? {} : { backup }),
     ...(restore === undefined ? {} : { restore }),
+    ...(standby === undefined ? {} : { standby }),
     conditions: conditions.map((condition) => dated(condition, observed)),
   };
 }

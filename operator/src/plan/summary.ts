@@ -89,6 +89,7 @@ function activityOf(find: Conditions, conditions: readonly Condition[]): Summary
 function warningOf(find: Conditions, observed: Observed): Summary | undefined {
   const [failure] = recentFailures(observed);
   return (
+    find('StandbyReady', 'False') ??
     find('GatewaysReady', 'False') ??
     find('BackupsReady', 'False') ??
     (failure && failureSummary(failure)) ??

@@ -1,4 +1,5 @@
 /** The operator's requests to the admin ports of replicas and archivers. */
+import type { ReplicationStep } from '../../../node/lib/admin-api/replication.ts';
 import { ResponseFields, MalformedResponse } from '../../../node/lib/admin-api/response-fields.ts';
 import { parseArchiveStatus } from '../../../node/lib/admin-api/archive-status.ts';
 import { BUSY_HEADER } from '../../../node/lib/admin-api/busy-header.ts';
@@ -177,6 +178,19 @@ export class ReplicaClient {
    */
   async requestBackup(endpoint: ReplicaEndpoint, id: string): Promise<void> {
     await this.#change(endpoint, 'POST', `/v1/backups?request=${encodeURIComponent(id)}`, undefined);
+  }
+
+  /** Returns undefined unless `paxosctl seed` is copying data. */
+  async seedPercent(endpoint: ReplicaEndpoint): Promise<number | undefined> {
+    const limit = { timeoutMs: this.#timeouts.statusMs };
+    return await this.#status(endpoint, (body) => new ResponseFields(body).numberOrNull('percent'), limit);
+  }
+
+  /** @throws {ReplicaFailure | MayNotAct} */
+  async logStep(endpoint: ReplicaEndpoint, cluster: string, step: ReplicationStep): Promise<void> {
+    const answer = await this.#change(endpoint, 'POST', '/v1/replication/steps', { cluster, ...step });
+    const refusal = new ResponseFields(answer).textOrNull('refusal');
+    if (refusal !== undefined) throw new ReplicaFailure('step-refused', `${endpoint.host}: ${refusal}`);
   }
 
   async #status<Status>(
@@ -362,10 +376,12 @@ export function targetOf({ address, port, host, secret, authority }: ReplicaEndp
 /** Converts a status to the form that the plan reads. */
 function reportOf(status: ReplicaStatus): ReplicaReport {
   const { members, release, ...rest } = status;
+  const promotion = status.replication?.promotion;
   return {
     ...rest,
     members: members.map(({ addresses, ...member }) => ({ ...member, host: addresses.host })),
     version: release,
     clusterVersion: status.version,
+    ...(promotion && { completeThrough: new Date(promotion.completeThroughMs).toISOString() }),
   };
 }

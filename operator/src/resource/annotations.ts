@@ -8,3 +8,9 @@ export const BACKUP_ANNOTATION = 'paxoskv.dev/backup';
 export const REPLACE_AUTHORITY_ANNOTATION = 'paxoskv.dev/replace-authority';
 /** Requests the replacement of the member with this replica id. Ids are never reused, so it applies once. */
 export const REPLACE_MEMBER_ANNOTATION = 'paxoskv.dev/replace-member';
+
+/** On a primary, `STANDBY_ID/TOKEN` requests a switchover. The token is in its `status.standby`. */
+export const SWITCHOVER_ANNOTATION = 'paxoskv.dev/switchover';
+
+/** On a standby, `STANDBY_ID/TOKEN` requests a forced promotion, and confirms that the primary is stopped. */
+export const PROMOTE_ANNOTATION = 'paxoskv.dev/promote';

@@ -19,6 +19,9 @@ const COLUMNS: readonly Schema[] = [
   { name: 'Leader', type: 'string', jsonPath: '.status.leader', description: 'The leader' },
   textColumn('Reason', 'reason', 'Serving, or the impact on clients and its cause'),
   { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
+  // These are empty without a standby, and come last so that the other columns keep their positions.
+  textColumn('Role', 'standby.role', 'Whether the cluster is the primary or the standby of a pair'),
+  textColumn('Lag', 'standby.lag.text', 'How far a standby is behind its primary'),
   {
     ...conditionColumn('QuorumAvailable', 'status', 'Whether a quorum responds'),
     name: 'Quorum',

@@ -1,5 +1,6 @@
 /** A PaxosCluster and the status of its replicas. */
-import type { BackupStatus } from '../../../operator/src/resource/status/backup.ts';
+import type { BackupStatus, RestoreStatus } from '../../../operator/src/resource/status/backup.ts';
+import type { StandbyStatus } from '../../../operator/src/resource/status/standby.ts';
 import type { UserStatus } from '../../../operator/src/resource/status/users.ts';
 import { type KubeObject, type Namespace, isReady, type Pod } from './kube.ts';
 import { lineNaming, watchingLines } from './reason-column.ts';
@@ -36,6 +37,8 @@ export interface PaxosCluster extends KubeObject {
     readonly members?: readonly Member[];
     readonly users?: readonly UserStatus[];
     readonly backup?: BackupStatus;
+    readonly restore?: RestoreStatus;
+    readonly standby?: StandbyStatus;
     readonly selector?: string;
     readonly binding?: { readonly name: string };
   };

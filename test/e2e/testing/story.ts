@@ -61,21 +61,12 @@ export function story(
       return;
     }
     context.after(() => nodes.restore());
-    const namespace = new Namespace(
-      `${NAME_PREFIX}-${randomBytes(3).toString('hex')}`,
-      workers > 0 ? ON_CONTROL_PLANE : {},
-    );
     await applyDefinition();
-    await mustKubectl(['apply', '--server-side', '-f', '-'], {
-      apiVersion: 'v1',
-      kind: 'Namespace',
-      metadata: { name: namespace.name, labels: { 'pod-security.kubernetes.io/enforce': 'restricted' } },
-    });
     const startedAt = performance.now();
     const log = (line: string): void => {
       console.log(`  ${((performance.now() - startedAt) / 1_000).toFixed(1).padStart(6)} s  ${line}`);
     };
-    try {
+    await inNewNamespace(workers > 0 ? ON_CONTROL_PLANE : {}, async (namespace) => {
       const operator = new Operator(namespace, operators);
       if (installed) {
         await operator.install();
@@ -91,13 +82,29 @@ export function story(
         load: (cluster) => Load.start(cluster),
       });
       log('done');
-    } catch (error) {
-      await printEvidence(namespace.name);
-      throw error;
-    } finally {
-      if (process.env['E2E_KEEP'] === undefined) await removeNamespace(namespace.name);
-    }
+    });
   });
+}
+
+/** Prints the state of the namespace if `body` fails, and removes the namespace in any case. */
+export async function inNewNamespace(
+  programPlacement: object,
+  body: (namespace: Namespace) => Promise<void>,
+): Promise<void> {
+  const namespace = new Namespace(`${NAME_PREFIX}-${randomBytes(3).toString('hex')}`, programPlacement);
+  await mustKubectl(['apply', '--server-side', '-f', '-'], {
+    apiVersion: 'v1',
+    kind: 'Namespace',
+    metadata: { name: namespace.name, labels: { 'pod-security.kubernetes.io/enforce': 'restricted' } },
+  });
+  try {
+    await body(namespace);
+  } catch (error) {
+    await printEvidence(namespace.name);
+    throw error;
+  } finally {
+    if (process.env['E2E_KEEP'] === undefined) await removeNamespace(namespace.name);
+  }
 }
 
 function clusterCreator(namespace: Namespace, log: (line: string) => void): World['createCluster'] {

@@ -1,11 +1,13 @@
-/** The parts that the archiver pod and the restore pod have in common. */
+/** The common parts of the pods that run `paxosctl`, such as the archiver and the restore pod. */
 import type { V1Affinity, V1Container, V1EnvVar, V1PodSpec } from '@kubernetes/client-node';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { type ArchiveComponent, archivePodSelector } from '../labels.ts';
 import type { Manifest } from '../manifest.ts';
 import type { Mount } from '../mounts.ts';
+import { podHost, podName } from '../names.ts';
 import { type InheritedMetadata, inheritedMetadata } from '../owned-object.ts';
 import { ifGiven, podBasics, podTemplate, RESTRICTED } from '../pod-template.ts';
+import { PORTS } from '../ports.ts';
 import type { ArchiveAccess } from './location.ts';
 
 /**
@@ -116,4 +118,11 @@ export function besideArchiver(claim: string): Manifest<V1Affinity> {
   return {
     podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] },
   };
+}
+
+/** The value of `--endpoints` for the cluster's own replicas. */
+export function adminEndpoints({ metadata: { name, namespace }, spec }: DesiredStateInput): string {
+  const endpointOf = (ordinal: number): string =>
+    `${podHost(podName(name, ordinal), name, namespace)}:${PORTS.admin}`;
+  return Array.from({ length: spec.replicas }, (_, ordinal) => endpointOf(ordinal)).join(',');
 }

@@ -8,7 +8,7 @@ import type { DesiredStateInput } from '../desired-state-input.ts';
 import { archivePodSelector } from '../labels.ts';
 import { clusterRelabelings } from '../monitor.ts';
 import { adminClientMounts, secretMount } from '../mounts.ts';
-import { archiverName, podHost, podName } from '../names.ts';
+import { archiverName } from '../names.ts';
 import { adminPeers } from '../network-policy.ts';
 import {
   type ObjectHeader,
@@ -18,8 +18,8 @@ import {
   type OwnedObject,
 } from '../owned-object.ts';
 import { ifGiven } from '../pod-template.ts';
-import { PORTS } from '../ports.ts';
 import {
+  adminEndpoints,
   type ArchiveContainer,
   archivePodMetadata,
   archivePodSpec,
@@ -101,12 +101,8 @@ export function archiverDeployment(
   backup: BackupSpec,
   { overlaps, provesItself }: Succession,
 ): Owned<V1Deployment> {
-  const { name, namespace } = input.metadata;
+  const { name } = input.metadata;
   const { volume } = backup.destination;
-  const endpoints = Array.from(
-    { length: input.spec.replicas },
-    (_, ordinal) => `${podHost(podName(name, ordinal), name, namespace)}:${PORTS.admin}`,
-  );
   const container: ArchiveContainer = {
     name: 'archiver',
     command: ['paxosctl', 'archive'],
@@ -114,7 +110,7 @@ export function archiverDeployment(
       schedule: backup.schedule,
       keep: backup.keep,
       'keep-days': backup.keepDays,
-      endpoints: endpoints.join(','),
+      endpoints: adminEndpoints(input),
       'listen-host': input.network.listenHost,
       port: ARCHIVER_PORT,
     }),

@@ -17,17 +17,20 @@ export interface ArchiveAccess {
   readonly variables: readonly Manifest<V1EnvVar>[];
 }
 
-export function archiveAccess({ s3, volume }: ArchiveLocation, direction: 'from' | 'to'): ArchiveAccess {
+export function archiveAccess(
+  { s3, volume }: ArchiveLocation,
+  option: 'from' | 'to' | 'archive',
+): ArchiveAccess {
   const url = s3 === undefined ? [`/${VOLUME}`, volume?.path] : [`s3://${s3.bucket}`, s3.prefix];
   const options = givenOptions({
-    [direction]: url.filter((part) => part !== undefined).join('/'),
+    [option]: url.filter((part) => part !== undefined).join('/'),
     's3-endpoint': s3?.endpoint,
     's3-region': s3?.region,
     's3-addressing': s3?.addressing?.toLowerCase(),
   });
-  if (direction === 'to') options.push(...encryptionOptions(s3?.encryption));
+  if (option === 'to') options.push(...encryptionOptions(s3?.encryption));
   const mounts: Mount[] = [];
-  if (volume !== undefined) mounts.push(claimMount(VOLUME, volume.claimName, direction === 'from'));
+  if (volume !== undefined) mounts.push(claimMount(VOLUME, volume.claimName, option !== 'to'));
   if (s3?.secretName !== undefined)
     mounts.push(secretDirectoryMount('s3-keys', s3.secretName, 's3-credentials-dir'));
   if (s3?.authoritySecretName !== undefined)
@@ -59,8 +62,13 @@ function proxyVariables(proxy: S3Location['proxy']): Manifest<V1EnvVar>[] {
   ];
 }
 
+export interface NeededSecret {
+  readonly name: string;
+  readonly keys: readonly string[];
+}
+
 /** The Secrets that a location names, each with the keys that it must have. */
-export function archiveSecrets({ s3 }: ArchiveLocation = {}): { name: string; keys: readonly string[] }[] {
+export function archiveSecrets({ s3 }: ArchiveLocation = {}): NeededSecret[] {
   return [
     { name: s3?.secretName, keys: ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'] },
     { name: s3?.authoritySecretName, keys: ['ca.crt'] },

@@ -1,21 +1,27 @@
 /**
- * The pod that restores an archive onto the volume of the first replica, and that volume: see
+ * The pod that fills the volume of the first replica from an archive or a primary, and that volume: see
  * `docs/internals/decisions/0044`.
  */
-import type { V1PersistentVolumeClaim, V1Pod } from '@kubernetes/client-node';
+import type { V1Affinity, V1PersistentVolumeClaim, V1Pod } from '@kubernetes/client-node';
 import type { PaxosClusterSpec } from '../../resource/spec/spec.ts';
+import type { StandbySource } from '../../resource/spec/standby.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
+import type { Manifest } from '../manifest.ts';
 import { claimName, DATA_VOLUME, podHost, podName, restorePodName } from '../names.ts';
 import { GENERATION_ANNOTATION, ownedMetadata, type Owned, retainedMetadata } from '../owned-object.ts';
+import { sourceAccess, sourceAffinity } from '../standby/source.ts';
 import { claimSpec } from '../stateful-set.ts';
-import { type ArchiveContainer, archivePodMetadata, archivePodSpec, besideArchiver } from './archive-pod.ts';
-import { archiveAccess, claimMount, givenOptions } from './location.ts';
+import { type ArchiveContainer, archivePodMetadata, archivePodSpec } from './archive-pod.ts';
+import { type ArchiveAccess, archiveAccess, claimMount, givenOptions } from './location.ts';
+
+/** `paxosctl seed` reports only its progress there. */
+export const SEED_STATUS_PORT = 9479;
 
 /**
  * Each attempt starts from scratch. The directory is renamed to `next` only when it is complete, and
  * `paxosctl prepare` then hands it to the replica. An existing directory may be the last copy of its data.
  */
-const SCRIPT = `set -e
+const script = (command: string): string => `set -e
 trap 'cat /dev/termination-log' EXIT
 exec 2>/dev/termination-log
 if [ -e replica ]; then
@@ -23,7 +29,7 @@ if [ -e replica ]; then
   exit 1
 fi
 rm -rf next.unfinished
-paxosctl restore --dir=next.unfinished "$@"
+paxosctl ${command} --dir=next.unfinished "$@"
 rm -rf next
 mv next.unfinished next
 sync .
@@ -34,23 +40,49 @@ export function restorePod(
   { source, time, backup, clusterId }: NonNullable<PaxosClusterSpec['bootstrap']>['recovery'],
   generation: number,
 ): Owned<V1Pod> {
+  return fillingPod(input, generation, {
+    command: 'restore',
+    options: { time, backup, cluster: clusterId },
+    access: archiveAccess(source, 'from'),
+    affinity: sourceAffinity({ archive: source }),
+  });
+}
+
+export function seedPod(input: DesiredStateInput, source: StandbySource, generation: number): Owned<V1Pod> {
+  return fillingPod(input, generation, {
+    command: 'seed',
+    options: {
+      cluster: source.archive && source.clusterId,
+      'listen-host': input.network.listenHost,
+      'status-port': SEED_STATUS_PORT,
+    },
+    access: sourceAccess(source),
+    affinity: sourceAffinity(source),
+  });
+}
+
+interface Filling {
+  readonly command: 'restore' | 'seed';
+  readonly options: Parameters<typeof givenOptions>[0];
+  readonly access: ArchiveAccess;
+  readonly affinity: Manifest<V1Affinity>;
+}
+
+function fillingPod(
+  input: DesiredStateInput,
+  generation: number,
+  { command, options, access, affinity }: Filling,
+): Owned<V1Pod> {
   const { name, namespace } = input.metadata;
-  const access = archiveAccess(source, 'from');
   const container: ArchiveContainer = {
     name: 'restore',
     workingDir: `/${DATA_VOLUME}`,
-    command: ['sh', '-c', SCRIPT, 'restore'],
-    args: givenOptions({
-      time,
-      backup,
-      cluster: clusterId,
-      address: podHost(podName(name, 0), name, namespace),
-    }),
-    // It holds all data in memory, like a replica.
+    command: ['sh', '-c', script(command), command],
+    args: givenOptions({ ...options, address: podHost(podName(name, 0), name, namespace) }),
+    // A restore holds all data in memory, and a seed checks that the data fits into this limit.
     resources: input.spec.resources,
   };
   const mounts = [claimMount(DATA_VOLUME, claimName(name, 0), false)];
-  const affinity = source.volume === undefined ? {} : besideArchiver(source.volume.claimName);
   const own = archivePodMetadata(input, 'restore');
   const annotations = { ...own.annotations, [GENERATION_ANNOTATION]: String(generation) };
   return {

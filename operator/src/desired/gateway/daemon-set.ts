@@ -1,6 +1,7 @@
 /** The DaemonSet of the gateways. */
 import type { V1Container, V1DaemonSet, V1PodTemplateSpec } from '@kubernetes/client-node';
 import type { GatewaySpec } from '../../resource/spec/gateway.ts';
+import { givenOptions } from '../archive/location.ts';
 import type { DesiredStateInput, GatewayRollout } from '../desired-state-input.ts';
 import { gatewayPodSelector } from '../labels.ts';
 import type { Manifest } from '../manifest.ts';
@@ -10,7 +11,7 @@ import { DRAIN_SECONDS, ifGiven, podBasics, podTemplate, RESTRICTED } from '../p
 import { PORTS, type PortName } from '../ports.ts';
 import { probes } from '../probes.ts';
 import { gatewayHeader } from './gateway-header.ts';
-import { gatewayTlsMounts, gatewayTlsOptions } from './gateway-tls.ts';
+import { gatewayTlsMounts, gatewayTlsOptions, knowsSource } from './gateway-tls.ts';
 
 export const GATEWAY_PORTS: readonly PortName[] = ['redis', 'admin'];
 /** On each node, the old gateway stops only when the new one is ready. */
@@ -84,6 +85,7 @@ function template(
 function container(input: DesiredStateInput, gateway: GatewaySpec, clusterId: string): Manifest<V1Container> {
   const { metadata, spec, network } = input;
   const mounts = gatewayTlsMounts(input);
+  const source = knowsSource(input) ? spec.standby?.source : undefined;
   return {
     name: 'gateway',
     image: spec.image,
@@ -97,6 +99,10 @@ function container(input: DesiredStateInput, gateway: GatewaySpec, clusterId: st
       `--listen-host=${network.listenHost}`,
       `--drain-time=${DRAIN_SECONDS}s`,
       `--quorum-timeout=${gateway.quorumTimeoutSeconds}s`,
+      ...givenOptions({
+        'standby-endpoints': source?.gatewayEndpoints?.join(','),
+        'standby-server-name': source?.serverName,
+      }),
       ...gatewayTlsOptions(input),
       ...mounts.flatMap(({ options }) => options),
     ],

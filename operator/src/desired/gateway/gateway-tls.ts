@@ -17,7 +17,14 @@ import {
 import type { OwnedObject } from '../owned-object.ts';
 import { gatewayHeader } from './gateway-header.ts';
 
-type Cluster = Pick<DesiredStateInput, 'metadata' | 'spec' | 'tls'>;
+type Cluster = Pick<DesiredStateInput, 'metadata' | 'spec' | 'tls' | 'gateways'>;
+
+export const SOURCE_AUTHORITY_KEY = 'source-ca.crt';
+
+/** Whether the gateways also connect to the other cluster of a pair, which they do only with TLS. */
+export function knowsSource({ spec, tls }: Cluster): boolean {
+  return spec.standby?.source?.gatewayEndpoints !== undefined && tls.pods !== undefined;
+}
 
 export function gatewayHosts({ metadata }: Pick<Cluster, 'metadata'>): string[] {
   return serviceHosts(gatewayName(metadata.name), metadata.namespace);
@@ -42,7 +49,10 @@ export function gatewayTlsMounts(input: Cluster): Mount[] {
       'tls-cert-file': 'tls.crt',
       'tls-key-file': 'tls.key',
     }),
-    secretMount('cluster-authority', gatewayAuthorityName(metadata.name), { 'cluster-ca-file': 'ca.crt' }),
+    secretMount('cluster-authority', gatewayAuthorityName(metadata.name), {
+      'cluster-ca-file': 'ca.crt',
+      ...(knowsSource(input) && { 'standby-ca-file': SOURCE_AUTHORITY_KEY }),
+    }),
     ...(clients === undefined ? [] : [clientAuthorityMount(clients)]),
     ...(own === undefined
       ? []
@@ -72,7 +82,11 @@ export function gatewayAuthority(input: Cluster): OwnedObject | undefined {
   const { authority } = input.tls;
   if (authority === undefined) return undefined;
   const name = gatewayAuthorityName(input.metadata.name);
-  return { ...gatewayHeader(input, 'Secret', { name }), data: { 'ca.crt': base64(authority) } };
+  // The gateways must be able to start before the other cluster exists. They reload the file.
+  const ofSource = knowsSource(input) && {
+    [SOURCE_AUTHORITY_KEY]: base64(input.gateways?.sourceAuthority ?? authority),
+  };
+  return { ...gatewayHeader(input, 'Secret', { name }), data: { 'ca.crt': base64(authority), ...ofSource } };
 }
 
 /** The Certificate for cert-manager. */

@@ -15,6 +15,7 @@ import { memorySufficient } from './memory-sufficient.ts';
 import { bootstrapped, monitoringReady, paused, secretsReady, specValid } from './simple-conditions.ts';
 import { progress } from './progressing.ts';
 import { quorumAvailable } from './quorum-available.ts';
+import { standbyReady } from './standby-ready.ts';
 import { storageReady } from './storage-ready.ts';
 import { writable } from './writable.ts';
 
@@ -43,5 +44,6 @@ export function conditionsOf(state: ClusterState, plan: Plan): Condition[] {
     memorySufficient(state),
     membersSpread(state),
     gatewaysReady(state),
+    standbyReady(state),
   ]);
 }

@@ -8,8 +8,18 @@ import type { Observed, RecordedCondition, RecordedStatus } from '../observed.ts
 import { dated } from '../status.ts';
 import { summaryOf } from '../summary.ts';
 
-/** Every start and every rolling update passes through some of these. */
-const PASSING_REASONS = new Set(['VoterMissing', 'PodFailing', 'NoLeader', 'QuorumLost', 'SecretMissing']);
+/**
+ * Every start and every rolling update passes through some of these. Seeding fails until the primary runs,
+ * which may be created at the same time.
+ */
+const PASSING_REASONS = new Set([
+  'VoterMissing',
+  'PodFailing',
+  'NoLeader',
+  'QuorumLost',
+  'SecretMissing',
+  'SeedingFailed',
+]);
 /** The default of a Deployment's progress deadline: enough to get a node, a volume and an image. */
 export const PROGRESS_DEADLINE_MS = 600_000;
 

@@ -1,4 +1,5 @@
 import type { RefusalCause } from '../../../../node/lib/admin-api/capacity.ts';
+import { NOT_PRIMARY } from '../../resource/status/conditions.ts';
 import { steadyMessage } from '../backup-status.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
@@ -34,6 +35,14 @@ export function writable({ observed, view }: ClusterState, available: Condition)
       status: 'Unknown',
       reason: 'NoAnswer',
       message: 'the leader is not responding to the operator',
+    };
+  const role = view.leader.report?.replication?.role ?? 'primary';
+  if (role !== 'primary')
+    return {
+      type,
+      status: 'False',
+      reason: NOT_PRIMARY,
+      message: `only a primary accepts writes, and this cluster has the role ${role}`,
     };
   // A replica that is low on memory refuses only its own clients, and one that is not ready has none.
   const serving = [view.leader, ...view.members.filter(({ caughtUp }) => caughtUp)];

@@ -1,14 +1,23 @@
 /**
  * A cluster with `spec.bootstrap.recovery` is never bootstrapped empty, and is restored only once. Before any
  * replica runs, a dedicated pod fills the first volume. The status records its success before the replicas
- * start, and the source is never read again.
+ * start, and the source is never read again. A standby is seeded in the same way.
  */
 import { type RestoreStatus, statusMessage } from '../../resource/status/backup.ts';
 import type { PlannedEvent, Step } from '../decision.ts';
 import type { Observed, RestorePod } from '../observed.ts';
 
+/** Each step costs a write of the status. */
+const PERCENT_STEP = 10;
+
 /** While there is such a step, no replica may run. */
 export function restore(observed: Observed, clusterId: string | undefined): Step | undefined {
+  const step = nextStep(observed, clusterId);
+  if (step === undefined || observed.spec.seeds !== true) return step;
+  return step.needsPerson === true ? { ...step, reason: 'SeedingFailed' } : { ...step, reason: 'Seeding' };
+}
+
+function nextStep(observed: Observed, clusterId: string | undefined): Step | undefined {
   const { restorePod: pod, volumes, pods, name } = observed;
   if (clusterId !== undefined || hasOtherData(observed)) return undefined;
   if (!isOpen(observed)) return pod === undefined ? undefined : remove(pod);
@@ -22,7 +31,15 @@ export function restore(observed: Observed, clusterId: string | undefined): Step
     const message = statusMessage(pod.result);
     return { ...running(message), restore: { phase: 'Completed', message } };
   }
-  if (pod.trouble === undefined) return running(`${pod.name} is restoring the archive`);
+  // Progress takes precedence over the failure of an earlier attempt.
+  if (pod.percent !== undefined)
+    return running(
+      `${pod.name} has copied ${PERCENT_STEP * Math.floor(pod.percent / PERCENT_STEP)}% of the primary's data`,
+    );
+  if (pod.trouble === undefined)
+    return running(
+      `${pod.name} is ${observed.spec.seeds === true ? 'seeding the standby' : 'restoring the archive'}`,
+    );
   const message = statusMessage(`${pod.name}: ${pod.trouble}`);
   return { ...failed(message), restore: { phase: 'Failed', message } };
 }
@@ -49,6 +66,7 @@ export function restoreStatusOf(
   const before = observed.status.restore;
   if (!isOpen(observed)) return isFinal(before) ? before : undefined;
   if (clusterId === undefined) return step?.restore ?? before;
+  if (observed.spec.seeds === true) return undefined;
   return {
     phase: 'Skipped',
     message: `the volumes hold cluster ${clusterId}, which keeps its data: to restore the archive, create a PaxosCluster with a different name`,

@@ -68,6 +68,13 @@ export const BACKUP = record(
 
 export type BackupSpec = ValueOf<typeof BACKUP>;
 
+export function clusterIdText(meaning: string) {
+  return text(meaning, {
+    charactersMax: 32,
+    rules: [matching(/^[0-9a-f]{32}$/, 'must be the id of a cluster: 32 hexadecimal digits')],
+  });
+}
+
 export const BOOTSTRAP = record(
   'The initial data of a new cluster. By default, a new cluster is empty. This field has no effect once ' +
     'the cluster has data.',
@@ -93,12 +100,8 @@ export const BOOTSTRAP = record(
             }),
           ),
           clusterId: optional(
-            text(
+            clusterIdText(
               'The status.clusterId of the original cluster. Set it if the source contains archives of several clusters.',
-              {
-                charactersMax: 32,
-                rules: [matching(/^[0-9a-f]{32}$/, 'must be the id of a cluster: 32 hexadecimal digits')],
-              },
             ),
           ),
         },

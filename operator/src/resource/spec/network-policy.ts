@@ -48,6 +48,10 @@ const PEER = record(
   },
 );
 
+export function policyPeers(meaning: string) {
+  return list(meaning, PEER, { itemsMax: PEERS_MAX });
+}
+
 export const NETWORK_POLICY = record(
   'Restricts connections to the replicas. The network plugin must enforce NetworkPolicies.',
   {
@@ -60,21 +64,15 @@ export const NETWORK_POLICY = record(
       true,
     ),
     clients: optional(
-      list(
+      policyPeers(
         'The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list denies all.',
-        PEER,
-        {
-          itemsMax: PEERS_MAX,
-        },
       ),
     ),
     monitors: optional(
-      list(
+      policyPeers(
         'The sources that may connect to the admin port to read metrics. The operator is always allowed. ' +
           'By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is ' +
           'prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.',
-        PEER,
-        { itemsMax: PEERS_MAX },
       ),
     ),
   },

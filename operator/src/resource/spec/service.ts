@@ -18,23 +18,26 @@ import { cidr } from './network-policy.ts';
 const RANGES_MAX = 64;
 /** The maximum length of a DNS name. */
 const HOST_CHARACTERS_MAX = 253;
-const PORT = { min: 1, max: 65_535 };
+export const PORT = { min: 1, max: 65_535 };
+
+export function hostText(meaning: string) {
+  return text(meaning, {
+    charactersMax: HOST_CHARACTERS_MAX,
+    rules: [
+      matching(
+        /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$/,
+        'must be a DNS name in lower case or an IP address, without a port, such as kv.example.com',
+      ),
+    ],
+  });
+}
 
 const EXTERNAL = record(
   'The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.',
   {
     host: required(
-      text(
+      hostText(
         'A DNS name or an IP address. It is added to the certificate that the operator or cert-manager issues.',
-        {
-          charactersMax: HOST_CHARACTERS_MAX,
-          rules: [
-            matching(
-              /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$/,
-              'must be a DNS name in lower case or an IP address, without a port, such as kv.example.com',
-            ),
-          ],
-        },
       ),
     ),
     redisPort: optional(
@@ -61,6 +64,29 @@ function onlyWith(types: readonly string[], field: string): Rule<{ readonly type
   };
 }
 
+/** How a Service is reached from outside Kubernetes. */
+export const EXPOSURE_FIELDS = {
+  externalTrafficPolicy: optional(
+    choice(
+      'How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.',
+      ['Cluster', 'Local'],
+    ),
+  ),
+  loadBalancerClass: optional(qualifiedName('Which controller provides the load balancer.')),
+  loadBalancerSourceRanges: optional(
+    list('The client IP ranges that the load balancer allows.', cidr('A CIDR range.'), {
+      itemsMax: RANGES_MAX,
+    }),
+  ),
+};
+
+export const EXPOSURE_RULES = [
+  onlyWith(['NodePort', 'LoadBalancer'], 'nodePorts'),
+  onlyWith(['NodePort', 'LoadBalancer'], 'externalTrafficPolicy'),
+  onlyWith(['LoadBalancer'], 'loadBalancerClass'),
+  onlyWith(['LoadBalancer'], 'loadBalancerSourceRanges'),
+];
+
 export const SERVICE = record(
   'The Service for clients. It routes to all ready replicas, each of which accepts any request.',
   {
@@ -79,26 +105,12 @@ export const SERVICE = record(
         cluster: optional(integer('The node port for Redis Cluster clients.', PORT)),
       }),
     ),
-    externalTrafficPolicy: optional(
-      choice(
-        'How the Service routes external traffic. Set it to Local to preserve the IP addresses of clients.',
-        ['Cluster', 'Local'],
-      ),
-    ),
-    loadBalancerClass: optional(qualifiedName('Which controller provides the load balancer.')),
-    loadBalancerSourceRanges: optional(
-      list('The client IP ranges that the load balancer allows.', cidr('A CIDR range.'), {
-        itemsMax: RANGES_MAX,
-      }),
-    ),
+    ...EXPOSURE_FIELDS,
     external: optional(EXTERNAL),
   },
   {
     rules: [
-      onlyWith(['NodePort', 'LoadBalancer'], 'nodePorts'),
-      onlyWith(['NodePort', 'LoadBalancer'], 'externalTrafficPolicy'),
-      onlyWith(['LoadBalancer'], 'loadBalancerClass'),
-      onlyWith(['LoadBalancer'], 'loadBalancerSourceRanges'),
+      ...EXPOSURE_RULES,
       {
         cel: "self.type != 'NodePort' || !has(self.external) || (has(self.nodePorts) && has(self.nodePorts.redis) && has(self.nodePorts.cluster))",
         holds: ({ type, external, nodePorts }) =>

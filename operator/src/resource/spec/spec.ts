@@ -26,6 +26,7 @@ import { RESOURCES } from './resources.ts';
 import { SCHEDULING } from './scheduling.ts';
 import { SENTINEL } from './sentinel.ts';
 import { READ_SERVICE, SERVICE, WRITE_SERVICE } from './service.ts';
+import { STANDBY, STANDBY_RULES } from './standby.ts';
 import { STORAGE } from './storage.ts';
 import { PLAINTEXT_NEEDS_RELEASE, TLS, TLS_TRANSITIONS } from './tls.ts';
 import { USERS } from './users.ts';
@@ -104,6 +105,7 @@ export const SPEC = record(
     databases: optional(DATABASES),
     backup: optional(BACKUP),
     bootstrap: optional(BOOTSTRAP),
+    standby: optional(STANDBY),
   },
   {
     rules: [
@@ -126,6 +128,7 @@ export const SPEC = record(
       },
       PLAINTEXT_NEEDS_RELEASE,
       ...GATEWAY_RULES,
+      ...STANDBY_RULES,
     ],
     transitions: [
       {

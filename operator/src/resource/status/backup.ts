@@ -77,15 +77,18 @@ export const BACKUP_STATUS = record('The archive, as the archiver last reported 
 
 export type BackupStatus = ValueOf<typeof BACKUP_STATUS>;
 
-export const RESTORE_STATUS = record('The restore requested in spec.bootstrap.recovery.', {
-  phase: required(
-    choice(
-      'The state of the restore. A failed restore is retried. ' +
-        'Skipped means that the volumes already held a cluster.',
-      ['Running', 'Failed', 'Completed', 'Skipped'],
+export const RESTORE_STATUS = record(
+  'The restore requested in spec.bootstrap.recovery, or the seeding of a standby.',
+  {
+    phase: required(
+      choice(
+        'The state of the restore. A failed restore is retried. ' +
+          'Skipped means that the volumes already held a cluster.',
+        ['Running', 'Failed', 'Completed', 'Skipped'],
+      ),
     ),
-  ),
-  message: required(MESSAGE),
-});
+    message: required(MESSAGE),
+  },
+);
 
 export type RestoreStatus = ValueOf<typeof RESTORE_STATUS>;

@@ -52,9 +52,14 @@ export const CONDITION_TYPES = [
   'MembersSpread',
   /** Every selected node has a ready and current gateway. No other condition depends on this one. */
   'GatewaysReady',
+  /** The replicator runs, and a standby follows its primary. No other condition depends on this one. */
+  'StandbyReady',
 ] as const;
 
 export type ConditionType = (typeof CONDITION_TYPES)[number];
+
+/** The reason of `Writable` on a standby, where refused writes are not a fault. */
+export const NOT_PRIMARY = 'NotPrimary';
 
 /** As in Kubernetes. */
 const MESSAGE_CHARACTERS_MAX = 32_768;

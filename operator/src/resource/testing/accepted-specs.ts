@@ -1,4 +1,5 @@
 /** Valid specs, and changes of existing objects, for tests of the parser and of a real API server. */
+import { ACCEPTED_STANDBYS } from './standby-specs.ts';
 
 const WORKERS = { key: 'pool', operator: 'In', values: ['workers'] };
 const HOST = 'kubernetes.io/hostname';
@@ -47,6 +48,7 @@ export const EXTERNAL_SERVICES = {
 } as const;
 
 export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
+  ...ACCEPTED_STANDBYS,
   { what: 'nothing at all', spec: {} },
   { what: 'a pod template', spec: { podTemplate: { spec: POD_ADDITIONS } } },
   { what: 'external addresses', spec: EXTERNAL_SERVICES },

@@ -2,6 +2,7 @@
 import { REFUSED_ADDITIONS } from './refused-additions.ts';
 import { REFUSED_BACKUPS } from './refused-backups.ts';
 import { REFUSED_GATEWAYS } from './refused-gateways.ts';
+import { REFUSED_STANDBYS } from './standby-specs.ts';
 
 /** An invalid spec, and the expected error. */
 export interface RefusedSpec {
@@ -569,6 +570,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
 
   ...REFUSED_BACKUPS,
   ...REFUSED_GATEWAYS,
+  ...REFUSED_STANDBYS,
 
   // --- Names ---
   {

@@ -1,0 +1,49 @@
+/** Asks the operator for a switchover or a forced promotion, and waits for the result. */
+import { refused } from '../../node/lib/cli/failure.ts';
+import { PROMOTE_ANNOTATION, SWITCHOVER_ANNOTATION } from '../src/resource/annotations.ts';
+import type { StandbyStatus } from '../src/resource/status/standby.ts';
+import { patchCluster } from './cluster.ts';
+import type { Site } from './pair.ts';
+import type { Wait } from './waiting.ts';
+
+const ANNOTATIONS = { switchover: SWITCHOVER_ANNOTATION, promotion: PROMOTE_ANNOTATION };
+type Kind = keyof typeof ANNOTATIONS;
+
+/** Returns the value of the annotation. If the same request is running already, nothing is changed. */
+export async function requestRole(
+  { kubectl, cluster, title }: Site,
+  kind: Kind,
+  standbyId: string,
+): Promise<string> {
+  const { name } = cluster.metadata;
+  const { standby } = cluster.status;
+  if (standby === undefined)
+    throw refused(`the operator has not reported a role for ${title}`, `kubectl paxoskv status ${name}`);
+  const last = standby[kind];
+  if (last?.phase === 'Running' && last.request.startsWith(standbyId)) return last.request;
+  const request = `${standbyId}/${standby.token}`;
+  await patchCluster(kubectl, name, { metadata: { annotations: { [ANNOTATIONS[kind]]: request } } });
+  return request;
+}
+
+/** Throws `CommandFailure` unless the request is completed. */
+export async function awaitRequest(
+  wait: Wait,
+  kind: Kind,
+  request: string,
+): Promise<StandbyStatus | undefined> {
+  const { status } = await wait(({ metadata, status: { standby } }) => {
+    const last = standby?.[kind];
+    const hint = `kubectl paxoskv standby status ${metadata.name}`;
+    if (last?.request !== request) {
+      if (request.endsWith(`/${standby?.token}`)) return 'waiting for the operator';
+      throw refused(
+        'the request has no effect, because the role has changed or another request came first',
+        hint,
+      );
+    }
+    if (last.phase === 'Failed') throw refused(`the ${kind} failed: ${last.message}`, hint);
+    return last.phase === 'Completed' ? undefined : last.message;
+  });
+  return status.standby;
+}
