@@ -588,6 +588,21 @@ function run(started: Started, copyCheck: CopyCheck): void {
   if (options.exitWithParent) process.stdin.on('close', requestShutdown).resume();
 }
 
+function startMasterAgreement(
+  served: ReplicaApi,
+  { clients, peerQueries }: AssembledReplica,
+): MasterAgreement {
+  const agreement = new MasterAgreement({
+    replica: served,
+    availability: clients.availability,
+    queries: peerQueries,
+    sentinel: options.sentinel,
+    clock: () => performance.now(),
+  });
+  setInterval(() => agreement.review(), MASTER_REVIEW_INTERVAL_MS).unref();
+  return agreement;
+}
+
 function makeClientServers(
   served: ReplicaApi,
   started: Started,
@@ -618,15 +633,7 @@ function makeClientServers(
     loadBalancer: options.loadBalancer,
     clock: Date.now,
   };
-  const queries = started.replica.peerQueries;
-  const agreement = new MasterAgreement({
-    replica: served,
-    availability,
-    queries,
-    sentinel,
-    clock: () => performance.now(),
-  });
-  setInterval(() => agreement.review(), MASTER_REVIEW_INTERVAL_MS).unref();
+  const agreement = startMasterAgreement(served, started.replica);
   const sentinelServer =
     sentinel &&
     new SentinelServer({

@@ -182,7 +182,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:zlib',
   ],
   'node/src/replication': [
-    'type node/lib/admin-api/replication.ts',
+    'node/lib/admin-api/replication.ts',
+    'node/lib/admin-api/request-fields.ts',
     'type node/src/paxos/',
     'node/src/paxos/cluster-version.ts',
     'node/src/codec/wal-record.ts',
@@ -464,6 +465,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/net/reachable-host.ts',
     'type node/src/snapshot/backup.ts',
     'type node/src/snapshot/log-retention.ts',
+    'node/src/replication/step-fields.ts',
     'type node/src/liveness/',
     // The admin port speaks HTTP, too.
     'node/src/http/',

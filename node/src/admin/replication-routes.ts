@@ -2,16 +2,19 @@
  * `/v1/replication` shows and changes the role of the cluster, and takes the entries that a standby replays.
  */
 import type { Express, Request, RequestHandler } from 'express';
-import type { StepOutcome } from '../../lib/admin-api/replication.ts';
+import type { FollowedRun, StepOutcome } from '../../lib/admin-api/replication.ts';
+import { parseClusterId } from '../../lib/admin-api/request-fields.ts';
+import { InvalidInput } from '../../lib/errors.ts';
 import { catchUp, type RequestTarget } from '../auth/replica-as-user.ts';
 import type { Observer } from '../events/replica-events.ts';
 import { BodyReader } from '../http/transport/body.ts';
 import { busy, failed, sendProblem } from '../http/transport/problem.ts';
-import { splitTarget } from '../http/transport/query.ts';
+import { integerParameter, parseQuery, splitTarget } from '../http/transport/query.ts';
 import { sendJson } from '../http/transport/responses.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
 import { Failure, type ReplicationApi } from '../replica/replica-api.ts';
-import { parseRun, parseStep } from './replication-requests.ts';
+import { NUMBER_MAX, parseStep, STEP_FIELDS } from '../replication/step-fields.ts';
+import { parseRecord } from './request-body.ts';
 
 /** Throws `InvalidInput`. The body is valid only during the call. */
 type Submit = (request: Request, body: Buffer, done: (outcome: StepOutcome | Failure) => void) => void;
@@ -38,7 +41,7 @@ export function addReplicationRoutes(
     .route('/v1/replication/steps')
     .post(
       submitting(bodies, (_request, body, done) => {
-        const { cluster, step } = parseStep(body);
+        const { cluster, step } = parseStep(parseRecord(body, STEP_FIELDS));
         replication.submit(cluster, step, done);
       }),
     )
@@ -67,5 +70,35 @@ function submitting(bodies: BodyReader, submit: Submit): RequestHandler {
         next(error);
       }
     });
+  };
+}
+
+function parseRun(
+  query: string,
+  records: Uint8Array,
+): { readonly cluster: string; readonly run: FollowedRun } {
+  const values = parseQuery(query, [
+    'cluster',
+    'primary',
+    'through',
+    'digest',
+    'completeThroughMs',
+    'primarySlot',
+  ]);
+  if (!values.has('through')) throw new InvalidInput('through', undefined, 'must be given');
+  const through = integerParameter(values, 'through', 0, NUMBER_MAX, 0);
+  const digest = values.get('digest');
+  if (digest !== undefined && !/^[0-9a-f]{16}$/.test(digest))
+    throw new InvalidInput('digest', digest, 'must be 16 lowercase hexadecimal digits');
+  return {
+    cluster: parseClusterId(values.get('cluster'), 'cluster'),
+    run: {
+      primary: parseClusterId(values.get('primary'), 'primary'),
+      records,
+      through,
+      digest,
+      completeThroughMs: integerParameter(values, 'completeThroughMs', 0, NUMBER_MAX, 0),
+      primarySlot: integerParameter(values, 'primarySlot', 0, NUMBER_MAX, through),
+    },
   };
 }

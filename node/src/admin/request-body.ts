@@ -1,5 +1,5 @@
 /** Parses and validates the JSON bodies of admin requests. */
-import { CLUSTER_ID } from '../../lib/admin-api/replication-responses.ts';
+import { parseClusterId, recordOf } from '../../lib/admin-api/request-fields.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { DEFAULT_USER, USERS_MAX } from '../kv/acl/users.ts';
 import { findSetting, settingName, UNSET } from '../kv/state/settings.ts';
@@ -134,11 +134,6 @@ export function parseReplica(value: unknown, field: string): ReplicaId {
   return id;
 }
 
-export function parseClusterId(value: unknown, field: string): string {
-  if (typeof value === 'string' && CLUSTER_ID.test(value)) return value;
-  throw new InvalidInput(field, value, 'must be 32 lowercase hexadecimal digits');
-}
-
 function parseInitialMembers(value: unknown): Pick<Member, 'id' | 'addresses'>[] {
   if (!Array.isArray(value) || value.length > INITIAL_MEMBERS_MAX) {
     throw new InvalidInput('members', value, `must be a list of at most ${INITIAL_MEMBERS_MAX} objects`);
@@ -175,20 +170,4 @@ function memberIn(fields: Readonly<Record<string, unknown>>, prefix: string): Ne
       adminPort: port('adminPort'),
     },
   };
-}
-
-export function recordOf(
-  value: unknown,
-  name: string,
-  fieldsKnown: readonly string[],
-): Readonly<Record<string, unknown>> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new InvalidInput(name, value, 'must be an object');
-  }
-  // A misspelled field must not be silently ignored.
-  const unknown = Object.keys(value).find((field) => !fieldsKnown.includes(field));
-  if (unknown !== undefined) {
-    throw new InvalidInput(`a field of ${name}`, unknown, `must be one of ${fieldsKnown.join(', ')}`);
-  }
-  return value as Record<string, unknown>;
 }

@@ -1,8 +1,8 @@
 /** Parses the request headers with which a standby reads the log. All functions throw `InvalidInput`. */
 import type { IncomingMessage } from 'node:http';
 import { STANDBY_HEADER } from '../../lib/admin-api/log-headers.ts';
+import { parseClusterId } from '../../lib/admin-api/request-fields.ts';
 import { integerParameter } from '../http/transport/query.ts';
-import { parseClusterId } from './request-body.ts';
 
 export function integerHeader({ headers }: IncomingMessage, name: string, max: number): number | undefined {
   const text = headers[name];

@@ -1,17 +1,19 @@
-/** Parses and validates the requests of `/v1/replication`. All functions throw `InvalidInput`. */
+/** Validates steps before they enter the log, because the applier trusts their fields. */
 import {
-  type FollowedRun,
   PROBLEM_CAUSES,
   type ReplicationProblem,
   type ReplicationStep,
   type Term,
 } from '../../lib/admin-api/replication.ts';
+import { parseClusterId, recordOf } from '../../lib/admin-api/request-fields.ts';
 import { InvalidInput } from '../../lib/errors.ts';
-import { integerParameter, parseQuery } from '../http/transport/query.ts';
-import { parseClusterId, parseRecord, recordOf } from './request-body.ts';
+import { VERSION } from '../paxos/cluster-version.ts';
+import { decodeReceipt } from './receipt.ts';
+import { entriesOf } from './runs.ts';
+import { decodeStep } from './step-command.ts';
 
 /** The log has six bytes for slots and times. */
-const NUMBER_MAX = 2 ** 48 - 1;
+export const NUMBER_MAX = 2 ** 48 - 1;
 /** Texts are part of every snapshot and status. This leaves room for an error from each endpoint. */
 const TEXT_CHARACTERS_MAX = 8_192;
 /** The maximum number of members in a configuration. */
@@ -32,7 +34,7 @@ const STEPS: StepParsers = {
   give: { number: positive, to: parseClusterId },
   take: { number: positive },
   decline: { number: positive },
-  drop: { number: positive, to: parseClusterId, receipt: text },
+  drop: { number: positive, to: parseClusterId, receipt },
   reclaim: { number: positive, to: parseClusterId, reason: text },
   promote: { term },
   fence: { lineage: parseClusterId, promotions: positive },
@@ -40,11 +42,18 @@ const STEPS: StepParsers = {
 };
 
 const STEP_NAMES = Object.keys(STEPS) as readonly (keyof StepParsers)[];
-const STEP_FIELDS = [...new Set(Object.values(STEPS).flatMap((parsers) => Object.keys(parsers)))];
+export const STEP_FIELDS: readonly string[] = [
+  'cluster',
+  'step',
+  ...new Set(Object.values(STEPS).flatMap((parsers) => Object.keys(parsers))),
+];
 
-/** `{"cluster": "32 digits", "step": "take", "number": 1}` */
-export function parseStep(body: Uint8Array): { readonly cluster: string; readonly step: ReplicationStep } {
-  const { cluster, step, ...given } = parseRecord(body, ['cluster', 'step', ...STEP_FIELDS]);
+/** `{"cluster": "32 digits", "step": "take", "number": 1}`. Throws `InvalidInput`. */
+export function parseStep(record: Readonly<Record<string, unknown>>): {
+  readonly cluster: string;
+  readonly step: ReplicationStep;
+} {
+  const { cluster, step, ...given } = record;
   const name = oneOf(step, 'step', STEP_NAMES);
   const parsers: Readonly<Record<string, Parser<unknown>>> = STEPS[name];
   recordOf(given, `the step ${name}`, Object.keys(parsers));
@@ -55,34 +64,25 @@ export function parseStep(body: Uint8Array): { readonly cluster: string; readonl
   };
 }
 
-export function parseRun(
-  query: string,
-  records: Uint8Array,
-): { readonly cluster: string; readonly run: FollowedRun } {
-  const values = parseQuery(query, [
-    'cluster',
-    'primary',
-    'through',
-    'digest',
-    'completeThroughMs',
-    'primarySlot',
-  ]);
-  if (!values.has('through')) throw new InvalidInput('through', undefined, 'must be given');
-  const through = integerParameter(values, 'through', 0, NUMBER_MAX, 0);
-  const digest = values.get('digest');
-  if (digest !== undefined && !/^[0-9a-f]{16}$/.test(digest))
-    throw new InvalidInput('digest', digest, 'must be 16 lowercase hexadecimal digits');
-  return {
-    cluster: parseClusterId(values.get('cluster'), 'cluster'),
-    run: {
-      primary: parseClusterId(values.get('primary'), 'primary'),
-      records,
-      through,
-      digest,
-      completeThroughMs: integerParameter(values, 'completeThroughMs', 0, NUMBER_MAX, 0),
-      primarySlot: integerParameter(values, 'primarySlot', 0, NUMBER_MAX, through),
-    },
-  };
+/**
+ * Validates a step in the log of a primary, which a standby is about to replay. Throws `InvalidInput` or
+ * `Corruption`.
+ */
+export function checkLoggedStep(args: readonly string[]): void {
+  let step: ReturnType<typeof decodeStep>;
+  try {
+    step = decodeStep(args);
+  } catch (cause) {
+    throw new InvalidInput('a logged step', args[0], 'must be a JSON object', { cause });
+  }
+  // A late run may follow `take` in the log of the new primary. It is decoded before it is refused.
+  if (step.step === 'follow') entriesOf(step, VERSION);
+  else parseStep(recordOf(step, 'a logged step', STEP_FIELDS));
+}
+
+function receipt(value: unknown, field: string): string {
+  if (typeof value === 'string' && decodeReceipt(value) !== undefined) return value;
+  throw new InvalidInput(field, value, 'must be the receipt that the status of the new primary shows');
 }
 
 function integer(value: unknown, field: string, min: number): number {
