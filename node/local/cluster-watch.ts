@@ -7,7 +7,7 @@ import { parseReplicaStatus, type ReplicaStatus } from '../lib/admin-api/replica
 import type { Addresses } from '../src/paxos/configuration.ts';
 import { AdminClient } from './admin-client.ts';
 
-type ShownStatus = Pick<ReplicaStatus, 'id' | 'role' | 'leader' | 'ready' | 'unreadyReasons'>;
+type ShownStatus = Pick<ReplicaStatus, 'id' | 'role' | 'leader' | 'ready' | 'unreadyReasons' | 'replication'>;
 
 /** Indexed by replica. Undefined for a replica that does not respond. */
 export type ClusterStatus = readonly (ShownStatus | undefined)[];

@@ -7,6 +7,7 @@ import { allReady, type ClusterStatus, leaderOf, watchCluster } from './cluster-
 import { gatewayCommand } from './local-gateway.ts';
 import { describeCluster, describeEvent } from './messages.ts';
 import type { LocalOptions } from './options.ts';
+import { Pairing } from './pairing.ts';
 import { ReplicaProcess } from './replica-process.ts';
 import { Supervisor } from './supervisor.ts';
 
@@ -33,6 +34,7 @@ export async function runLocalCluster(
   });
   const reporter = new StatusReporter(supervisor, options, print);
   const crashes = new Crashes(supervisor, options.crashEveryMs, print);
+  const pairing = new Pairing(supervisor.addresses, options, print);
   supervisor.start();
   const gateway = startGateway(supervisor, options, print);
   await watchCluster(
@@ -40,23 +42,25 @@ export async function runLocalCluster(
     client,
     (status) => {
       reporter.observe(status);
+      pairing.observe(status);
       crashes.observe(status);
     },
     AbortSignal.any([signal, allGivenUp.signal]),
   );
   print(allGivenUp.signal.aborted ? 'All replicas have exited.' : 'Stopping the cluster ...');
-  await gateway?.stop();
+  await Promise.all([pairing.stop(), gateway?.stop()]);
   await supervisor.stop();
   return allGivenUp.signal.aborted ? 1 : 0;
 }
 
 function startGateway(
   { addresses }: Supervisor,
-  { gatewayPort, access, restart }: LocalOptions,
+  options: LocalOptions,
   print: (line: string) => void,
 ): ReplicaProcess | undefined {
+  const { gatewayPort, restart } = options;
   if (gatewayPort === undefined) return undefined;
-  const command = gatewayCommand(gatewayPort, addresses, access.tls);
+  const command = gatewayCommand(gatewayPort, addresses, options);
   const gateway = new ReplicaProcess({ index: 0, command, restart }, (event) => {
     const line = describeEvent(event, 'gateway');
     if (line !== undefined) print(line);

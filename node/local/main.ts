@@ -1,10 +1,12 @@
 /** `npm start`: a cluster of replicas on this machine, one process each, until Ctrl-C. */
 import { optionsOrExit } from '../lib/cli/command-line.ts';
+import { reportFailure } from '../lib/cli/process-output.ts';
 import { InvalidInput } from '../lib/errors.ts';
 import { requireFreeGatewayPort, requireFreePorts, requireFreeSentinelPorts } from './free-ports.ts';
 import { parseLocalOptions } from './options.ts';
 import { runLocalCluster } from './local-cluster.ts';
 import { onParentGone } from './parent-watch.ts';
+import { prepareDirectory } from './prepare-directory.ts';
 import { REPLICA_PROGRAM } from './supervisor.ts';
 
 const options = optionsOrExit(() => parseLocalOptions(process.argv.slice(2), process.env));
@@ -13,18 +15,19 @@ const shutdown = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => shutdown.abort());
 // Only under npm: a shell that starts this program in the background may legitimately exit first.
 if (process.env['npm_lifecycle_event'] !== undefined) onParentGone(() => shutdown.abort());
-// The reader of the output has exited, as `head` does.
-process.stdout.on('error', () => shutdown.abort());
+// The reader of the output has exited, as `head` does. The default handler would not stop the replicas first.
+process.stdout.removeAllListeners('error').on('error', () => shutdown.abort());
 
 try {
   await requireFreePorts(options.portBase, options.replicas);
   if (options.sentinel !== undefined)
     await requireFreeSentinelPorts(options.sentinel.port, options.portBase, options.replicas);
   if (options.gatewayPort !== undefined) await requireFreeGatewayPort(options.gatewayPort);
+  await prepareDirectory(options, shutdown.signal);
   const all = { ...options, program: REPLICA_PROGRAM };
   process.exit(await runLocalCluster(all, console.log, shutdown.signal));
 } catch (error) {
-  if (!(error instanceof InvalidInput)) throw error;
+  if (!(error instanceof InvalidInput)) process.exit(reportFailure('paxoskv', error, false));
   console.error(error.message);
   process.exit(2);
 }

@@ -2,6 +2,7 @@
 import type { CredentialFiles } from '../src/process/options/credential-options.ts';
 import type { SentinelChoice } from '../src/process/options/sentinel-options.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
+import type { LocalOptions } from './options.ts';
 import type { ReplicaProcessEvent } from './replica-process.ts';
 
 /** Undefined for an event that needs no line. `program` names a process that is not a replica. */
@@ -58,6 +59,26 @@ export function describeCluster(
   ].join('\n');
 }
 
+/** The command that makes this standby the primary. It needs the full secret of the other cluster. */
+export function describeSwitchover(
+  primary: string,
+  [own]: readonly Addresses[],
+  { access, peerAccess = {} }: Pick<LocalOptions, 'access' | 'peerAccess'>,
+): string {
+  const values = {
+    endpoints: primary.replace('http://', ''),
+    'cluster-secret-file': peerAccess['primary-secret-file'] && 'SECRET_OF_THE_PRIMARY',
+    'tls-ca-file': peerAccess['primary-ca-file'],
+    to: `${own?.host}:${own?.adminPort}`,
+    'to-secret-file': access.clusterSecret,
+    'to-ca-file': access.tls?.authority,
+  };
+  const options = Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name} ${quoted(value)}`],
+  );
+  return `To make it the primary: paxosctl switchover ${options.join(' ')}`;
+}
+
 function describeSentinel({ port, masterName }: SentinelChoice, addresses: readonly Addresses[]): string {
   const sentinels = addresses.map(({ host }, index) => `${host}:${port + index}`);
   return `Sentinel clients ask for ${masterName} at ${sentinels.join(', ')}`;
@@ -73,5 +94,5 @@ function redisCliOptions({ password, tls }: CredentialFiles): string {
 
 /** Quotes a file name as a single shell word. */
 function quoted(name: string): string {
-  return /^[\w./-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`;
+  return /^[\w./:-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`;
 }

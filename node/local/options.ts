@@ -1,5 +1,5 @@
 /** The options of `npm start`, and where each replica of a local cluster listens. */
-import { readdirSync } from 'node:fs';
+import { endpointOf, isSameEndpoint, parseEndpoints } from '../ctl/client/endpoint.ts';
 import {
   CREDENTIAL_SPECS,
   type CredentialFiles,
@@ -14,6 +14,7 @@ import {
 import { InvalidInput } from '../lib/errors.ts';
 import { type Environment, refuseOptionsOfNpm } from '../lib/cli/npm-options.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
+import { replicasIn } from './cluster-directory.ts';
 
 export interface LocalOptions {
   readonly replicas: number;
@@ -36,6 +37,10 @@ export interface LocalOptions {
   /** Its port is that of the first replica; the others use the ports after it. */
   readonly sentinel?: SentinelChoice | undefined;
   readonly gatewayPort?: number;
+  /** The admin endpoints of the primary from which an empty directory is seeded. */
+  readonly standbyOf?: string;
+  /** The credentials for the other cluster of a pair, by the name of their option. */
+  readonly peerAccess?: Readonly<Record<string, string | undefined>>;
 }
 
 /** Seven replicas tolerate the loss of three; with more, every write waits for more disks. */
@@ -43,6 +48,15 @@ const REPLICAS_MAX = 7;
 /** Within this range, the ports of all replicas are valid and unprivileged. */
 const PORT_BASE_MIN = 2_100;
 const PORT_BASE_MAX = 62_000;
+
+/** These are passed on to the replicator. A primary needs them after a switchover. */
+const PEER_ACCESS_SPECS: readonly OptionSpec[] = [
+  { name: 'primary-secret-file', value: 'FILE', help: 'standby secret of the other cluster, in either role' },
+  { name: 'primary-ca-file', value: 'FILE', help: 'CA certificate of the other cluster' },
+  { name: 'primary-server-name', value: 'NAME', help: 'name in its certificates (default: its host)' },
+  { name: 'primary-cert-file', value: 'FILE', help: 'client certificate for the other cluster' },
+  { name: 'primary-key-file', value: 'FILE', help: 'private key of that client certificate' },
+];
 
 const SPECS: readonly OptionSpec[] = [
   { name: 'replicas', value: 'N', help: 'number of replicas: 1, 3, 5 or 7', fallback: '3' },
@@ -54,6 +68,7 @@ const SPECS: readonly OptionSpec[] = [
     fallback: '6379',
   },
   { name: 'gateway-port', value: 'PORT', help: 'also start a gateway, whose connections survive failures' },
+  { name: 'standby-of', value: 'HOST:PORT', help: 'start as a standby of the cluster with this admin port' },
   { name: 'verbose', help: 'log every message between the replicas' },
   { name: 'crash-every', value: 'TIME', help: 'kill a random replica at this interval, such as 10s' },
   { name: 'no-restart', help: 'do not restart replicas that exit' },
@@ -61,6 +76,7 @@ const SPECS: readonly OptionSpec[] = [
   { name: 'enable-crash-route', help: 'let GET /crash on the HTTP port crash the replica' },
   { name: 'console-writes', help: 'let the console change keys' },
   ...CREDENTIAL_SPECS,
+  ...PEER_ACCESS_SPECS,
   ...SENTINEL_SPECS,
   ...HELP_OPTIONS,
 ];
@@ -85,6 +101,7 @@ export function parseLocalOptions(
   return Object.freeze({
     ...(sentinel === undefined ? {} : { sentinel }),
     ...(line.has('gateway-port') && { gatewayPort: parseGatewayPort(line, portBase, replicas, sentinel) }),
+    ...parsePeer(line, portBase, replicas),
     replicas,
     directory,
     portBase,
@@ -96,6 +113,26 @@ export function parseLocalOptions(
     access: parseCredentialFiles(line),
     dataQuota: parseDataQuota(line),
   });
+}
+
+function parsePeer(
+  line: CommandLine,
+  portBase: number,
+  replicas: number,
+): Pick<LocalOptions, 'standbyOf' | 'peerAccess'> {
+  const given = PEER_ACCESS_SPECS.filter(({ name }) => line.has(name));
+  const peerAccess = Object.fromEntries(given.map(({ name }) => [name, line.text(name)]));
+  const access = given.length === 0 ? {} : { peerAccess };
+  const standbyOf = line.text('standby-of');
+  if (standbyOf === undefined) return access;
+  const own = Array.from({ length: replicas }, (_, index) => addressesOf(portBase, index));
+  for (const endpoint of parseEndpoints('--standby-of', standbyOf)) {
+    if (!own.some((each) => isSameEndpoint(endpoint, endpointOf(endpoint, each, each.adminPort)))) continue;
+    const rule =
+      'must not be an admin port of this cluster, so give the standby its own --port-base and --dir';
+    throw new InvalidInput('--standby-of', standbyOf, rule);
+  }
+  return { ...access, standbyOf };
 }
 
 function requireSentinelPorts(first: number, portBase: number, replicas: number): void {
@@ -147,16 +184,6 @@ function parseDataQuota(line: CommandLine): string | undefined {
   return line.bytes('data-quota', Number.MAX_SAFE_INTEGER) === undefined
     ? undefined
     : line.text('data-quota');
-}
-
-/** The number of replicas that previously ran in this directory. */
-function replicasIn(directory: string): number {
-  try {
-    return readdirSync(directory).filter((name) => /^replica-\d+$/.test(name)).length;
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return 0;
-    throw new InvalidInput('--dir', directory, 'must be a readable directory', { cause: error });
-  }
 }
 
 /** Where replica `index` of a local cluster listens. */

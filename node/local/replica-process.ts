@@ -1,5 +1,5 @@
 /**
- * Runs one replica or a gateway as a child process, and restarts it when it exits.
+ * Runs one replica, a gateway or a replicator as a child process, and restarts it when it exits.
  *
  * The replica's standard input is a pipe from this process. When this process exits, even through kill -9,
  * the kernel closes the pipe and the replica exits too. The replica has its own process group, so that Ctrl-C

@@ -29,6 +29,7 @@ const DURABILITY = [
   ]),
   tests('paxosctl', ['archive/restore']),
   tests('local', ['start']),
+  tests('standby', ['round-trip']),
 ];
 
 export const GATE: readonly Stage[] = [

@@ -30,6 +30,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
   area('redis', 'redis', 'redis 8', 'valkey'),
   area('durability', 'btrfs', 'git history', 'root'),
   area('paxosctl', 'openssl', 'redis', 'seaweedfs'),
+  area('standby', 'git history', 'openssl'),
   area('monitoring', 'chromium', 'openssl', 'prometheus', 'redis', 'redis_exporter'),
   {
     name: 'load',

@@ -1,72 +1,18 @@
 /** `npm start` as a user runs it, with real replicas, terminal signals and a persistent directory. */
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
-import { test, type TestContext } from 'node:test';
+import { test } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { freePort } from '../../node/src/net/free-port.ts';
-import { eventually, inTime } from '../../node/src/testing/eventually.ts';
+import { eventually } from '../../node/src/testing/eventually.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-
-const PROGRAM = path.join(import.meta.dirname, '../../node/local/main.ts');
-const ROOT = path.join(import.meta.dirname, '../..');
+import { PROGRAM, ROOT, Start } from './testing/start.ts';
 
 /** The command as a user types it, including npm and its shell. npm gets its own process group. */
 const NPM: readonly [string, string[]] = ['npm', ['start', '--']];
-
-class Start {
-  readonly lines: string[] = [];
-  readonly #child: ChildProcess;
-  readonly #closed: Promise<unknown[]>;
-
-  constructor(
-    t: TestContext,
-    options: readonly string[],
-    [command, first]: readonly [string, string[]] = [process.execPath, [PROGRAM]],
-  ) {
-    const child = spawn(command, [...first, ...options], {
-      cwd: ROOT,
-      detached: true,
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    this.#child = child;
-    this.#closed = once(child, 'close');
-    createInterface({ input: child.stdout }).on('line', (line) => this.lines.push(line));
-    // The replicas exit with their parent, however it is terminated.
-    t.after(() => child.kill('SIGKILL'));
-  }
-
-  get pid(): number {
-    assert(this.#child.pid !== undefined);
-    return this.#child.pid;
-  }
-
-  /** The process ids of the replicas that it has started. */
-  get pids(): number[] {
-    return this.lines.flatMap((line) => {
-      const [, pid] = /^replica \d started, pid (\d+)$/.exec(line) ?? [];
-      return pid === undefined ? [] : [Number(pid)];
-    });
-  }
-
-  async line(pattern: RegExp): Promise<RegExpExecArray> {
-    return await eventually(
-      () => `${String(pattern)} in\n${this.lines.join('\n')}`,
-      () => this.lines.map((line) => pattern.exec(line)).find((match) => match !== null),
-    );
-  }
-
-  /** Sends Ctrl-C, and returns the exit code. */
-  async interrupt(): Promise<unknown> {
-    this.#child.kill('SIGINT');
-    const [code] = await inTime('it ends', this.#closed);
-    return code;
-  }
-}
 
 test('npm start serves, announces deaths, starts again, ends on Ctrl-C and keeps the data', async (t) => {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-start-'));

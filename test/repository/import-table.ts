@@ -567,7 +567,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Never shipped, and imported by nothing that is.
   'node/simulation': ['node/src/', 'node/gateway/core/', 'node/lib/', 'node:'],
   // Programs of their own, shipped with the replica.
-  'node/local': ['node/bin/program-file.mjs', 'node/src/', 'node/lib/', 'node:'],
+  'node/local': ['node/bin/program-file.mjs', 'node/ctl/', 'node/src/', 'node/lib/', 'node:'],
   // The gateway loads little of the replica and no package, so that it stays small.
   'node/gateway': [
     'node/gateway/core/',
@@ -614,6 +614,9 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/lib/',
     'node/local/',
     'node/ctl/redis/redis-connection.ts',
+    'test/testing/resp-connection.ts',
+    'test/testing/standby-jobs.ts',
+    'test/testing/standby-link.ts',
     'scripts/generate/draft.ts',
     'scripts/generate/generated-parts.ts',
     'node:',
