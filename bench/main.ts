@@ -20,6 +20,8 @@ import { measureScenarios, type ScenarioFigures } from './overload/scenarios.ts'
 import { QUEUE_PROGRAMS } from './queues.ts';
 import { ratiosOf } from './ratios.ts';
 import { describeResults, plain, resultsRecord } from './report.ts';
+import { StandbyBenchmark } from './standby/benchmark.ts';
+import { describeStandby, type StandbyFigures } from './standby/figures.ts';
 import { describeStarts, measureStarts, type StartCosts } from './start-cost.ts';
 
 /** The Linux file system type of tmpfs, where a sync costs nothing. */
@@ -30,6 +32,7 @@ interface Figures {
   outageTimes: OutageTimes;
   scenarioFigures: ScenarioFigures;
   startCosts?: StartCosts;
+  standby?: StandbyFigures;
 }
 
 const options = optionsOrExit(() => parseBenchOptions(process.argv.slice(2), process.env));
@@ -37,6 +40,7 @@ const dataFolder = path.join(import.meta.dirname, '../data');
 mkdirSync(dataFolder, { recursive: true });
 const directory = mkdtempSync(path.join(dataFolder, 'bench-'));
 const lineup = new Lineup(options, directory, progress);
+const standbyBenchmark = new StandbyBenchmark(options, directory, progress);
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => void stopAll().finally(() => process.exit(130)));
@@ -90,6 +94,11 @@ async function measureAll(): Promise<Figures> {
       .catch(withoutResults('restart'));
     figures.outageTimes = new Map([...figures.outageTimes, ...times]);
   }
+  try {
+    if (options.standby) figures.standby = await standbyBenchmark.measure();
+  } catch (error) {
+    withoutResults('standby')(error);
+  }
   return figures;
 }
 
@@ -102,7 +111,8 @@ function withoutResults(name: string): (error: unknown) => never[] {
   };
 }
 
-async function report({ measurements, outageTimes, scenarioFigures, startCosts }: Figures): Promise<void> {
+async function report(figures: Figures): Promise<void> {
+  const { measurements, outageTimes, scenarioFigures, startCosts, standby } = figures;
   const { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds } = options;
   const { settings } = lineup;
   const loads = [...options.loads, ...options.queues.flatMap(queueLoads)];
@@ -114,6 +124,7 @@ async function report({ measurements, outageTimes, scenarioFigures, startCosts }
     ...resultsRecord(measurements, ratios, setting, outageTimes),
     scenarios: plain(scenarioFigures),
     startCpuMs: startCosts,
+    standby,
   };
   // The results are saved first, so that no later failure can lose them.
   if (options.record) save(RECORDED_FILE, `${JSON.stringify(record, undefined, 2)}\n`);
@@ -125,6 +136,7 @@ async function report({ measurements, outageTimes, scenarioFigures, startCosts }
     describeStarts(startCosts ?? {}),
     describeGateway(measurements),
     describeScenarios(scenarioFigures),
+    standby === undefined ? '' : describeStandby(standby),
   ];
   console.log(`\n${reports.filter((text) => text !== '').join('\n\n')}\n`);
 
@@ -157,6 +169,6 @@ function save(file: string, text: string): void {
 }
 
 async function stopAll(): Promise<void> {
-  await lineup.stop();
+  await Promise.all([lineup.stop(), standbyBenchmark.stop()]);
   rmSync(directory, { recursive: true, force: true });
 }

@@ -22,6 +22,8 @@ export interface BenchOptions {
   readonly scenarioSeconds: number;
   /** Measures the CPU time of starting an empty replica. */
   readonly start: boolean;
+  /** Measures the lag and the cost of a standby cluster. */
+  readonly standby: boolean;
   readonly queues: readonly Queue[];
   /** The number of jobs in one run of a queue. */
   readonly jobs: number;
@@ -60,7 +62,7 @@ const ROUNDS_MAX = 100;
 /** The largest key range that redis-benchmark supports. */
 const KEYS_MAX = 1_000_000_000;
 
-type Group = keyof typeof LOAD_GROUPS | Outage | Scenario | Queue | 'start';
+type Group = keyof typeof LOAD_GROUPS | Outage | Scenario | Queue | 'start' | 'standby';
 
 const GROUPS: Readonly<Record<Group, string>> = {
   put: 'writes: 1, 50 and 1,000 clients, and 50 with pipelines of 16',
@@ -77,6 +79,7 @@ const GROUPS: Readonly<Record<Group, string>> = {
   start: 'the CPU time that a replica of a new cluster needs to start',
   restart: 'all servers restart with a million keys: time until a write is acknowledged',
   failover: 'the leader is killed: time until a write is acknowledged',
+  standby: 'a standby cluster under BullMQ: lag, outages, CPU time of the leader, switchovers (3 minutes)',
   overload: 'one, two and ten times the capacity: goodput, errors, elections and memory (5 minutes)',
   fairness: 'the latency of light clients beside pipelines, long scripts and 1 MiB values (4 minutes)',
 };
@@ -174,6 +177,7 @@ export function parseBenchOptions(
     peers: peersOf(line.text('peers') ?? ''),
     record,
     start: names.includes('start'),
+    standby: names.includes('standby'),
     curve: names.includes('curve'),
     keys,
     restartKeys: line.has('keys') ? keys : RESTART_KEYS,

@@ -6,6 +6,7 @@ import { freePortBase } from '../../node/local/free-ports.ts';
 import { describeEvent } from '../../node/local/messages.ts';
 import type { ReplicaProcessEvent } from '../../node/local/replica-process.ts';
 import type { Supervisor, SupervisorOptions } from '../../node/local/supervisor.ts';
+import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { fill } from '../fill.ts';
 import { untilWritten } from '../outage.ts';
@@ -15,14 +16,14 @@ import type { Disturbances, System } from '../system.ts';
 import { packageVersion } from '../versions.ts';
 import { ReplicaMetrics } from './replica-metrics.ts';
 
-const REPLICAS = 3;
+export const REPLICAS = 3;
 const FEW_KEYS = 1_000;
 const THIS_CHECKOUT = path.join(import.meta.dirname, '../..');
 /** Each checkout starts its replicas itself, because the settings of the runtime are part of a release. */
 export const SUPERVISOR_FILE = 'node/local/supervisor.ts';
 /** As under `npm start`, replicas do not compile their sources again when they restart. */
 const COMPILE_CACHE = path.join(THIS_CHECKOUT, 'node_modules/.cache/bench');
-const INFO_LINE = /^\S+ info /;
+export const INFO_LINE = /^\S+ info /;
 
 interface SupervisorModule {
   readonly Supervisor: typeof Supervisor;
@@ -76,11 +77,11 @@ export function paxoskvWithFewKeys(): System {
   };
 }
 
-function followerOf(leader: number): number {
+export function followerOf(leader: number): number {
   return (leader + 1) % REPLICAS;
 }
 
-class Cluster {
+export class Cluster {
   readonly #checkout: string;
   readonly #metrics = new ReplicaMetrics();
   #createSupervisor: (() => Supervisor) | undefined;
@@ -91,17 +92,21 @@ class Cluster {
   #killed: number | undefined;
   #lost: string | undefined;
 
-  constructor(checkout: string) {
+  constructor(checkout = THIS_CHECKOUT) {
     this.#checkout = checkout;
   }
 
-  async start(directory: string): Promise<void> {
+  get addresses(): readonly Addresses[] {
+    return this.#supervisor?.addresses ?? [];
+  }
+
+  async start(directory: string, portBase?: number): Promise<void> {
     const file = pathToFileURL(path.join(this.#checkout, SUPERVISOR_FILE));
     const local = (await import(file.href)) as SupervisorModule;
     const options: SupervisorOptions = {
       replicas: REPLICAS,
       directory,
-      portBase: await freePortBase(REPLICAS),
+      portBase: portBase ?? (await freePortBase(REPLICAS)),
       verbose: false,
       restart: true,
       crashRoute: false,
@@ -139,7 +144,7 @@ class Cluster {
   async leader(): Promise<number> {
     return await until('PaxosKV is ready', async () => {
       this.#assertNoneLost();
-      const status = await clusterStatus(this.#supervisor?.addresses ?? []);
+      const status = await clusterStatus(this.addresses);
       return allReady(status) ? leaderOf(status) : undefined;
     });
   }
@@ -154,7 +159,7 @@ class Cluster {
   }
 
   async disturbances(): Promise<Disturbances> {
-    return await this.#metrics.disturbances(this.#supervisor?.addresses ?? []);
+    return await this.#metrics.disturbances(this.addresses);
   }
 
   async stop(): Promise<void> {
