@@ -66,6 +66,10 @@ export class Availability implements AvailabilityApi, RoutingApi {
     this.#changeListeners.push(listener);
   }
 
+  noteRoleChange(): void {
+    for (const listener of this.#changeListeners) listener();
+  }
+
   onStarted(listener: () => void): void {
     this.#startListeners.push(listener);
   }

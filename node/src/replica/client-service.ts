@@ -229,9 +229,10 @@ export class ClientService implements ReplicaApi {
     this.broker.attach(store);
   }
 
-  /** Ends the blocking commands if the cluster is no longer a primary. */
+  /** Informs the gateways, and ends the blocking commands if the cluster is no longer a primary. */
   noteRoleChange(): void {
     const { applier, admission, waitingReads } = this.#options;
+    this.availability.noteRoleChange();
     if (applier.notPrimary === undefined) return;
     admission.waitingClients.refuseForRole(applier.notPrimary);
     waitingReads.refuseAll(applier.notPrimary);

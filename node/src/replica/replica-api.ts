@@ -196,7 +196,7 @@ export interface RoutingApi {
   readonly hasQuorum: boolean;
   /** The peers that currently report being busy. */
   readonly busyPeers: readonly ReplicaId[];
-  /** Calls `listener` within a tick after the leader or `servesGateways` has changed. */
+  /** Calls `listener` within a tick after the leader, the cluster's role or `servesGateways` has changed. */
   onChange(listener: () => void): void;
 }
 
