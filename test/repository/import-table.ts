@@ -301,7 +301,13 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/lib/retry': [],
 
   // The client and the responses of the admin port, for paxosctl, the console, `npm start` and the operator.
-  'node/lib/admin-api': ['node:http', 'node:https', 'type node:stream', 'type node:tls'],
+  'node/lib/admin-api': [
+    'node/lib/errors.ts',
+    'node:http',
+    'node:https',
+    'type node:stream',
+    'type node:tls',
+  ],
 
   // What happens in a replica, for metrics and log messages.
   'node/src/events': ['type node/src/paxos/'],
