@@ -15,6 +15,8 @@ import { ReplicaSocket } from './replica-socket.ts';
 const REDIAL_BACKOFF: BackoffPolicy = { initialMs: 50, maxMs: 500, jitter: 'equal' };
 /** How often names are resolved. A replica that is down may return with a new address at any time. */
 const RESOLVE_INTERVAL_MS = { healthy: 5_000, degraded: 1_000 };
+/** A follower learns of a switchover a little later than its leader, which deserves no warning. */
+const SUPERSEDED_GRACE_MS = 2_000;
 
 export interface DialerOptions {
   readonly gateway: Gateway;
@@ -30,6 +32,7 @@ interface Dial {
   retryAtMs: number;
   triesPlaintext: boolean;
   problem: string | undefined;
+  supersededAtMs?: number | undefined;
 }
 
 export class Dialer {
@@ -86,7 +89,7 @@ export class Dialer {
     for (const [address, dial] of this.#dials) {
       const target = targets.get(address);
       // A working link stays even if its address is no longer listed.
-      if (dial.socket !== undefined) this.#noteStatus(address, dial, dial.socket.link?.lastStatus);
+      if (dial.socket !== undefined) this.#noteStatus(address, dial, dial.socket.link?.lastStatus, nowMs);
       else if (target === undefined) this.#dials.delete(address);
       else if (nowMs >= dial.retryAtMs) this.#connect(address, dial, target);
     }
@@ -120,10 +123,14 @@ export class Dialer {
     });
   }
 
-  #noteStatus(address: string, dial: Dial, status: LinkStatus | undefined): void {
+  #noteStatus(address: string, dial: Dial, status: LinkStatus | undefined, nowMs: number): void {
     if (status === undefined) return;
     dial.failures = 0;
-    this.#report(address, dial, problemOf(status, this.#options.gateway));
+    dial.supersededAtMs = this.#options.gateway.isSuperseded(status)
+      ? (dial.supersededAtMs ?? nowMs)
+      : undefined;
+    const isSuperseded = nowMs - (dial.supersededAtMs ?? nowMs) >= SUPERSEDED_GRACE_MS;
+    this.#report(address, dial, problemOf(status, isSuperseded));
   }
 
   #report(address: string, dial: Dial, problem: string | undefined): void {
@@ -137,12 +144,12 @@ export class Dialer {
   }
 }
 
-function problemOf(status: LinkStatus, gateway: Gateway): string | undefined {
+function problemOf(status: LinkStatus, isSuperseded: boolean): string | undefined {
   const { cluster, role, version, isServing, hasQuorum } = status;
   if (cluster === '') return 'it is starting, or has not joined a cluster yet';
   if (version > 0 && version < SINCE.resumableSessions)
     return `the cluster version is ${version}, but gateways need ${SINCE.resumableSessions}. Finish the upgrade of the cluster`;
   if (!isServing) return 'it is not serving clients';
-  if (role === 'fenced' || gateway.isSuperseded(status)) return 'another cluster has become the primary';
+  if (role === 'fenced' || isSuperseded) return 'another cluster has become the primary';
   return hasQuorum ? undefined : 'it has no quorum';
 }

@@ -54,7 +54,7 @@ function standby({ problem }: ReplicationStatus, { primary, lagMs }: FollowingSt
     level: 'notice',
     sentence,
     advice: 'It refuses writes, and serves stale reads on request.',
-    document: undefined,
+    document: 'operate/standby.md',
   };
 }
 
@@ -68,7 +68,7 @@ function switchover({ timeMs }: ReplicationStatus, { to, phase, openedAtMs }: Ha
       level: 'notice',
       sentence,
       advice: 'It normally finishes within seconds.',
-      document: undefined,
+      document: 'operate/standby.md',
     };
   return {
     code: 'switchover-stuck',
