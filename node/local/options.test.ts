@@ -118,3 +118,11 @@ test('parseLocalOptions() answers --help', () => {
   const help = parseLocalOptions(['--help']);
   assert.ok(typeof help === 'string' && help.includes('--crash-every TIME'));
 });
+
+test('--standby-of must name the admin ports of another cluster', () => {
+  assert.throws(
+    () => parseLocalOptions(['--standby-of=localhost:9380']),
+    /give the standby its own --port-base/,
+  );
+  assert.throws(() => parseLocalOptions(['--standby-of=east:0']), /--standby-of \(port of east\) must be/);
+});
