@@ -1,10 +1,15 @@
 /**
  * `npm run simulate` runs many seeds on all processors, or a single seed with its trace. After a failure, the
  * last line of output names the seed.
+ *
+ * Each simulated process allocates megabytes of buffers. The V8 options in `package.json` keep them from
+ * causing a full garbage collection every few runs, which took 40% of the time of the short runs with
+ * standbys.
  */
 import { availableParallelism } from 'node:os';
 import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../lib/cli/command-line.ts';
 import { refuseOptionsOfNpm } from '../lib/cli/npm-options.ts';
+import { InvalidInput } from '../lib/errors.ts';
 import { runSeeds, type SeedRange } from './seed-pool.ts';
 import { type ResultOf, type Subject, SUBJECTS } from './subjects.ts';
 import { Totals } from './totals.ts';
@@ -15,8 +20,9 @@ const SPECS: readonly OptionSpec[] = [
   { name: 'seed', value: 'N', help: 'run only this seed, and print its trace' },
   {
     name: 'gateways',
-    help: 'run only the simulation of gateways (default: both, with a quarter of the seeds for gateways)',
+    help: 'run only the simulation of gateways (default: replicas and gateways, with a quarter of the seeds for gateways)',
   },
+  { name: 'standby', help: 'run the simulation of standby clusters instead' },
   { name: 'threads', value: 'N', help: 'parallel runs (default: one per processor)' },
   { name: 'quiet', help: 'print only the totals' },
   ...HELP_OPTIONS,
@@ -27,6 +33,12 @@ const SEEDS_MAX = 1_000_000;
 const THREADS_MAX = 256;
 const SEED_MAX = 2 ** 48;
 const GATEWAY_SEEDS_SHARE = 0.25;
+
+const LABELS: Readonly<Record<Subject, string>> = {
+  replicas: '',
+  gateways: ' with gateways',
+  standby: ' with standbys',
+};
 
 interface Options extends SeedRange {
   readonly subject: Subject;
@@ -44,6 +56,8 @@ function parse(argv: readonly string[]): Options | string {
     'Simulates one cluster per seed: npm run simulate -- [options]',
   );
   if (answer !== undefined) return answer;
+  if (line.has('gateways') && line.has('standby'))
+    throw new InvalidInput('--standby', true, 'cannot be combined with --gateways');
   const one = line.has('seed');
   return {
     first: line.integer(one ? 'seed' : 'first-seed', 0, SEED_MAX),
@@ -51,7 +65,7 @@ function parse(argv: readonly string[]): Options | string {
     threads: line.has('threads')
       ? Math.max(1, line.integer('threads', 0, THREADS_MAX))
       : availableParallelism(),
-    subject: line.has('gateways') ? 'gateways' : 'replicas',
+    subject: (['gateways', 'standby'] as const).find((name) => line.has(name)) ?? 'replicas',
     one,
     quiet: line.has('quiet'),
   };
@@ -64,9 +78,9 @@ function countsText(counts: Readonly<Record<string, number>>): string {
     .join(', ');
 }
 
-function summary(result: ResultOf<Subject>): string {
+function summary(subject: Subject, result: ResultOf<Subject>): string {
   if ('counts' in result)
-    return `seed ${result.seed} ${result.hash} with gateways: ${countsText(result.counts)}`;
+    return `seed ${result.seed} ${result.hash}${LABELS[subject]}: ${countsText(result.counts)}`;
   const faults = countsText({ ...result.faults, ...result.operator });
   return (
     `seed ${result.seed} ${result.hash}: replicas ${result.replicas}, machines ${result.machines}${result.lease ? ', leases' : ''}, ${result.slots} slots, ` +
@@ -78,7 +92,12 @@ function summary(result: ResultOf<Subject>): string {
 
 function runOne({ subject, first: seed }: Options): number {
   try {
-    console.log(summary(SUBJECTS[subject](seed, (line) => console.log(line))));
+    console.log(
+      summary(
+        subject,
+        SUBJECTS[subject](seed, (line) => console.log(line)),
+      ),
+    );
     return 0;
   } catch (error) {
     return fail(subject, seed, error instanceof Error ? (error.stack ?? error.message) : String(error));
@@ -89,9 +108,9 @@ async function runMany(options: Options): Promise<number> {
   const totals = new Totals();
   const failure = await runSeeds(options, (result) => {
     totals.add(result);
-    if (!options.quiet) console.log(summary(result));
+    if (!options.quiet) console.log(summary(options.subject, result));
   });
-  console.log(`${totals.runs} runs${options.subject === 'gateways' ? ' with gateways' : ''}: ${totals.text}`);
+  console.log(`${totals.runs} runs${LABELS[options.subject]}: ${totals.text}`);
   if (failure !== undefined) return fail(options.subject, failure.seed, failure.text);
   return 0;
 }
@@ -102,7 +121,7 @@ async function runAll(options: Options): Promise<number> {
     subject: 'gateways',
     count: Math.ceil(options.count * GATEWAY_SEEDS_SHARE),
   };
-  for (const part of options.subject === 'gateways' ? [options] : [options, gateways]) {
+  for (const part of options.subject === 'replicas' ? [options, gateways] : [options]) {
     const code = await runMany(part);
     if (code !== 0) return code;
   }
@@ -111,7 +130,7 @@ async function runAll(options: Options): Promise<number> {
 }
 
 function fail(subject: Subject, seed: number, text: string): number {
-  const flag = subject === 'gateways' ? '--gateways ' : '';
+  const flag = subject === 'replicas' ? '' : `--${subject} `;
   console.log(text);
   console.log(`failed: seed ${seed}. To replay it: npm run simulate -- ${flag}--seed ${seed}`);
   return 1;

@@ -113,6 +113,14 @@ export interface RunResult {
   readonly virtualMs: number;
 }
 
+/** The result of a run with gateways or standbys. */
+export interface CountedResult {
+  readonly seed: number;
+  readonly hash: string;
+  /** How often each kind of fault and event has occurred. */
+  readonly counts: Readonly<Record<string, number>>;
+}
+
 export function form(cluster: Cluster, time: Time): void {
   cluster.begin();
   while (!cluster.isFormed) {

@@ -1,10 +1,12 @@
 /**
- * The two simulations of a seed: one of replicas and their clients, and one of applications behind gateways.
+ * The simulations of a seed: of replicas and their clients, of applications behind gateways, and of a primary
+ * and its standbys.
  */
 import { runGatewaySeed } from './gateway/run.ts';
 import { runSeed } from './run.ts';
+import { runStandbySeed } from './standby/run.ts';
 
-export const SUBJECTS = { replicas: runSeed, gateways: runGatewaySeed } as const;
+export const SUBJECTS = { replicas: runSeed, gateways: runGatewaySeed, standby: runStandbySeed } as const;
 
 export type Subject = keyof typeof SUBJECTS;
 

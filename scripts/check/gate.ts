@@ -36,7 +36,11 @@ export const GATE: readonly Stage[] = [
   ...STATIC_STAGES,
   {
     name: 'simulator',
-    commands: ['npm run simulate -- --seeds 50 --quiet', 'npm test -- node/simulation/cluster/'],
+    commands: [
+      'npm run simulate -- --seeds 50 --quiet',
+      'npm run simulate -- --standby --seeds 200 --quiet',
+      'npm test -- node/simulation/cluster/',
+    ],
   },
   {
     name: 'redis',

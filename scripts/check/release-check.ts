@@ -108,6 +108,10 @@ export const RELEASE_CHECK: readonly Stage[] = [
   },
   { name: 'soak', commands: ['npm run test:e2e -- --story measure'], needs: KUBERNETES, images: 'current' },
   { name: 'simulation', commands: [`${TEST} node/simulation/cluster/`, 'npm run test:simulation'] },
+  {
+    name: 'standby-seeds',
+    commands: ['npm run simulate -- --standby --quiet --first-seed $PAXOSKV_TEST_SEED --seeds 20000'],
+  },
   { name: 'mutants', commands: ['npm run mutants'] },
   {
     name: 'new-seeds',

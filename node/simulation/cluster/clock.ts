@@ -25,11 +25,11 @@ export class Clock {
   #wallOffsetMs: number;
 
   /** With `extreme`, the clock runs as fast or as slow as leases tolerate. */
-  constructor(time: Time, random: Random, extreme = false) {
+  constructor(time: Time, random: Random, extreme = false, driftMax = DRIFT_MAX) {
     this.#time = time;
     this.rate = extreme
       ? random.pick([1 - DRIFT_EXTREME, 1 + DRIFT_EXTREME])
-      : random.between(1 - DRIFT_MAX, 1 + DRIFT_MAX);
+      : random.between(1 - driftMax, 1 + driftMax);
     this.#monotonicStartMs = random.integer(0, 1_000_000_000);
     this.#wallOffsetMs = drawOffset(random);
   }

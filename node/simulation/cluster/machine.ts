@@ -51,6 +51,8 @@ const COPIES_BYTES_CHOICES = [64, 2 ** 28];
 
 export interface MachineOwner {
   readonly options: ClusterOptions;
+  /** The memory that every process can afford for scripts. By default, each has a random amount. */
+  readonly scriptMemoryBytes?: number;
   snapshotSizesOf(machine: Machine): SnapshotSizes;
   /** Given if the machine's directory is marked as a copy. */
   copied(machine: Machine): CopiedDirectory | undefined;
@@ -342,7 +344,8 @@ export class Machine {
   }
 
   #chooseMemory(random: Random): MemoryBudget {
-    this.affordableScriptBytes = random.pick(AFFORDABLE_SCRIPT_MIB_CHOICES) * 2 ** 20;
+    this.affordableScriptBytes =
+      this.#owner.scriptMemoryBytes ?? random.pick(AFFORDABLE_SCRIPT_MIB_CHOICES) * 2 ** 20;
     // The safe quota is low enough to be reached only if the workload expects a quota.
     const quotaBytes = this.#owner.options.dataQuotaBytes ?? 2 ** 32;
     this.dataBytes = Math.ceil(quotaBytes * random.pick(SAFE_QUOTA_FACTORS));

@@ -12,7 +12,7 @@ import { drawDiskOptions } from '../disk/disk.ts';
 import { drawNetworkOptions } from '../network/network-options.ts';
 import { Network } from '../network/network.ts';
 import { Random } from '../random.ts';
-import { clearCaches, form, SIZES, startNemesis, startOperator, within } from '../run.ts';
+import { clearCaches, type CountedResult, form, SIZES, startNemesis, startOperator, within } from '../run.ts';
 import { Trace } from '../trace.ts';
 import type { ApplicationConnection } from './application-connection.ts';
 import { Applications } from './applications.ts';
@@ -31,15 +31,8 @@ const ANSWERS_MS_MAX = 60_000;
 /** A dead gateway expires 30 s after its timeout, and the count starts again with each leader. */
 const EXPIRY_MS_MAX = 300_000;
 
-export interface GatewayRunResult {
-  readonly seed: number;
-  readonly hash: string;
-  /** How often each kind of fault and event has occurred. */
-  readonly counts: Readonly<Record<string, number>>;
-}
-
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
-export function runGatewaySeed(seed: number, readable?: (line: string) => void): GatewayRunResult {
+export function runGatewaySeed(seed: number, readable?: (line: string) => void): CountedResult {
   clearCaches();
   const random = new Random(seed).fork('gateways');
   const shape = random.fork('shape');

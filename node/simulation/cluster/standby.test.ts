@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { runStandbySeed } from '../standby/run.ts';
+
+/** The rarest event occurs in about one run out of fifty. */
+const SEEDS_MAX = 500;
+const EVENTS = [
+  'abort',
+  'give',
+  'take',
+  'decline',
+  'drop',
+  'reclaim',
+  'promote',
+  'fence',
+  'give refused',
+  'take refused',
+  'run refused',
+  'write refused',
+  'read refused',
+  'crash (giving)',
+  'crash (standby)',
+  'snapshot installed (standby)',
+  'clock step',
+  'upgrade',
+  'second standby moved on',
+  'contents compared across groups',
+  'lock held across a switchover',
+  'session reply repeated',
+  'upload answered',
+  'blocking pop refused',
+  'promotion lost writes',
+];
+
+test('runs with standbys reach every step and fault', () => {
+  const missing = new Set(EVENTS);
+  for (let seed = 1; seed <= SEEDS_MAX && missing.size > 0; seed += 1)
+    for (const event of Object.keys(runStandbySeed(seed).counts)) missing.delete(event);
+  assert.deepEqual([...missing], []);
+});
+
+test('a seed with standbys repeats exactly, with or without a readable trace', () => {
+  const [first, second] = [runStandbySeed(1), runStandbySeed(2)];
+  assert.notEqual(first.hash, second.hash);
+  assert.deepEqual(
+    runStandbySeed(1, () => undefined),
+    first,
+  );
+});

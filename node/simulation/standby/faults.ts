@@ -1,0 +1,108 @@
+/** The faults of machines, links and clocks. Each is short, so that a run has room for many. */
+import { VERSION } from '../../src/paxos/cluster-version.ts';
+import { type Machine, newestLeader } from '../cluster/machine.ts';
+import type { Random } from '../random.ts';
+import type { Group } from './group.ts';
+import type { Groups } from './groups.ts';
+import type { StandbyWorld } from './world.ts';
+
+export class Faults {
+  readonly #random: Random;
+  readonly #world: StandbyWorld;
+  readonly #groups: Groups;
+  /** Each of these ends a current fault. */
+  readonly #repairs = new Set<() => void>();
+
+  constructor(random: Random, world: StandbyWorld, groups: Groups) {
+    this.#random = random;
+    this.#world = world;
+    this.#groups = groups;
+  }
+
+  start(): void {
+    const { time, options } = this.#world;
+    time.schedule(this.#random.exponential(options.faultGapMeanMs), () => {
+      if (this.#world.isCalm) return;
+      this.strike(this.#random.pick(this.#groups.running));
+      this.start();
+    });
+  }
+
+  end(): void {
+    for (const repair of this.#repairs) repair();
+    this.#repairs.clear();
+    this.#world.clocks.synchronize();
+  }
+
+  /** Restarts the replicas that run an older release. */
+  upgrade(group: Group): void {
+    for (const machine of group.machines.filter(({ supports }) => supports < VERSION)) {
+      this.#report('upgrade', group, machine);
+      machine.supports = VERSION;
+      this.#crash(group, machine, 0);
+    }
+  }
+
+  strike(group: Group): void {
+    const random = this.#random;
+    const { isCalm, options } = this.#world;
+    if (isCalm || group.isDestroyed || group.status === undefined) return;
+    const { machines } = group;
+    const machine = (random.chance(0.4) ? newestLeader(machines) : undefined) ?? random.pick(machines);
+    const hasPeers = machines.length > 1;
+    // The others go on without a minority, which then needs a snapshot.
+    const durationMs = random.exponential(hasPeers ? 250 : 20);
+    if (options.stepsClocks && random.chance(0.5)) return this.#stepClocks(group, machine);
+    if (hasPeers && random.chance(0.4)) return this.#isolate(group, machine, durationMs);
+    if (random.chance(0.3)) return this.#pause(group, machine, durationMs);
+    this.#report(`crash (${group.status.role})`, group, machine);
+    if (random.chance(0.9)) return this.#crash(group, machine, durationMs);
+    for (const each of machines) this.#crash(group, each, 0);
+  }
+
+  #crash(group: Group, machine: Machine, durationMs: number): void {
+    if (!machine.isUp) return;
+    machine.crash(this.#random.pick(['kill', 'power']));
+    this.#repairAfter(durationMs, () => {
+      if (!group.isDestroyed) machine.start();
+    });
+  }
+
+  #pause(group: Group, machine: Machine, durationMs: number): void {
+    const { process } = machine;
+    this.#report('pause', group, machine);
+    process?.pause();
+    this.#repairAfter(durationMs, () => process?.resume());
+  }
+
+  #isolate(group: Group, machine: Machine, durationMs: number): void {
+    const { network, machines } = group;
+    this.#report('partition', group, machine);
+    for (const { place } of machines.filter((other) => other !== machine)) {
+      network.cut(machine.place, place);
+      network.cut(place, machine.place);
+      this.#repairAfter(durationMs, () => {
+        network.mend(machine.place, place);
+        network.mend(place, machine.place);
+      });
+    }
+  }
+
+  #stepClocks(group: Group, machine: Machine): void {
+    const clocks = (this.#random.chance(0.7) ? group.machines : [machine]).map(({ clock }) => clock);
+    this.#report('clock step', group, machine);
+    this.#world.clocks.step(clocks, this.#random.pick([-2_000, -80, -20, 20, 80, 2_000]));
+  }
+
+  #repairAfter(durationMs: number, repair: () => void): void {
+    this.#repairs.add(repair);
+    this.#world.time.schedule(durationMs, () => {
+      if (this.#repairs.delete(repair)) repair();
+    });
+  }
+
+  #report(kind: string, group: Group, { place }: Machine): void {
+    this.#world.count(kind);
+    this.#world.trace.event(`${group.name}.${place}: ${kind}`);
+  }
+}

@@ -1,0 +1,108 @@
+/**
+ * A replicator of one group. In each round it observes its group and a peer, logs the step that the
+ * production plan asks for, and copies entries. A round that takes too long goes on beside the next one, so
+ * its observations can be arbitrarily old.
+ */
+import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { entryRecord } from '../../src/codec/wal-record.ts';
+import { isUnderWay, nextStep } from '../../src/replication-plan/next-step.ts';
+import type { Random } from '../random.ts';
+import type { AdminLink } from './admin-link.ts';
+import type { Group } from './group.ts';
+import type { Groups } from './groups.ts';
+import { CONTENTS_EVERY_SLOTS } from './state-checker.ts';
+import type { StandbyWorld } from './world.ts';
+
+const ROUND_MS_MAX = 30;
+const IDLE_MEAN_MS = 20;
+const BUSY_MEAN_MS = 5;
+/** The fraction of rounds in which the mover reaches an arbitrary group instead of its peer. */
+const WRONG_PEER_SHARE = 0.25;
+
+export class Mover {
+  readonly #group: Group;
+  readonly #random: Random;
+  readonly #world: StandbyWorld;
+  readonly #groups: Groups;
+  readonly #link: AdminLink;
+  #rounds = 0;
+
+  constructor(group: Group, random: Random, world: StandbyWorld, groups: Groups, link: AdminLink) {
+    this.#group = group;
+    this.#random = random;
+    this.#world = world;
+    this.#groups = groups;
+    this.#link = link;
+  }
+
+  start(): void {
+    if (this.#group.isDestroyed) return;
+    const { time, options } = this.#world;
+    const round = this.#rounds;
+    const done = (): void => {
+      if (this.#rounds !== round) return;
+      this.#rounds += 1;
+      const meanMs = isUnderWay(this.#group.status?.handover ?? null) ? BUSY_MEAN_MS : IDLE_MEAN_MS;
+      time.schedule(this.#random.exponential(meanMs * options.moversPerGroup), () => this.start());
+    };
+    time.schedule(ROUND_MS_MAX, done);
+    const peer = this.#choosePeer();
+    if (peer !== undefined) this.#observe(peer, done);
+  }
+
+  #choosePeer(): Group | undefined {
+    const { following, handover = null } = this.#group.status ?? {};
+    const id = following?.primary ?? (isUnderWay(handover) ? handover?.to : undefined);
+    if (id !== undefined && !this.#random.chance(WRONG_PEER_SHARE)) return this.#groups.byId(id);
+    return this.#random.shuffle(this.#groups.running).find((group) => group !== this.#group);
+  }
+
+  #observe(peer: Group, done: () => void): void {
+    const world = this.#world;
+    const startMs = world.time.now;
+    const statuses = new Map<Group, ReplicationStatus | undefined>();
+    const act = (): void => {
+      const [own, status] = [statuses.get(this.#group), statuses.get(peer)];
+      if (own === undefined) return done();
+      const uncertaintyMs = world.time.now - startMs;
+      // A voter may fail right after any observation, so the mover does not wait for missing ones.
+      const step = nextStep({ own, peer: status && { status, hasAllVoters: true, uncertaintyMs } });
+      if (step?.step === 'give') world.uncertaintyMs = Math.max(world.uncertaintyMs, uncertaintyMs);
+      if (step === undefined) this.#copy(own, peer, done);
+      else this.#link.submit(this.#group, step, done);
+    };
+    for (const group of [this.#group, peer])
+      this.#link.status(group, (status) => {
+        if (statuses.set(group, status).size === 2) act();
+      });
+  }
+
+  #copy({ following, term }: ReplicationStatus, source: Group, done: () => void): void {
+    if (following === null) return done();
+    const random = this.#random;
+    // A replicator reads ahead while it posts, so its runs can arrive out of order.
+    const from = following.slot + (!this.#world.isCalm && random.chance(0.05) ? 2 : 1);
+    this.#link.readLog(source, from, (page) => {
+      if (page === undefined) return done();
+      if (page.entries === undefined) {
+        if (source.id !== following.primary) return done();
+        const problem = { cause: 'gap', detail: `slot ${from} is no longer in the log` } as const;
+        return this.#link.submit(this.#group, { step: 'report', term, problem }, done);
+      }
+      // Contents can be compared only where a run ends.
+      const compared = page.entries.findLastIndex(({ slot }) => slot % CONTENTS_EVERY_SLOTS === 0);
+      const entries =
+        compared >= 0 && random.chance(0.5) ? page.entries.slice(0, compared + 1) : page.entries;
+      const through = from + entries.length - 1;
+      const run = {
+        primary: source.id,
+        records: Buffer.concat(entries.map(entryRecord)),
+        through,
+        digest: random.chance(0.9) ? source.digests.get(through) : undefined,
+        completeThroughMs: through >= page.slot ? page.timeMs : 0,
+        primarySlot: page.slot,
+      };
+      this.#link.follow(this.#group, run, done);
+    });
+  }
+}

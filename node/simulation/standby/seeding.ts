@@ -1,0 +1,88 @@
+/** Writes the disks of a new standby from a backup, which is read while its source keeps serving. */
+import { VERSION } from '../../src/paxos/cluster-version.ts';
+import type { OpenBackup } from '../../src/snapshot/backup.ts';
+import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
+import { SnapshotRewriter, standbyHeader } from '../../src/snapshot/format/standby-seed.ts';
+import { Snapshots } from '../../src/snapshot/snapshots.ts';
+import type { Done, Files } from '../../src/storage/files/files.ts';
+import { WriteAheadLog } from '../../src/storage/write-ahead-log.ts';
+import { Process } from '../cluster/process.ts';
+import type { Time } from '../cluster/time.ts';
+import type { Group } from './group.ts';
+
+/** Closes the backup, and starts the group once all of its disks are written. */
+export function seedGroup(group: Group, backup: OpenBackup, time: Time): void {
+  const idAt = (place: number): number => Number(group.id) * 10 + place;
+  const configuration = group.configurationOf(
+    group.machines.map(({ place }) => idAt(place)),
+    VERSION,
+  );
+  const rewriter = new SnapshotRewriter((source) =>
+    standbyHeader(source, { cluster: group.id, configuration, peerEndpoints: [] }),
+  );
+  const chunks: Buffer[] = [];
+  for (let input = backup.next(); input !== undefined; input = backup.next()) {
+    rewriter.push(input);
+    for (let chunk = rewriter.next(); chunk !== undefined; chunk = rewriter.next())
+      chunks.push(Buffer.from(chunk));
+  }
+  rewriter.finish();
+  backup.close();
+  const header = rewriter.header as SnapshotHeader;
+  let unwritten = group.machines.length;
+  for (const { disk, place } of group.machines) {
+    const files = disk.mount(new Process(time));
+    writeLog(files, header, idAt(place), () =>
+      writeSnapshot(files, header.applier.applied, Buffer.concat(chunks), () => {
+        disk.crash('kill');
+        unwritten -= 1;
+        if (unwritten === 0) group.start();
+      }),
+    );
+  }
+}
+
+function writeLog(
+  files: Files,
+  { cluster, applier }: SnapshotHeader,
+  replica: number,
+  done: () => void,
+): void {
+  const options = { segmentBytes: 4_096, coveredThrough: 0, generateReplicaId: () => replica, fatal };
+  WriteAheadLog.open(
+    files,
+    options,
+    then(({ log }) => {
+      log.append({ kind: 'joined', cluster });
+      log.append({ kind: 'promise', ballot: { round: applier.epoch.round + 1, replica } });
+      log.append({ kind: 'chosen', slot: applier.applied });
+      log.close(then(done));
+    }),
+  );
+}
+
+function writeSnapshot(files: Files, slot: number, bytes: Uint8Array, done: () => void): void {
+  Snapshots.open(
+    files,
+    then((snapshots) =>
+      snapshots.create(
+        slot,
+        then((part) =>
+          part.write(
+            0,
+            bytes,
+            then(() => snapshots.publish(part, then(done))),
+          ),
+        ),
+      ),
+    ),
+  );
+}
+
+function then<Value = void>(next: (value: Value) => void): Done<Value> {
+  return (error, value) => (error === undefined ? next(value) : fatal(error));
+}
+
+function fatal(error: Error): never {
+  throw error;
+}

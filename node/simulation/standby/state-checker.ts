@@ -1,0 +1,67 @@
+/** Compares the states of all groups, as their replicas apply slots. */
+import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import type { AssembledReplica } from '../../src/replica/assemble.ts';
+import { contentDigestOf } from '../../src/snapshot/format/content-digest.ts';
+import { Violation } from '../checkers/violation.ts';
+import type { Group } from './group.ts';
+import type { StandbyWorld } from './world.ts';
+
+/** A content digest costs as much as several slots, so it is computed only for multiples of this slot. */
+export const CONTENTS_EVERY_SLOTS = 16;
+
+export class StateChecker {
+  readonly #world: StandbyWorld;
+  /** The first observation of each property at each position of a primary's log. */
+  readonly #seen = new Map<string, { readonly group: Group; readonly value: string }>();
+  /** The last position at which the contents of each replica were compared. */
+  readonly #compared = new WeakMap<AssembledReplica, string>();
+
+  constructor(world: StandbyWorld) {
+    this.#world = world;
+  }
+
+  /** The replica must be between two slots. */
+  check(group: Group, replica: AssembledReplica, { following, problem }: ReplicationStatus): void {
+    const { applied, digest, store, historySlot } = replica.applier;
+    const slot = following?.slot ?? applied;
+    const position = `slot ${slot} of G${Number(following?.primary ?? group.id)}`;
+    const { revision, timeMs, agreedVersion } = store.state;
+    const state = `digest ${digest}, revision ${revision}, time ${timeMs}, version ${agreedVersion}, history slot ${historySlot}`;
+    this.#compare(group, 'state', position, state);
+    if (slot % CONTENTS_EVERY_SLOTS === 0 && this.#compared.get(replica) !== position) {
+      this.#compared.set(replica, position);
+      this.checkContents(group, replica, position);
+    }
+    if (problem?.cause === 'digest' || problem?.cause === 'history')
+      throw new Violation(`StandbyEqualsPrimary: ${group.name} has stopped: ${problem.detail}`);
+  }
+
+  checkContents(group: Group, replica: AssembledReplica, position: string): void {
+    const backup = replica.backups.openBackup(() => undefined);
+    if (backup === undefined) return;
+    this.#compare(group, 'contents', position, contentDigestOf(backup));
+    backup.close();
+  }
+
+  #compare(group: Group, property: string, position: string, value: string): void {
+    const key = `${property} at ${position}`;
+    const first = this.#seen.get(key);
+    if (first === undefined) return void this.#seen.set(key, { group, value });
+    if (first.value !== value)
+      throw new Violation(
+        `StandbyEqualsPrimary: different ${key}: ${group.name} has ${value}, but ${first.group.name} had ${first.value}`,
+      );
+    if (first.group !== group) this.#world.count(`${property} compared across groups`);
+  }
+}
+
+/** Two groups may serve together only if a forced promotion separates them. */
+export function checkOnePrimary(group: Group, groups: readonly Group[]): void {
+  if (group.status?.role !== 'primary') return;
+  const { promotions } = group.status.term;
+  const rival = groups.find(
+    (other) =>
+      other !== group && other.status?.role === 'primary' && other.status.term.promotions === promotions,
+  );
+  if (rival !== undefined) throw new Violation(`OnePrimary: both ${group.name} and ${rival.name} serve`);
+}

@@ -1,0 +1,314 @@
+/**
+ * The clients of a run, and the checks of their replies. A request goes to any replica of any group, but
+ * usually to the primary. Clients do not wait for each other, so requests are in flight at every step.
+ */
+import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
+import { encodeTransaction } from '../../src/kv/wrappers/multi-exec.ts';
+import { encodeOnce } from '../../src/kv/wrappers/session-command.ts';
+import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
+import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
+import { Uploader } from '../../src/replica/writes/uploader.ts';
+import { Violation } from '../checkers/violation.ts';
+import { call } from '../clients/collection-calls.ts';
+import type { Call } from '../clients/session-client.ts';
+import type { Random } from '../random.ts';
+import { Connection } from './connection.ts';
+import type { Group } from './group.ts';
+import type { Groups } from './groups.ts';
+import { Ledger, type Lengths } from './ledger.ts';
+import { drawNoise } from './noise-calls.ts';
+import type { StandbyWorld } from './world.ts';
+
+const BURST_GAP_MEAN_MS = 22;
+const LOCK_MS = 250;
+/**
+ * A switchover may advance log time by this much, plus twice the uncertainty with which a mover compares
+ * clocks.
+ */
+const HANDOVER_SKEW_MS = 100;
+/** A leader knows the clocks of its peers only with the delay of their messages. */
+const CLOCK_REPORT_MS = 10;
+const UPLOAD_TURN_MS = 4;
+const READ_LEDGER = call('LRANGE', 'ledger', '0', '-1');
+
+interface Session {
+  readonly id: string;
+  readonly branch: number;
+  sequence: number;
+  /** The write that is sent until the client has its reply. */
+  open: { readonly token: string; readonly before: Lengths } | undefined;
+}
+
+export class Workload {
+  readonly ledger = new Ledger();
+  readonly #random: Random;
+  readonly #world: StandbyWorld;
+  readonly #groups: Groups;
+  #connections: Connection[] = [];
+  #isStopped = false;
+  #isAudited = false;
+  #tokens = 0;
+  #session: Session | undefined;
+  /** The latest log time and the highest revision that clients have seen, by branch. */
+  readonly #timesMs: number[] = [];
+  readonly #revisions: number[] = [];
+  #lock: { readonly branch: number; readonly sentAtMs: number; readonly handovers: number } | undefined;
+  /** The jobs whose push was acknowledged, and those that were popped, each prefixed with its branch. */
+  readonly #pushed: string[] = [];
+  readonly #popped = new Set<string>();
+  #unknownPops = 0;
+
+  constructor(random: Random, world: StandbyWorld, groups: Groups) {
+    this.#random = random;
+    this.#world = world;
+    this.#groups = groups;
+  }
+
+  start(): void {
+    if (this.#isStopped) return;
+    const { running, primary } = this.#groups;
+    this.burst(primary !== undefined && this.#random.chance(0.8) ? primary : this.#random.pick(running));
+    this.#world.time.schedule(this.#random.exponential(BURST_GAP_MEAN_MS), () => this.start());
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Sends a few requests to one replica of the group. */
+  burst(group: Group): void {
+    if (this.#isStopped) return;
+    const connection = this.#connect(group);
+    if (connection === undefined) return;
+    for (let left = this.#random.integer(1, 4); left > 0; left -= 1)
+      this.#random.pick(this.#requests)(connection, `t${(this.#tokens += 1)}`);
+  }
+
+  get fault(): string | undefined {
+    for (const connection of this.#connections) connection.review();
+    this.#connections = this.#connections.filter(({ names }) => names.length > 0);
+    const [waiting] = this.#connections;
+    return waiting && `Liveness: ${waiting.names.join(', ')} at ${waiting.group.name} never got a reply`;
+  }
+
+  /** Like `fault`, but first pushes a job if clients are still blocked at the primary. */
+  drain(): string | undefined {
+    const { fault } = this;
+    const blocked = this.#connections.find(({ group }) => group === this.#groups.primary);
+    if (blocked?.names.every((name) => name === 'BLPOP') === true)
+      this.#push(blocked, `t${(this.#tokens += 1)}`);
+    return fault;
+  }
+
+  /** Checks the primary's final data in a last write. Call it until it no longer returns a fault. */
+  audit(): string | undefined {
+    if (this.#isAudited) return undefined;
+    const { primary } = this.#groups;
+    const connection = primary !== undefined && this.fault === undefined ? this.#connect(primary) : undefined;
+    const before = this.ledger.lengths;
+    const request = transaction(READ_LEDGER, call('LRANGE', 'jobs', '0', '-1'), call('DEL', 'lock'));
+    connection?.send('write', request, (outcome) => {
+      if (!isReply(outcome)) return;
+      const [tokens, jobs] = outcome as [string[], string[]];
+      const { branch } = connection;
+      this.ledger.read(branch, tokens, before);
+      for (const job of jobs) this.#notePopped(`${branch}:${job}`);
+      const lost = this.#pushed.filter((job) => job.startsWith(`${branch}:`) && !this.#popped.has(job));
+      if (lost.length > this.#unknownPops) throw new Violation(`NoJobIsLost: ${lost.join(', ')} vanished`);
+      this.#isAudited = true;
+    });
+    return 'Liveness: the primary does not accept writes';
+  }
+
+  #connect(group: Group): Connection | undefined {
+    const machine = this.#random.pick(group.machines);
+    if (machine.replica?.peerRegistry.cluster === undefined) return undefined;
+    const connection = new Connection(group, machine, machine.replica);
+    this.#connections.push(connection);
+    return connection;
+  }
+
+  readonly #requests: readonly ((connection: Connection, token: string) => void)[] = [
+    (connection, token) => this.#append(connection, token),
+    (connection, token) => this.#append(connection, token),
+    (connection, token) => this.#appendInSession(connection, token),
+    (connection, token) => this.#put(connection, token),
+    (connection, token) => connection.send('write', drawNoise(this.#random, token), () => undefined),
+    (connection, token) => connection.send('write', drawNoise(this.#random, token), () => undefined),
+    (connection, token) =>
+      this.#random.chance(0.45) ? this.#push(connection, token) : this.#pop(connection),
+    (connection, token) =>
+      this.#random.chance(0.2) ? this.#upload(connection, token) : this.#readStale(connection),
+    (connection) => this.#read(connection),
+    (connection) => this.#takeLock(connection),
+  ];
+
+  #append(connection: Connection, token: string): void {
+    const settle = this.#expectAppend(connection, token, 'write');
+    const timesMs = [...this.#timesMs];
+    connection.send('write', transaction(append(token), call('TIME')), (outcome) => {
+      if (!isReply(outcome)) return settle(outcome);
+      const [position, [seconds, microseconds]] = outcome as [number, string[]];
+      settle(position);
+      const { branch } = connection;
+      const timeMs = Number(seconds) * 1_000 + Number(microseconds) / 1_000;
+      if (timeMs < (timesMs[branch] ?? 0))
+        throw new Violation(
+          `TimeCarriesOver: ${token} ran at ${timeMs}, after a write at ${timesMs[branch]}`,
+        );
+      this.#timesMs[branch] = Math.max(timeMs, this.#timesMs[branch] ?? 0);
+    });
+  }
+
+  #expectAppend(connection: Connection, token: string, kind: string): (outcome: Outcome) => void {
+    const { count, clocks, trace } = this.#world;
+    const before = this.ledger.lengths;
+    return (outcome) => {
+      trace.line(() => `${kind} ${token} at ${connection.group.name}: ${JSON.stringify(outcome)}`);
+      count(`${kind} ${resultOf(outcome)}`);
+      if (isReply(outcome))
+        this.ledger.acknowledge(connection.branch, token, Number(outcome), before, clocks.latestMs);
+      else if (outcome.kind === 'notDone') this.ledger.refuse(token);
+    };
+  }
+
+  /** The client runs the `Uploader` itself, so that the pieces can be tiny. */
+  #upload(connection: Connection, token: string): void {
+    const { time } = this.#world;
+    const uploader = new Uploader({
+      self: 1,
+      incarnation: this.#tokens,
+      pieceBytes: 8,
+      write: (code, args, sink, step) =>
+        connection.send('write', { code, args }, (outcome) => sink.settle(step, outcome)),
+    });
+    const settle = this.#expectAppend(connection, token, 'upload');
+    const { code, args } = append(token);
+    uploader.add(code, args, { settle: (_, outcome) => settle(outcome) }, 0);
+    const turn = (): void => {
+      if (!connection.isOpen || uploader.isIdle || this.#isStopped) return;
+      uploader.work(time.now);
+      time.schedule(UPLOAD_TURN_MS, turn);
+    };
+    turn();
+  }
+
+  #appendInSession(connection: Connection, newToken: string): void {
+    const session = this.#session;
+    if (session === undefined) return this.#openSession(connection);
+    if (session.open === undefined) session.sequence += 1;
+    const open = (session.open ??= { token: newToken, before: this.ledger.lengths });
+    const { code, args } = append(open.token);
+    const once = encodeOnce({ session: session.id, sequence: session.sequence }, open.token, code, args);
+    connection.send('write', { code: INTERNAL.once, args: once }, (outcome) => {
+      const { branch } = connection;
+      if (session.open !== open) return;
+      // The session may be among the writes that a forced promotion has lost.
+      if (outcome instanceof ErrorReply && branch !== session.branch) return void (this.#session = undefined);
+      if (!isReply(outcome)) return;
+      const [isRepeated, position] = outcome as [number, number];
+      this.#world.count(isRepeated === 1 ? 'session reply repeated' : 'session write answered');
+      this.ledger.acknowledge(branch, open.token, position, open.before, this.#world.clocks.latestMs);
+      // The other replies are lost on their way to the client.
+      if (this.#random.chance(0.5)) session.open = undefined;
+    });
+  }
+
+  #openSession(connection: Connection): void {
+    const id = String(this.#tokens).padStart(16, '0');
+    connection.send('write', { code: INTERNAL.openSession, args: [id] }, (outcome) => {
+      if (isReply(outcome)) this.#session ??= { id, branch: connection.branch, sequence: 0, open: undefined };
+    });
+  }
+
+  #read(connection: Connection): void {
+    const before = this.ledger.lengths;
+    connection.send(this.#random.chance(0.8) ? 'read' : 'write', READ_LEDGER, (outcome) => {
+      this.#world.count(`read ${resultOf(outcome)}`);
+      if (isReply(outcome)) this.ledger.read(connection.branch, outcome as string[], before);
+    });
+  }
+
+  #readStale({ replica, branch }: Connection): void {
+    const outcome = replica.clients.readStale(READ_LEDGER.code, READ_LEDGER.args);
+    if (!isReply(outcome)) return;
+    this.#world.count('stale read');
+    this.ledger.read(branch, outcome as string[]);
+  }
+
+  /** A revision is a fencing token, so it must also exceed those that a forced promotion has lost. */
+  #put(connection: Connection, token: string): void {
+    const revisions = Array.from(this.#revisions, (revision) => revision ?? 0);
+    connection.send('write', { code: INTERNAL.put, args: ['fence', token, '', '', ''] }, (outcome) => {
+      if (!isReply(outcome)) return;
+      const { branch } = connection;
+      const revision = Number((outcome as number[])[1]);
+      const highest = Math.max(0, ...revisions.slice(0, branch + 1));
+      if (!(revision > highest))
+        throw new Violation(`RevisionsAreNotReused: ${token} got revision ${revision} after ${highest}`);
+      this.#revisions[branch] = Math.max(revision, this.#revisions[branch] ?? 0);
+    });
+  }
+
+  #takeLock(connection: Connection): void {
+    const { time, clocks, count } = this.#world;
+    const sent = { sentAtMs: time.now, handovers: this.#groups.handovers };
+    const held = this.#lock;
+    connection.send('write', call('SET', 'lock', '', 'NX', 'PX', String(LOCK_MS)), (outcome) => {
+      if (!isReply(outcome) || outcome !== OK) return;
+      this.#lock = { ...sent, branch: connection.branch };
+      if (held?.branch !== connection.branch) return;
+      const handovers = this.#groups.handovers - held.handovers;
+      if (handovers > 0) count('lock held across a switchover');
+      const skewMs = Math.min(
+        this.#world.options.skewMs,
+        handovers * (HANDOVER_SKEW_MS + 2 * this.#world.uncertaintyMs),
+      );
+      const earlyMs = Math.floor(held.sentAtMs + LOCK_MS - time.now);
+      if (earlyMs > skewMs + clocks.steppedMs + CLOCK_REPORT_MS)
+        throw new Violation(
+          `LockLastsItsTime: a lock ended ${earlyMs} ms early, after ${handovers} switchovers`,
+        );
+    });
+  }
+
+  #push(connection: Connection, job: string): void {
+    connection.send('write', call('RPUSH', 'jobs', job), (outcome) => {
+      if (isReply(outcome)) this.#pushed.push(`${connection.branch}:${job}`);
+    });
+  }
+
+  /** A wait without a timeout must end when its group stops serving. */
+  #pop(connection: Connection): void {
+    const timeout = this.#random.chance(0.5) ? '0.03' : '0';
+    connection.send('write', call('BLPOP', 'jobs', timeout), (outcome) => {
+      this.#world.count(`blocking pop ${resultOf(outcome)}`);
+      if (!isReply(outcome)) this.#unknownPops += Number(outcome.kind === 'unknown');
+      else if (Array.isArray(outcome)) this.#notePopped(`${connection.branch}:${outcome[1] as string}`);
+    });
+  }
+
+  #notePopped(job: string): void {
+    if (this.#popped.has(job)) throw new Violation(`ExactlyOnce: job ${job} was delivered twice`);
+    this.#popped.add(job);
+  }
+}
+
+function append(token: string): Call {
+  return call('RPUSH', 'ledger', token);
+}
+
+function transaction(...commands: Call[]): Call {
+  return { code: INTERNAL.exec, args: encodeTransaction([], 0, commands) };
+}
+
+/** None of the checked requests has a reason to get an error reply. */
+function isReply(outcome: Outcome): outcome is Reply {
+  if (outcome instanceof ErrorReply) throw new Violation(`Replies: a client got ${outcome.message}`);
+  return !(outcome instanceof Failure);
+}
+
+function resultOf(outcome: Outcome): string {
+  if (!(outcome instanceof Failure)) return 'answered';
+  return outcome.kind === 'notDone' ? 'refused' : 'unknown';
+}
