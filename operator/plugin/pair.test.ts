@@ -2,7 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { parsePluginArguments } from './arguments.ts';
-import { peerAddress } from './pair.ts';
+import { mayRead, peerAddress } from './pair.ts';
+
+function clusterWith(endpoint: string, status: object = {}): PaxosCluster {
+  const spec = { standby: { source: { endpoints: [endpoint] } } };
+  const cluster: unknown = { metadata: { name: 'demo', namespace: 'shop' }, spec, status };
+  return cluster as PaxosCluster;
+}
 
 function addressOf(endpoint: string, ...options: string[]): string | undefined {
   const parsed = parsePluginArguments([
@@ -15,11 +21,7 @@ function addressOf(endpoint: string, ...options: string[]): string | undefined {
     ...options,
   ]);
   assert.ok(typeof parsed !== 'string');
-  const cluster: unknown = {
-    metadata: { name: 'demo', namespace: 'shop' },
-    spec: { standby: { source: { endpoints: [endpoint] } } },
-  };
-  const address = peerAddress(parsed.line, cluster as PaxosCluster);
+  const address = peerAddress(parsed.line, clusterWith(endpoint));
   return (
     address &&
     [address.name, ...['namespace', 'context', 'kubeconfig', 'token'].flatMap(address.texts)].join(' ')
@@ -35,4 +37,12 @@ test('a Service in the spec names the other cluster, and an external address doe
 test("another Kubernetes cluster does not get this one's credentials", () => {
   assert.equal(addressOf('kv.example.com:9379', '--peer-context=west'), 'demo shop west k');
   assert.equal(addressOf('kv.example.com:9379', '--peer-kubeconfig=w', '--peer=copy'), 'copy shop w');
+});
+
+test('a cluster is not paired with one that cannot be its source', () => {
+  const other = clusterWith('', { clusterId: 'a' });
+  assert.ok(mayRead(clusterWith('demo-replication.shop.svc:9379'), other));
+  assert.ok(mayRead(clusterWith('kv.example.com:9379'), other));
+  assert.ok(!mayRead(clusterWith('demo-replication.spare.svc:9379'), other));
+  assert.ok(!mayRead(clusterWith('kv.example.com:9379', { standby: { primary: 'b' } }), other));
 });

@@ -55,6 +55,14 @@ export function peerAddress(
   };
 }
 
+/** False if `reader` is known to have another source. An external address can belong to any cluster. */
+export function mayRead(reader: PaxosCluster, { metadata, status }: PaxosCluster): boolean {
+  const service = SERVICE_ENDPOINT.exec(reader.spec.standby?.source?.endpoints?.[0] ?? '');
+  if (service !== null)
+    return service[1] === metadata.name && (service[2] ?? reader.metadata.namespace) === metadata.namespace;
+  return (reader.status.standby?.primary ?? status.clusterId) === status.clusterId;
+}
+
 export async function ownSite({ kubectl, name, line }: Invocation): Promise<Site> {
   return siteOf(kubectl, await readCluster(kubectl, name), line.text('context'));
 }

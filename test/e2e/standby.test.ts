@@ -93,6 +93,9 @@ async function createBothAtOnce({ east, west, plugin, log }: Scene): Promise<voi
   assert.match((await west.read()).status?.message ?? '', /the Secret peer does not exist/);
   await east.healthy(WAIT_MS);
   succeeded(await plugin(east, 'cli demo SET greeting hello'));
+  await east.namespace.must('create', 'secret', 'generic', 'peer', '--from-literal=secret=mine');
+  assert.match((await plugin(east, 'standby pair demo')).error, /the Secret peer of .* has other values/);
+  await east.namespace.must('delete', 'secret', 'peer');
   succeeded(await plugin(east, 'standby pair demo'));
 
   await west.healthy(WAIT_MS);
@@ -100,7 +103,8 @@ async function createBothAtOnce({ east, west, plugin, log }: Scene): Promise<voi
   await west.condition('Ready', ({ status }) => status === 'True', WAIT_MS);
   assert.equal(conditionOf(await west.read(), 'Writable')?.reason, 'NotPrimary');
   const table = await west.namespace.must('get', 'pxc');
-  log(`${(await west.read()).status?.restore?.message}\n${table}`);
+  log(table);
+  assert.match((await west.read()).status?.restore?.message ?? '', /is a standby of .* at slot \d+\.$/);
   assert.match(table, / Standby +<?\d+s/);
   assert.match(succeeded(await plugin(east, 'standby status demo')).out, /Primary.*\n.*Standby/);
   const { out, error } = await plugin(west, 'cli demo SET greeting lost');
@@ -163,7 +167,7 @@ async function promoteByForce({ east, west, plugin }: Scene): Promise<void> {
   assert.equal((await plugin(west, promote)).code, 4, 'the primary still runs');
 
   succeeded(await plugin(east, 'hibernate on demo'));
-  await reaches(west, 'SourceUnreachable');
+  await west.names('SourceUnreachable');
   assert.equal((await standbyOf(west))?.role, 'Standby', 'a refused promotion is not repeated');
   const stoppedMs = Date.now();
   const { out } = succeeded(await plugin(west, promote));

@@ -4,8 +4,15 @@ import { refused } from '../../../node/lib/cli/failure.ts';
 import { base64, CLUSTER_SECRET_KEY } from '../../src/desired/cluster-secret.ts';
 import { accessSecretName } from '../../src/desired/standby/access.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
-import { ownSite, PEER_OPTIONS, peerSite, type Site } from '../pair.ts';
+import { asFailure } from '../kubectl.ts';
+import { mayRead, ownSite, PEER_OPTIONS, peerSite, type Site } from '../pair.ts';
 import { readSecret } from '../secrets.ts';
+
+interface Copy {
+  readonly reader: Site;
+  readonly name: string;
+  readonly data: object;
+}
 
 export const STANDBY_PAIR: Command = {
   name: 'standby pair',
@@ -20,14 +27,11 @@ export const STANDBY_PAIR: Command = {
     const peer = await peerSite(invocation, own);
     const copies = [await copyFor(own, peer), await copyFor(peer, own)].filter((copy) => copy !== undefined);
     if (copies.length === 0)
-      throw refused('neither cluster has spec.standby.source.secretName, so there is nothing to copy');
-    for (const { reader, name, data } of copies) {
-      // The API server refuses to overwrite a value that somebody else has written.
-      await reader.kubectl.run(
-        ['apply', '--server-side', '--field-manager=kubectl-paxoskv', '--filename=-'],
-        { apiVersion: 'v1', kind: 'Secret', metadata: { name }, data },
+      throw refused(
+        `neither ${own.title} nor ${peer.title} is set up to read the other`,
+        'set spec.standby.access in one, and name its endpoints in spec.standby.source of the other',
       );
-    }
+    for (const copy of copies) await write(copy);
     const secrets = copies.map(({ reader, name }) => ({ cluster: reader.title, name }));
     invocation.output.result(
       { secrets },
@@ -37,15 +41,11 @@ export const STANDBY_PAIR: Command = {
   },
 };
 
-async function copyFor(
-  reader: Site,
-  { kubectl, cluster, title }: Site,
-): Promise<{ reader: Site; name: string; data: object } | undefined> {
+async function copyFor(reader: Site, { kubectl, cluster, title }: Site): Promise<Copy | undefined> {
   const name = reader.cluster.spec.standby?.source?.secretName;
-  if (name === undefined) return undefined;
   const ofAccess = accessSecretName(cluster);
-  if (ofAccess === undefined)
-    throw refused(`${title} does not let another cluster read it`, 'set its spec.standby.access');
+  // Pairing a further standby must not replace the credentials that the primary has for its first one.
+  if (name === undefined || ofAccess === undefined || !mayRead(reader.cluster, cluster)) return undefined;
   const ofTls = cluster.status.tls?.secretName;
   if (ofTls === undefined)
     throw refused(`the operator has not set up TLS for ${title} yet`, 'try again in a few seconds');
@@ -59,4 +59,18 @@ async function copyFor(
     'ca.crt': await valueOf(ofTls, 'ca.crt'),
   };
   return { reader, name, data };
+}
+
+/** The API server refuses to overwrite a value that somebody else has written. */
+async function write({ reader, name, data }: Copy): Promise<void> {
+  const apply = ['apply', '--server-side', '--field-manager=kubectl-paxoskv', '--filename=-'];
+  try {
+    await reader.kubectl.run(apply, { apiVersion: 'v1', kind: 'Secret', metadata: { name }, data });
+  } catch (error) {
+    if (!/Apply failed with \d+ conflict/.test(asFailure(error).message)) throw error;
+    throw refused(
+      `the Secret ${name} of ${reader.title} has other values, which this command has not written`,
+      'delete that Secret, or name another one in spec.standby.source.secretName',
+    );
+  }
 }

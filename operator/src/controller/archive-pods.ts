@@ -11,6 +11,8 @@ import { type ContainerStatus, statusOf } from './read-objects.ts';
 const START_PATIENCE_MS = 120_000;
 /** How long a pod may remain unscheduled before the scheduler's reason is reported. */
 const SCHEDULING_PATIENCE_MS = 20_000;
+/** `paxosctl seed` ends with advice on steps that the operator takes by itself. */
+const NEXT_STEPS = /^Start its replicas.*/m;
 
 export function archivePodsOf(
   { archivePods = [] }: ClusterObjects,
@@ -77,7 +79,7 @@ export function readRestorePod(objects: ClusterObjects, nowMs: number): RestoreP
       statusOf(pod).phase === 'Failed' ||
       ownerReferences?.[0]?.uid !== cluster.uid ||
       annotations?.[GENERATION_ANNOTATION] !== String(cluster.generation),
-    result: ended?.exitCode === 0 ? (ended.message ?? '') : undefined,
+    result: ended?.exitCode === 0 ? (ended.message ?? '').replace(NEXT_STEPS, '') : undefined,
     trouble: troubleOf(pod, nowMs),
   };
 }

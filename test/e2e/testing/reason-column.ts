@@ -7,6 +7,8 @@ import { until, untilTrue } from './waiting.ts';
 /** The status must name the cause of a fault within this time. */
 const REPORTED_MS = 60_000;
 const POLL_MS = 100;
+/** Columns on both sides of these two can be empty. */
+const REASON_BEFORE_AGE = /(\S+) +(?:\d+[smhd])+(?: |$)/;
 
 /**
  * Runs `body` while `lines` receives each line of `kubectl get pxc --watch`, beginning with the present one.
@@ -31,7 +33,7 @@ export async function watchingLines<Result>(
 /** Waits for a line whose column REASON has this reason, and returns it. */
 export async function lineNaming(lines: readonly string[], reason: string): Promise<string> {
   const look = (): { done: string } | { yet: string } => {
-    const line = lines.find((each) => each.split(/ +/).at(-2)?.split(',').includes(reason));
+    const line = lines.find((each) => REASON_BEFORE_AGE.exec(each)?.[1]?.split(',').includes(reason));
     return line === undefined ? { yet: `it has shown:\n${lines.join('\n')}` } : { done: line };
   };
   return await until(`kubectl get pxc names ${reason}`, REPORTED_MS, () => Promise.resolve(look()), POLL_MS);
