@@ -1,12 +1,13 @@
 /** Reads the log of a primary from its archive. */
 import type { FollowingStatus } from '../../lib/admin-api/replication.ts';
+import { entryChecksum } from '../../src/codec/wal-record.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import { isEmpty, joined, type LogSpan } from '../archive/catalog.ts';
 import { ClusterArchive, type Warn } from '../archive/cluster-archive.ts';
 import type { Destination } from '../archive/destination.ts';
 import { inOrder } from '../archive/in-order.ts';
 import { CannotFollow, otherHistory, RESEED } from './cannot-follow.ts';
-import { checksumOf, type Excerpt } from './runs.ts';
+import type { Excerpt } from './runs.ts';
 
 /** A listing begins this many files before the standby's position, because two archivers' files overlap. */
 const FILES_BEHIND = 4;
@@ -48,7 +49,7 @@ export class ArchivedLog {
       if (file === undefined || span.last < through) continue;
       const { entries, digest } = file;
       const known = entries[start.slot - span.first];
-      if (known !== undefined && start.checksum !== null && checksumOf(known) !== start.checksum)
+      if (known !== undefined && start.checksum !== null && entryChecksum(known) !== start.checksum)
         throw otherHistory(this.url, start.slot);
       through = span.last;
       this.#reached = through;

@@ -3,6 +3,7 @@ import type { FollowingStatus, ReplicationStatus } from '../../lib/admin-api/rep
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
+import { isSameTerm } from '../../src/replication/steps.ts';
 import type { Destination } from '../archive/destination.ts';
 import type { Reached } from '../cluster/cluster-status.ts';
 import { ArchivedLog } from './archived-log.ts';
@@ -64,8 +65,7 @@ export class Following {
     const { cluster, term, following } = this.#began;
     const isSame =
       status?.cluster === cluster &&
-      status.term.handover === term.handover &&
-      status.term.promotions === term.promotions &&
+      isSameTerm(status.term, term) &&
       status.following?.primary === following?.primary;
     return isSame ? (status.following ?? undefined) : undefined;
   }

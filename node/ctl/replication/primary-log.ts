@@ -3,11 +3,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { RETAIN_HEADER, STANDBY_HEADER, WAIT_HEADER } from '../../lib/admin-api/log-headers.ts';
 import type { FollowingStatus } from '../../lib/admin-api/replication.ts';
 import { ResponseFields } from '../../lib/admin-api/response-fields.ts';
+import { entryChecksum } from '../../src/codec/wal-record.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import { type LogPiece, logPieceOf } from '../archive/replica-reader.ts';
 import { CannotFollow, otherHistory, RESEED } from './cannot-follow.ts';
 import { type Answer, type ClusterLink, jsonOf } from './cluster-link.ts';
-import { checksumOf, type Excerpt } from './runs.ts';
+import type { Excerpt } from './runs.ts';
 
 /** How often the standby of an idle primary learns that it is still current. */
 const HEARTBEAT_MS = 250;
@@ -53,7 +54,7 @@ export class PrimaryLog {
         verified.add(connection);
       }
       const last = entries.at(-1);
-      if (last !== undefined) position = { primary, slot: last.slot, checksum: checksumOf(last) };
+      if (last !== undefined) position = { primary, slot: last.slot, checksum: entryChecksum(last) };
       const through = position.slot;
       const isAtEnd = end !== undefined && end.last <= through;
       if (last !== undefined || performance.now() >= heartbeatAtMs) {
@@ -118,7 +119,7 @@ export class PrimaryLog {
       const piece = await this.#link.ask({ path, signal, parse: (answer) => pieceOf(answer, primary, slot) });
       const entry = piece?.entries[0];
       if (entry !== undefined && checksum !== null) {
-        if (checksumOf(entry) === checksum) return;
+        if (entryChecksum(entry) === checksum) return;
         break;
       }
       if (piece === undefined || entry !== undefined) {

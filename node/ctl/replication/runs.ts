@@ -1,6 +1,5 @@
 /** Divides what was read from a primary's log into runs that fit into the standby's log. */
 import type { FollowedRun, FollowingStatus } from '../../lib/admin-api/replication.ts';
-import { valueSummary } from '../../src/codec/value-checksum.ts';
 import { entryRecord } from '../../src/codec/wal-record.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
@@ -16,10 +15,6 @@ export interface Excerpt extends Omit<FollowedRun, 'records'> {
 
 /** Reads the entries after the standby's position. It ends if it has no more for now. */
 export type LogSource = (start: FollowingStatus, signal: AbortSignal) => AsyncGenerator<Excerpt, void>;
-
-export function checksumOf(entry: Entry): number {
-  return Number.parseInt(valueSummary(entry).checksum, 16);
-}
 
 /** Leaves out the entries up to `replayed`. */
 export function* runsOf({ entries, ...end }: Excerpt, replayed: Slot): Generator<FollowedRun> {

@@ -128,11 +128,6 @@ export class Applier {
     return this.#log.refusal;
   }
 
-  /** True from the beginning to the end of each replayed entry. */
-  get isReplaying(): boolean {
-    return this.#steps.isReplaying;
-  }
-
   /**
    * Like `applied`, but it counts the entries of all successive primaries, as long as they served. It is the
    * same on a primary and its standby, and equals `applied` in a cluster that has always been the primary.

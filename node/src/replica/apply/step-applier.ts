@@ -33,7 +33,6 @@ export interface ReplayListener {
 
 export class StepApplier implements StepHandler {
   state: ReplicationState | undefined;
-  isReplaying = false;
   readonly #listener: ReplayListener;
 
   constructor(state: ReplicationState | undefined, listener: ReplayListener) {
@@ -130,9 +129,7 @@ export class StepApplier implements StepHandler {
     assert(entry.slot === log.applied + 1, 'StandbyEqualsPrimary: entries are replayed one after the other');
     yield* executor.pauseIfDue();
     log.applied = entry.slot;
-    this.isReplaying = true;
     yield* executor.applyEntry(log, entry);
-    this.isReplaying = false;
     const { digest, timeMs } = executor.store.state;
     const standby = this.#standby();
     if (standby.following.primary === primary) {
