@@ -17,7 +17,7 @@ export const SWITCHOVER: Command = {
   operands: [],
   summary: 'Make a standby the primary, and the primary at --endpoints its standby',
   notes:
-    'Loses no write. It begins only if the standby is current and has all its voters, and the clocks agree. Repeat the command to continue an interrupted switchover. The credentials of --endpoints are never sent to --to. Exits with 4 if the roles are unchanged, and with 5 if the switchover is still under way.',
+    'Loses no write. It begins only if the standby is current and has all its voters, and the clocks agree. Repeat the command to continue an interrupted switchover. The credentials of --endpoints are never sent to --to. Exits with 4 if the roles are unchanged, and with 5 if the switchover is still in progress.',
   options: [
     ...peerAccessOptions('to', 'standby', 'cluster secret'),
     { name: 'cancel', help: 'undo an unfinished switchover, unless the standby has already taken over' },
@@ -70,10 +70,10 @@ async function switchOver(options: SwitchoverOptions, output: Output): Promise<v
   } else {
     if (handover.to !== to)
       throw refused(
-        `a switchover to cluster ${handover.to} is under way, but --to is cluster ${to}`,
+        `a switchover to cluster ${handover.to} is in progress, but --to is cluster ${to}`,
         'finish or cancel that switchover first',
       );
-    output.note('Continuing the switchover that is under way.');
+    output.note('Continuing the switchover that is in progress.');
     handover = await switchover.finish(handover, {});
   }
   if (handover.phase !== 'completed')
@@ -98,7 +98,7 @@ async function cancel(options: SwitchoverOptions, output: Output): Promise<void>
       `it is too late to cancel: cluster ${handover.to} has become the primary`,
       'switch over in the other direction',
     );
-  const what = handover === undefined ? 'No switchover is under way' : 'The switchover is cancelled';
+  const what = handover === undefined ? 'No switchover is in progress' : 'The switchover is cancelled';
   if (output.json) output.value({ primary: primary.cluster, cancelled: handover !== undefined });
   else output.print(`${what}. Cluster ${primary.cluster} is the primary.\n`);
 }

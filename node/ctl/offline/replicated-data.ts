@@ -48,7 +48,7 @@ export function recoveryNotes(
     `The new cluster is a standby of cluster ${after.following.primary}. ` +
       (after.problem?.detail === DROPPED
         ? 'It cannot follow, because commands were dropped: promote it, or seed a new standby.'
-        : 'Run paxosctl follow for it. It takes no part in a switchover that was under way.'),
+        : 'Run paxosctl follow for it. It takes no part in a switchover that was in progress.'),
   ];
 }
 

@@ -13,7 +13,7 @@ export interface Excerpt extends Omit<FollowedRun, 'records'> {
   readonly entries: readonly Entry[];
 }
 
-/** Reads the entries after the standby's position. It ends if it has no more for now. */
+/** Reads the entries after the standby's position. It may end when it reaches the newest one. */
 export type LogSource = (start: FollowingStatus, signal: AbortSignal) => AsyncGenerator<Excerpt, void>;
 
 /** Leaves out the entries up to `replayed`. */

@@ -148,7 +148,7 @@ export class Administrator {
         for (const group of running) if (group !== this.#successor) group.destroy();
     }
     const { status } = this.#successor;
-    // A switchover that was under way has made the promotion unnecessary.
+    // A switchover that was in progress has made the promotion unnecessary.
     if (status === undefined || status.role === 'primary') return (this.#wantsPromotion = false);
     this.#link.submit(this.#successor, { step: 'promote', term: status.term });
     return true;
