@@ -342,7 +342,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/net/peer-address.ts',
     'node/src/flow/',
     'type node/lib/admin-api/content-checks.ts',
-    'type node/lib/admin-api/replication.ts',
+    'node/lib/admin-api/replication.ts',
     'node/lib/admin-api/halt.ts',
     'type node/src/memory/',
     'type node/lib/memory/',
@@ -411,7 +411,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/tls/',
     'node:',
   ],
-  'node/src/replication-plan': ['node/src/replication/problems.ts', 'type node/lib/admin-api/replication.ts'],
+  'node/src/replication-plan': ['node/src/replication/problems.ts', 'node/lib/admin-api/replication.ts'],
   'node/src/sentinel': [
     'node/lib/addresses.ts',
     'node/src/resp/',
@@ -526,7 +526,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'operator/src/plan': [
     'type node/lib/admin-api/archive-status.ts',
     'type node/lib/admin-api/capacity.ts',
-    'type node/lib/admin-api/replication.ts',
+    'node/lib/admin-api/replication.ts',
     'node/lib/admin-api/halt.ts',
     'node/lib/memory/budget.ts',
     'operator/src/resource/',

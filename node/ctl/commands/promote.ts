@@ -1,6 +1,6 @@
 /** `paxosctl promote` makes a standby the primary after the loss of the old one. */
 import { setMaxListeners } from 'node:events';
-import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { type ReplicationStatus, termText } from '../../lib/admin-api/replication.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, isExpected, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import type { Output } from '../../lib/cli/output.ts';
@@ -65,7 +65,7 @@ export const PROMOTE: Command = {
           'check both options',
         );
       if (status.role === 'primary') return report(output, status, false);
-      const current = `${status.term.promotions}.${status.term.handover}`;
+      const current = termText(status.term);
       if (term !== undefined && term !== current)
         throw refused(
           `--term is ${term}, but the standby has reached term ${current}`,

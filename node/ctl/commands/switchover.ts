@@ -1,10 +1,9 @@
 /** `paxosctl switchover` exchanges the roles of a primary and its standby. */
 import { setMaxListeners } from 'node:events';
-import type { Handover, ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { type Handover, isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import type { Output } from '../../lib/cli/output.ts';
-import { isUnderWay } from '../../src/replication-plan/next-step.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { throughElection } from '../replication/attempt.ts';
 import { ClusterLink } from '../replication/cluster-link.ts';
@@ -104,7 +103,7 @@ async function cancel(options: SwitchoverOptions, output: Output): Promise<void>
 }
 
 function unfinished({ cluster, role, handover }: ReplicationStatus): Handover | undefined {
-  return role !== 'fenced' && handover?.from === cluster && isUnderWay(handover) ? handover : undefined;
+  return role !== 'fenced' && handover?.from === cluster && isInProgress(handover) ? handover : undefined;
 }
 
 function requirePrimary({ cluster, role }: ReplicationStatus): void {

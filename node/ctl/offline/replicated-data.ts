@@ -1,10 +1,7 @@
 /** How restore and recover treat the data of a cluster that has taken part in replication. */
+import { isInProgress } from '../../lib/admin-api/replication.ts';
 import { recoveredState } from '../../src/replication/seeds.ts';
-import {
-  isHandoverUnderWay,
-  type ReplicationState,
-  type SavedReplication,
-} from '../../src/replication/state.ts';
+import type { ReplicationState, SavedReplication } from '../../src/replication/state.ts';
 import { timeText } from '../archive/catalog.ts';
 
 const DROPPED =
@@ -19,7 +16,7 @@ export function stateAfterRecovery(
   droppedAtMs: number | undefined,
 ): SavedReplication | undefined {
   // The survivors may have missed the step with which the cluster gave its data away.
-  const mayHaveGiven = state?.role === 'primary' && isHandoverUnderWay(state);
+  const mayHaveGiven = state?.role === 'primary' && isInProgress(state.handover);
   const recovered = recoveredState(mayHaveGiven ? { ...state, role: 'giving' } : state);
   if (droppedAtMs === undefined || recovered === undefined || recovered.following === null) return recovered;
   const completeThroughMs = Math.min(recovered.following.completeThroughMs, droppedAtMs);

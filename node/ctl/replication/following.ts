@@ -1,9 +1,8 @@
 /** The work of a replicator while its cluster is the standby of one primary. */
-import type { FollowingStatus, ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { type FollowingStatus, isSameTerm, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
-import { isSameTerm } from '../../src/replication/steps.ts';
 import type { Destination } from '../archive/destination.ts';
 import type { Reached } from '../cluster/cluster-status.ts';
 import { ArchivedLog } from './archived-log.ts';

@@ -3,9 +3,9 @@
  * and has no persistent state. The tasks are independent, and each is retried after a failure.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
-import { isUnderWay, nextStep, type Observation, OPEN_MS_MAX } from '../../src/replication-plan/next-step.ts';
+import { nextStep, type Observation, OPEN_MS_MAX } from '../../src/replication-plan/next-step.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
 import type { Destination } from '../archive/destination.ts';
 import { attempt } from './attempt.ts';
@@ -102,7 +102,7 @@ export class Replicator {
       if (!this.#needsPeer(before)) return { own: before, peer: undefined };
     }
     const { cluster, role, handover } = before;
-    const target = role !== 'standby' && isUnderWay(handover) ? handover?.to : undefined;
+    const target = role !== 'standby' && isInProgress(handover) ? handover.to : undefined;
     const { own, peer } = await observe(this.#own, this.#peer, {
       countsVoters: role === 'primary' && target !== undefined,
       isWanted: (id) => id !== cluster && (role === 'giving' || id === (target ?? id)),
@@ -117,7 +117,7 @@ export class Replicator {
   #needsPeer(status: ReplicationStatus): boolean {
     this.#learnPeer(status);
     if (this.#options.peer.endpoints.length === 0 || status.role === 'fenced') return false;
-    return status.role !== 'standby' || isUnderWay(status.handover) || status.problem !== null;
+    return status.role !== 'standby' || isInProgress(status.handover) || status.problem !== null;
   }
 
   #learnPeer({ peerEndpoints }: ReplicationStatus): void {
@@ -164,5 +164,5 @@ export class Replicator {
 /** A switchover that has waited for a long time no longer justifies frequent requests. */
 function isUrgent(status: ReplicationStatus | undefined): boolean {
   if (status === undefined || status.handover === null) return false;
-  return isUnderWay(status.handover) && status.timeMs - status.handover.openedAtMs < 2 * OPEN_MS_MAX;
+  return isInProgress(status.handover) && status.timeMs - status.handover.openedAtMs < 2 * OPEN_MS_MAX;
 }

@@ -3,10 +3,15 @@
  * the switchover continues if this process ends.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Handover, ReplicationStatus, ReplicationStep } from '../../lib/admin-api/replication.ts';
+import {
+  type Handover,
+  isInProgress,
+  type ReplicationStatus,
+  type ReplicationStep,
+} from '../../lib/admin-api/replication.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../lib/cli/failure.ts';
-import { isUnderWay, nextStep, openingStep } from '../../src/replication-plan/next-step.ts';
+import { nextStep, openingStep } from '../../src/replication-plan/next-step.ts';
 import { obstacleToGiving } from '../../src/replication-plan/readiness.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
 import { attempt, throughElection } from './attempt.ts';
@@ -98,7 +103,7 @@ export class Switchover {
             'someone else has begun another switchover',
             'paxosctl status shows the roles',
           );
-        if (!isUnderWay(handover)) return handover;
+        if (!isInProgress(handover)) return handover;
       } else if (own !== undefined) {
         const refusal = await this.#submit(source, from, opening);
         if (refusal !== undefined && (source.latest?.handover?.number ?? 0) < number)

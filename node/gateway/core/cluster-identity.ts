@@ -3,7 +3,7 @@
  * pass to a replica of an unrelated cluster, whose data the applications must not see. But a restored cluster
  * is unrelated too, and must not need new gateways.
  */
-import type { Term } from '../../lib/admin-api/replication.ts';
+import { compareTerms, type Term } from '../../lib/admin-api/replication.ts';
 import type { LinkStatus } from '../../src/gateway-protocol/frames.ts';
 
 export class ClusterIdentity {
@@ -76,8 +76,4 @@ export class ClusterIdentity {
   #claimsTerm({ role, term }: LinkStatus): boolean {
     return role === 'primary' && compareTerms(term, this.#term) === 0;
   }
-}
-
-function compareTerms(left: Term, right: Term): number {
-  return left.promotions - right.promotions || left.handover - right.handover;
 }

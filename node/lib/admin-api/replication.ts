@@ -34,6 +34,19 @@ export interface Term {
   readonly handover: number;
 }
 
+export function compareTerms(left: Term, right: Term): number {
+  return left.promotions - right.promotions || left.handover - right.handover;
+}
+
+export function isSameTerm(left: Term, right: Term): boolean {
+  return compareTerms(left, right) === 0;
+}
+
+/** Formats a term as `paxosctl promote --term` expects it. */
+export function termText({ promotions, handover }: Term): string {
+  return `${promotions}.${handover}`;
+}
+
 /** The newest handover in the history of the data. A standby shows it as far as it has replayed it. */
 export interface Handover {
   readonly number: number;
@@ -44,6 +57,12 @@ export interface Handover {
   readonly openedAtMs: number;
   /** Why it was aborted or reclaimed. */
   readonly reason: string | null;
+}
+
+export function isInProgress(
+  handover: Handover | null,
+): handover is Handover & { readonly phase: 'open' | 'given' } {
+  return handover?.phase === 'open' || handover?.phase === 'given';
 }
 
 /** How far a standby has followed. Slots are those of the primary's log. */

@@ -1,6 +1,6 @@
 /** The person who seeds standbys, requests and cancels switchovers, and forces a promotion. */
-import type { ReplicationStep } from '../../lib/admin-api/replication.ts';
-import { isUnderWay, nextStep, openingStep } from '../../src/replication-plan/next-step.ts';
+import { isInProgress, type ReplicationStep } from '../../lib/admin-api/replication.ts';
+import { nextStep, openingStep } from '../../src/replication-plan/next-step.ts';
 import type { Random } from '../random.ts';
 import type { AdminLink } from './admin-link.ts';
 import type { Group } from './group.ts';
@@ -67,7 +67,7 @@ export class Administrator {
   /** Asks a second standby for its verdict on a handover that goes to the first. */
   confuseStandbys(group: Group): void {
     const { role, handover = null } = group.status ?? {};
-    if (role !== 'standby' || handover === null || !isUnderWay(handover) || handover.to === group.id) return;
+    if (role !== 'standby' || !isInProgress(handover) || handover.to === group.id) return;
     const { number, to, phase } = handover;
     if (phase === 'given')
       this.#link.submit(group, { step: 'take', number }, undefined, this.#random.pick([to, group.id]));
@@ -80,9 +80,9 @@ export class Administrator {
     if (!this.#world.isCalm && this.#random.chance(CANCEL_SHARE)) this.#cancel(this.#random.pick(running));
     if (primary?.status === undefined) return;
     const { handover } = primary.status;
-    if (isUnderWay(handover)) {
+    if (isInProgress(handover)) {
       // The plan would abort it too, but only after a deadline that is much longer than a run.
-      if (handover !== null && this.#isLost(this.#groups.byId(handover.to))) this.#cancel(primary);
+      if (this.#isLost(this.#groups.byId(handover.to))) this.#cancel(primary);
       return;
     }
     for (const group of running.filter((each) => this.#isLost(each))) group.destroy();

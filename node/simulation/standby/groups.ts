@@ -1,6 +1,6 @@
 /** All groups of a run, with their true states, which only checkers and faults may rely on. */
 import assert from 'node:assert/strict';
-import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { type ReplicationStatus, termText } from '../../lib/admin-api/replication.ts';
 import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import type { Random } from '../random.ts';
 import { Group, type GroupListener } from './group.ts';
@@ -78,7 +78,7 @@ export function statusText(status: ReplicationStatus | undefined): string {
   if (status === undefined) return 'new';
   const { role, term, following, handover, declined, problem } = status;
   return (
-    `${role}${following === null ? '' : ` of G${Number(following.primary)}`}, term ${term.promotions}.${term.handover}` +
+    `${role}${following === null ? '' : ` of G${Number(following.primary)}`}, term ${termText(term)}` +
     (handover === null ? '' : `, handover ${handover.number} to G${Number(handover.to)} ${handover.phase}`) +
     (declined === 0 ? '' : `, declined ${declined}`) +
     (problem === null ? '' : `, problem ${problem.cause}`)

@@ -3,9 +3,9 @@
  * production plan asks for, and copies entries. A round that takes too long goes on beside the next one, so
  * its observations can be arbitrarily old.
  */
-import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import { entryRecord } from '../../src/codec/wal-record.ts';
-import { isUnderWay, nextStep } from '../../src/replication-plan/next-step.ts';
+import { nextStep } from '../../src/replication-plan/next-step.ts';
 import type { Random } from '../random.ts';
 import type { AdminLink } from './admin-link.ts';
 import type { Group } from './group.ts';
@@ -42,7 +42,7 @@ export class Mover {
     const done = (): void => {
       if (this.#rounds !== round) return;
       this.#rounds += 1;
-      const meanMs = isUnderWay(this.#group.status?.handover ?? null) ? BUSY_MEAN_MS : IDLE_MEAN_MS;
+      const meanMs = isInProgress(this.#group.status?.handover ?? null) ? BUSY_MEAN_MS : IDLE_MEAN_MS;
       time.schedule(this.#random.exponential(meanMs * options.moversPerGroup), () => this.start());
     };
     time.schedule(ROUND_MS_MAX, done);
@@ -52,7 +52,7 @@ export class Mover {
 
   #choosePeer(): Group | undefined {
     const { following, handover = null } = this.#group.status ?? {};
-    const id = following?.primary ?? (isUnderWay(handover) ? handover?.to : undefined);
+    const id = following?.primary ?? (isInProgress(handover) ? handover.to : undefined);
     if (id !== undefined && !this.#random.chance(WRONG_PEER_SHARE)) return this.#groups.byId(id);
     return this.#random.shuffle(this.#groups.running).find((group) => group !== this.#group);
   }

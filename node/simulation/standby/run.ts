@@ -2,7 +2,7 @@
  * Runs one simulation of a primary and its standbys. A run is short and dense: most faults and requests
  * directly follow a step of a switchover.
  */
-import { isUnderWay } from '../../src/replication-plan/next-step.ts';
+import { isInProgress } from '../../lib/admin-api/replication.ts';
 import { Time } from '../cluster/time.ts';
 import { Random } from '../random.ts';
 import { clearCaches, type CountedResult, within } from '../run.ts';
@@ -153,7 +153,7 @@ class StandbyRun {
     const isSettled =
       primary?.status !== undefined &&
       !this.#administrator.isPromoting &&
-      !isUnderWay(primary.status.handover) &&
+      !isInProgress(primary.status.handover) &&
       running.length > 1 &&
       running.every((group) => group === primary || group.status?.following?.primary === primary.id);
     return isSettled ? undefined : this.#stuck('the roles do not settle');

@@ -77,7 +77,7 @@ test('a standby reports its lag and its problem, until it becomes the primary', 
     'paxoskv_standby_primary_slot 23',
     'paxoskv_standby_replayed_slot 20',
     'paxoskv_standby_verified_slot 18',
-    'paxoskv_switchover_under_way_seconds 2',
+    'paxoskv_switchover_in_progress_seconds 2',
     'paxoskv_replication_info{role="standby",cluster_id="west",lineage="east"} 1',
     'paxoskv_replication_problem{cause="gap"} 1',
   ]);

@@ -1,6 +1,11 @@
 /** Gauges for the role of the cluster, and for how well a standby follows its primary. */
 import { Gauge, type Registry } from 'prom-client';
-import { CLUSTER_ROLES, PROBLEM_CAUSES, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import {
+  CLUSTER_ROLES,
+  isInProgress,
+  PROBLEM_CAUSES,
+  type ReplicationStatus,
+} from '../../lib/admin-api/replication.ts';
 
 type NumberOf = (status: ReplicationStatus) => number | undefined;
 
@@ -27,12 +32,10 @@ const PLAIN: readonly (readonly [name: string, help: string, NumberOf])[] = [
     ({ following }) => following?.verifiedSlot,
   ],
   [
-    'paxoskv_switchover_under_way_seconds',
+    'paxoskv_switchover_in_progress_seconds',
     'Time since the unfinished switchover was requested; 0 if there is none',
     ({ handover, timeMs }) =>
-      handover?.phase === 'open' || handover?.phase === 'given'
-        ? Math.max(0, timeMs - handover.openedAtMs) / 1_000
-        : 0,
+      isInProgress(handover) ? Math.max(0, timeMs - handover.openedAtMs) / 1_000 : 0,
   ],
   [
     'paxoskv_replication_handover',

@@ -223,8 +223,6 @@ export interface ReplicationApi {
 export interface RoleChange {
   readonly from: ClusterRole;
   readonly to: ClusterRole;
-  /** True after a forced promotion, when the revisions no longer continue those that clients have seen. */
-  readonly isPromotion: boolean;
 }
 
 /** Queries between the servers of different replicas. They need neither a leader nor a quorum. */

@@ -3,7 +3,12 @@
  * observations may be outdated. That is safe because the cluster checks a step's condition when it applies
  * the step, and because `drop`, `reclaim` and `fence` rest on facts of the peer that never change again.
  */
-import type { Handover, ReplicationStatus, ReplicationStep } from '../../lib/admin-api/replication.ts';
+import {
+  type Handover,
+  isInProgress,
+  type ReplicationStatus,
+  type ReplicationStep,
+} from '../../lib/admin-api/replication.ts';
 import { isPermanent } from '../replication/problems.ts';
 import { obstacleToGiving, type PeerObservation } from './readiness.ts';
 
@@ -46,10 +51,6 @@ export function openingStep(
   return { step: 'open', number: (primary.handover?.number ?? 0) + 1, to, endpoints };
 }
 
-export function isUnderWay(handover: Handover | null): boolean {
-  return handover?.phase === 'open' || handover?.phase === 'given';
-}
-
 function stepWhileOpen(
   { own, peer, isCancelled }: Observation,
   { number, to, openedAtMs }: Handover,
@@ -87,7 +88,7 @@ function stepOfStandby({ own, peer, isCancelled }: Observation): ReplicationStep
   if (following === null) return undefined;
   const isUndecided = (handover: Handover | null): handover is Handover =>
     handover?.to === own.cluster &&
-    isUnderWay(handover) &&
+    isInProgress(handover) &&
     handover.number > Math.max(own.declined, own.taken?.number ?? 0);
   const announced = peer?.status.cluster === following.primary ? peer.status.handover : null;
   const handover = [own.handover, announced].find(isUndecided);

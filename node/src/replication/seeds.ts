@@ -1,9 +1,9 @@
 /** The replication states with which new clusters begin. */
+import { isInProgress } from '../../lib/admin-api/replication.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import {
   type Following,
   initialState,
-  isHandoverUnderWay,
   type LogPosition,
   type SavedReplication,
   sharedPart,
@@ -72,6 +72,6 @@ export function standbyState(source: SeedSource, standby: NewStandby): SavedRepl
 export function recoveredState(state: SavedReplication | undefined): SavedReplication | undefined {
   if (state === undefined || state.role === 'primary') return undefined;
   if (state.role !== 'standby') return { ...state, role: 'fenced' };
-  const underWay = isHandoverUnderWay(state) ? (state.handover?.number ?? 0) : 0;
-  return { ...state, declined: Math.max(state.declined, underWay) };
+  const inProgress = isInProgress(state.handover) ? state.handover.number : 0;
+  return { ...state, declined: Math.max(state.declined, inProgress) };
 }

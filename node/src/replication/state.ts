@@ -99,7 +99,3 @@ export function withStateOfPrimary(standby: ReplicationState, primary: Replicati
 export function withFollowing(standby: ReplicationState, changes: Partial<Following>): ReplicationState {
   return { ...standby, following: { ...(standby.following as Following), ...changes } };
 }
-
-export function isHandoverUnderWay({ handover }: SharedState): boolean {
-  return handover?.phase === 'open' || handover?.phase === 'given';
-}

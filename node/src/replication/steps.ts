@@ -8,12 +8,18 @@
  * A standby evaluates the steps of its primary too. So the condition of a step that changes the role of a
  * primary or the shared state may use only what `stateOfPrimary` provides.
  */
-import type { Handover, ReplicationProblem, Term } from '../../lib/admin-api/replication.ts';
+import {
+  type Handover,
+  isInProgress,
+  isSameTerm,
+  type ReplicationProblem,
+  type Term,
+} from '../../lib/admin-api/replication.ts';
 import { SINCE } from '../paxos/cluster-version.ts';
 import { isPermanent } from './problems.ts';
 import { decodeReceipt } from './receipt.ts';
 import { hasRevisionsAfter } from './revisions.ts';
-import { isHandoverUnderWay, type ReplicationState } from './state.ts';
+import type { ReplicationState } from './state.ts';
 import type { LoggedStep } from './step-command.ts';
 
 export type StepOf<Name extends LoggedStep['step']> = Extract<LoggedStep, { readonly step: Name }>;
@@ -82,7 +88,7 @@ function refuseHandover(
 
 function refuseOpen(state: ReplicationState, { cluster, number, to }: StepOf<'open'>): string | undefined {
   const last = state.handover?.number ?? 0;
-  if (isHandoverUnderWay(state)) return `handover ${last} is still under way`;
+  if (isInProgress(state.handover)) return `handover ${last} is still in progress`;
   if (number !== last + 1) return `the next handover has the number ${last + 1}, not ${number}`;
   return to === cluster ? 'a cluster cannot hand its data over to itself' : undefined;
 }
@@ -148,8 +154,4 @@ function refuseProblem(state: ReplicationState, problem: ReplicationProblem | nu
 
 function refuseTerm({ term }: ReplicationState, named: Term): string | undefined {
   return isSameTerm(term, named) ? undefined : 'the primary has changed since this step was requested';
-}
-
-export function isSameTerm(one: Term, other: Term): boolean {
-  return one.promotions === other.promotions && one.handover === other.handover;
 }

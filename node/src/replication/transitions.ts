@@ -1,8 +1,8 @@
 /** The effects of the steps whose conditions (`steps.ts`) hold. */
-import type { Handover } from '../../lib/admin-api/replication.ts';
+import { type Handover, isInProgress } from '../../lib/admin-api/replication.ts';
 import { digestProblem } from './problems.ts';
 import { decodeReceipt, encodeReceipt, type Receipt } from './receipt.ts';
-import { isHandoverUnderWay, type ReplicationState } from './state.ts';
+import type { ReplicationState } from './state.ts';
 import type { LoggedStep } from './step-command.ts';
 import type { StepOf } from './steps.ts';
 
@@ -78,7 +78,7 @@ function completed(state: ReplicationState, number: number): ReplicationState {
 }
 
 function overtaken(state: ReplicationState): ReplicationState {
-  return isHandoverUnderWay(state) ? inPhase(state, 'aborted', 'a cluster was promoted by force') : state;
+  return isInProgress(state.handover) ? inPhase(state, 'aborted', 'a cluster was promoted by force') : state;
 }
 
 function serving(state: ReplicationState): ReplicationState {

@@ -1,5 +1,10 @@
 /** Findings about the role of the cluster, and about how well a standby follows its primary. */
-import type { FollowingStatus, Handover, ReplicationStatus } from '../../../lib/admin-api/replication.ts';
+import {
+  type FollowingStatus,
+  type Handover,
+  isInProgress,
+  type ReplicationStatus,
+} from '../../../lib/admin-api/replication.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { Finding } from './finding.ts';
 
@@ -13,7 +18,7 @@ export function replicationFindings({ leader, here }: ClusterView): Finding[] {
   if (replication === undefined) return [];
   const { role, following, handover } = replication;
   if (role === 'fenced') return [FENCED];
-  const isSwitching = handover?.phase === 'open' || handover?.phase === 'given';
+  const isSwitching = isInProgress(handover);
   return [
     ...(following === null ? [] : [standby(replication, following)]),
     ...(isSwitching ? [switchover(replication, handover)] : []),

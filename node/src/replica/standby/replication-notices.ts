@@ -1,7 +1,7 @@
 /** The log messages about changes of the replication state. */
+import { isSameTerm } from '../../../lib/admin-api/replication.ts';
 import type { NoticeName, ReplicaEvent } from '../../events/replica-events.ts';
 import type { ReplicationState } from '../../replication/state.ts';
-import { isSameTerm } from '../../replication/steps.ts';
 
 export function replicationNotices(before: ReplicationState, after: ReplicationState): ReplicaEvent[] {
   const notices: ReplicaEvent[] = [];

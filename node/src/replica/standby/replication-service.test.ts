@@ -61,7 +61,7 @@ test('a step is answered with the status at the end of its slot', () => {
     refusal: null,
     status: { role: 'primary', taken: { number: 1 } },
   });
-  assert.deepEqual(changes, [{ from: 'standby', to: 'primary', isPromotion: false }]);
+  assert.deepEqual(changes, [{ from: 'standby', to: 'primary' }]);
 });
 
 test('a snapshot that skips a switchover and its reversal counts as a change', () => {
@@ -73,7 +73,7 @@ test('a snapshot that skips a switchover and its reversal counts as a change', (
   second.switchTo(first);
   load(lagging, first.snapshot());
   service.review();
-  assert.deepEqual(changes, [{ from: 'primary', to: 'primary', isPromotion: false }]);
+  assert.deepEqual(changes, [{ from: 'primary', to: 'primary' }]);
 });
 
 test('a malformed or misdirected run never enters the log', () => {

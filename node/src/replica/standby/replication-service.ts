@@ -1,10 +1,11 @@
 /** Logs the steps of replication, and tells the rest of the process when the role of the cluster changes. */
-import type {
-  FollowedRun,
-  ReplicationProblem,
-  ReplicationStatus,
-  ReplicationStep,
-  StepOutcome,
+import {
+  type FollowedRun,
+  isSameTerm,
+  type ReplicationProblem,
+  type ReplicationStatus,
+  type ReplicationStep,
+  type StepOutcome,
 } from '../../../lib/admin-api/replication.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
@@ -16,7 +17,6 @@ import { isPermanent } from '../../replication/problems.ts';
 import { initialState, type ReplicationState } from '../../replication/state.ts';
 import { replicationStatus } from '../../replication/status.ts';
 import { encodeRun, encodeStep } from '../../replication/step-command.ts';
-import { isSameTerm } from '../../replication/steps.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { DiskMonitor } from '../health/disk-monitor.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
@@ -137,8 +137,7 @@ export class ReplicationService implements ReplicationApi {
     this.#settled = after;
     for (const notice of replicationNotices(before, after)) this.#options.observe(notice);
     if (before.role === after.role && isSameTerm(before.term, after.term)) return;
-    const isPromotion = after.term.promotions > before.term.promotions;
-    for (const listener of this.#listeners) listener({ from: before.role, to: after.role, isPromotion });
+    for (const listener of this.#listeners) listener({ from: before.role, to: after.role });
   }
 
   #refuseCluster(named: string): string | undefined {

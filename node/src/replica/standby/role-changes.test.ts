@@ -42,7 +42,7 @@ test('only a primary opens handovers, one at a time and in order, and an aborted
   primary.refuses({ ...open, to: primary.id }, /itself/);
   assert.equal(primary.applier.state.replication, undefined);
   primary.accepts(open);
-  primary.refuses({ ...open, number: 2 }, /under way/);
+  primary.refuses({ ...open, number: 2 }, /in progress/);
   primary.refuses({ ...give, to: OTHER }, /not to c+/);
   standby.follow(primary);
   for (const step of [open, give, ABORT]) standby.refuses(step, /is standby, not primary/);

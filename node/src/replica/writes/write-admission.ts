@@ -5,6 +5,7 @@
  *
  * A large write goes to the `Uploader` instead, whose pieces take the last two steps.
  */
+import { isInProgress } from '../../../lib/admin-api/replication.ts';
 import { ArrivalClock } from '../../flow/arrival-clock.ts';
 import type { FairQueue } from '../../flow/fair-queue.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
@@ -17,7 +18,6 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
-import { isHandoverUnderWay } from '../../replication/state.ts';
 import type { Applier } from '../apply/applier.ts';
 import { runsInEveryRole } from '../apply/batch-executor.ts';
 import type { Availability } from '../availability.ts';
@@ -146,7 +146,7 @@ export class WriteAdmission {
    */
   #refuseForRole(code: number): Failure | undefined {
     const { replication, notPrimary } = this.#options.applier;
-    const mayHaveTaken = replication?.role === 'standby' && isHandoverUnderWay(replication);
+    const mayHaveTaken = replication?.role === 'standby' && isInProgress(replication.handover);
     return mayHaveTaken || runsInEveryRole(code) ? undefined : notPrimary;
   }
 }

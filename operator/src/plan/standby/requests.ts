@@ -3,7 +3,7 @@
  * status shows. The status write that accepts a request also replaces the token, and the operator acts only
  * on requests that the stored status shows as running. So no annotation can act twice.
  */
-import type { ReplicationStatus, Term } from '../../../../node/lib/admin-api/replication.ts';
+import { type ReplicationStatus, type Term, termText } from '../../../../node/lib/admin-api/replication.ts';
 import { statusMessage } from '../../resource/status/backup.ts';
 import type { RoleRequest, StandbyStatus } from '../../resource/status/standby.ts';
 import type { ClusterState } from '../cluster-state.ts';
@@ -21,10 +21,6 @@ const REQUEST = /^([\da-f]{32})\/((\d+\.\d+)-[\da-f]+)$/;
 const running = (message: string): Outcome => ({ phase: 'Running', message: statusMessage(message) });
 const failed = (message: string): Outcome => ({ phase: 'Failed', message: statusMessage(message) });
 const WITHDRAWN = 'the annotation was removed';
-
-export function termText({ promotions, handover }: Term): string {
-  return `${promotions}.${handover}`;
-}
 
 /** The random part keeps old annotations invalid even if the status is lost. */
 export function newToken(term: Term, randomDigits: string): string {

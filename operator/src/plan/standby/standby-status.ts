@@ -1,5 +1,5 @@
 /** `status.standby`, and the events of its changes. */
-import type { ReplicationStatus } from '../../../../node/lib/admin-api/replication.ts';
+import { type ReplicationStatus, termText } from '../../../../node/lib/admin-api/replication.ts';
 import { PROMOTE_ANNOTATION, SWITCHOVER_ANNOTATION } from '../../resource/annotations.ts';
 import { ROLE_NAMES, type RoleRequest } from '../../resource/status/standby.ts';
 import type { ClusterState } from '../cluster-state.ts';
@@ -12,7 +12,6 @@ import {
   parseRequest,
   promotionOutcome,
   switchoverOutcome,
-  termText,
 } from './requests.ts';
 
 const LAG_INTERVAL_MS = 30_000;
