@@ -3,7 +3,7 @@
  * status shows. The status write that accepts a request also replaces the token, and the operator acts only
  * on requests that the stored status shows as running. So no annotation can act twice.
  */
-import { type ReplicationStatus, type Term, termText } from '../../../../node/lib/admin-api/replication.ts';
+import { type ReplicationStatus, termText } from '../../../../node/lib/admin-api/replication.ts';
 import { statusMessage } from '../../resource/status/backup.ts';
 import type { RoleRequest, StandbyStatus } from '../../resource/status/standby.ts';
 import type { ClusterState } from '../cluster-state.ts';
@@ -23,8 +23,8 @@ const failed = (message: string): Outcome => ({ phase: 'Failed', message: status
 const WITHDRAWN = 'the annotation was removed';
 
 /** The random part keeps old annotations invalid even if the status is lost. */
-export function newToken(term: Term, randomDigits: string): string {
-  return `${termText(term)}-${randomDigits.slice(0, TOKEN_DIGITS)}`;
+export function newToken(term: string, randomDigits: string): string {
+  return `${term}-${randomDigits.slice(0, TOKEN_DIGITS)}`;
 }
 
 /** The parts are empty if the value is malformed. */

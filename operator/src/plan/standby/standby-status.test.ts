@@ -148,6 +148,29 @@ test('a request that cannot be carried out fails, and does not act when it could
   }
 });
 
+test('a request to a hibernated cluster fails, and does not act when the cluster is resumed', () => {
+  for (const [own, field, id] of [
+    [PRIMARY, 'switchoverRequest', OTHER_CLUSTER],
+    [standbyWith(0), 'promotionRequest', CLUSTER],
+  ] as const) {
+    const site = new Site(own);
+    const request = { [field]: `${id}/${site.status.token}` };
+    const { spec, status, standby = assert.fail() } = site.observed;
+    const stopped = notBootstrapped(0, {
+      spec: { ...spec, hibernated: true },
+      status,
+      standby: { ...standby, ...request },
+    });
+    site.observed = {
+      ...site.observed,
+      status: { ...status, standby: statusAfter(stopped).standby ?? assert.fail() },
+    };
+    assert.deepEqual(site.reconcile(request), []);
+    assert.match((site.status.promotion ?? site.status.switchover)?.message ?? '', /hibernated/);
+    site.assertIdle();
+  }
+});
+
 test('a forced promotion is tried once for each request', () => {
   const site = new Site(standbyWith(0));
   const first = `${CLUSTER}/${site.status.token}`;

@@ -16,6 +16,11 @@ import {
 
 const LAG_INTERVAL_MS = 30_000;
 const NOTICEABLE_SHARE = 0.1;
+/** A request must not wait until somebody resumes the cluster, which may be months later. */
+const SUSPENDED = {
+  phase: 'Failed',
+  message: 'the cluster is paused or hibernated: resume it, and repeat the request',
+} as const;
 
 type Requests = Pick<RecordedStandby, 'token' | 'switchover' | 'promotion' | 'ignoredRequest'>;
 
@@ -30,7 +35,7 @@ export function standbyStatusOf(
     if (status.standby === undefined) return undefined;
     // The last lag would look better than the real one.
     const { lag: _, ...lasting } = status.standby;
-    return lasting;
+    return isSuspended(observed.spec) ? refusingRequests(lasting, observed) : lasting;
   }
   if (!standby.isInSpec && own.role === 'primary' && status.standby === undefined) return undefined;
   return {
@@ -83,14 +88,7 @@ function requestsOf(
 
   const { switchoverRequest, promotionRequest } = standby;
   const isNew = (value: string): boolean => parseRequest(value).token === token;
-  // A request must not lie in wait until somebody resumes the cluster.
-  const refusal =
-    spec.paused || spec.hibernated === true
-      ? ({
-          phase: 'Failed',
-          message: 'the cluster is paused or hibernated: resume it, and repeat the request',
-        } as const)
-      : {};
+  const refusal = isSuspended(spec) ? SUSPENDED : {};
   if (promotionRequest !== undefined && isNew(promotionRequest)) {
     promotion = { ...newPromotion(promotionRequest, own), ...refusal };
     token = undefined;
@@ -102,11 +100,27 @@ function requestsOf(
     whyIgnored(PROMOTE_ANNOTATION, promotionRequest, promotion) ??
     whyIgnored(SWITCHOVER_ANNOTATION, switchoverRequest, switchover);
   return {
-    token: token ?? newToken(own.term, newClusterId),
+    token: token ?? newToken(termText(own.term), newClusterId),
     ...(switchover && { switchover }),
     ...(promotion && { promotion }),
     ...(ignoredRequest !== undefined && { ignoredRequest }),
   };
+}
+
+function isSuspended({ paused, hibernated }: Observed['spec']): boolean {
+  return paused || hibernated === true;
+}
+
+/** A hibernated cluster has no leader, so this uses only the recorded status. */
+function refusingRequests(before: RecordedStandby, { standby, newClusterId }: Observed): RecordedStandby {
+  const request = [standby?.promotionRequest, standby?.switchoverRequest].find(
+    (value) => value !== undefined && parseRequest(value).token === before.token,
+  );
+  if (request === undefined) return before;
+  const token = newToken(parseRequest(request).term, newClusterId);
+  return request === standby?.promotionRequest
+    ? { ...before, token, promotion: { request, ...SUSPENDED } }
+    : { ...before, token, switchover: { request, number: 0, ...SUSPENDED } };
 }
 
 function whyIgnored(
