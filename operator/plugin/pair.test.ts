@@ -4,8 +4,8 @@ import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { parsePluginArguments } from './arguments.ts';
 import { mayRead, peerAddress } from './pair.ts';
 
-function clusterWith(endpoint: string, status: object = {}): PaxosCluster {
-  const spec = { standby: { source: { endpoints: [endpoint] } } };
+function clusterWith(endpoint: string, status: object = {}, hosts: string[] = []): PaxosCluster {
+  const spec = { service: {}, standby: { source: { endpoints: [endpoint] }, access: { hosts } } };
   const cluster: unknown = { metadata: { name: 'demo', namespace: 'shop' }, spec, status };
   return cluster as PaxosCluster;
 }
@@ -45,4 +45,11 @@ test('a cluster is not paired with one that cannot be its source', () => {
   assert.ok(mayRead(clusterWith('kv.example.com:9379'), other));
   assert.ok(!mayRead(clusterWith('demo-replication.spare.svc:9379'), other));
   assert.ok(!mayRead(clusterWith('kv.example.com:9379', { standby: { primary: 'b' } }), other));
+});
+
+test('a primary is not paired with a further standby at another external address', () => {
+  const north = clusterWith('east.example.com:9379', {}, ['north.example.com', '2001:db8::1']);
+  assert.ok(!mayRead(clusterWith('west.example.com:9379'), north));
+  assert.ok(mayRead(clusterWith('north.example.com:9379'), north));
+  assert.ok(mayRead(clusterWith('[2001:db8::1]:9379'), north));
 });

@@ -3,6 +3,7 @@ import type { ReplicationStatus } from '../../node/lib/admin-api/replication.ts'
 import type { OptionSpec } from '../../node/lib/cli/command-line.ts';
 import { EXIT } from '../../node/lib/cli/exit-code.ts';
 import { CommandFailure } from '../../node/lib/cli/failure.ts';
+import { externalAddresses } from '../src/desired/external-addresses.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import { lagText, ROLE_NAMES } from '../src/resource/status/standby.ts';
 import { AdminPorts } from './admin-ports.ts';
@@ -55,12 +56,22 @@ export function peerAddress(
   };
 }
 
-/** False if `reader` is known to have another source. An external address can belong to any cluster. */
-export function mayRead(reader: PaxosCluster, { metadata, status }: PaxosCluster): boolean {
+/** False if `reader` is known to have another source. */
+export function mayRead(reader: PaxosCluster, { metadata, spec, status }: PaxosCluster): boolean {
   const service = SERVICE_ENDPOINT.exec(reader.spec.standby?.source?.endpoints?.[0] ?? '');
   if (service !== null)
     return service[1] === metadata.name && (service[2] ?? reader.metadata.namespace) === metadata.namespace;
-  return (reader.status.standby?.primary ?? status.clusterId) === status.clusterId;
+  const followed = reader.status.standby?.primary;
+  return followed === undefined ? mayNameHostOf(reader, spec) : followed === status.clusterId;
+}
+
+/** The names in a certificate are known only if it is issued from the spec. */
+function mayNameHostOf(reader: PaxosCluster, spec: PaxosCluster['spec']): boolean {
+  const { endpoints = [], serverName } = reader.spec.standby?.source ?? {};
+  const hosts = spec.standby?.access?.hosts ?? [];
+  if (hosts.length === 0 || serverName !== undefined || spec.tls?.secretName !== undefined) return true;
+  const names = new Set([...hosts, ...externalAddresses(spec).map(({ host }) => host)]);
+  return endpoints.some((endpoint) => names.has(endpoint.replaceAll(/^\[|\]?:\d+$/g, '')));
 }
 
 export async function ownSite({ kubectl, name, line }: Invocation): Promise<Site> {
