@@ -10,6 +10,9 @@ const TASKS = {
   report: 'reporting a problem',
   own: 'reaching its own cluster',
   peer: 'reaching the other cluster',
+  fallback: 'falling back to the archive',
+  promotions: 'looking for a promoted cluster',
+  discovery: 'finding the replicas',
   audit: 'comparing content checks',
 } as const;
 

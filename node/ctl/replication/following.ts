@@ -14,7 +14,7 @@ import type { FaultLog } from './fault-log.ts';
 import { PrimaryLog } from './primary-log.ts';
 import { NotReplayed, replay } from './replay.ts';
 import type { ReplicationClient } from './replication-client.ts';
-import type { LogSource } from './runs.ts';
+import type { Excerpt, LogSource } from './runs.ts';
 
 /** A shorter failure, such as an election, is not reported as a problem. */
 const GRACE_MS = 3_000;
@@ -46,6 +46,8 @@ export class Following {
   readonly #audit = new ContentAudit();
   #progressAtMs = performance.now();
   #archiveAtMs = 0;
+  /** Whether the primary has failed since its last run, in a way for which the archive can make up. */
+  #isFallingBack = false;
   #archiveFailure: Error | undefined;
   #sourceInUse: string | undefined;
 
@@ -69,14 +71,14 @@ export class Following {
     return isSame ? (status.following ?? undefined) : undefined;
   }
 
-  /** Follows until neither the primary nor the archive has more. Returns how long to wait after that. */
+  /** Follows the primary until that fails, and reports the failures of both sources. Returns a delay. */
   async follow(): Promise<number> {
-    const isDirect = this.#options.peer.endpoints.length > 0 || this.#archivedLog === undefined;
+    const isDirect = this.#isDirect;
     const direct = isDirect
       ? await this.#replay('primary', (start, signal) => this.#primaryLog.read(start, signal))
       : undefined;
-    const archived =
-      !isDirect || (direct !== undefined && !isFinal(direct)) ? await this.#replayArchive() : undefined;
+    this.#isFallingBack = direct !== undefined && !isFinal(direct);
+    const archived = this.#needsArchive ? this.#archiveFailure : undefined;
     const failures = [direct, archived].filter((each) => each !== undefined);
     const failure = failures.find(isFinal) ?? mostInformative(failures);
     if (failure === undefined) return RECONNECT_MS;
@@ -91,6 +93,15 @@ export class Following {
       return RECONNECT_MS;
     await this.#report(failure);
     return causeOf(direct ?? failure) === 'unreachable' ? RECONNECT_MS : REFUSED_RETRY_MS;
+  }
+
+  /** Replays the archive if that is due. It runs beside `follow`, which a hung request must not delay. */
+  async followArchive(): Promise<void> {
+    const log = this.#archivedLog;
+    if (log === undefined || !this.#needsArchive || performance.now() < this.#archiveAtMs) return;
+    const failure = await this.#replay('archive', (start) => this.#whileNeeded(log.read(start)));
+    this.#archiveAtMs = performance.now() + archivePauseMs(failure);
+    this.#archiveFailure = failure;
   }
 
   /** `replicas` are those that respond at the peer's endpoints. */
@@ -114,14 +125,19 @@ export class Following {
       );
   }
 
-  async #replayArchive(): Promise<Error | undefined> {
-    const log = this.#archivedLog;
-    if (log === undefined || performance.now() < this.#archiveAtMs) return this.#archiveFailure;
-    const failure = await this.#replay('archive', (start) => log.read(start));
-    const hasGap = failure !== undefined && causeOf(failure) === 'gap';
-    this.#archiveAtMs = performance.now() + (hasGap ? ARCHIVE_GAP_POLL_MS : ARCHIVE_POLL_MS);
-    this.#archiveFailure = failure;
-    return failure;
+  get #isDirect(): boolean {
+    return this.#options.peer.endpoints.length > 0 || this.#archivedLog === undefined;
+  }
+
+  get #needsArchive(): boolean {
+    return this.#isFallingBack || !this.#isDirect;
+  }
+
+  async *#whileNeeded(archived: AsyncIterable<Excerpt>): AsyncGenerator<Excerpt, void> {
+    for await (const excerpt of archived) {
+      if (!this.#needsArchive) return;
+      yield excerpt;
+    }
   }
 
   async #replay(name: 'primary' | 'archive', source: LogSource): Promise<Error | undefined> {
@@ -131,6 +147,7 @@ export class Following {
     const progress = ({ primary, slot }: FollowingStatus): void => {
       this.#progressAtMs = performance.now();
       this.#archiveFailure = undefined;
+      if (name === 'primary') this.#isFallingBack = false;
       faults.note(name, undefined);
       faults.note('replay', undefined);
       if (this.#sourceInUse === name) return;
@@ -157,6 +174,11 @@ export class Following {
     if (own.latest?.problem?.cause !== problem.cause)
       await own.submit(cluster, { step: 'report', term, problem });
   }
+}
+
+function archivePauseMs(failure: Error | undefined): number {
+  if (failure instanceof NotReplayed && failure.exitCode === EXIT.refused) return REFUSED_RETRY_MS;
+  return failure !== undefined && causeOf(failure) === 'gap' ? ARCHIVE_GAP_POLL_MS : ARCHIVE_POLL_MS;
 }
 
 /** Whether no other source should be tried. */

@@ -22,7 +22,7 @@ export async function observe(
   const [own, status, hasAllVoters] = await Promise.all([
     attempt(ownClient.status()),
     attempt(peerClient.status(wanted)),
-    countsVoters ? attempt(peerClient.hasAllVoters()) : Promise.resolve(false),
+    countsVoters ? attempt(peerClient.hasAllVoters(wanted)) : Promise.resolve(false),
   ]);
   const uncertaintyMs = performance.now() - beganMs;
   return {

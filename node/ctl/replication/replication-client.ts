@@ -14,6 +14,8 @@ import type { Patience } from './hedging.ts';
 
 /** A run may contain long commands, and each repetition adds it to the standby's log again. */
 const RUN_PATIENCE: Patience = { hedgeMs: 3_000, silenceMs: 15_000 };
+/** An endpoint that hangs delays the next survey by this much. */
+const SURVEY_SILENCE_MS = 2_000;
 
 export interface StatusWanted extends Partial<Patience> {
   /** The endpoints may belong to several clusters. This selects among them by cluster ID. */
@@ -43,23 +45,32 @@ export class ReplicationClient {
           'check that it is an admin port, and upgrade the cluster if it runs release 0.3.0 or older',
         );
       const status = jsonOf(answer, parseReplicationStatus);
-      if (isWanted?.(status.cluster) === false)
-        throw new CannotFollow(
-          'cluster',
-          `${answer.endpoint} belongs to cluster ${status.cluster}, which is not the expected one`,
-          'check --endpoints',
-        );
+      requireWanted(answer, status.cluster, isWanted);
       return status;
     };
     this.#latest = await this.link.ask({ path: '/v1/replication', signal: this.#signal, parse, ...patience });
     return this.#latest;
   }
 
-  async hasAllVoters(): Promise<boolean> {
+  /** Asks every endpoint, and passes on each status as soon as it arrives. Failures are ignored. */
+  async survey(onStatus: (status: ReplicationStatus) => void): Promise<void> {
+    await this.link.askAll({
+      path: '/v1/replication',
+      signal: this.#signal,
+      silenceMs: SURVEY_SILENCE_MS,
+      parse: (answer) => onStatus(jsonOf(answer, parseReplicationStatus)),
+    });
+  }
+
+  async hasAllVoters({ isWanted }: StatusWanted): Promise<boolean> {
     const { id, members } = await this.link.ask({
       path: '/v1/status',
       signal: this.#signal,
-      parse: (answer) => jsonOf(answer, parseReplicaStatus),
+      parse: (answer) => {
+        const status = jsonOf(answer, parseReplicaStatus);
+        requireWanted(answer, status.cluster ?? 'none', isWanted);
+        return status;
+      },
     });
     return members.every((member) => !member.voter || member.connected || member.id === id);
   }
@@ -93,4 +104,13 @@ export class ReplicationClient {
     this.#latest = outcome.status;
     return outcome;
   }
+}
+
+function requireWanted({ endpoint }: Answer, cluster: string, isWanted: StatusWanted['isWanted']): void {
+  if (isWanted?.(cluster) === false)
+    throw new CannotFollow(
+      'cluster',
+      `${endpoint} belongs to cluster ${cluster}, which is not the expected one`,
+      'check --endpoints',
+    );
 }

@@ -8,6 +8,7 @@ import type { Logger } from '../../lib/logging/logger.ts';
 import { nextStep, type Observation, OPEN_MS_MAX } from '../../src/replication-plan/next-step.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
 import type { Destination } from '../archive/destination.ts';
+import type { Reached } from '../cluster/cluster-status.ts';
 import { attempt } from './attempt.ts';
 import type { ClusterLink } from './cluster-link.ts';
 import { FaultLog, type Task } from './fault-log.ts';
@@ -41,6 +42,9 @@ export class Replicator {
   #following: Following | undefined;
   #logged: ReplicationStatus | undefined;
   #observeAtMs = 0;
+  #peerReplicas: readonly Reached[] = [];
+  /** A peer that had more promotions than this cluster. A promotion is never undone. */
+  #promoted: ReplicationStatus | undefined;
 
   constructor(options: ReplicatorOptions) {
     this.#options = options;
@@ -58,7 +62,10 @@ export class Replicator {
     await Promise.all([
       this.#repeat('own', TICK_MS, () => this.#move()),
       this.#repeat('report', OBSERVE_MS, async () => (await this.#currentFollowing()?.follow()) ?? TICK_MS),
-      this.#repeat('audit', MAINTAIN_MS, () => this.#maintain()),
+      this.#repeat('fallback', OBSERVE_MS, () => this.#followArchive()),
+      this.#repeat('promotions', OBSERVE_MS, () => this.#findPromotion()),
+      this.#repeat('discovery', MAINTAIN_MS, () => this.#maintain()),
+      this.#repeat('audit', MAINTAIN_MS, () => this.#audit()),
     ]);
   }
 
@@ -101,17 +108,35 @@ export class Replicator {
       before = await this.#own.status();
       if (!this.#needsPeer(before)) return { own: before, peer: undefined };
     }
-    const { cluster, role, handover } = before;
-    const target = role !== 'standby' && isInProgress(handover) ? handover.to : undefined;
+    const promoted = this.#promoted;
+    if (promoted !== undefined && supersedes(promoted, before))
+      return {
+        own: await this.#own.status(),
+        peer: { status: promoted, hasAllVoters: false, uncertaintyMs: Infinity },
+      };
+    const { cluster, role, handover, following } = before;
+    const target = following?.primary ?? (isInProgress(handover) ? handover.to : undefined);
     const { own, peer } = await observe(this.#own, this.#peer, {
       countsVoters: role === 'primary' && target !== undefined,
-      isWanted: (id) => id !== cluster && (role === 'giving' || id === (target ?? id)),
+      isWanted: (id) => id !== cluster && id === (target ?? id),
       ...(role === 'standby' ? { silenceMs: STANDBY_PATIENCE_MS } : {}),
     });
     this.#options.signal.throwIfAborted();
     if (role !== 'standby') this.#faults.note('peer', peer);
     if (own instanceof Error) throw own;
     return { own, peer: peer instanceof Error ? undefined : peer };
+  }
+
+  /** The peer's endpoints may belong to several clusters, and any of them may have been promoted. */
+  async #findPromotion(): Promise<number> {
+    const own = this.#own.latest;
+    if (own === undefined || !this.#needsPeer(own)) return TICK_MS;
+    await this.#peer.survey((status) => {
+      if (!supersedes(status, own)) return;
+      this.#promoted = status;
+      this.#observeAtMs = 0;
+    });
+    return OBSERVE_MS;
   }
 
   #needsPeer(status: ReplicationStatus): boolean {
@@ -129,8 +154,17 @@ export class Replicator {
     renewCredentials();
     await own.discover('leader', signal);
     // The leader limits the throughput of the primary, so its followers are read instead.
-    const { results } = await peer.discover('follower', signal);
-    await this.#currentFollowing()?.compareContents(results);
+    this.#peerReplicas = (await peer.discover('follower', signal)).results;
+    return MAINTAIN_MS;
+  }
+
+  async #followArchive(): Promise<number> {
+    await this.#currentFollowing()?.followArchive();
+    return TICK_MS;
+  }
+
+  async #audit(): Promise<number> {
+    await this.#currentFollowing()?.compareContents(this.#peerReplicas);
     return MAINTAIN_MS;
   }
 
@@ -159,6 +193,10 @@ export class Replicator {
         cause: problem.cause,
       });
   }
+}
+
+function supersedes(peer: ReplicationStatus, own: ReplicationStatus): boolean {
+  return peer.lineage === own.lineage && peer.term.promotions > own.term.promotions;
 }
 
 /** A switchover that has waited for a long time no longer justifies frequent requests. */
