@@ -9,6 +9,16 @@ import type { Wait } from './waiting.ts';
 const ANNOTATIONS = { switchover: SWITCHOVER_ANNOTATION, promotion: PROMOTE_ANNOTATION };
 type Kind = keyof typeof ANNOTATIONS;
 
+/** Returns the request that is running for this standby, if there is one. */
+export function runningRequest(
+  { cluster }: Pick<Site, 'cluster'>,
+  kind: Kind,
+  standbyId: string,
+): string | undefined {
+  const last = cluster.status.standby?.[kind];
+  return last?.phase === 'Running' && last.request.startsWith(standbyId) ? last.request : undefined;
+}
+
 /** Returns the value of the annotation. If the same request is running already, nothing is changed. */
 export async function requestRole(
   { kubectl, cluster, title }: Site,
@@ -19,8 +29,8 @@ export async function requestRole(
   const { standby } = cluster.status;
   if (standby === undefined)
     throw refused(`the operator has not reported a role for ${title}`, `kubectl paxoskv status ${name}`);
-  const last = standby[kind];
-  if (last?.phase === 'Running' && last.request.startsWith(standbyId)) return last.request;
+  const running = runningRequest({ cluster }, kind, standbyId);
+  if (running !== undefined) return running;
   const request = `${standbyId}/${standby.token}`;
   await patchCluster(kubectl, name, { metadata: { annotations: { [ANNOTATIONS[kind]]: request } } });
   return request;

@@ -31,7 +31,10 @@ export async function requireNoPrimary(
     (failure) => causeOf(failure) === 'credentials' || /requires TLS|not use TLS/.test(failure.message),
   );
   if (denied !== undefined)
-    throw refused(`the old primary may still be running: ${failureText(denied)}`, STOP_IT);
+    throw refused(
+      `the old primary may still be running: ${failureText(denied)}`,
+      `${STOP_IT}. If another server now has that address, name the other addresses with --primary`,
+    );
   for (const { endpoint, status } of results) {
     const { cluster, replication } = status;
     const isRelated = cluster === own.following?.primary || (replication?.lineage ?? cluster) === own.lineage;

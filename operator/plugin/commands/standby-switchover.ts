@@ -7,7 +7,7 @@ import { userSecretName } from '../../src/desired/names.ts';
 import { conditionOf, requireUnpaused } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
 import { ownSite, PEER_OPTIONS, peerSite, type Site } from '../pair.ts';
-import { awaitRequest, requestRole } from '../role-request.ts';
+import { awaitRequest, requestRole, runningRequest } from '../role-request.ts';
 import { readSecret } from '../secrets.ts';
 import { WAIT_OPTIONS, waiterOf } from '../waiting.ts';
 
@@ -35,11 +35,12 @@ export const STANDBY_SWITCHOVER: Command = {
       );
       return EXIT.ok;
     }
-    if (own.cluster.status.standby?.switchover?.phase !== 'Running') {
+    const standbyId = peer.cluster.status.clusterId ?? '';
+    if (runningRequest(own, 'switchover', standbyId) === undefined) {
       requireReadyPair(own, peer);
       if (!line.has('ignore-passwords')) await requireSamePasswords(own, peer);
     }
-    const request = await requestRole(own, 'switchover', peer.cluster.status.clusterId ?? '');
+    const request = await requestRole(own, 'switchover', standbyId);
     const done = !line.has('no-wait');
     if (done) {
       await awaitRequest(wait, 'switchover', request);
