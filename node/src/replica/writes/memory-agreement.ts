@@ -189,7 +189,9 @@ export class MemoryAgreement implements LeaderCommandSource {
     const setting = settingOf(state.definitions, ENFORCE_MEMORY_SETTING);
     if (setting !== 'auto') return setting === 'yes';
     const current = this.#proposedQuota ?? loggedSafeQuota(state);
-    return current?.isEnforced ?? (state.revision === 0 || versionUpgrade.isNewCluster);
+    // The revision does not show whether there has been a key, because a forced promotion raises it.
+    const hasHadKeys = state.revision > 0 && state.createSequence > 0;
+    return current?.isEnforced ?? (!hasHadKeys || versionUpgrade.isNewCluster);
   }
 
   /** `unknownBytes` stands in for a member that has stated nothing, as long as the log has set no limit. */
