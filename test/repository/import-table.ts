@@ -278,6 +278,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // What the replica, paxosctl and the operator share. It imports from none of them.
   'node/lib': ['node:'],
   'node/lib/memory': [],
+  'node/lib/sharding': [],
 
   // The thread that reports a busy replica as alive, to peers and probes.
   'node/src/liveness': [
@@ -302,6 +303,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The client and the responses of the admin port, for paxosctl, the console, `npm start` and the operator.
   'node/lib/admin-api': [
+    'node/lib/sharding/',
     'node/lib/errors.ts',
     'node:http',
     'node:https',
@@ -412,6 +414,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/replication-plan': ['node/src/replication/problems.ts', 'node/lib/admin-api/replication.ts'],
+  'node/src/sharding': ['node/lib/admin-api/', 'node/lib/sharding/'],
   'node/src/sentinel': [
     'node/lib/addresses.ts',
     'node/src/resp/',

@@ -11,7 +11,7 @@ const STANDBY = standbyState(
 );
 
 function primaryAfter(phase: Handover['phase']): string | undefined {
-  const handover = { number: 1, from: 'a', to: 'b', phase, openedAtMs: 0, reason: null };
+  const handover = { number: 1, from: 'a', to: 'b', phase, split: null, openedAtMs: 0, reason: null };
   return stateAfterRecovery({ ...STANDBY, role: 'primary', following: null, handover }, undefined)?.role;
 }
 

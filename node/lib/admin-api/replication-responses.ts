@@ -1,4 +1,5 @@
 /** Parses the responses of `/v1/replication`. */
+import { readOwnership, readSplit, readSplitTarget } from './ownership-responses.ts';
 import {
   CLUSTER_ROLES,
   type FollowingStatus,
@@ -41,6 +42,8 @@ export function readReplicationStatus(fields: ResponseFields): ReplicationStatus
     following: fields.objectOrNull('following', readFollowing),
     problem: fields.objectOrNull('problem', readProblem),
     handover: fields.objectOrNull('handover', readHandover),
+    ownership: fields.objectOrNull('ownership', readOwnership),
+    target: fields.objectOrNull('target', readSplitTarget),
     declined: fields.number('declined'),
     taken: fields.objectOrNull('taken', (taken) => ({
       number: taken.number('number'),
@@ -76,6 +79,7 @@ function readHandover(fields: ResponseFields): Handover {
     from: fields.text('from', CLUSTER_ID),
     to: fields.text('to', CLUSTER_ID),
     phase: fields.oneOf('phase', PHASES),
+    split: fields.objectOrNull('split', readSplit),
     openedAtMs: fields.number('openedAtMs'),
     reason: fields.textOrNull('reason') ?? null,
   };

@@ -1,4 +1,5 @@
 /** The requests and responses of `/v1/replication`, through which a standby follows its primary. */
+import type { KnownShard, Ownership, SlotRange, Split, SplitTarget } from '../sharding/ownership.ts';
 
 /**
  * Only a `primary` accepts writes. A `giving` cluster has frozen its data for a switchover. A `fenced`
@@ -50,13 +51,15 @@ export function termText({ promotions, handover }: Term): string {
 /** The newest handover in the history of the data. A standby shows it as far as it has replayed it. */
 export interface Handover {
   readonly number: number;
-  /** Cluster IDs. */
+  /** Cluster IDs. In a split, `to` is empty until the range is given. */
   readonly from: string;
   readonly to: string;
   readonly phase: 'open' | 'given' | 'completed' | 'aborted' | 'reclaimed';
   readonly openedAtMs: number;
   /** Why it was aborted or reclaimed. */
   readonly reason: string | null;
+  /** Null for a switchover, which hands over the whole store. */
+  readonly split: Split | null;
 }
 
 export function isInProgress(
@@ -106,7 +109,24 @@ export interface ReplicationStatus {
   readonly taken: { readonly number: number; readonly receipt: string } | null;
   /** The last forced promotion of this cluster. */
   readonly promotion: { readonly atMs: number; readonly completeThroughMs: number } | null;
+  /** Null unless the cluster is sharded. The target of a split shows that of its source until `take`. */
+  readonly ownership: Ownership | null;
+  /** Null unless this cluster was seeded for a split and has not taken it. */
+  readonly target: SplitTarget | null;
 }
+
+/** The steps that only shards log. `split` opens a handover, which then continues like a switchover. */
+export type ShardStep =
+  | { readonly step: 'enable'; readonly endpoints: readonly string[] }
+  | { readonly step: 'disable' }
+  | ({ readonly step: 'split'; readonly number: number } & KnownShard)
+  | { readonly step: 'learn'; readonly shards: readonly KnownShard[] }
+  | {
+      readonly step: 'join';
+      readonly lineage: string;
+      readonly slots: SlotRange;
+      readonly shards: readonly KnownShard[];
+    };
 
 /** A change of the replication state. It has no effect unless its condition holds when it is applied. */
 export type ReplicationStep =

@@ -11,7 +11,15 @@ import type { PeerObservation } from './readiness.ts';
 
 type Fields = Partial<ReplicationStatus>;
 
-const OPEN: Handover = { number: 3, from: 'S', to: 'T', phase: 'open', openedAtMs: 0, reason: null };
+const OPEN: Handover = {
+  number: 3,
+  from: 'S',
+  to: 'T',
+  phase: 'open',
+  split: null,
+  openedAtMs: 0,
+  reason: null,
+};
 const GIVEN: Handover = { ...OPEN, phase: 'given' };
 const PRIMARY: ReplicationStatus = {
   cluster: 'S',
@@ -25,6 +33,8 @@ const PRIMARY: ReplicationStatus = {
   problem: null,
   handover: OPEN,
   declined: 0,
+  ownership: null,
+  target: null,
   taken: null,
   promotion: null,
 };

@@ -32,7 +32,7 @@ export interface Following {
 }
 
 /** The part that belongs to the history of the data. A standby derives it from its primary's steps. */
-export interface SharedState extends Pick<ReplicationStatus, 'lineage' | 'term' | 'handover'> {
+export interface SharedState extends Pick<ReplicationStatus, 'lineage' | 'term' | 'handover' | 'ownership'> {
   /** The number of promotions that the last `fence` has named, or 0. */
   readonly fencedBy: number;
 }
@@ -40,7 +40,10 @@ export interface SharedState extends Pick<ReplicationStatus, 'lineage' | 'term' 
 export interface ReplicationState
   extends
     SharedState,
-    Pick<ReplicationStatus, 'role' | 'peerEndpoints' | 'problem' | 'declined' | 'taken' | 'promotion'> {
+    Pick<
+      ReplicationStatus,
+      'role' | 'peerEndpoints' | 'problem' | 'declined' | 'taken' | 'promotion' | 'target'
+    > {
   /** Null unless the role is `standby`. */
   readonly following: Following | null;
 }
@@ -66,6 +69,8 @@ export function initialState(cluster: string): ReplicationState {
     declined: 0,
     taken: null,
     promotion: null,
+    ownership: null,
+    target: null,
   };
 }
 
@@ -77,8 +82,8 @@ export function withoutFigures({
   return state;
 }
 
-export function sharedPart({ lineage, term, handover, fencedBy }: SharedState): SharedState {
-  return { lineage, term, handover, fencedBy };
+export function sharedPart({ lineage, term, handover, ownership, fencedBy }: SharedState): SharedState {
+  return { lineage, term, handover, ownership, fencedBy };
 }
 
 /** Returns as much of the primary's state as its standby needs to apply the primary's steps. */

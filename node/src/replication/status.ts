@@ -22,6 +22,8 @@ export function replicationStatus(
     declined,
     taken,
     promotion,
+    ownership: state.ownership,
+    target: state.target,
   };
 }
 

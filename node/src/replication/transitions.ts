@@ -29,7 +29,15 @@ export function afterStep(
   switch (step.step) {
     case 'open': {
       const { number, cluster: from, to, endpoints } = step;
-      const handover: Handover = { number, from, to, phase: 'open', openedAtMs: stampMs, reason: null };
+      const handover: Handover = {
+        number,
+        from,
+        to,
+        phase: 'open',
+        openedAtMs: stampMs,
+        reason: null,
+        split: null,
+      };
       return { ...state, handover, peerEndpoints: endpoints };
     }
     case 'abort':

@@ -17,6 +17,7 @@ export const GIVEN: Handover = {
   from: 'east',
   to: 'west',
   phase: 'given',
+  split: null,
   openedAtMs: 98_000,
   reason: null,
 };
@@ -34,6 +35,8 @@ export const STANDBY_STATUS: ReplicationStatus = {
   problem: null,
   handover: null,
   declined: 0,
+  ownership: null,
+  target: null,
   taken: null,
   promotion: null,
 };

@@ -24,6 +24,8 @@ const PRIMARY: ReplicationStatus = {
   problem: null,
   handover: null,
   declined: 0,
+  ownership: null,
+  target: null,
   taken: null,
   promotion: null,
 };
@@ -32,6 +34,7 @@ const OPEN: Handover = {
   from: CLUSTER,
   to: OTHER_CLUSTER,
   phase: 'open',
+  split: null,
   openedAtMs: 0,
   reason: null,
 };
