@@ -25,7 +25,7 @@ const EVENTS = [
   'upgrade',
   'second standby moved on',
   'contents compared across groups',
-  'lock held across a switchover',
+  'lock held across a handover',
   'session reply repeated',
   'upload answered',
   'blocking pop refused',

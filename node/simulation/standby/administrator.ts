@@ -1,11 +1,11 @@
 /** The person who seeds standbys, requests and cancels switchovers, and forces a promotion. */
 import { isInProgress, type ReplicationStep } from '../../lib/admin-api/replication.ts';
 import { nextStep, openingStep } from '../../src/replication-plan/next-step.ts';
+import type { AdminLink } from '../groups/admin-link.ts';
+import type { Group } from '../groups/group.ts';
+import { seedGroup } from '../groups/seeding.ts';
 import type { Random } from '../random.ts';
-import type { AdminLink } from './admin-link.ts';
-import type { Group } from './group.ts';
-import type { Groups } from './groups.ts';
-import { seedGroup } from './seeding.ts';
+import type { Lineage } from './lineage.ts';
 import type { StandbyWorld } from './world.ts';
 
 const REVIEW_MEAN_MS = 20;
@@ -19,14 +19,14 @@ export class Administrator {
   handoversWanted = Infinity;
   readonly #random: Random;
   readonly #world: StandbyWorld;
-  readonly #groups: Groups;
+  readonly #groups: Lineage;
   readonly #link: AdminLink;
   #isSeeding = false;
   #wantsPromotion = false;
   /** The group that is being promoted by force. */
   #successor: Group | undefined;
 
-  constructor(random: Random, world: StandbyWorld, groups: Groups, link: AdminLink) {
+  constructor(random: Random, world: StandbyWorld, groups: Lineage, link: AdminLink) {
     this.#random = random;
     this.#world = world;
     this.#groups = groups;

@@ -3,63 +3,45 @@
  * directly follow a step of a switchover.
  */
 import { isInProgress } from '../../lib/admin-api/replication.ts';
-import { Time } from '../cluster/time.ts';
+import { AdminLink } from '../groups/admin-link.ts';
+import { Faults } from '../groups/faults.ts';
+import type { Group } from '../groups/group.ts';
+import { Workload } from '../groups/workload.ts';
+import { eventually, runInWorld } from '../groups/world.ts';
 import { Random } from '../random.ts';
-import { clearCaches, type CountedResult, within } from '../run.ts';
-import { Trace } from '../trace.ts';
-import { AdminLink } from './admin-link.ts';
+import type { CountedResult } from '../run.ts';
 import { Administrator } from './administrator.ts';
-import { Faults } from './faults.ts';
-import type { Group } from './group.ts';
-import { Groups, statusText } from './groups.ts';
-import { Mover } from './mover.ts';
-import { WallClocks } from './wall-clocks.ts';
-import { Workload } from './workload.ts';
+import { Lineage } from './lineage.ts';
+import { SwitchoverMover } from './switchover-mover.ts';
 import { drawStandbyRunOptions, type StandbyWorld } from './world.ts';
 
 const FAULTS_MS = 400;
-/** Covers the longest timeout that recovery may wait for, which is that of a stalled snapshot transfer. */
-const RECOVERY_MS_MAX = 12_000;
 /** The probability that a change of a group's replication state is followed by a fault in that group. */
 const FAULT_AT_STEP_SHARE = 0.08;
 
 /** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
 export function runStandbySeed(seed: number, readable?: (line: string) => void): CountedResult {
-  clearCaches();
   const random = new Random(seed).fork('standby');
-  const time = new Time();
-  const trace = new Trace(time, readable);
-  const options = drawStandbyRunOptions(random.fork('options'));
-  trace.event(JSON.stringify(options));
-  const counts: Record<string, number> = {};
-  const count = (kind: string): void => void (counts[kind] = (counts[kind] ?? 0) + 1);
-  const clocks = new WallClocks(time);
-  const run = new StandbyRun(random, {
-    time,
-    trace,
-    options,
-    clocks,
-    count,
-    isCalm: false,
-    uncertaintyMs: 0,
+  const result = runInWorld(drawStandbyRunOptions(random.fork('options')), readable, (world) => {
+    const run = new StandbyRun(random, world);
+    run.injectFaults();
+    run.recover();
+    run.checkOutcome();
   });
-  run.injectFaults();
-  run.recover();
-  run.checkOutcome();
-  return { seed, hash: trace.hash, counts: { ...counts, 'virtual millisecond': Math.floor(time.now) } };
+  return { seed, ...result };
 }
 
 class StandbyRun {
   readonly #random: Random;
   readonly #world: StandbyWorld;
-  readonly #groups: Groups;
+  readonly #groups: Lineage;
   readonly #link: AdminLink;
   readonly #workload: Workload;
   readonly #faults: Faults;
   readonly #administrator: Administrator;
 
   constructor(random: Random, world: StandbyWorld) {
-    const groups = new Groups(random.fork('groups'), world);
+    const groups = new Lineage(random.fork('groups'), world);
     this.#random = random;
     this.#world = world;
     this.#groups = groups;
@@ -70,13 +52,19 @@ class StandbyRun {
     groups.onChange = (group) => this.#disturb(group);
     groups.onAdded = (group) => {
       for (let number = 1; number <= world.options.moversPerGroup; number += 1)
-        new Mover(group, random.fork(`mover ${number} of ${group.name}`), world, groups, this.#link).start();
+        new SwitchoverMover(
+          group,
+          random.fork(`mover ${number} of ${group.name}`),
+          world,
+          groups,
+          this.#link,
+        ).start();
     };
   }
 
   injectFaults(): void {
     const { time, options } = this.#world;
-    const first = this.#bootstrap();
+    const first = this.#groups.bootstrap(options.firstVersion);
     this.#workload.start();
     for (let bursts = 0; bursts < 2; bursts += 1) this.#workload.burst(first);
     this.#administrator.start();
@@ -95,43 +83,26 @@ class StandbyRun {
     this.#faults.end();
     const wanted = groups.handovers + 1;
     this.#administrator.handoversWanted = wanted;
-    this.#await(() => (groups.handovers >= wanted ? undefined : this.#stuck('no switchover succeeds')));
+    eventually(this.#world, () =>
+      groups.handovers >= wanted ? undefined : this.#groups.stuck('no switchover succeeds'),
+    );
     this.#workload.stop();
-    this.#await(() => this.#unsettled() ?? this.#workload.drain());
+    eventually(this.#world, () => this.#unsettled() ?? this.#workload.drain());
   }
 
   checkOutcome(): void {
     const groups = this.#groups;
     const workload = this.#workload;
-    this.#await(() => workload.audit());
+    eventually(this.#world, () => workload.audit());
     for (const { status } of groups.all) {
       if (status === undefined || status.promotion === null) continue;
       const lost = workload.ledger.checkPromotion(status.term.promotions, status.promotion.completeThroughMs);
       if (lost > 0) this.#world.count('promotion lost writes');
     }
-    this.#await(() => this.#unsettled() ?? this.#lagging());
+    eventually(this.#world, () => this.#unsettled() ?? this.#lagging());
     for (const group of groups.running)
       for (const { replica } of group.machines)
         if (replica !== undefined) groups.checker.checkContents(group, replica, 'the end');
-  }
-
-  #bootstrap(): Group {
-    const group = this.#groups.add();
-    const { machines } = group;
-    const { firstVersion } = this.#world.options;
-    for (const machine of machines) machine.supports = firstVersion;
-    group.start();
-    this.#await(() =>
-      machines.every(({ id }) => id !== undefined) ? undefined : 'Liveness: a replica does not start',
-    );
-    const ids = machines.map(({ id }) => id ?? 0);
-    machines[0]?.replica?.admin.createCluster(group.id, group.configurationOf(ids, firstVersion));
-    this.#await(() =>
-      machines.every(({ replica }) => (replica?.applier.applied ?? 0) > 1)
-        ? undefined
-        : 'Liveness: the cluster did not form',
-    );
-    return group;
   }
 
   #disturb(group: Group): void {
@@ -156,7 +127,7 @@ class StandbyRun {
       !isInProgress(primary.status.handover) &&
       running.length > 1 &&
       running.every((group) => group === primary || group.status?.following?.primary === primary.id);
-    return isSettled ? undefined : this.#stuck('the roles do not settle');
+    return isSettled ? undefined : this.#groups.stuck('the roles do not settle');
   }
 
   #lagging(): string | undefined {
@@ -173,17 +144,6 @@ class StandbyRun {
           (following === null || problem === null)
         );
       });
-    return running.every(isCurrent) ? undefined : this.#stuck('a replica does not catch up');
-  }
-
-  #stuck(what: string): string {
-    const states = this.#groups.running.map(
-      ({ name, applied, status }) => `${name} at slot ${applied} is ${statusText(status)}`,
-    );
-    return `Liveness: ${what} after the faults have ended: ${states.join('; ')}`;
-  }
-
-  #await(fault: () => string | undefined): void {
-    within(this.#world.time, RECOVERY_MS_MAX, 5, fault);
+    return running.every(isCurrent) ? undefined : this.#groups.stuck('a replica does not catch up');
   }
 }

@@ -42,6 +42,10 @@ export class Connection {
     if (this.isOpen) this.#machine.process?.run(() => this.replica.clients[path](code, args, this, token));
   }
 
+  readStale({ code, args }: Call): Outcome {
+    return this.replica.clients.readStale(code, args);
+  }
+
   settle(token: number, outcome: Outcome): void {
     const done = this.#pending.get(token)?.done;
     if (done === undefined) throw new Violation(`AnsweredOnce: ${this.group.name} answers a request twice`);

@@ -16,7 +16,7 @@ import { Failure } from '../../src/replica/replica-api.ts';
 import type { Machine } from '../cluster/machine.ts';
 import type { Random } from '../random.ts';
 import type { Group } from './group.ts';
-import type { StandbyWorld } from './world.ts';
+import type { World } from './world.ts';
 
 /** Long enough for a message to arrive during the next switchover. */
 const LATE_MEAN_MS = 120;
@@ -40,10 +40,10 @@ interface Sent {
 
 export class AdminLink {
   readonly #random: Random;
-  readonly #world: StandbyWorld;
+  readonly #world: World;
   readonly #sent = new Map<Group, Sent>();
 
-  constructor(random: Random, world: StandbyWorld) {
+  constructor(random: Random, world: World) {
     this.#random = random;
     this.#world = world;
   }

@@ -3,15 +3,18 @@
  * production plan asks for, and copies entries. A round that takes too long goes on beside the next one, so
  * its observations can be arbitrarily old.
  */
-import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import {
+  isInProgress,
+  type ReplicationStatus,
+  type ReplicationStep,
+} from '../../lib/admin-api/replication.ts';
 import { entryRecord } from '../../src/codec/wal-record.ts';
-import { nextStep } from '../../src/replication-plan/next-step.ts';
 import type { Random } from '../random.ts';
 import type { AdminLink } from './admin-link.ts';
 import type { Group } from './group.ts';
 import type { Groups } from './groups.ts';
 import { CONTENTS_EVERY_SLOTS } from './state-checker.ts';
-import type { StandbyWorld } from './world.ts';
+import type { World } from './world.ts';
 
 const ROUND_MS_MAX = 30;
 const IDLE_MEAN_MS = 20;
@@ -19,15 +22,27 @@ const BUSY_MEAN_MS = 5;
 /** The fraction of rounds in which the mover reaches an arbitrary group instead of its peer. */
 const WRONG_PEER_SHARE = 0.25;
 
-export class Mover {
+export interface Observed {
+  readonly group: Group;
+  /** Undefined if the group did not respond. */
+  readonly status: ReplicationStatus | undefined;
+}
+
+export interface PlannedStep {
+  readonly group: Group;
+  readonly step: ReplicationStep;
+}
+
+export abstract class Mover {
   readonly #group: Group;
   readonly #random: Random;
-  readonly #world: StandbyWorld;
+  readonly #world: World;
   readonly #groups: Groups;
   readonly #link: AdminLink;
   #rounds = 0;
+  #isStopped = false;
 
-  constructor(group: Group, random: Random, world: StandbyWorld, groups: Groups, link: AdminLink) {
+  constructor(group: Group, random: Random, world: World, groups: Groups, link: AdminLink) {
     this.#group = group;
     this.#random = random;
     this.#world = world;
@@ -36,7 +51,7 @@ export class Mover {
   }
 
   start(): void {
-    if (this.#group.isDestroyed) return;
+    if (this.#group.isDestroyed || this.#isStopped) return;
     const { time, options } = this.#world;
     const round = this.#rounds;
     const done = (): void => {
@@ -50,9 +65,19 @@ export class Mover {
     if (peer !== undefined) this.#observe(peer, done);
   }
 
+  /** The rounds that have begun go on. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Returns the ID of the other group, if the mover of a group in this state has one. */
+  protected abstract peerOf(status: ReplicationStatus): string | undefined;
+
+  /** A voter may fail right after any observation, so a plan need not wait for missing ones. */
+  protected abstract plan(own: Observed, peer: Observed, uncertaintyMs: number): PlannedStep | undefined;
+
   #choosePeer(): Group | undefined {
-    const { following, handover = null } = this.#group.status ?? {};
-    const id = following?.primary ?? (isInProgress(handover) ? handover.to : undefined);
+    const id = this.#group.status && this.peerOf(this.#group.status);
     if (id !== undefined && !this.#random.chance(WRONG_PEER_SHARE)) return this.#groups.byId(id);
     return this.#random.shuffle(this.#groups.running).find((group) => group !== this.#group);
   }
@@ -63,13 +88,12 @@ export class Mover {
     const statuses = new Map<Group, ReplicationStatus | undefined>();
     const act = (): void => {
       const [own, status] = [statuses.get(this.#group), statuses.get(peer)];
-      if (own === undefined) return done();
       const uncertaintyMs = world.time.now - startMs;
-      // A voter may fail right after any observation, so the mover does not wait for missing ones.
-      const step = nextStep({ own, peer: status && { status, hasAllVoters: true, uncertaintyMs } });
-      if (step?.step === 'give') world.uncertaintyMs = Math.max(world.uncertaintyMs, uncertaintyMs);
-      if (step === undefined) this.#copy(own, peer, done);
-      else this.#link.submit(this.#group, step, done);
+      const planned = this.plan({ group: this.#group, status: own }, { group: peer, status }, uncertaintyMs);
+      if (planned?.step.step === 'give') world.uncertaintyMs = Math.max(world.uncertaintyMs, uncertaintyMs);
+      if (planned !== undefined) this.#link.submit(planned.group, planned.step, done);
+      else if (own === undefined) done();
+      else this.#copy(own, peer, done);
     };
     for (const group of [this.#group, peer])
       this.#link.status(group, (status) => {

@@ -4,19 +4,19 @@ import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { contentDigestOf } from '../../src/snapshot/format/content-digest.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Group } from './group.ts';
-import type { StandbyWorld } from './world.ts';
+import type { World } from './world.ts';
 
 /** A content digest costs as much as several slots, so it is computed only for multiples of this slot. */
 export const CONTENTS_EVERY_SLOTS = 16;
 
 export class StateChecker {
-  readonly #world: StandbyWorld;
+  readonly #world: World;
   /** The first observation of each property at each position of a primary's log. */
   readonly #seen = new Map<string, { readonly group: Group; readonly value: string }>();
   /** The last position at which the contents of each replica were compared. */
   readonly #compared = new WeakMap<AssembledReplica, string>();
 
-  constructor(world: StandbyWorld) {
+  constructor(world: World) {
     this.#world = world;
   }
 
@@ -53,15 +53,4 @@ export class StateChecker {
       );
     if (first.group !== group) this.#world.count(`${property} compared across groups`);
   }
-}
-
-/** Two groups may serve together only if a forced promotion separates them. */
-export function checkOnePrimary(group: Group, groups: readonly Group[]): void {
-  if (group.status?.role !== 'primary') return;
-  const { promotions } = group.status.term;
-  const rival = groups.find(
-    (other) =>
-      other !== group && other.status?.role === 'primary' && other.status.term.promotions === promotions,
-  );
-  if (rival !== undefined) throw new Violation(`OnePrimary: both ${group.name} and ${rival.name} serve`);
 }

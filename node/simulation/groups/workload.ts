@@ -5,31 +5,45 @@
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { encodeTransaction } from '../../src/kv/wrappers/multi-exec.ts';
 import { encodeOnce } from '../../src/kv/wrappers/session-command.ts';
+import { keySlot } from '../../src/redis/key-slot.ts';
 import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
+import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { Uploader } from '../../src/replica/writes/uploader.ts';
 import { Violation } from '../checkers/violation.ts';
 import { call } from '../clients/collection-calls.ts';
 import type { Call } from '../clients/session-client.ts';
+import type { Machine } from '../cluster/machine.ts';
 import type { Random } from '../random.ts';
-import { Connection } from './connection.ts';
+import type { Connection } from './connection.ts';
 import type { Group } from './group.ts';
-import type { Groups } from './groups.ts';
 import { Ledger, type Lengths } from './ledger.ts';
-import { drawNoise } from './noise-calls.ts';
-import type { StandbyWorld } from './world.ts';
+import type { World } from './world.ts';
 
-const BURST_GAP_MEAN_MS = 22;
 const LOCK_MS = 250;
 /**
- * A switchover may advance log time by this much, plus twice the uncertainty with which a mover compares
+ * A handover may advance log time by this much, plus twice the uncertainty with which a mover compares
  * clocks.
  */
 const HANDOVER_SKEW_MS = 100;
 /** A leader knows the clocks of its peers only with the delay of their messages. */
 const CLOCK_REPORT_MS = 10;
 const UPLOAD_TURN_MS = 4;
-const READ_LEDGER = call('LRANGE', 'ledger', '0', '-1');
+
+/** Keys that always move together: those of a whole store, or those of one hash slot. */
+export interface KeyScope {
+  readonly prefix: string;
+  readonly burstGapMeanMs: number;
+  readonly running: readonly Group[];
+  /** The group that serves the keys now. */
+  readonly primary: Group | undefined;
+  /** The number of handovers that may have moved the keys. */
+  readonly handovers: number;
+  connect(group: Group, machine: Machine, replica: AssembledReplica): Connection;
+  /** Returns a request with the effect and the reply of `RPUSH`. */
+  append(key: string, token: string): Call;
+  drawNoise(random: Random, value: string): Call;
+}
 
 interface Session {
   readonly id: string;
@@ -42,8 +56,8 @@ interface Session {
 export class Workload {
   readonly ledger = new Ledger();
   readonly #random: Random;
-  readonly #world: StandbyWorld;
-  readonly #groups: Groups;
+  readonly #world: World;
+  readonly #scope: KeyScope;
   #connections: Connection[] = [];
   #isStopped = false;
   #isAudited = false;
@@ -58,17 +72,17 @@ export class Workload {
   readonly #popped = new Set<string>();
   #unknownPops = 0;
 
-  constructor(random: Random, world: StandbyWorld, groups: Groups) {
+  constructor(random: Random, world: World, scope: KeyScope) {
     this.#random = random;
     this.#world = world;
-    this.#groups = groups;
+    this.#scope = scope;
   }
 
   start(): void {
     if (this.#isStopped) return;
-    const { running, primary } = this.#groups;
+    const { running, primary } = this.#scope;
     this.burst(primary !== undefined && this.#random.chance(0.8) ? primary : this.#random.pick(running));
-    this.#world.time.schedule(this.#random.exponential(BURST_GAP_MEAN_MS), () => this.start());
+    this.#world.time.schedule(this.#random.exponential(this.#scope.burstGapMeanMs), () => this.start());
   }
 
   stop(): void {
@@ -81,7 +95,7 @@ export class Workload {
     const connection = this.#connect(group);
     if (connection === undefined) return;
     for (let left = this.#random.integer(1, 4); left > 0; left -= 1)
-      this.#random.pick(this.#requests)(connection, `t${(this.#tokens += 1)}`);
+      this.#random.pick(this.#requests)(connection, this.#newToken());
   }
 
   get fault(): string | undefined {
@@ -94,19 +108,22 @@ export class Workload {
   /** Like `fault`, but first pushes a job if clients are still blocked at the primary. */
   drain(): string | undefined {
     const { fault } = this;
-    const blocked = this.#connections.find(({ group }) => group === this.#groups.primary);
-    if (blocked?.names.every((name) => name === 'BLPOP') === true)
-      this.#push(blocked, `t${(this.#tokens += 1)}`);
+    const blocked = this.#connections.find(({ group }) => group === this.#scope.primary);
+    if (blocked?.names.every((name) => name === 'BLPOP') === true) this.#push(blocked, this.#newToken());
     return fault;
   }
 
   /** Checks the primary's final data in a last write. Call it until it no longer returns a fault. */
   audit(): string | undefined {
     if (this.#isAudited) return undefined;
-    const { primary } = this.#groups;
+    const { primary } = this.#scope;
     const connection = primary !== undefined && this.fault === undefined ? this.#connect(primary) : undefined;
     const before = this.ledger.lengths;
-    const request = transaction(READ_LEDGER, call('LRANGE', 'jobs', '0', '-1'), call('DEL', 'lock'));
+    const request = transaction(
+      this.#readList('ledger'),
+      this.#readList('jobs'),
+      call('DEL', this.#key('lock')),
+    );
     connection?.send('write', request, (outcome) => {
       if (!isReply(outcome)) return;
       const [tokens, jobs] = outcome as [string[], string[]];
@@ -120,10 +137,36 @@ export class Workload {
     return 'Liveness: the primary does not accept writes';
   }
 
+  /** Opens the session in advance. Call it until it no longer returns a fault. */
+  prepareSession(group: Group): string | undefined {
+    if (this.#session !== undefined) return undefined;
+    const connection = this.fault === undefined ? this.#connect(group) : undefined;
+    this.#tokens += 1;
+    if (connection !== undefined) this.#openSession(connection);
+    return 'Liveness: no session can be opened';
+  }
+
+  /** Stops repeating the open write of the session. */
+  abandonSessionWrite(): void {
+    if (this.#session !== undefined) this.#session.open = undefined;
+  }
+
+  #key(name: string): string {
+    return this.#scope.prefix + name;
+  }
+
+  #newToken(): string {
+    return this.#key(`t${(this.#tokens += 1)}`);
+  }
+
+  #readList(name: string): Call {
+    return call('LRANGE', this.#key(name), '0', '-1');
+  }
+
   #connect(group: Group): Connection | undefined {
     const machine = this.#random.pick(group.machines);
     if (machine.replica?.peerRegistry.cluster === undefined) return undefined;
-    const connection = new Connection(group, machine, machine.replica);
+    const connection = this.#scope.connect(group, machine, machine.replica);
     this.#connections.push(connection);
     return connection;
   }
@@ -133,8 +176,10 @@ export class Workload {
     (connection, token) => this.#append(connection, token),
     (connection, token) => this.#appendInSession(connection, token),
     (connection, token) => this.#put(connection, token),
-    (connection, token) => connection.send('write', drawNoise(this.#random, token), () => undefined),
-    (connection, token) => connection.send('write', drawNoise(this.#random, token), () => undefined),
+    (connection, token) =>
+      connection.send('write', this.#scope.drawNoise(this.#random, token), () => undefined),
+    (connection, token) =>
+      connection.send('write', this.#scope.drawNoise(this.#random, token), () => undefined),
     (connection, token) =>
       this.#random.chance(0.45) ? this.#push(connection, token) : this.#pop(connection),
     (connection, token) =>
@@ -146,18 +191,22 @@ export class Workload {
   #append(connection: Connection, token: string): void {
     const settle = this.#expectAppend(connection, token, 'write');
     const timesMs = [...this.#timesMs];
-    connection.send('write', transaction(append(token), call('TIME')), (outcome) => {
-      if (!isReply(outcome)) return settle(outcome);
-      const [position, [seconds, microseconds]] = outcome as [number, string[]];
-      settle(position);
-      const { branch } = connection;
-      const timeMs = Number(seconds) * 1_000 + Number(microseconds) / 1_000;
-      if (timeMs < (timesMs[branch] ?? 0))
-        throw new Violation(
-          `TimeCarriesOver: ${token} ran at ${timeMs}, after a write at ${timesMs[branch]}`,
-        );
-      this.#timesMs[branch] = Math.max(timeMs, this.#timesMs[branch] ?? 0);
-    });
+    connection.send(
+      'write',
+      transaction(this.#scope.append(this.#key('ledger'), token), call('TIME')),
+      (outcome) => {
+        if (!isReply(outcome)) return settle(outcome);
+        const [position, [seconds, microseconds]] = outcome as [number, string[]];
+        settle(position);
+        const { branch } = connection;
+        const timeMs = Number(seconds) * 1_000 + Number(microseconds) / 1_000;
+        if (timeMs < (timesMs[branch] ?? 0))
+          throw new Violation(
+            `TimeCarriesOver: ${token} ran at ${timeMs}, after a write at ${timesMs[branch]}`,
+          );
+        this.#timesMs[branch] = Math.max(timeMs, this.#timesMs[branch] ?? 0);
+      },
+    );
   }
 
   #expectAppend(connection: Connection, token: string, kind: string): (outcome: Outcome) => void {
@@ -176,14 +225,14 @@ export class Workload {
   #upload(connection: Connection, token: string): void {
     const { time } = this.#world;
     const uploader = new Uploader({
-      self: 1,
+      self: 1 + keySlot(this.#scope.prefix),
       incarnation: this.#tokens,
       pieceBytes: 8,
       write: (code, args, sink, step) =>
         connection.send('write', { code, args }, (outcome) => sink.settle(step, outcome)),
     });
     const settle = this.#expectAppend(connection, token, 'upload');
-    const { code, args } = append(token);
+    const { code, args } = this.#scope.append(this.#key('ledger'), token);
     uploader.add(code, args, { settle: (_, outcome) => settle(outcome) }, 0);
     const turn = (): void => {
       if (!connection.isOpen || uploader.isIdle || this.#isStopped) return;
@@ -198,7 +247,7 @@ export class Workload {
     if (session === undefined) return this.#openSession(connection);
     if (session.open === undefined) session.sequence += 1;
     const open = (session.open ??= { token: newToken, before: this.ledger.lengths });
-    const { code, args } = append(open.token);
+    const { code, args } = this.#scope.append(this.#key('ledger'), open.token);
     const once = encodeOnce({ session: session.id, sequence: session.sequence }, open.token, code, args);
     connection.send('write', { code: INTERNAL.once, args: once }, (outcome) => {
       const { branch } = connection;
@@ -215,7 +264,7 @@ export class Workload {
   }
 
   #openSession(connection: Connection): void {
-    const id = String(this.#tokens).padStart(16, '0');
+    const id = this.#key(String(this.#tokens)).padStart(16, '0');
     connection.send('write', { code: INTERNAL.openSession, args: [id] }, (outcome) => {
       if (isReply(outcome)) this.#session ??= { id, branch: connection.branch, sequence: 0, open: undefined };
     });
@@ -223,43 +272,47 @@ export class Workload {
 
   #read(connection: Connection): void {
     const before = this.ledger.lengths;
-    connection.send(this.#random.chance(0.8) ? 'read' : 'write', READ_LEDGER, (outcome) => {
+    connection.send(this.#random.chance(0.8) ? 'read' : 'write', this.#readList('ledger'), (outcome) => {
       this.#world.count(`read ${resultOf(outcome)}`);
       if (isReply(outcome)) this.ledger.read(connection.branch, outcome as string[], before);
     });
   }
 
-  #readStale({ replica, branch }: Connection): void {
-    const outcome = replica.clients.readStale(READ_LEDGER.code, READ_LEDGER.args);
+  #readStale(connection: Connection): void {
+    const outcome = connection.readStale(this.#readList('ledger'));
     if (!isReply(outcome)) return;
     this.#world.count('stale read');
-    this.ledger.read(branch, outcome as string[]);
+    this.ledger.read(connection.branch, outcome as string[]);
   }
 
   /** A revision is a fencing token, so it must also exceed those that a forced promotion has lost. */
   #put(connection: Connection, token: string): void {
     const revisions = Array.from(this.#revisions, (revision) => revision ?? 0);
-    connection.send('write', { code: INTERNAL.put, args: ['fence', token, '', '', ''] }, (outcome) => {
-      if (!isReply(outcome)) return;
-      const { branch } = connection;
-      const revision = Number((outcome as number[])[1]);
-      const highest = Math.max(0, ...revisions.slice(0, branch + 1));
-      if (!(revision > highest))
-        throw new Violation(`RevisionsAreNotReused: ${token} got revision ${revision} after ${highest}`);
-      this.#revisions[branch] = Math.max(revision, this.#revisions[branch] ?? 0);
-    });
+    connection.send(
+      'write',
+      { code: INTERNAL.put, args: [this.#key('fence'), token, '', '', ''] },
+      (outcome) => {
+        if (!isReply(outcome)) return;
+        const { branch } = connection;
+        const revision = Number((outcome as number[])[1]);
+        const highest = Math.max(0, ...revisions.slice(0, branch + 1));
+        if (!(revision > highest))
+          throw new Violation(`RevisionsAreNotReused: ${token} got revision ${revision} after ${highest}`);
+        this.#revisions[branch] = Math.max(revision, this.#revisions[branch] ?? 0);
+      },
+    );
   }
 
   #takeLock(connection: Connection): void {
     const { time, clocks, count } = this.#world;
-    const sent = { sentAtMs: time.now, handovers: this.#groups.handovers };
+    const sent = { sentAtMs: time.now, handovers: this.#scope.handovers };
     const held = this.#lock;
-    connection.send('write', call('SET', 'lock', '', 'NX', 'PX', String(LOCK_MS)), (outcome) => {
+    connection.send('write', call('SET', this.#key('lock'), '', 'NX', 'PX', String(LOCK_MS)), (outcome) => {
       if (!isReply(outcome) || outcome !== OK) return;
       this.#lock = { ...sent, branch: connection.branch };
       if (held?.branch !== connection.branch) return;
-      const handovers = this.#groups.handovers - held.handovers;
-      if (handovers > 0) count('lock held across a switchover');
+      const handovers = this.#scope.handovers - held.handovers;
+      if (handovers > 0) count('lock held across a handover');
       const skewMs = Math.min(
         this.#world.options.skewMs,
         handovers * (HANDOVER_SKEW_MS + 2 * this.#world.uncertaintyMs),
@@ -267,13 +320,13 @@ export class Workload {
       const earlyMs = Math.floor(held.sentAtMs + LOCK_MS - time.now);
       if (earlyMs > skewMs + clocks.steppedMs + CLOCK_REPORT_MS)
         throw new Violation(
-          `LockLastsItsTime: a lock ended ${earlyMs} ms early, after ${handovers} switchovers`,
+          `LockLastsItsTime: a lock ended ${earlyMs} ms early, after ${handovers} handovers`,
         );
     });
   }
 
   #push(connection: Connection, job: string): void {
-    connection.send('write', call('RPUSH', 'jobs', job), (outcome) => {
+    connection.send('write', call('RPUSH', this.#key('jobs'), job), (outcome) => {
       if (isReply(outcome)) this.#pushed.push(`${connection.branch}:${job}`);
     });
   }
@@ -281,7 +334,7 @@ export class Workload {
   /** A wait without a timeout must end when its group stops serving. */
   #pop(connection: Connection): void {
     const timeout = this.#random.chance(0.5) ? '0.03' : '0';
-    connection.send('write', call('BLPOP', 'jobs', timeout), (outcome) => {
+    connection.send('write', call('BLPOP', this.#key('jobs'), timeout), (outcome) => {
       this.#world.count(`blocking pop ${resultOf(outcome)}`);
       if (!isReply(outcome)) this.#unknownPops += Number(outcome.kind === 'unknown');
       else if (Array.isArray(outcome)) this.#notePopped(`${connection.branch}:${outcome[1] as string}`);
@@ -294,21 +347,17 @@ export class Workload {
   }
 }
 
-function append(token: string): Call {
-  return call('RPUSH', 'ledger', token);
-}
-
-function transaction(...commands: Call[]): Call {
+export function transaction(...commands: Call[]): Call {
   return { code: INTERNAL.exec, args: encodeTransaction([], 0, commands) };
 }
 
 /** None of the checked requests has a reason to get an error reply. */
-function isReply(outcome: Outcome): outcome is Reply {
+export function isReply(outcome: Outcome): outcome is Reply {
   if (outcome instanceof ErrorReply) throw new Violation(`Replies: a client got ${outcome.message}`);
   return !(outcome instanceof Failure);
 }
 
-function resultOf(outcome: Outcome): string {
+export function resultOf(outcome: Outcome): string {
   if (!(outcome instanceof Failure)) return 'answered';
   return outcome.kind === 'notDone' ? 'refused' : 'unknown';
 }

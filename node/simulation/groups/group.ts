@@ -18,7 +18,7 @@ import { Disk, drawDiskOptions } from '../disk/disk.ts';
 import { drawNetworkOptions } from '../network/network-options.ts';
 import { Network } from '../network/network.ts';
 import type { Random } from '../random.ts';
-import { drawGroupOptions, type StandbyWorld } from './world.ts';
+import { drawGroupOptions, type World } from './world.ts';
 
 const QUICK_DISK = { accessMeanMs: 0.05, syncMeanMs: 0.7, stallProbability: 0, snapshotSlowness: 2 };
 const QUICK_NETWORK = { delayMinMs: 0.1, delayMeanMs: 0.5, lossProbability: 0, reconnectMeanMs: 3 };
@@ -46,10 +46,10 @@ export class Group implements MachineOwner {
   isDestroyed = false;
   /** The slot of `status`, plus a half if the next slot was partly applied. */
   #progress = 0;
-  readonly #world: StandbyWorld;
+  readonly #world: World;
   readonly #listener: GroupListener;
 
-  constructor(number: number, random: Random, world: StandbyWorld, listener: GroupListener) {
+  constructor(number: number, random: Random, world: World, listener: GroupListener) {
     const { time, trace, options, clocks } = world;
     this.#world = world;
     this.#listener = listener;

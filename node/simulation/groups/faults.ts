@@ -4,16 +4,16 @@ import { type Machine, newestLeader } from '../cluster/machine.ts';
 import type { Random } from '../random.ts';
 import type { Group } from './group.ts';
 import type { Groups } from './groups.ts';
-import type { StandbyWorld } from './world.ts';
+import type { World } from './world.ts';
 
 export class Faults {
   readonly #random: Random;
-  readonly #world: StandbyWorld;
+  readonly #world: World;
   readonly #groups: Groups;
   /** Each of these ends a current fault. */
   readonly #repairs = new Set<() => void>();
 
-  constructor(random: Random, world: StandbyWorld, groups: Groups) {
+  constructor(random: Random, world: World, groups: Groups) {
     this.#random = random;
     this.#world = world;
     this.#groups = groups;
