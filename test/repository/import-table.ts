@@ -523,10 +523,16 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src': ['node/src/', 'node/lib/', 'node:'],
 
   // The operator. The resource and the objects that it requires, as pure functions.
-  'operator/src/resource': ['node/lib/schedule/'],
-  'operator/src/desired': ['node/lib/addresses.ts', 'operator/src/resource/', 'type @kubernetes/client-node'],
+  'operator/src/resource': ['node/lib/schedule/', 'node/lib/sharding/'],
+  'operator/src/desired': [
+    'node/lib/sharding/',
+    'node/lib/addresses.ts',
+    'operator/src/resource/',
+    'type @kubernetes/client-node',
+  ],
   // What to do next.
   'operator/src/plan': [
+    'node/lib/sharding/',
     'type node/lib/admin-api/archive-status.ts',
     'type node/lib/admin-api/capacity.ts',
     'node/lib/admin-api/replication.ts',

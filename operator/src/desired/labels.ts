@@ -11,6 +11,9 @@ export const USER_LABEL = 'paxoskv.dev/user';
 export const ARCHIVE_LABEL = 'paxoskv.dev/archive-of';
 /** On the pods of the gateways, in place of `CLUSTER_LABEL`. */
 const GATEWAY_LABEL = 'paxoskv.dev/gateway-of';
+/** On the pods and resources of shards. The value is the name of the cluster with `spec.shards`. */
+export const SHARD_OF_LABEL = 'paxoskv.dev/shard-of';
+export const SHARD_LABEL = 'paxoskv.dev/shard';
 export const LEADER_ROLE = 'leader';
 export const FOLLOWER_ROLE = 'follower';
 

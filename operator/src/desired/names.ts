@@ -3,6 +3,7 @@
 export const peerServiceName = (cluster: string): string => `${cluster}-peers`;
 export const leaderServiceName = (cluster: string): string => `${cluster}-leader`;
 export const readServiceName = (cluster: string): string => `${cluster}-read`;
+export const shardsServiceName = (cluster: string): string => `${cluster}-shards`;
 export const serviceBindingName = (cluster: string): string => `${cluster}-service-binding`;
 export const clusterSecretName = (cluster: string): string => `${cluster}-cluster-secret`;
 export const certManagerSecretName = (cluster: string): string => `${cluster}-tls`;

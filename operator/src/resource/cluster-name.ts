@@ -5,7 +5,7 @@ import type { Rule } from './schema/description.ts';
  * Names of Services and values of labels have at most 63 characters, including suffixes such as
  * "-cluster-secret".
  */
-const NAME_CHARACTERS_MAX = 40;
+export const NAME_CHARACTERS_MAX = 40;
 const NAME = /^[a-z]([-a-z0-9]*[a-z0-9])?$/;
 
 /** Rules of the whole object, since the API server gives its name only to these. */

@@ -3,6 +3,7 @@ import { API_VERSION_NAME, GROUP, KIND, PLURAL } from './release.ts';
 import { NAME_RULES } from './cluster-name.ts';
 import { section } from './schema/description.ts';
 import { type Schema, structuralSchema, validation } from './schema/structural-schema.ts';
+import { SHARDED_NAME_RULE } from './spec/shards.ts';
 import { SPEC } from './spec/spec.ts';
 import { STORAGE_CLASS_TRANSITION } from './spec/storage.ts';
 import { STATUS } from './status/status.ts';
@@ -19,9 +20,10 @@ const COLUMNS: readonly Schema[] = [
   { name: 'Leader', type: 'string', jsonPath: '.status.leader', description: 'The leader' },
   textColumn('Reason', 'reason', 'Serving, or the impact on clients and its cause'),
   { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
-  // These are empty without a standby, and come last so that the other columns keep their positions.
+  // These are empty for most clusters, and come last so that the other columns keep their positions.
   textColumn('Role', 'standby.role', 'Whether the cluster is the primary or the standby of a pair'),
   textColumn('Lag', 'standby.lag.text', 'How far a standby is behind its primary'),
+  textColumn('Shards', 'shards.text', 'Ready and desired shards, and the first one with a problem'),
   {
     ...conditionColumn('QuorumAvailable', 'status', 'Whether a quorum responds'),
     name: 'Quorum',
@@ -94,7 +96,9 @@ function version(): Schema {
           spec: structuralSchemaOfSpec(),
           status: { ...structuralSchema(STATUS), default: UNOBSERVED_STATUS },
         },
-        'x-kubernetes-validations': [...NAME_RULES, STORAGE_CLASS_TRANSITION].map((rule) => validation(rule)),
+        'x-kubernetes-validations': [...NAME_RULES, STORAGE_CLASS_TRANSITION, SHARDED_NAME_RULE].map((rule) =>
+          validation(rule),
+        ),
       },
     },
   };

@@ -26,6 +26,7 @@ import { RESOURCES } from './resources.ts';
 import { SCHEDULING } from './scheduling.ts';
 import { SENTINEL } from './sentinel.ts';
 import { READ_SERVICE, SERVICE, WRITE_SERVICE } from './service.ts';
+import { SHARD_OF, SHARD_RULES, SHARD_TRANSITIONS, SHARDS } from './shards.ts';
 import { STANDBY, STANDBY_RULES } from './standby.ts';
 import { STORAGE } from './storage.ts';
 import { PLAINTEXT_NEEDS_RELEASE, TLS, TLS_TRANSITIONS } from './tls.ts';
@@ -54,6 +55,7 @@ export const SPEC = record(
       ),
       3,
     ),
+    shards: optional(SHARDS),
     ...IMAGE_FIELDS,
     storage: section(STORAGE),
     resources: defaulted(RESOURCES, { requests: { cpu: '100m', memory: '256Mi' } }),
@@ -106,6 +108,7 @@ export const SPEC = record(
     backup: optional(BACKUP),
     bootstrap: optional(BOOTSTRAP),
     standby: optional(STANDBY),
+    shardOf: optional(SHARD_OF),
   },
   {
     rules: [
@@ -129,6 +132,7 @@ export const SPEC = record(
       PLAINTEXT_NEEDS_RELEASE,
       ...GATEWAY_RULES,
       ...STANDBY_RULES,
+      ...SHARD_RULES,
     ],
     transitions: [
       {
@@ -137,6 +141,7 @@ export const SPEC = record(
         field: 'bootstrap',
       },
       ...TLS_TRANSITIONS,
+      ...SHARD_TRANSITIONS,
     ],
   },
 );

@@ -177,7 +177,7 @@ export type StandbySpec = ValueOf<typeof STANDBY>;
 export type StandbySource = ValueOf<typeof SOURCE>;
 
 /** The images of the releases that have neither a replicator nor a read-only secret. */
-const OLD_IMAGE = /node:0[.][123][.]0(@|$)/;
+export const IMAGE_BEFORE_STANDBYS = /node:0[.][123][.]0(@|$)/;
 
 /** Rules of the whole spec. */
 export const STANDBY_RULES: readonly Rule<{
@@ -193,8 +193,8 @@ export const STANDBY_RULES: readonly Rule<{
     field: 'tls',
   },
   {
-    cel: `!has(self.standby) || !self.image.matches('${OLD_IMAGE.source}')`,
-    holds: ({ image, standby }) => standby === undefined || !OLD_IMAGE.test(image),
+    cel: `!has(self.standby) || !self.image.matches('${IMAGE_BEFORE_STANDBYS.source}')`,
+    holds: ({ image, standby }) => standby === undefined || !IMAGE_BEFORE_STANDBYS.test(image),
     must: 'must be absent with an image of a release before 0.4.0: upgrade spec.image first',
     field: 'standby',
   },

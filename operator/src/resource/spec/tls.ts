@@ -85,16 +85,16 @@ export const PLAINTEXT_NEEDS_RELEASE: Rule<{ readonly image: string; readonly tl
 
 /**
  * Transition rules for the whole spec. They are needed because clients cannot all switch their TLS settings
- * at the same moment as the pods.
+ * at the same moment as the pods. A shard may skip a version of its cluster's spec, so it is exempt.
  */
 export const TLS_TRANSITIONS: readonly Transition[] = [
   {
-    cel: `has(oldSelf.tls) || !has(self.tls) || ${isSet('self.tls.allowPlaintext')}`,
+    cel: `has(self.shardOf) || has(oldSelf.tls) || !has(self.tls) || ${isSet('self.tls.allowPlaintext')}`,
     must: 'must be added with allowPlaintext: true, since clients without TLS would be locked out: remove allowPlaintext when all of them use TLS',
     field: 'tls',
   },
   {
-    cel: `has(self.tls) || !has(oldSelf.tls) || ${isSet('oldSelf.tls.allowPlaintext')}`,
+    cel: `has(self.shardOf) || has(self.tls) || !has(oldSelf.tls) || ${isSet('oldSelf.tls.allowPlaintext')}`,
     must: 'must have allowPlaintext: true before it is removed, since clients with TLS would be locked out: set that first, and move the clients to plaintext',
     field: 'tls',
   },

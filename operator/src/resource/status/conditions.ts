@@ -56,7 +56,8 @@ export const CONDITION_TYPES = [
   'StandbyReady',
 ] as const;
 
-export type ConditionType = (typeof CONDITION_TYPES)[number];
+/** Only a cluster with shards has `ShardsReady`, which says that all of them exist and are ready. */
+export type ConditionType = (typeof CONDITION_TYPES)[number] | 'ShardsReady';
 
 /** The reason of `Writable` on a standby, where refused writes are not a fault. */
 export const NOT_PRIMARY = 'NotPrimary';

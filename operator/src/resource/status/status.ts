@@ -17,6 +17,7 @@ import { GATEWAY_STATUS } from './gateway.ts';
 import { POD_FAILURES } from './pod-failures.ts';
 import { REPLACEMENT_STATUS } from './replacement.ts';
 import { SETTINGS_STATUS } from './settings.ts';
+import { SHARDS_STATUS } from './shards.ts';
 import { STANDBY_STATUS } from './standby.ts';
 import { TLS_STATUS } from './tls.ts';
 import { USAGE_STATUS } from './usage.ts';
@@ -141,6 +142,7 @@ export const STATUS = record(
     backup: optional(BACKUP_STATUS),
     restore: optional(RESTORE_STATUS),
     standby: optional(STANDBY_STATUS),
+    shards: optional(SHARDS_STATUS),
     binding: optional(
       record('The Secret with everything that a client needs to connect (servicebinding.io).', {
         name: required(text('The name of the Secret.', { charactersMax: 253 })),

@@ -1,0 +1,117 @@
+/** The number of shards, and the field that makes a resource a shard of another one. */
+import { SHARDS_MAX } from '../../../../node/lib/sharding/layout.ts';
+import { NAME_CHARACTERS_MAX } from '../cluster-name.ts';
+import {
+  integer,
+  optional,
+  record,
+  required,
+  type Rule,
+  text,
+  type Transition,
+  type ValueOf,
+} from '../schema/description.ts';
+import { clusterIdText } from './backup.ts';
+import type { ServiceSettings } from './service.ts';
+import { IMAGE_BEFORE_STANDBYS } from './standby.ts';
+
+export const SHARD_NUMBER = { min: 0, max: SHARDS_MAX - 1 };
+
+/** The name of a shard's PaxosCluster. Shard 0 is the cluster itself. */
+export function shardName(cluster: string, shard: number): string {
+  return shard === 0 ? cluster : `${cluster}-s${shard}`;
+}
+
+export const SHARDS = integer(
+  'The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. After that, the number can only grow to a multiple. Requires release 0.4.0 or later.',
+  { min: 1, max: SHARDS_MAX },
+);
+
+const SPLIT = record('The split that creates this shard, until it has completed.', {
+  source: required(integer('The shard that gives up hash slots.', SHARD_NUMBER)),
+  clusterId: required(clusterIdText('The status.clusterId with which the source opened the split.')),
+  number: required(
+    integer("The number of the split in the source's log.", { min: 1, max: Number.MAX_SAFE_INTEGER }),
+  ),
+});
+
+export type SplitSpec = ValueOf<typeof SPLIT>;
+
+export const SHARD_OF = record(
+  'The operator sets this field on the resources that it creates for spec.shards, and overwrites their spec. Do not set it yourself.',
+  {
+    name: required(
+      text('The PaxosCluster that has spec.shards.', {
+        charactersMin: 1,
+        charactersMax: NAME_CHARACTERS_MAX,
+      }),
+    ),
+    shard: required(integer('The number of this shard.', { ...SHARD_NUMBER, min: 1 })),
+    split: optional(SPLIT),
+  },
+);
+
+const SERVICES = ['service', 'writeService', 'readService'] as const;
+
+interface ShardedSpec extends Partial<Record<(typeof SERVICES)[number], ServiceSettings>> {
+  readonly image: string;
+  readonly shards?: number;
+  readonly shardOf?: object;
+  readonly standby?: object;
+}
+
+/** Rules of the whole spec. */
+export const SHARD_RULES: readonly Rule<ShardedSpec>[] = [
+  {
+    cel: '!has(self.standby) || !(has(self.shards) || has(self.shardOf))',
+    holds: ({ standby, shards, shardOf }) => standby === undefined || (shards ?? shardOf) === undefined,
+    must: 'must be absent in a sharded cluster, which can neither have a standby nor be one',
+    field: 'standby',
+  },
+  {
+    cel: '!has(self.shards) || !has(self.shardOf)',
+    holds: ({ shards, shardOf }) => shards === undefined || shardOf === undefined,
+    must: 'must be absent on a shard: change the PaxosCluster that shardOf.name names',
+    field: 'shards',
+  },
+  {
+    cel: `!has(self.shards) || !self.image.matches('${IMAGE_BEFORE_STANDBYS.source}')`,
+    holds: ({ image, shards }) => shards === undefined || !IMAGE_BEFORE_STANDBYS.test(image),
+    must: 'must be absent with an image of a release before 0.4.0: upgrade spec.image first',
+    field: 'shards',
+  },
+  {
+    cel: `!has(self.shards) || !(${SERVICES.map((name) => `(has(self.${name}) && has(self.${name}.external))`).join(' || ')})`,
+    holds: (spec) =>
+      spec.shards === undefined || SERVICES.every((name) => spec[name]?.external === undefined),
+    must: 'must be absent while a Service has an external address, because one address cannot lead to several shards',
+    field: 'shards',
+  },
+];
+
+export const SHARD_TRANSITIONS: readonly Transition[] = [
+  {
+    cel: 'has(oldSelf.shards) || !has(self.shards) || self.shards == 1',
+    must: 'must be 1 at first on an existing cluster, because only that step can be undone: raise it when your applications work with it',
+    field: 'shards',
+  },
+  {
+    cel: '!has(oldSelf.shards) || oldSelf.shards == 1 || (has(self.shards) && self.shards % oldSelf.shards == 0)',
+    must: 'must be a multiple of its previous value, because shards split and never merge',
+    field: 'shards',
+  },
+  {
+    cel: 'has(self.shardOf) == has(oldSelf.shardOf)',
+    must: 'must not be added or removed: use spec.shards to shard a cluster',
+    field: 'shardOf',
+  },
+];
+
+const SHARDED_NAME_CHARACTERS_MAX = NAME_CHARACTERS_MAX - shardName('', SHARD_NUMBER.max).length;
+
+/** A rule of the whole resource, which only the API server checks. */
+export const SHARDED_NAME_RULE: Transition = {
+  cel: `!has(self.spec.shards) || size(self.metadata.name) <= ${SHARDED_NAME_CHARACTERS_MAX}`,
+  must: `must be absent if metadata.name has more than ${SHARDED_NAME_CHARACTERS_MAX} characters, because the names of the shards add a suffix`,
+  field: 'spec.shards',
+};
