@@ -413,7 +413,12 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/tls/',
     'node:',
   ],
-  'node/src/replication-plan': ['node/src/replication/problems.ts', 'node/lib/admin-api/replication.ts'],
+  'node/src/replication-plan': [
+    'node/src/replication/problems.ts',
+    'node/lib/sharding/',
+    'node/lib/admin-api/split-pace.ts',
+    'node/lib/admin-api/replication.ts',
+  ],
   'node/src/sharding': ['node/lib/admin-api/', 'node/lib/sharding/'],
   'node/src/sentinel': [
     'node/lib/addresses.ts',

@@ -40,16 +40,16 @@ export class Site {
   peerArguments: readonly string[] = [];
   readonly #access: CredentialFiles;
   readonly #arguments: readonly string[];
-  readonly #connections: Connections;
+  readonly connections: Connections;
   readonly #replicators: ReplicaProcess[] = [];
 
   constructor(t: TestContext, cluster: RealCluster, access: CredentialFiles = NO_CREDENTIALS) {
     this.cluster = cluster;
     this.#access = access;
     this.#arguments = connectionArguments(cluster.addresses, access);
-    this.#connections = new Connections(new CommandLine(CONNECTION_OPTIONS, this.#arguments), {});
+    this.connections = new Connections(new CommandLine(CONNECTION_OPTIONS, this.#arguments), {});
     t.after(async () => {
-      this.#connections.close();
+      this.connections.close();
       await this.killReplicator();
       if (!(t as TestContext & { readonly passed: boolean }).passed)
         console.error(this.replicatorLines.join('\n'));
@@ -167,12 +167,12 @@ export class Site {
     request: HttpRequest,
     indexes: readonly number[] = this.cluster.indexes,
   ): Promise<HttpResponse> {
-    const endpoints = this.#connections.endpoints.filter((_, index) => indexes.includes(index));
+    const endpoints = this.connections.endpoints.filter((_, index) => indexes.includes(index));
     let failure = '';
     const attempt = async (): Promise<HttpResponse | undefined> => {
       for (const endpoint of endpoints) {
         try {
-          const response = await this.#connections.send('admin', endpoint, request);
+          const response = await this.connections.send('admin', endpoint, request);
           if (response.status < 300) return response;
           failure = `${request.path}: ${response.body.toString()}`;
           assert.ok(response.status >= 500, failure);

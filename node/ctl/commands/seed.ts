@@ -4,6 +4,7 @@ import type { Command, Invocation } from '../cli/command.ts';
 import { DIRECTORY_OPTIONS, MEMBER_COLUMNS, memberRows } from '../offline/new-cluster.ts';
 import { holdsReplica } from '../offline/restore-directory.ts';
 import { PEER_OPTIONS } from '../replication/peer-options.ts';
+import { SHARD_OPTION } from '../seeding/shard-option.ts';
 
 export const SEED: Command = {
   name: 'seed',
@@ -14,10 +15,11 @@ export const SEED: Command = {
     'Refuses at once if the data cannot fit into the memory or the disk. Each directory must be empty or ' +
     'contain only what an interrupted run left behind. Start each replica with the address that you gave ' +
     'in --address, and then run paxosctl follow. The primary keeps the log that the standby needs for up ' +
-    'to an hour.',
+    'to an hour. With --shard, it creates a new shard instead: see paxosctl shards split.',
   options: [
     ...DIRECTORY_OPTIONS,
     ...PEER_OPTIONS,
+    SHARD_OPTION,
     { name: 'cluster', value: 'ID', help: 'cluster to copy, if the archive contains several' },
     {
       name: 'memory-limit',

@@ -14,6 +14,8 @@ const TASKS = {
   promotions: 'looking for a promoted cluster',
   discovery: 'finding the replicas',
   audit: 'comparing content checks',
+  target: 'reaching the new shard',
+  pace: 'slowing the source down',
 } as const;
 
 export type Task = keyof typeof TASKS;

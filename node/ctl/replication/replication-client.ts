@@ -22,6 +22,12 @@ export interface StatusWanted extends Partial<Patience> {
   readonly isWanted?: (cluster: string) => boolean;
 }
 
+export interface Voters {
+  readonly count: number;
+  readonly areConnected: boolean;
+  readonly hasConnectedLearner: boolean;
+}
+
 export class ReplicationClient {
   readonly link: ClusterLink;
   readonly #signal: AbortSignal;
@@ -62,7 +68,11 @@ export class ReplicationClient {
     });
   }
 
-  async hasAllVoters({ isWanted }: StatusWanted): Promise<boolean> {
+  async hasAllVoters(wanted: StatusWanted): Promise<boolean> {
+    return (await this.voters(wanted)).areConnected;
+  }
+
+  async voters({ isWanted }: StatusWanted = {}): Promise<Voters> {
     const { id, members } = await this.link.ask({
       path: '/v1/status',
       signal: this.#signal,
@@ -72,7 +82,13 @@ export class ReplicationClient {
         return status;
       },
     });
-    return members.every((member) => !member.voter || member.connected || member.id === id);
+    const isConnected = (member: (typeof members)[number]): boolean => member.connected || member.id === id;
+    const voters = members.filter(({ voter }) => voter);
+    return {
+      count: voters.length,
+      areConnected: voters.every(isConnected),
+      hasConnectedLearner: members.some((member) => !member.voter && isConnected(member)),
+    };
   }
 
   async submit(cluster: string, step: ReplicationStep): Promise<StepOutcome> {

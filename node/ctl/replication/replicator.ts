@@ -1,6 +1,6 @@
 /**
- * Runs the tasks of `paxosctl follow`, in whichever role its cluster has. It writes only to its own cluster,
- * and has no persistent state. The tasks are independent, and each is retried after a failure.
+ * Runs the tasks of `paxosctl follow`, in whichever role its cluster has. Except in a split, it writes only
+ * to its own cluster. It has no persistent state. Each task is independent, and is retried after a failure.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
@@ -9,10 +9,12 @@ import { nextStep, type Observation, OPEN_MS_MAX } from '../../src/replication-p
 import { isPermanent } from '../../src/replication/problems.ts';
 import type { Destination } from '../archive/destination.ts';
 import type { Reached } from '../cluster/cluster-status.ts';
+import { SplitMover } from '../sharding/split-mover.ts';
 import { attempt } from './attempt.ts';
 import type { ClusterLink } from './cluster-link.ts';
 import { FaultLog, type Task } from './fault-log.ts';
 import { Following } from './following.ts';
+import { logStep } from './log-step.ts';
 import { observe, SWITCHOVER_POLL_MS } from './observation.ts';
 import { ReplicationClient } from './replication-client.ts';
 
@@ -29,6 +31,8 @@ export interface ReplicatorOptions {
   readonly own: ClusterLink;
   readonly peer: ClusterLink;
   readonly destination: Destination | undefined;
+  /** See `SplitMoverOptions`. */
+  readonly archiver?: ClusterLink | undefined;
   readonly renewCredentials: () => void;
   readonly logger: Logger;
   readonly signal: AbortSignal;
@@ -39,6 +43,7 @@ export class Replicator {
   readonly #own: ReplicationClient;
   readonly #peer: ReplicationClient;
   readonly #faults: FaultLog;
+  readonly #mover: SplitMover;
   #following: Following | undefined;
   #logged: ReplicationStatus | undefined;
   #observeAtMs = 0;
@@ -51,6 +56,7 @@ export class Replicator {
     this.#own = new ReplicationClient(options.own, options.signal);
     this.#peer = new ReplicationClient(options.peer, options.signal);
     this.#faults = new FaultLog(options.logger);
+    this.#mover = new SplitMover({ ...options, source: this.#peer, target: this.#own, faults: this.#faults });
   }
 
   get hasReachedCluster(): boolean {
@@ -66,6 +72,7 @@ export class Replicator {
       this.#repeat('promotions', OBSERVE_MS, () => this.#findPromotion()),
       this.#repeat('discovery', MAINTAIN_MS, () => this.#maintain()),
       this.#repeat('audit', MAINTAIN_MS, () => this.#audit()),
+      this.#repeat('pace', OBSERVE_MS, () => this.#mover.pace()),
     ]);
   }
 
@@ -82,23 +89,19 @@ export class Replicator {
 
   async #move(): Promise<number> {
     const { logger, signal } = this.#options;
+    const { latest } = this.#own;
+    if (latest !== undefined && latest.ownership !== null) {
+      this.#learnPeer(latest);
+      this.#logChanges(latest);
+      return await this.#mover.move();
+    }
     while (performance.now() < this.#observeAtMs && !isUrgent(this.#own.latest))
       await pause(TICK_MS, undefined, { signal });
     this.#observeAtMs = performance.now() + OBSERVE_MS;
     const observation = await this.#observe();
     this.#logChanges(observation.own);
     const step = nextStep(observation);
-    if (step === undefined) return SWITCHOVER_POLL_MS;
-    const { refusal } = await this.#own.submit(observation.own.cluster, step);
-    const fields = { step: step.step };
-    if (refusal === null)
-      logger.log(
-        'info',
-        'step-logged',
-        `logged the step ${step.step}${'reason' in step ? `, because ${step.reason}` : ''}`,
-        fields,
-      );
-    else logger.log('debug', 'step-refused', `the step ${step.step} had no effect: ${refusal}`, fields);
+    if (step !== undefined) await logStep(this.#own, observation.own.cluster, step, logger);
     return SWITCHOVER_POLL_MS;
   }
 
@@ -141,12 +144,15 @@ export class Replicator {
 
   #needsPeer(status: ReplicationStatus): boolean {
     this.#learnPeer(status);
+    if (status.ownership !== null) return false;
     if (this.#options.peer.endpoints.length === 0 || status.role === 'fenced') return false;
     return status.role !== 'standby' || isInProgress(status.handover) || status.problem !== null;
   }
 
   #learnPeer({ peerEndpoints }: ReplicationStatus): void {
-    if (this.#options.destination === undefined) this.#options.peer.defaultTo(peerEndpoints);
+    // A new shard may no longer name its source, which still has to log `drop`.
+    if (this.#options.destination === undefined && peerEndpoints.length > 0)
+      this.#options.peer.defaultTo(peerEndpoints);
   }
 
   async #maintain(): Promise<number> {
@@ -171,6 +177,7 @@ export class Replicator {
   #currentFollowing(): Following | undefined {
     const status = this.#own.latest;
     if (status === undefined || status.following === null || isPermanent(status.problem)) return undefined;
+    if (isAbandoned(status)) return undefined;
     this.#learnPeer(status);
     if (this.#following?.positionIn(status) === undefined)
       this.#following = new Following(
@@ -193,6 +200,11 @@ export class Replicator {
         cause: problem.cause,
       });
   }
+}
+
+/** Whether the cluster was seeded for a split that has ended without it. */
+function isAbandoned({ target, handover }: ReplicationStatus): boolean {
+  return target !== null && !(isInProgress(handover) && handover.number === target.number);
 }
 
 function supersedes(peer: ReplicationStatus, own: ReplicationStatus): boolean {

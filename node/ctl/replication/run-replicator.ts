@@ -26,7 +26,10 @@ export async function runReplicator({ line, connections, signal: interrupted }: 
     peer.renew(() => peerConnections(line), warn);
   };
   const destination = peerArchive(line, signal);
-  const replicator = new Replicator({ own, peer, destination, renewCredentials, logger, signal });
+  const archiver = line.has('archiver')
+    ? new ClusterLink(new Connections(line, {}, { endpoints: 'archiver' }))
+    : undefined;
+  const replicator = new Replicator({ own, peer, destination, archiver, renewCredentials, logger, signal });
   const server = probeServer(replicator);
   const input = line.has('exit-with-parent')
     ? process.stdin.on('close', () => ended.abort()).resume()
@@ -43,6 +46,7 @@ export async function runReplicator({ line, connections, signal: interrupted }: 
     server.close().closeAllConnections();
     own.close();
     peer.close();
+    archiver?.close();
   }
 }
 

@@ -4,8 +4,14 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { RETAIN_HEADER, STANDBY_HEADER } from '../../lib/admin-api/log-headers.ts';
 import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
 import { readBody } from '../../lib/admin-api/response-body.ts';
+import {
+  PACE_PERCENT_MIN,
+  PACE_RENEWAL_MS,
+  paceRequest,
+  UNPACED_PERCENT,
+} from '../../lib/admin-api/split-pace.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
-import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
+import { CommandFailure, throwIfInterrupted, unreachable } from '../../lib/cli/failure.ts';
 import { bytesText } from '../../lib/cli/output.ts';
 import { Corruption } from '../../lib/errors.ts';
 import { memoryBudget } from '../../lib/memory/budget.ts';
@@ -26,6 +32,8 @@ const BACKOFF: BackoffPolicy = { initialMs: 250, maxMs: 15_000, jitter: 'none' }
 const SILENT_TIMEOUTS = 6;
 /** A replica forgets a request to retain its log after an hour, or when it restarts. */
 const RETAIN_INTERVAL_MS = 10_000;
+/** The source of a split reaches its lowest pace in the fourth attempt. */
+const PACE_DIVISOR = 4;
 
 interface Primary {
   readonly connections: Connections;
@@ -51,6 +59,7 @@ export async function copyFromPrimary(
   checkMemory(status, target);
   for (let attempt = 0; ; attempt += 1) {
     const source = primary.replicas[attempt % primary.replicas.length] as Reached;
+    const pacing = target.shard !== undefined && attempt > 0 ? pace(primary, attempt, signal) : undefined;
     try {
       const seeded = await copy(primary, source.endpoint, target);
       const statuses = await retainLog(primary, seeded.slot, target, `?from=${seeded.slot + 1}`);
@@ -63,8 +72,21 @@ export async function copyFromPrimary(
       if (!isTransient || attempt + 1 === ATTEMPTS_MAX) throw peerFailure(error);
       progress.warn(`${error.message}; starting again (attempt ${attempt + 2} of ${ATTEMPTS_MAX})`);
       await pause(backoffMs(attempt, BACKOFF), undefined, { signal });
+    } finally {
+      clearInterval(pacing);
     }
   }
+}
+
+/** A replica aborts a backup if too much data changes meanwhile, so each attempt slows the writes further. */
+function pace({ connections, replicas }: Primary, attempt: number, signal: AbortSignal): NodeJS.Timeout {
+  const percent = Math.max(PACE_PERCENT_MIN, Math.round(UNPACED_PERCENT / PACE_DIVISOR ** attempt));
+  const request = { ...paceRequest(percent), signal };
+  // The next request makes up for one that fails.
+  const renew = (): void =>
+    void Promise.allSettled(replicas.map(({ endpoint }) => connections.send('admin', endpoint, request)));
+  renew();
+  return setInterval(renew, PACE_RENEWAL_MS);
 }
 
 async function findPrimary(connections: Connections, signal: AbortSignal): Promise<Primary> {
@@ -98,6 +120,9 @@ async function copy(primary: Primary, endpoint: Endpoint, target: SeedTarget): P
   const signal = AbortSignal.any([target.signal, ended.signal]);
   const end = await connections.send('admin', endpoint, { path: '/v1/log/entries', signal });
   if (end.status !== 200) throw new Refusal(endpoint, problemOf(end.status, end.body));
+  // Without a quorum, this replica may not know of the split yet.
+  if (target.shard !== undefined && end.headers['paxoskv-slot'] === undefined)
+    throw unreachable(endpoint, 'it has no quorum', 'check the source with paxosctl status');
   const headers = { [RETAIN_HEADER]: '1', [STANDBY_HEADER]: target.cluster };
   const response = await connections.open('admin', endpoint, { path: '/v1/backup', headers, signal });
   if (response.statusCode !== 200)

@@ -11,6 +11,7 @@ import { peerArchive, peerConnections } from '../replication/peer-options.ts';
 import { copyFromArchive } from './from-archive.ts';
 import { copyFromPrimary } from './from-primary.ts';
 import { SeedProgress } from './seed-progress.ts';
+import { shardToSeed } from './shard-option.ts';
 import type { Seeded, SeedTarget } from './write-standby.ts';
 
 /** Throws `CommandFailure` and `InvalidInput`. */
@@ -22,6 +23,7 @@ export async function seedStandby({
   const directories = line.texts('dir');
   const target: SeedTarget = {
     cluster: newClusterId(),
+    shard: shardToSeed(line),
     directories,
     members: memberAddresses(directories, line.texts('address')).map(newVoter),
     memoryBytes: line.bytes('memory-limit', Number.MAX_SAFE_INTEGER) ?? memoryLimitBytes(),
@@ -59,6 +61,7 @@ export async function seedStandby({
   }
 }
 
-export function seededText({ cluster, primary, keys, slot, bytes }: Seeded): string {
-  return `Cluster ${cluster} is a standby of cluster ${primary}, with ${keys} keys (${bytesText(bytes)}) at slot ${slot}.`;
+export function seededText({ cluster, primary, keys, slot, bytes, shard }: Seeded): string {
+  const role = shard === undefined ? 'is a standby' : `will become shard ${shard}. It is a copy`;
+  return `Cluster ${cluster} ${role} of cluster ${primary}, with ${keys} keys (${bytesText(bytes)}) at slot ${slot}.`;
 }

@@ -16,6 +16,8 @@ import type { SeedProgress } from './seed-progress.ts';
 export interface SeedTarget {
   /** The ID of the new cluster. */
   readonly cluster: string;
+  /** The shard that it will become, if it is the target of a split. */
+  readonly shard?: number | undefined;
   readonly directories: readonly string[];
   /** One for each directory. */
   readonly members: readonly Member[];
@@ -35,7 +37,7 @@ export interface SeedSource {
   readonly peerEndpoints: readonly string[];
 }
 
-export interface Seeded {
+export interface Seeded extends Pick<SeedTarget, 'shard'> {
   readonly cluster: string;
   readonly members: readonly Member[];
   /** The cluster that it follows, and the slot of that cluster's log at which it begins. */
@@ -53,12 +55,13 @@ export interface Seeded {
  */
 export async function writeStandby(source: SeedSource, target: SeedTarget): Promise<Seeded> {
   const { name, estimatedBytes, completeThroughMs, peerEndpoints } = source;
-  const { cluster, directories, members, progress, signal } = target;
+  const { cluster, shard, directories, members, progress, signal } = target;
   for (const directory of directories) beginRestore(directory);
   requireDiskSpace(estimatedBytes, directories);
   const rewriter = new SnapshotRewriter((header) => {
     const configuration = standbyConfiguration(header, members);
-    return standbyHeader(header, { cluster, configuration, peerEndpoints, completeThroughMs });
+    const seed = { cluster, configuration, peerEndpoints, completeThroughMs };
+    return standbyHeader(header, shard === undefined ? seed : { ...seed, shard });
   });
   let replicas: SeedFiles[] | undefined;
   try {
@@ -78,7 +81,7 @@ export async function writeStandby(source: SeedSource, target: SeedTarget): Prom
     throw error;
   }
   for (const replica of replicas ?? []) await replica.publish();
-  return { ...summaryOf(rewriter.header as SnapshotHeader), members, bytes: rewriter.bytes };
+  return { ...summaryOf(rewriter.header as SnapshotHeader), members, shard, bytes: rewriter.bytes };
 }
 
 /** The new cluster starts with the lowest version that it can have, and raises it like any other. */

@@ -5,6 +5,8 @@
  * Such a follower reports its applied slot while it advances (`LagReporter`). The leader lowers its rate of
  * writes until the follower gains on it, and raises the rate again when the reports end (`Pacer`). A follower
  * that is down or stuck reports nothing, and slows nobody.
+ *
+ * The mover of a split sets the pace itself, as a share of the leader's time (`limitShare`).
  */
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import {
@@ -60,6 +62,8 @@ export class Pacer {
   #intervalAtMs = 0;
   #intervalCost = 0;
   #pausedUntilMs = 0;
+  #share = 1;
+  #shareUntilMs = 0;
 
   /** The limit on the rate of writes. It is infinite unless a follower is behind. */
   get costPerMsMax(): number {
@@ -76,19 +80,27 @@ export class Pacer {
     if (last !== undefined && theirs - last.theirs < GAIN_MIN * (ours - last.ours)) this.#mustSlowDown = true;
   }
 
+  /** Lets the leader spend only this share of its time on applying entries, for about `durationMs`. */
+  limitShare(share: number, durationMs: number): void {
+    this.#share = share;
+    this.#shareUntilMs = this.#intervalAtMs + durationMs;
+  }
+
   /** Records the cost of entries that the leader has applied since `startMs`. */
   noteApplied(startMs: number, nowMs: number, cost: number): void {
     this.#intervalCost += cost;
-    if (this.#costPerMsMax === Number.POSITIVE_INFINITY) return;
+    if (this.#costPerMsMax === Number.POSITIVE_INFINITY && this.#share === 1) return;
+    const dueMs = Math.max(cost / this.#costPerMsMax, this.#share < 1 ? (nowMs - startMs) / this.#share : 0);
     // Unused time is kept for one interval, so that writers below the limit never wait.
     const fromMs = Math.max(this.#pausedUntilMs, startMs - PACING_INTERVAL_MS);
-    this.#pausedUntilMs = Math.min(fromMs + cost / this.#costPerMsMax, nowMs + PACING_PAUSE_MS_MAX);
+    this.#pausedUntilMs = Math.min(fromMs + dueMs, nowMs + PACING_PAUSE_MS_MAX);
   }
 
   /** Adjusts the limit. Called on every tick. */
   tick(nowMs: number): void {
     const elapsedMs = nowMs - this.#intervalAtMs;
     if (elapsedMs < PACING_INTERVAL_MS) return;
+    if (nowMs >= this.#shareUntilMs) this.#share = 1;
     for (const [peer, { atMs }] of this.#reports)
       if (nowMs - atMs > LAG_REPORT_MS_MAX) this.#reports.delete(peer);
     const rate = this.#intervalCost / elapsedMs;

@@ -29,6 +29,7 @@ export interface Observation {
 export function nextStep(observation: Observation): ReplicationStep | undefined {
   const { own } = observation;
   const peer = observation.peer?.status;
+  if (own.ownership !== null) return undefined;
   if (own.role === 'fenced') return undefined;
   if (peer?.lineage === own.lineage && peer.term.promotions > own.term.promotions) {
     if (own.role === 'standby') return undefined;

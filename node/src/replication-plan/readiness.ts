@@ -7,6 +7,8 @@ const LAG_MS_MAX = 500;
 const CLOCK_DIFFERENCE_MS_MAX = 100;
 /** A slower observation says too little about the clocks and the lag. */
 const UNCERTAINTY_MS_MAX = 1_000;
+/** A split has another limit, and other names for the two clusters. */
+const SWITCHOVER_TERMS = { lagMsMax: LAG_MS_MAX, giver: 'primary', taker: 'standby' };
 
 export interface PeerObservation {
   readonly status: ReplicationStatus;
@@ -20,21 +22,22 @@ export interface PeerObservation {
 export function obstacleToGiving(
   primary: ReplicationStatus,
   { status, hasAllVoters, uncertaintyMs }: PeerObservation,
+  { lagMsMax, giver, taker } = SWITCHOVER_TERMS,
 ): string | undefined {
   const { following, problem } = status;
   if (following?.primary !== primary.cluster)
     return `cluster ${status.cluster} is not a standby of cluster ${primary.cluster}`;
   if (problem !== null) return `the standby does not follow (cause: ${problem.cause})`;
   if (status.version !== primary.version)
-    return `the primary has cluster version ${primary.version}, but the standby has version ${status.version}`;
+    return `the ${giver} has cluster version ${primary.version}, but the ${taker} has version ${status.version}`;
   if (!hasAllVoters) return 'a voter of the standby is not connected';
   if (uncertaintyMs > UNCERTAINTY_MS_MAX)
     return `the clusters took ${Math.round(uncertaintyMs)} ms to respond, which is too long to compare their clocks`;
   const differenceMs = Math.abs(status.timeMs - primary.timeMs);
   if (differenceMs > CLOCK_DIFFERENCE_MS_MAX + uncertaintyMs)
     return `the clocks of the clusters differ by ${Math.round(differenceMs)} ms, and the limit is ${CLOCK_DIFFERENCE_MS_MAX} ms`;
-  if (following.lagMs >= LAG_MS_MAX)
-    return `the standby lags by ${Math.round(following.lagMs)} ms, and the limit is ${LAG_MS_MAX} ms`;
-  if (following.verifiedSlot !== following.slot) return 'the digest of the standby has not been verified';
+  if (following.lagMs >= lagMsMax)
+    return `the ${taker} lags by ${Math.round(following.lagMs)} ms, and the limit is ${lagMsMax} ms`;
+  if (following.verifiedSlot !== following.slot) return `the digest of the ${taker} has not been verified`;
   return undefined;
 }

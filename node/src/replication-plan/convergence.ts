@@ -1,0 +1,59 @@
+/** Watches the target of a split catch up, and decides by how much its source has to slow down for it. */
+import type { FollowingStatus } from '../../lib/admin-api/replication.ts';
+import { PACE_PERCENT_MIN, UNPACED_PERCENT } from '../../lib/admin-api/split-pace.ts';
+
+/** The target replays in runs, so shorter intervals show no trend. */
+const INTERVAL_MS = 1_000;
+/** The lag of a target that is current stays below this, even if its source is idle. */
+const CURRENT_LAG_MS = 400;
+/** A target is gaining when it replays at least this many slots for each new one. */
+const GAIN_MIN = 1.25;
+/** The factors by which the pace changes in one interval. */
+const DECREASE = 0.6;
+const INCREASE = 1.2;
+/** Only a distance below this share of the best one so far is progress. Anything else may be noise. */
+const PROGRESS_SHARE = 0.9;
+
+type Position = Pick<FollowingStatus, 'slot' | 'primarySlot' | 'lagMs'>;
+
+export class Convergence {
+  #percent = UNPACED_PERCENT;
+  #last: (Position & { readonly atMs: number }) | undefined;
+  #slotsBehindMin = Infinity;
+  #progressAtMs: number | undefined;
+
+  /** The share of its time that the source may spend on executing writes. */
+  get percent(): number {
+    return this.#percent;
+  }
+
+  stalledMs(nowMs: number): number {
+    return nowMs - (this.#progressAtMs ?? nowMs);
+  }
+
+  /** Records progress of another kind, or a delay for which the target is not to blame. */
+  excuse(nowMs: number): void {
+    this.#progressAtMs = nowMs;
+  }
+
+  note(nowMs: number, position: Position): void {
+    const { slot, primarySlot, lagMs } = position;
+    const last = this.#last;
+    this.#progressAtMs ??= nowMs;
+    if (last !== undefined && nowMs - last.atMs < INTERVAL_MS) return;
+    this.#last = { slot, primarySlot, lagMs, atMs: nowMs };
+    if (last === undefined) return;
+    const replayed = slot - last.slot;
+    // A target that is down or stuck would gain nothing from a slower source.
+    if (replayed <= 0 || lagMs < CURRENT_LAG_MS) {
+      this.#percent = Math.min(UNPACED_PERCENT, Math.ceil(INCREASE * this.#percent));
+      return;
+    }
+    if (replayed < GAIN_MIN * (primarySlot - last.primarySlot))
+      this.#percent = Math.max(PACE_PERCENT_MIN, Math.floor(DECREASE * this.#percent));
+    if (primarySlot - slot < PROGRESS_SHARE * this.#slotsBehindMin) {
+      this.#slotsBehindMin = primarySlot - slot;
+      this.#progressAtMs = nowMs;
+    }
+  }
+}
