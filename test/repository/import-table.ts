@@ -255,6 +255,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // Snapshots: taken, stored on disk, sent to other replicas and restored.
   'node/src/snapshot': [
+    'node/lib/admin-api/replication.ts',
     'node/src/snapshot/format/',
     'type node/src/memory/',
     'type node/lib/memory/',

@@ -17,6 +17,7 @@ import { PEER_OPTIONS, peerArchive, peerConnections } from '../replication/peer-
 import { replay } from '../replication/replay.ts';
 import { ReplicationClient } from '../replication/replication-client.ts';
 import { requireNoPrimary, requireQuietArchive } from '../replication/stopped-primary.ts';
+import { requireUnsharded } from '../sharding/require-unsharded.ts';
 
 export const PROMOTE: Command = {
   name: 'promote',
@@ -64,6 +65,7 @@ export const PROMOTE: Command = {
           `--cluster-id is ${expected}, but --endpoints names cluster ${status.cluster}`,
           'check both options',
         );
+      requireUnsharded(status);
       if (status.role === 'primary') return report(output, status, false);
       const current = termText(status.term);
       if (term !== undefined && term !== current)

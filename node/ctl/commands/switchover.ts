@@ -10,6 +10,7 @@ import { ClusterLink } from '../replication/cluster-link.ts';
 import { peerAccessOptions, peerConnections } from '../replication/peer-options.ts';
 import { ReplicationClient } from '../replication/replication-client.ts';
 import { Switchover, type SwitchoverOptions } from '../replication/switchover.ts';
+import { requireUnsharded } from '../sharding/require-unsharded.ts';
 
 export const SWITCHOVER: Command = {
   name: 'switchover',
@@ -51,6 +52,7 @@ async function switchOver(options: SwitchoverOptions, output: Output): Promise<v
   // In this order, a standby that has just taken over is never seen with a primary that has not given yet.
   const standby = await throughElection(() => options.target.status(), options.signal);
   const primary = await throughElection(() => options.source.status(), options.signal);
+  requireUnsharded(primary);
   const [from, to] = [primary.cluster, standby.cluster];
   if (primary.following?.primary === to && (await options.target.status()).role === 'primary') {
     if (output.json) output.value({ primary: to, standby: from, switched: false, pauseMs: null });
@@ -90,6 +92,7 @@ async function switchOver(options: SwitchoverOptions, output: Output): Promise<v
 
 async function cancel(options: SwitchoverOptions, output: Output): Promise<void> {
   const primary = await throughElection(() => options.source.status(), options.signal);
+  requireUnsharded(primary);
   const handover = unfinished(primary);
   if (handover === undefined) requirePrimary(primary);
   else if ((await new Switchover(options).finish(handover, { isCancelled: true })).phase === 'completed')

@@ -6,6 +6,7 @@
  *                            │
  *     fetch of deleted slot ─┴─► server ──offer, pieces──► fetcher of a peer ──► file ──► state, core
  */
+import { isInProgress } from '../../lib/admin-api/replication.ts';
 import type { SnapshotHeader } from './format/header.ts';
 import type { SnapshotMessage } from '../codec/snapshot-message.ts';
 import { NewerData } from '../../lib/errors.ts';
@@ -160,7 +161,13 @@ export class SnapshotKeeper {
   reviewRetention(bytesMax: number, freeBytes: number): void {
     // The log grows by the size of the data before a snapshot is due, and the snapshot needs as much again.
     const neededBytes = 2 * this.#options.applier.store.quota.usedBytes + this.#options.sizes.everyBytes;
-    this.#retentionLimits = { bytesMax, spareBytes: freeBytes - neededBytes };
+    const { ownership = null, handover = null } = this.#options.applier.replication ?? {};
+    // A shard has no standby. For the target of a split, it keeps as much as the disk allows.
+    if (ownership !== null && !isInProgress(handover)) this.retention.release();
+    this.#retentionLimits = {
+      bytesMax: ownership === null ? bytesMax : Infinity,
+      spareBytes: freeBytes - neededBytes,
+    };
     if (this.#postponedThrough !== undefined) this.#trimLog(this.#postponedThrough);
   }
 

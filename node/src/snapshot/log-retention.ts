@@ -6,6 +6,9 @@ import type { Slot } from '../paxos/ballot.ts';
 import type { RemovableSegment } from '../storage/log-trimmer.ts';
 import { STANDBY_DISK_SHARE, STANDBY_HOLD_MS, STANDBY_HOLDS_MAX } from './limits.ts';
 
+/** A standby renews its request several times in this period, even while it is seeded. */
+const STANDBY_SILENCE_MS = 30_000;
+
 export interface RetentionLimits {
   /** The value of `--standby-retention`. */
   readonly bytesMax: number;
@@ -25,6 +28,7 @@ export class LogRetention {
   readonly #clock: { nowMs(): number };
   readonly #warn: (text: string) => void;
   #bytes = 0;
+  #heldAtMs = -Infinity;
 
   constructor(clock: { nowMs(): number }, warn: (text: string) => void) {
     this.#clock = clock;
@@ -36,8 +40,20 @@ export class LogRetention {
     return this.#bytes;
   }
 
+  /** Whether a standby is following this cluster, or is being seeded from it. */
+  get hasStandby(): boolean {
+    return this.#clock.nowMs() - this.#heldAtMs < STANDBY_SILENCE_MS;
+  }
+
+  /** Drops all requests. */
+  release(): void {
+    this.#holds.clear();
+    this.#heldAtMs = -Infinity;
+  }
+
   /** Asks to keep the slots from `from` on. It replaces the earlier request of the same standby. */
   hold(standby: string | undefined, from: Slot): void {
+    this.#heldAtMs = this.#clock.nowMs();
     this.#holds.delete(standby);
     if (this.#holds.size === STANDBY_HOLDS_MAX) this.#holds.delete(this.#holds.keys().next().value);
     this.#holds.set(standby, { from, untilMs: this.#clock.nowMs() + STANDBY_HOLD_MS });

@@ -1,4 +1,5 @@
 /** The parts of the replica that are needed to take, serve and fetch snapshots. */
+import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
 import type { SnapshotMessage } from '../codec/snapshot-message.ts';
 import type { Store } from '../kv/store.ts';
 import type { Observer } from '../events/replica-events.ts';
@@ -16,6 +17,7 @@ export interface AppliedState {
   /** While this is true, `store` is ahead of `applied`, and `state` must not be read. */
   readonly isWithinSlot: boolean;
   readonly state: ApplierState;
+  readonly replication?: Pick<ReplicationStatus, 'ownership' | 'handover'> | undefined;
 }
 
 /** Both methods return false if the message is lost. */
