@@ -8,6 +8,7 @@ import { RecentEvents } from './admin/console/recent-events.ts';
 import type { Capacity } from '../lib/admin-api/capacity.ts';
 import { LogFeed } from './admin/log-feed.ts';
 import { AdminServer } from './admin/server.ts';
+import { ShardRoutes } from './admin/shard-routes.ts';
 import { SharedRetention } from './admin/shared-retention.ts';
 import { ApplyTrail, TRAIL_NAME, TrailFile } from './process/apply-trail.ts';
 import { Bootstrap } from './process/bootstrap/bootstrap.ts';
@@ -64,6 +65,7 @@ import { RespServer } from './resp/server.ts';
 import { REVIEW_INTERVAL_MS as MASTER_REVIEW_INTERVAL_MS } from './sentinel/limits.ts';
 import { MasterAgreement } from './sentinel/master-agreement.ts';
 import { SentinelServer } from './sentinel/server.ts';
+import { PollingDirectory } from './sharding/polling-directory.ts';
 import { PAXOSKV_VERSION } from '../lib/release.ts';
 import { memoryLowNotices, memoryResizedText } from './process/memory-notices.ts';
 import { RefusalLog } from './process/refusal-log.ts';
@@ -472,12 +474,29 @@ async function disconnectClients(clientServers: readonly Closable[]): Promise<nu
   return closed;
 }
 
-function makeAdminServer(started: Started, clientServers: readonly Closable[]): AdminServer {
+function makeDirectory({ clients, replication }: AssembledReplica): PollingDirectory {
+  return new PollingDirectory({
+    replica: clients,
+    replication,
+    routing: clients.availability,
+    loadBalancer: options.loadBalancer,
+    secrets: access.clusterSecrets,
+    tls: access.tls,
+    observe,
+  });
+}
+
+function makeAdminServer(
+  started: Started,
+  directory: PollingDirectory,
+  clientServers: readonly Closable[],
+): AdminServer {
   feed = new LogFeed(started.replica);
   return new AdminServer({
     replica: { status: () => (identityGuard ?? started.replica.clients).status() },
     admin: started.replica.admin,
     replication: started.replica.replication,
+    shardRoutes: new ShardRoutes({ directory, replica: started.replica.clients }),
     host: options.addresses.host,
     listenHost: options.listenHost,
     listenPort: options.listenPorts.adminPort,
@@ -534,10 +553,11 @@ function run(started: Started, copyCheck: CopyCheck): void {
   logStart(own, started.recovered.cutBytes);
   copyCheck.record();
   watchCapacity(running);
+  const shards = makeDirectory(running);
   // A part is removed from its list when it is closed, because a halt closes these long before the shutdown.
-  const clientServers = started.failure === undefined ? makeClientServers(served, started) : [];
+  const clientServers = started.failure === undefined ? makeClientServers(served, started, shards) : [];
   const peerLinks = started.failure === undefined && links !== undefined ? [links] : [];
-  const adminServer = makeAdminServer(started, clientServers);
+  const adminServer = makeAdminServer(started, shards, clientServers);
   for (const each of [...clientServers, adminServer]) each.listen(listening);
   const heart = startTicks(running);
   bootstrap = makeBootstrap(started);
@@ -558,6 +578,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
     isStopped = true;
     clearInterval(heart);
     clearInterval(addressReview);
+    shards.close();
     running.loop.close();
   };
   const shutdown = new Shutdown({
@@ -606,15 +627,16 @@ function startMasterAgreement(
 function makeClientServers(
   served: ReplicaApi,
   started: Started,
+  directory: PollingDirectory,
 ): (RespServer | HttpApiServer | SentinelServer)[] {
   const { listenHost, listenPorts, sentinel } = options;
   const limiter = limiterFor(descriptors.clients);
   const { availability } = started.replica.clients;
-  const { replication } = started.replica;
   const shared = {
     replica: served,
     availability,
-    replication,
+    replication: started.replica.replication,
+    sharding: { replication: started.replica.replication, directory },
     listenHost,
     observer: observe,
     tls: access.tls,

@@ -12,6 +12,7 @@ export interface ShardMember {
   readonly clusterPort: number;
   readonly httpPort: number;
   readonly adminPort: number;
+  readonly peerPort: number;
 }
 
 /** What one replica knows about its own shard. It needs no quorum, and so it may be outdated. */
@@ -20,6 +21,8 @@ export interface ShardReport {
   /** The last applied slot of the log, which orders the reports of one cluster ID. */
   readonly applied: number;
   readonly leader: string | null;
+  /** It rises with each election. */
+  readonly ballotRound: number;
   readonly hasQuorum: boolean;
   readonly members: readonly ShardMember[];
   /** The one address that cluster clients must use, if the shard is behind a load balancer. */
@@ -45,4 +48,18 @@ export interface ShardView {
 export interface ShardsOverview {
   /** In the order of their hash slots, which they cover exactly. Empty if the cluster is not sharded. */
   readonly shards: readonly ShardView[];
+}
+
+/** Returns the number that a cluster has as a shard, or will have after its split. */
+export function shardOf({ target, ownership }: ReplicationStatus): number | undefined {
+  return (target ?? ownership)?.shard;
+}
+
+/** Returns the member to which requests should be sent, even if the shard has no leader. */
+export function servingMember({ leader, members }: ShardReport): ShardMember | undefined {
+  return (
+    members.find(({ id }) => id === leader) ??
+    members.find(({ isVoter, isHealthy }) => isVoter && isHealthy) ??
+    members[0]
+  );
 }

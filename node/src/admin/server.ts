@@ -27,6 +27,7 @@ import { addLogEntriesRoute, type LogEntriesParts } from './log-entries-route.ts
 import { addLogRoute } from './log-route.ts';
 import { addReplicationRoutes } from './replication-routes.ts';
 import { addSettingsRoutes } from './settings-routes.ts';
+import type { ShardRoutes } from './shard-routes.ts';
 import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
 import { addMemberRoutes } from './member-routes.ts';
 import { guardWithStandbys } from './standby-guard.ts';
@@ -37,6 +38,7 @@ export interface AdminServerOptions extends ProcessFacts, LogEntriesParts {
   readonly replica: Pick<ReplicaApi, 'status'>;
   readonly admin: ReplicaAdmin;
   readonly replication: ReplicationApi;
+  readonly shardRoutes?: ShardRoutes;
   readonly metrics: Exposition;
   readonly logger: AdjustableLog;
   readonly backups: BackupSource;
@@ -103,6 +105,7 @@ export class AdminServer {
         addRoutes(routes, options);
         addLogEntriesRoute(routes, options, options.console.replica);
         addReplicationRoutes(routes, options.console.replica, options.replication, observer);
+        options.shardRoutes?.add(routes);
         addUsersRoute(routes, options.console.replica, observer);
         addSettingsRoutes(routes, options.console.replica, observer);
       }),
@@ -136,6 +139,7 @@ export class AdminServer {
   /** Stops listening; requests in flight get some seconds to finish. */
   close(done: () => void): void {
     this.#console.close();
+    this.#options.shardRoutes?.close();
     this.#busyProbes?.close();
     this.#options.liveness?.unsharePort();
     this.#listener.close(done);

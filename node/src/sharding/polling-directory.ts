@@ -1,0 +1,163 @@
+/** The directory of a running replica. It has no timer and no connection unless the cluster is sharded. */
+import { hash } from 'node:crypto';
+import type { ShardReport, ShardView } from '../../lib/admin-api/shards.ts';
+import { containsSlot } from '../../lib/sharding/ownership.ts';
+import type { Observer } from '../events/replica-events.ts';
+import { Failure, type ReplicaApi, type ReplicationApi, type RoutingApi } from '../replica/replica-api.ts';
+import { ShardClient, type ShardCredentials } from './shard-client.ts';
+import type { ShardDirectory } from './shard-directory.ts';
+import { shardsToLearn, shardsToPoll, shardViews } from './shard-map.ts';
+import { ShardPoller } from './shard-poller.ts';
+import { routingTag, shardReport } from './shard-report.ts';
+
+/** Changes of the members and of their health cause no event, and are found this late at most. */
+const REVIEW_MS = 500;
+/** Polls last longer with more shards, so that a replica sends about three per second at most. */
+const WAIT_MS_PER_SHARD = 300;
+const WAIT_MS_MIN = 1_000;
+/** A `learn` step that had no effect must not fill the log. */
+const LEARN_RETRY_MS = 10_000;
+/** A client waits while a script is searched for. */
+const SCRIPT_TIMEOUT_MS = 1_000;
+/** Each search needs a connection to every shard. */
+const SEARCHES_MAX = 16;
+
+export interface PollingDirectoryOptions extends ShardCredentials {
+  readonly replica: Pick<ReplicaApi, 'status'>;
+  readonly replication: Pick<ReplicationApi, 'submit' | 'onOwnershipChange'>;
+  readonly routing: Pick<RoutingApi, 'hasQuorum' | 'onChange'>;
+  readonly loadBalancer: ShardReport['loadBalancer'] | undefined;
+  readonly observe: Observer;
+}
+
+export class PollingDirectory implements ShardDirectory {
+  shards: readonly ShardView[] = [];
+  /** This replica's report as of the last review. */
+  own: ShardReport | undefined;
+  #isClosed = false;
+  readonly #options: PollingDirectoryOptions;
+  readonly #client: ShardClient;
+  readonly #pollers = new Map<number, ShardPoller>();
+  readonly #listeners: (() => void)[] = [];
+  readonly #searches = new Map<string, Promise<string | undefined>>();
+  #announced = '';
+  #proposed: { readonly news: string; readonly atMs: number } | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(options: PollingDirectoryOptions) {
+    this.#options = options;
+    this.#client = new ShardClient(options);
+    options.replication.onOwnershipChange?.(() => this.review());
+    options.routing.onChange(() => this.review());
+    this.review();
+  }
+
+  ownerOf(slot: number): ShardView | undefined {
+    return this.shards.find(({ slots }) => containsSlot(slots, slot));
+  }
+
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  linkTo(shard: number): Pick<ShardPoller, 'isConnected' | 'send'> | undefined {
+    return this.#pollers.get(shard);
+  }
+
+  findScript(sha1: string, done: (source: string | undefined) => void): void {
+    const name = sha1.toLowerCase();
+    if (!this.#searches.has(name) && this.#searches.size < SEARCHES_MAX && /^[0-9a-f]{40}$/.test(name))
+      this.#searches.set(
+        name,
+        this.#search(name).finally(() => this.#searches.delete(name)),
+      );
+    void Promise.resolve(this.#searches.get(name)).then(done);
+  }
+
+  /** Brings `own` and `shards` up to date. */
+  review(): void {
+    if (this.#isClosed) return;
+    const { replica, routing, loadBalancer = null } = this.#options;
+    const own = shardReport(replica.status(), { hasQuorum: routing.hasQuorum, loadBalancer });
+    if (own === undefined) return;
+    if (own.replication.lineage !== this.own?.replication.lineage) this.#stopPolling();
+    this.own = own;
+    this.#reviewPollers(own);
+    this.shards = shardViews(own, this.#pollers);
+    if (this.shards.length === 0) this.#stopPolling();
+    else this.#timer ??= setInterval(() => this.#tick(), REVIEW_MS).unref();
+    const views = this.shards.map((view) => ({ ...view, report: view.report && routingTag(view.report) }));
+    const state = JSON.stringify(views.length === 0 ? [] : [routingTag(own), views]);
+    if (state === this.#announced) return;
+    this.#announced = state;
+    for (const listener of this.#listeners) listener();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#stopPolling();
+    this.#client.close();
+  }
+
+  #reviewPollers({ replication }: ShardReport): void {
+    const wanted = shardsToPoll(replication, this.#pollers);
+    for (const [number, poller] of this.#pollers) {
+      if (wanted.some(({ shard }) => shard === number)) continue;
+      poller.close();
+      this.#pollers.delete(number);
+    }
+    for (const { shard, endpoints } of wanted) {
+      const poller = this.#pollers.get(shard) ?? this.#startPoller(replication.lineage, shard);
+      poller.endpoints = endpoints;
+      this.#pollers.set(shard, poller);
+    }
+  }
+
+  #startPoller(lineage: string, shard: number): ShardPoller {
+    return new ShardPoller({
+      lineage,
+      shard,
+      client: this.#client,
+      waitMs: () => Math.max(WAIT_MS_MIN, WAIT_MS_PER_SHARD * this.#pollers.size),
+      changed: () => this.review(),
+      isExpected: () => this.shards.some((view) => view.shard === shard),
+      observe: this.#options.observe,
+    });
+  }
+
+  #stopPolling(): void {
+    for (const poller of this.#pollers.values()) poller.close();
+    this.#pollers.clear();
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #tick(): void {
+    this.review();
+    if (this.own !== undefined) this.#learn(this.own);
+  }
+
+  /** The leader logs what it has heard, so that its shard finds the others after a restart. */
+  #learn(own: ShardReport): void {
+    const { replica, replication } = this.#options;
+    const shards = shardsToLearn(own, this.#pollers);
+    if (shards.length === 0 || !own.hasQuorum || replica.status().role !== 'leader') return;
+    const news = JSON.stringify(shards);
+    const atMs = performance.now();
+    if (news === this.#proposed?.news && atMs - this.#proposed.atMs < LEARN_RETRY_MS) return;
+    this.#proposed = { news, atMs };
+    replication.submit(own.replication.cluster, { step: 'learn', shards }, (outcome) => {
+      if (outcome instanceof Failure) this.#proposed = undefined;
+    });
+  }
+
+  async #search(sha1: string): Promise<string | undefined> {
+    const attempts = Array.from(this.#pollers.values(), async (poller) => {
+      const { body } = await poller.send({ path: `/v1/shard/scripts/${sha1}`, timeoutMs: SCRIPT_TIMEOUT_MS });
+      if (hash('sha1', body) !== sha1) throw new Error('the script has another digest');
+      return body.toString('latin1');
+    });
+    // Whatever the reasons were, the client gets NOSCRIPT and can send the script itself.
+    return await Promise.any(attempts).catch(() => undefined);
+  }
+}

@@ -1,0 +1,55 @@
+/** Sends requests to the admin ports of other shards, with this replica's cluster secret and TLS files. */
+import { HttpClient, type HttpRequest, type HttpResponse } from '../../lib/admin-api/http-client.ts';
+import type { SecretFile } from '../auth/secret-file.ts';
+import type { Tls } from '../tls/tls.ts';
+
+/** The largest response is a script, which has at most this size. */
+const BODY_BYTES_MAX = 8 * 1024 * 1024;
+/** One connection polls, and one relays messages. */
+const IDLE_SOCKETS_MAX = 2;
+/** How much of an error response is quoted. */
+const QUOTED_BYTES_MAX = 300;
+
+export interface ShardCredentials {
+  readonly secrets: SecretFile | undefined;
+  readonly tls: Tls | undefined;
+}
+
+export class ShardClient {
+  readonly #credentials: ShardCredentials;
+  readonly #http = new HttpClient({
+    keepAlive: true,
+    idleSocketsMax: IDLE_SOCKETS_MAX,
+    bodyBytesMax: BODY_BYTES_MAX,
+  });
+
+  constructor(credentials: ShardCredentials) {
+    this.#credentials = credentials;
+  }
+
+  /** `address` is `HOST:PORT`. Throws unless the response has a status of success. */
+  async send(address: string, request: HttpRequest): Promise<HttpResponse> {
+    const { secrets, tls } = this.#credentials;
+    const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(address) ?? [];
+    if (host === undefined) throw new Error('the address must have the form HOST:PORT');
+    const target = {
+      host,
+      port: Number(port),
+      tls: tls?.dialOptions(host),
+      plaintextFallback: tls?.allowsPlaintext,
+    };
+    // While the secret is being replaced, a replica may accept only one of the two.
+    for (const secret of secrets?.linking ?? [undefined]) {
+      const response = await this.#http.send({ ...target, secret: secret?.reveal() }, request);
+      const { status, body } = response;
+      if (status < 300) return response;
+      if (status !== 401)
+        throw new Error(`HTTP status ${status}: ${body.toString('utf8', 0, QUOTED_BYTES_MAX).trim()}`);
+    }
+    throw new Error('the cluster secret was rejected; all shards must have the same one');
+  }
+
+  close(): void {
+    this.#http.close();
+  }
+}
