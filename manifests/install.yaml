@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 000531f38b5bd63e25e00f11ad6395b6f278a440fa6e67b29826dbc6bdf3f304
+# sha256 of the chart's files: 87202235afba8a152dec69de34a36561acc688663c10adaf31a4299803ffbab4
 ---
 apiVersion: v1
 kind: Namespace
@@ -123,6 +123,10 @@ spec:
           type: string
           jsonPath: .status.standby.lag.text
           description: How far a standby is behind its primary
+        - name: Shards
+          type: string
+          jsonPath: .status.shards.text
+          description: Ready and desired shards, and the first one with a problem
         - name: Quorum
           type: string
           jsonPath: .status.conditions[?(@.type=="QuorumAvailable")].status
@@ -210,6 +214,12 @@ spec:
                     - rule: self % 2 == 1
                       message: 'must be 1, 3, 5 or 7: an even number tolerates no more failures than the odd number below it'
                   default: 3
+                shards:
+                  description: The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. After that, the number can only grow to a multiple. Requires release 0.4.0 or later.
+                  type: integer
+                  format: int32
+                  minimum: 1
+                  maximum: 16
                 image:
                   description: The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.
                   type: string
@@ -4399,6 +4409,51 @@ spec:
                   x-kubernetes-validations:
                     - rule: has(self.source) || has(self.access)
                       message: must have source, access or both
+                shardOf:
+                  description: The operator sets this field on the resources that it creates for spec.shards, and overwrites their spec. Do not set it yourself.
+                  type: object
+                  required:
+                    - name
+                    - shard
+                  properties:
+                    name:
+                      description: The PaxosCluster that has spec.shards.
+                      type: string
+                      minLength: 1
+                      maxLength: 40
+                    shard:
+                      description: The number of this shard.
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 15
+                    split:
+                      description: The split that creates this shard, until it has completed.
+                      type: object
+                      required:
+                        - source
+                        - clusterId
+                        - number
+                      properties:
+                        source:
+                          description: The shard that gives up hash slots.
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 15
+                        clusterId:
+                          description: The status.clusterId with which the source opened the split.
+                          type: string
+                          maxLength: 32
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[0-9a-f]{32}$')
+                              message: 'must be the id of a cluster: 32 hexadecimal digits'
+                        number:
+                          description: The number of the split in the source's log.
+                          type: integer
+                          format: int64
+                          minimum: 1
+                          maximum: 9007199254740991
               x-kubernetes-validations:
                 - rule: '!has(self.engine.dataQuota) || !isQuantity(self.engine.dataQuota) || !isQuantity(self.storage.size) || quantity(self.engine.dataQuota).add(quantity(self.engine.dataQuota)).add(quantity(self.engine.dataQuota)).compareTo(quantity(self.storage.size)) <= 0'
                   message: 'must be at most a third of storage.size, since a volume holds the log and up to two snapshots: lower the quota or enlarge the volume'
@@ -4421,15 +4476,36 @@ spec:
                 - rule: '!has(self.standby) || !self.image.matches(''node:0[.][123][.]0(@|$)'')'
                   message: 'must be absent with an image of a release before 0.4.0: upgrade spec.image first'
                   fieldPath: .standby
+                - rule: '!has(self.standby) || !(has(self.shards) || has(self.shardOf))'
+                  message: must be absent in a sharded cluster, which can neither have a standby nor be one
+                  fieldPath: .standby
+                - rule: '!has(self.shards) || !has(self.shardOf)'
+                  message: 'must be absent on a shard: change the PaxosCluster that shardOf.name names'
+                  fieldPath: .shards
+                - rule: '!has(self.shards) || !self.image.matches(''node:0[.][123][.]0(@|$)'')'
+                  message: 'must be absent with an image of a release before 0.4.0: upgrade spec.image first'
+                  fieldPath: .shards
+                - rule: '!has(self.shards) || !((has(self.service) && has(self.service.external)) || (has(self.writeService) && has(self.writeService.external)) || (has(self.readService) && has(self.readService.external)))'
+                  message: must be absent while a Service has an external address, because one address cannot lead to several shards
+                  fieldPath: .shards
                 - rule: '!has(self.bootstrap) || has(oldSelf.bootstrap)'
                   message: 'must not be added, since a restore never replaces the data of a cluster: create a new PaxosCluster with it'
                   fieldPath: .bootstrap
-                - rule: has(oldSelf.tls) || !has(self.tls) || (has(self.tls.allowPlaintext) && self.tls.allowPlaintext)
+                - rule: has(self.shardOf) || has(oldSelf.tls) || !has(self.tls) || (has(self.tls.allowPlaintext) && self.tls.allowPlaintext)
                   message: 'must be added with allowPlaintext: true, since clients without TLS would be locked out: remove allowPlaintext when all of them use TLS'
                   fieldPath: .tls
-                - rule: has(self.tls) || !has(oldSelf.tls) || (has(oldSelf.tls.allowPlaintext) && oldSelf.tls.allowPlaintext)
+                - rule: has(self.shardOf) || has(self.tls) || !has(oldSelf.tls) || (has(oldSelf.tls.allowPlaintext) && oldSelf.tls.allowPlaintext)
                   message: 'must have allowPlaintext: true before it is removed, since clients with TLS would be locked out: set that first, and move the clients to plaintext'
                   fieldPath: .tls
+                - rule: has(oldSelf.shards) || !has(self.shards) || self.shards == 1
+                  message: 'must be 1 at first on an existing cluster, because only that step can be undone: raise it when your applications work with it'
+                  fieldPath: .shards
+                - rule: '!has(oldSelf.shards) || oldSelf.shards == 1 || (has(self.shards) && self.shards % oldSelf.shards == 0)'
+                  message: must be a multiple of its previous value, because shards split and never merge
+                  fieldPath: .shards
+                - rule: has(self.shardOf) == has(oldSelf.shardOf)
+                  message: 'must not be added or removed: use spec.shards to shard a cluster'
+                  fieldPath: .shardOf
               default:
                 replicas: 3
                 image: paxoskv/node:0.4.0
@@ -5198,6 +5274,142 @@ spec:
                       type: string
                       format: date-time
                       maxLength: 40
+                shards:
+                  description: All shards. The other fields of the status describe shard 0.
+                  type: object
+                  required:
+                    - desired
+                    - count
+                    - ready
+                    - text
+                    - members
+                    - countedAt
+                  properties:
+                    desired:
+                      description: The value of spec.shards, or 0 without it.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 16
+                    count:
+                      description: The number of shards that own hash slots.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 16
+                    ready:
+                      description: The number of ready shards.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 16
+                    text:
+                      description: Ready and desired shards, and the first one with a problem, such as 3/4 (demo-s2).
+                      type: string
+                      maxLength: 253
+                    updating:
+                      description: The shard whose turn it is to restart outdated pods.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 15
+                    split:
+                      description: The split in progress.
+                      type: object
+                      required:
+                        - source
+                        - target
+                        - slots
+                        - phase
+                        - message
+                      properties:
+                        source:
+                          description: The shard that gives up hash slots.
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 15
+                        target:
+                          description: The new shard.
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 15
+                        slots:
+                          description: The hash slots that move.
+                          type: string
+                          maxLength: 16
+                        phase:
+                          description: The new shard copies a backup, then follows the log, and then takes over the hash slots.
+                          type: string
+                          enum:
+                            - Seeding
+                            - Following
+                            - HandingOver
+                        message:
+                          description: A human-readable message.
+                          type: string
+                          maxLength: 1024
+                    lastFailure:
+                      description: Why the last split was aborted, until a split succeeds.
+                      type: string
+                      maxLength: 1024
+                    members:
+                      description: The shards that own hash slots.
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: One shard.
+                        type: object
+                        required:
+                          - shard
+                          - name
+                          - slots
+                          - ready
+                        properties:
+                          shard:
+                            description: The number of the shard.
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 15
+                          name:
+                            description: The name of its PaxosCluster.
+                            type: string
+                            maxLength: 253
+                          slots:
+                            description: Its hash slots, such as 0-8191.
+                            type: string
+                            maxLength: 16
+                          ready:
+                            description: Whether the shard is healthy and matches the spec.
+                            type: boolean
+                          leader:
+                            description: The leader's pod.
+                            type: string
+                            maxLength: 253
+                          keys:
+                            description: The number of keys.
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 9007199254740991
+                          dataBytes:
+                            description: The size of the data.
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 9007199254740991
+                          problem:
+                            description: Why the shard is not ready, or a warning about it.
+                            type: string
+                            maxLength: 1024
+                    countedAt:
+                      description: When keys and dataBytes last changed. They are updated about once a minute.
+                      type: string
+                      format: date-time
+                      maxLength: 40
                 binding:
                   description: The Secret with everything that a client needs to connect (servicebinding.io).
                   type: object
@@ -5222,6 +5434,9 @@ spec:
             - rule: '!has(oldSelf.status) || !(has(oldSelf.status.bootstrap) || has(oldSelf.status.clusterId)) || (has(self.spec.storage.storageClassName) ? self.spec.storage.storageClassName : '''') == (has(oldSelf.spec.storage.storageClassName) ? oldSelf.spec.storage.storageClassName : '''')'
               message: 'must not change after the cluster is bootstrapped: to use another class, restore a backup into a new PaxosCluster'
               fieldPath: .spec.storage.storageClassName
+            - rule: '!has(self.spec.shards) || size(self.metadata.name) <= 36'
+              message: must be absent if metadata.name has more than 36 characters, because the names of the shards add a suffix
+              fieldPath: .spec.shards
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

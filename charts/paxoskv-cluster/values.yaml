@@ -9,6 +9,8 @@ annotations: {}
 
 # -- The number of replicas: 1, 3, 5 or 7. These tolerate 0, 1, 2 and 3 failures, respectively. The operator adds or removes one replica at a time.
 replicas: 3
+# -- The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. After that, the number can only grow to a multiple. Requires release 0.4.0 or later.
+shards: null
 # -- The container image of the replicas, including its version. A change restarts the pods one at a time, with the leader last.
 image: paxoskv/node:0.4.0
 # -- When nodes pull the image.
@@ -140,3 +142,5 @@ backup: null
 bootstrap: null
 # -- Pairs this cluster with another one, as its standby or as its primary. Changing or removing this field never changes the role. Requires release 0.4.0 or later. Fields: source, seed, access, resources.
 standby: null
+# -- The operator sets this field on the resources that it creates for spec.shards, and overwrites their spec. Do not set it yourself. Fields: name, shard, split.
+shardOf: null
