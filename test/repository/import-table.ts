@@ -279,7 +279,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // What the replica, paxosctl and the operator share. It imports from none of them.
   'node/lib': ['node:'],
   'node/lib/memory': [],
-  'node/lib/sharding': [],
+  'node/lib/sharding': ['node/lib/admin-api/replication.ts'],
 
   // The thread that reports a busy replica as alive, to peers and probes.
   'node/src/liveness': [

@@ -23,6 +23,7 @@ import { PREPARE } from '../commands/prepare.ts';
 import { RECOVER } from '../commands/recover.ts';
 import { RESTORE } from '../commands/restore.ts';
 import { SEED } from '../commands/seed.ts';
+import { SHARDS_JOIN } from '../commands/shards-join.ts';
 import { SNAPSHOT } from '../commands/snapshot.ts';
 import { STATUS } from '../commands/status.ts';
 import { VERIFY } from '../commands/verify.ts';
@@ -60,6 +61,7 @@ export const COMMANDS: readonly Command[] = [
   FOLLOW,
   SWITCHOVER,
   PROMOTE,
+  SHARDS_JOIN,
   VERIFY,
   DIFF,
   LOG,

@@ -66,17 +66,29 @@ export class Connections {
   readonly allowsPlaintext: boolean;
   readonly #secrets: Readonly<Record<ServerKind, string | undefined>>;
   readonly #serverName: string | undefined;
-  readonly #http = new HttpClient({ keepAlive: true });
+  readonly #http: HttpClient;
 
   /**
    * Reads the files that the options name. For a second cluster, `renamed` maps the usual options to those of
    * that cluster. The others do not apply to it, and it has no default endpoints. Throws `InvalidInput`.
    */
   constructor(
-    line: CommandLine,
+    line: CommandLine | { readonly like: Connections; readonly endpoints: readonly Endpoint[] },
     environment: Readonly<Record<string, string | undefined>>,
     renamed?: Readonly<Record<string, string>>,
   ) {
+    if ('like' in line) {
+      const { like } = line;
+      this.endpoints = line.endpoints;
+      this.timeoutMs = like.timeoutMs;
+      this.tls = like.tls;
+      this.allowsPlaintext = like.allowsPlaintext;
+      this.#secrets = like.#secrets;
+      this.#serverName = like.#serverName;
+      this.#http = like.#http;
+      return;
+    }
+    this.#http = new HttpClient({ keepAlive: true });
     const named = (usual: string): FileName | undefined => {
       const name = renamed === undefined ? usual : renamed[usual];
       if (name === undefined) return undefined;
@@ -108,6 +120,18 @@ export class Connections {
       this.tls.ca !== undefined || this.tls.cert !== undefined || this.#serverName !== undefined;
     this.endpoints =
       list === undefined ? [] : parseEndpoints(list.field, list.value, isSecure ? 'https' : 'http');
+  }
+
+  /**
+   * Returns connections to another shard. They share the credentials and the sockets of this object, and need
+   * not be closed. They use TLS if this object does, because the addresses may be older than that setting.
+   */
+  withEndpoints(addresses: readonly string[]): Connections {
+    const scheme = this.endpoints[0]?.startsWith('https:') === true ? 'https' : 'http';
+    const endpoints = addresses.flatMap((address) =>
+      parseEndpoints('the address of a shard', address.replace(/^https?:\/\//, ''), scheme),
+    );
+    return new Connections({ like: this, endpoints }, {});
   }
 
   /** Returns the secret with one character per byte. */
