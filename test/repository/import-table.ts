@@ -5,6 +5,7 @@ const KV_BASICS = [
   'node/src/kv/limits.ts',
   'node/src/kv/error-replies.ts',
   'node/src/kv/refused-command.ts',
+  'node/src/kv/sharding/refusals.ts',
   'node/src/kv/growing-bytes.ts',
 ];
 const KV_COMMAND_IMPORTS = [
@@ -71,6 +72,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/kv/state': [
     ...KV_BASICS,
     'node/src/kv/dump/dump-format.ts',
+    'type node/src/kv/sharding/owned-slots.ts',
     'node/src/kv/keyspace/',
     'node/src/kv/scripts/limits.ts',
   ],
@@ -158,7 +160,15 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/commands/',
     'node/src/lua/',
   ],
+  'node/src/kv/sharding': [
+    'node/lib/sharding/ownership.ts',
+    'node/src/redis/',
+    'node/src/kv/wrappers/',
+    'node/src/kv/declaration/',
+    'node/src/kv/execution/registry.ts',
+  ],
   'node/src/kv/execution': [
+    'node/src/kv/sharding/',
     'type node/src/codec/session-tag.ts',
     'node/src/kv/rules/current.ts',
     ...KV_BASICS,
@@ -182,6 +192,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:zlib',
   ],
   'node/src/replication': [
+    'node/lib/sharding/',
     'node/lib/admin-api/replication.ts',
     'node/lib/admin-api/request-fields.ts',
     'type node/src/paxos/',
@@ -340,6 +351,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The driver: the only loop.
   'node/src/replica': [
+    'node/lib/sharding/',
     'node/src/replication/',
     'node/lib/addresses.ts',
     'node/src/net/peer-address.ts',

@@ -77,7 +77,7 @@ function readHandover(fields: ResponseFields): Handover {
   return {
     number: fields.number('number'),
     from: fields.text('from', CLUSTER_ID),
-    to: fields.text('to', CLUSTER_ID),
+    to: fields.has('split') && fields.text('to') === '' ? '' : fields.text('to', CLUSTER_ID),
     phase: fields.oneOf('phase', PHASES),
     split: fields.objectOrNull('split', readSplit),
     openedAtMs: fields.number('openedAtMs'),

@@ -68,6 +68,16 @@ export function isInProgress(
   return handover?.phase === 'open' || handover?.phase === 'given';
 }
 
+/** Returns the newest handover, unless it is a split. */
+export function switchoverOf({ handover }: Pick<ReplicationStatus, 'handover'>): Handover | null {
+  return handover?.split === null ? handover : null;
+}
+
+/** Whether the cluster is a shard, or the target of a split. */
+export function isSharded({ ownership, target }: Pick<ReplicationStatus, 'ownership' | 'target'>): boolean {
+  return ownership !== null || target !== null;
+}
+
 /** How far a standby has followed. Slots are those of the primary's log. */
 export interface FollowingStatus {
   /** The primary's cluster ID. */
@@ -119,6 +129,7 @@ export interface ReplicationStatus {
 export type ShardStep =
   | { readonly step: 'enable'; readonly endpoints: readonly string[] }
   | { readonly step: 'disable' }
+  | { readonly step: 'sweep' }
   | ({ readonly step: 'split'; readonly number: number } & KnownShard)
   | { readonly step: 'learn'; readonly shards: readonly KnownShard[] }
   | {
@@ -130,6 +141,7 @@ export type ShardStep =
 
 /** A change of the replication state. It has no effect unless its condition holds when it is applied. */
 export type ReplicationStep =
+  | ShardStep
   | {
       readonly step: 'open';
       readonly number: number;

@@ -42,6 +42,8 @@ export type NoticeName =
   | 'replication-resumed'
   | 'replication-stopped'
   | 'switchover'
+  | 'shard-slots'
+  | 'shard-split'
   | 'disk-handover'
   | 'disk-hung'
   | 'disk-resumed'

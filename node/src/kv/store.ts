@@ -32,7 +32,7 @@ import { WorkMeter } from './work/work-meter.ts';
 export class Store implements StoreScope {
   readonly state: VersionedState;
   readonly work = new WorkMeter();
-  readonly effects: Effects = new Effects(() => this.units.memoryBudgetBytes / 2);
+  readonly effects: Effects;
   readonly changes = new ChangeFeed();
   readonly deletions = new DeletionHistory();
   readonly scripts = new ScriptEnvironment();
@@ -59,6 +59,7 @@ export class Store implements StoreScope {
   constructor(sessionLimits: SessionLimits = SESSION_LIMITS, hashSeed = 0) {
     this.#hashSeed = hashSeed;
     this.state = new VersionedState(sessionLimits);
+    this.effects = new Effects(this.state, () => this.units.memoryBudgetBytes / 2);
     this.quota = new Quota(this);
     this.units = new AtomicUnits(this, this.quota);
     this.databases = new Databases(this, hashSeed);

@@ -3,6 +3,7 @@
  * last, so the parts reach it through `Turn`, which they must not call while they are being constructed.
  */
 import { FlowControl } from '../flow/flow-control.ts';
+import type { Pacer } from '../flow/pacing.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { Paxos } from '../paxos/paxos.ts';
 import { Backups } from '../snapshot/backup.ts';
@@ -76,6 +77,7 @@ export interface AssembledReplica {
   readonly memoryUpdates: MemoryUpdates;
   readonly drain: Drain;
   readonly flowMonitor: FlowMonitor;
+  readonly pacer: Pick<Pacer, 'limitShare'>;
   readonly snapshots: SnapshotKeeper;
   readonly backups: Backups;
   readonly contentChecks: ContentChecks;
@@ -142,6 +144,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     versionUpgrade,
     drain,
     flowMonitor,
+    pacer: parts.flow.pacer,
     snapshots,
     backups,
     contentChecks,

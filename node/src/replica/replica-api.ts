@@ -12,6 +12,7 @@ import type {
   ReplicationStep,
   StepOutcome,
 } from '../../lib/admin-api/replication.ts';
+import type { Ownership, SplitTarget } from '../../lib/sharding/ownership.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import { ErrorReply, type Reply } from '../redis/reply.ts';
@@ -204,6 +205,12 @@ export interface RoutingApi {
 export interface ReplicationApi {
   /** True unless the applied log shows another role. This is much cheaper than `status`. */
   readonly isPrimary: boolean;
+  /** The hash slots that the store serves now. Null without sharding, and on a target until `take`. */
+  readonly ownership: Ownership | null;
+  /** Null unless this cluster was seeded for a split and has not taken it. */
+  readonly target: SplitTarget | null;
+  /** True on the source of a split from `give` until `drop` or `reclaim`. */
+  readonly isSplitPending: boolean;
   /** The state as of the last applied slot, or undefined while this replica has applied none. */
   status(): ReplicationStatus | undefined;
   /**
@@ -218,6 +225,16 @@ export interface ReplicationApi {
    * may be the same as before, because a snapshot can skip several changes.
    */
   onChange(listener: (change: RoleChange) => void): void;
+  /**
+   * Calls `listener` after each slot or installed snapshot that may have changed the ownership or the state
+   * of a split. The hash slots may be the same as before.
+   */
+  onOwnershipChange(listener: (change: OwnershipChange) => void): void;
+}
+
+export interface OwnershipChange {
+  readonly from: Ownership | null;
+  readonly to: Ownership | null;
 }
 
 export interface RoleChange {

@@ -23,3 +23,14 @@ export function versionProblem(slot: Slot, ownVersion: number): ReplicationProbl
   const detail = `from its slot ${slot} on, the primary uses a newer cluster version than the standby's version ${ownVersion}. Upgrade all members of the standby, and remove --max-cluster-version if it is set`;
   return { cause: 'version', detail };
 }
+
+export function shardedProblem(slot: Slot): ReplicationProblem {
+  const detail = `the primary has enabled sharding at its slot ${slot}, and a sharded cluster cannot have a standby. The standby keeps the data from before that step. To follow again, disable sharding and seed a new standby`;
+  return { cause: 'history', detail };
+}
+
+export const RECOVERED_TARGET: ReplicationProblem = {
+  cause: 'history',
+  detail:
+    'this target of a split was restored or recovered, so it no longer follows its source. Run paxosctl shards join',
+};

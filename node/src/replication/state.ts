@@ -35,6 +35,10 @@ export interface Following {
 export interface SharedState extends Pick<ReplicationStatus, 'lineage' | 'term' | 'handover' | 'ownership'> {
   /** The number of promotions that the last `fence` has named, or 0. */
   readonly fencedBy: number;
+  /** Where the source of the last split has logged `give`. Both numbers are 0 until then. */
+  readonly givenAt: { readonly slot: Slot; readonly stampMs: number };
+  /** The creation sequence number of the last key that the current sweep has visited, or 0. */
+  readonly sweepCursor: number;
 }
 
 export interface ReplicationState
@@ -63,6 +67,8 @@ export function initialState(cluster: string): ReplicationState {
     term: { promotions: 0, handover: 0 },
     handover: null,
     fencedBy: 0,
+    givenAt: { slot: 0, stampMs: 0 },
+    sweepCursor: 0,
     peerEndpoints: [],
     following: null,
     problem: null,
@@ -82,8 +88,14 @@ export function withoutFigures({
   return state;
 }
 
-export function sharedPart({ lineage, term, handover, ownership, fencedBy }: SharedState): SharedState {
-  return { lineage, term, handover, ownership, fencedBy };
+export function sharedPart(state: SharedState): SharedState {
+  const { lineage, term, handover, ownership, fencedBy, givenAt, sweepCursor } = state;
+  return { lineage, term, handover, ownership, fencedBy, givenAt, sweepCursor };
+}
+
+/** The target of a split only replays the ownership of its source, and has none of its own. */
+export function servedOwnership(state: ReplicationState | undefined): ReplicationState['ownership'] {
+  return state?.target === null ? state.ownership : null;
 }
 
 /** Returns as much of the primary's state as its standby needs to apply the primary's steps. */

@@ -7,6 +7,8 @@ import {
 } from '../../lib/admin-api/replication.ts';
 import { parseClusterId, recordOf } from '../../lib/admin-api/request-fields.ts';
 import { InvalidInput } from '../../lib/errors.ts';
+import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
+import { ALL_SLOTS, type KnownShard, type SlotRange } from '../../lib/sharding/ownership.ts';
 import { VERSION } from '../paxos/cluster-version.ts';
 import { decodeReceipt } from './receipt.ts';
 import { entriesOf } from './runs.ts';
@@ -39,6 +41,12 @@ const STEPS: StepParsers = {
   promote: { term },
   fence: { lineage: parseClusterId, promotions: positive },
   report: { term, problem },
+  enable: { endpoints },
+  disable: {},
+  split: { number: positive, shard: shardNumber, firstSlot: hashSlot, endpoints },
+  sweep: {},
+  learn: { shards: knownShards },
+  join: { lineage: parseClusterId, slots: slotRange, shards: knownShards },
 };
 
 const STEP_NAMES = Object.keys(STEPS) as readonly (keyof StepParsers)[];
@@ -56,7 +64,7 @@ export function parseStep(record: Readonly<Record<string, unknown>>): {
   const { cluster, step, ...given } = record;
   const name = oneOf(step, 'step', STEP_NAMES);
   const parsers: Readonly<Record<string, Parser<unknown>>> = STEPS[name];
-  recordOf(given, `the step ${name}`, Object.keys(parsers));
+  recordOf(given, `the step ${name}`, [...Object.keys(parsers), 'cluster', 'step']);
   const fields = Object.entries(parsers).map(([field, parse]) => [field, parse(given[field], field)]);
   return {
     cluster: parseClusterId(cluster, 'cluster'),
@@ -85,10 +93,9 @@ function receipt(value: unknown, field: string): string {
   throw new InvalidInput(field, value, 'must be the receipt that the status of the new primary shows');
 }
 
-function integer(value: unknown, field: string, min: number): number {
-  if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= NUMBER_MAX)
-    return value;
-  throw new InvalidInput(field, value, `must be an integer from ${min} to ${NUMBER_MAX}`);
+function integer(value: unknown, field: string, min: number, max = NUMBER_MAX): number {
+  if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) return value;
+  throw new InvalidInput(field, value, `must be an integer from ${min} to ${max}`);
 }
 
 function positive(value: unknown, field: string): number {
@@ -127,4 +134,44 @@ function problem(value: unknown, field: string): ReplicationProblem | null {
   if (value === null) return null;
   const { cause, detail } = recordOf(value, field, ['cause', 'detail']);
   return { cause: oneOf(cause, `${field}.cause`, PROBLEM_CAUSES), detail: text(detail, `${field}.detail`) };
+}
+
+function shardNumber(value: unknown, field: string): number {
+  return integer(value, field, 0, SHARDS_MAX - 1);
+}
+
+function hashSlot(value: unknown, field: string): number {
+  return integer(value, field, ALL_SLOTS.first, ALL_SLOTS.last);
+}
+
+function slotRange(value: unknown, field: string): SlotRange {
+  const range = recordOf(value, field, ['first', 'last']);
+  const first = hashSlot(range['first'], `${field}.first`);
+  return { first, last: integer(range['last'], `${field}.last`, first, ALL_SLOTS.last) };
+}
+
+function knownShards(value: unknown, field: string): readonly KnownShard[] {
+  if (!Array.isArray(value) || value.length > SHARDS_MAX)
+    throw new InvalidInput(field, value, `must be a list of at most ${SHARDS_MAX} shards`);
+  const shards = value.map((each: unknown, index) => knownShard(each, `${field}[${index}]`));
+  for (const name of ['shard', 'firstSlot'] as const) {
+    const numbers = shards.map((each) => each[name]);
+    const repeated = numbers.findIndex((number, index) => numbers.indexOf(number) < index);
+    if (repeated >= 0)
+      throw new InvalidInput(`${field}[${repeated}].${name}`, numbers[repeated], 'must be unique');
+  }
+  return shards;
+}
+
+function knownShard(value: unknown, field: string): KnownShard {
+  const {
+    shard,
+    firstSlot,
+    endpoints: addresses,
+  } = recordOf(value, field, ['shard', 'firstSlot', 'endpoints']);
+  return {
+    shard: shardNumber(shard, `${field}.shard`),
+    firstSlot: hashSlot(firstSlot, `${field}.firstSlot`),
+    endpoints: endpoints(addresses, `${field}.endpoints`),
+  };
 }

@@ -13,6 +13,7 @@ import {
   isInProgress,
   isSameTerm,
   type ReplicationProblem,
+  type ShardStep,
   type Term,
 } from '../../lib/admin-api/replication.ts';
 import { SINCE } from '../paxos/cluster-version.ts';
@@ -24,6 +25,9 @@ import type { LoggedStep } from './step-command.ts';
 
 export type StepOf<Name extends LoggedStep['step']> = Extract<LoggedStep, { readonly step: Name }>;
 
+/** The steps of a cluster without shards. `sharding/shard-steps.ts` has the conditions for shards. */
+export type UnshardedStep = Exclude<LoggedStep, ShardStep>;
+
 export interface StepInputs {
   /** The cluster version of the cluster that logs the step. */
   readonly version: number;
@@ -33,12 +37,12 @@ export interface StepInputs {
 /** Returns why the step has no effect, or undefined if its condition holds. */
 export function refuseStep(
   state: ReplicationState,
-  step: LoggedStep,
+  step: UnshardedStep,
   inputs: StepInputs,
 ): string | undefined {
   switch (step.step) {
     case 'open':
-      return refuseRole(state, 'primary') ?? refuseOpen(state, step);
+      return refuseRole(state, 'primary') ?? refuseNextHandover(state, step.number) ?? refuseOpen(step);
     case 'abort':
       return refuseRole(state, 'primary') ?? refuseHandover(state, 'open', step.number);
     case 'give':
@@ -73,7 +77,7 @@ export function refuseIfStopped({ problem }: ReplicationState): string | undefin
   return isPermanent(problem) ? problem?.detail : undefined;
 }
 
-function refuseHandover(
+export function refuseHandover(
   { handover }: ReplicationState,
   phase: Handover['phase'],
   number: number,
@@ -86,10 +90,14 @@ function refuseHandover(
   return undefined;
 }
 
-function refuseOpen(state: ReplicationState, { cluster, number, to }: StepOf<'open'>): string | undefined {
+export function refuseNextHandover(state: ReplicationState, number: number): string | undefined {
   const last = state.handover?.number ?? 0;
   if (isInProgress(state.handover)) return `handover ${last} is still in progress`;
   if (number !== last + 1) return `the next handover has the number ${last + 1}, not ${number}`;
+  return undefined;
+}
+
+function refuseOpen({ cluster, to }: StepOf<'open'>): string | undefined {
   return to === cluster ? 'a cluster cannot hand its data over to itself' : undefined;
 }
 

@@ -4,7 +4,7 @@ import { digestProblem } from './problems.ts';
 import { decodeReceipt, encodeReceipt, type Receipt } from './receipt.ts';
 import type { ReplicationState } from './state.ts';
 import type { LoggedStep } from './step-command.ts';
-import type { StepOf } from './steps.ts';
+import type { StepOf, UnshardedStep } from './steps.ts';
 
 /** These steps let a log change the store again. They take effect at the end of their batch. */
 export type ResumingStep = StepOf<'take' | 'drop' | 'reclaim' | 'promote'>;
@@ -23,7 +23,7 @@ export interface BatchEnd extends Omit<Receipt, 'cluster' | 'number'> {
 
 export function afterStep(
   state: ReplicationState,
-  step: Exclude<LoggedStep, ResumingStep>,
+  step: Exclude<UnshardedStep, ResumingStep>,
   stampMs: number,
 ): ReplicationState {
   switch (step.step) {
@@ -73,7 +73,7 @@ export function afterResuming(state: ReplicationState, step: ResumingStep, end: 
   }
 }
 
-function inPhase(
+export function inPhase(
   state: ReplicationState,
   phase: Handover['phase'],
   reason: string | null = null,
@@ -89,7 +89,7 @@ function overtaken(state: ReplicationState): ReplicationState {
   return isInProgress(state.handover) ? inPhase(state, 'aborted', 'a cluster was promoted by force') : state;
 }
 
-function serving(state: ReplicationState): ReplicationState {
+export function serving(state: ReplicationState): ReplicationState {
   return { ...state, role: 'primary', following: null, problem: null };
 }
 

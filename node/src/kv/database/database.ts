@@ -160,6 +160,12 @@ export class Database implements Keyspace {
     return isExpiredAt(record, cutoffMs);
   }
 
+  foreignKeyTest(): (key: string) => boolean {
+    const { shard } = this.#state;
+    const { index } = this.#storage;
+    return (key) => shard?.isForeign(index, key) === true;
+  }
+
   *recordsFrom(key: string): Generator<KeyRecord> {
     const { records } = this.#storage;
     for (const id of records.byKey.from(key)) yield records.read(id);

@@ -12,7 +12,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
 import type { AtomicUnits } from './rollback/atomic-units.ts';
 import type { ChangeFeed } from './changes/change-feed.ts';
-import type { PreviousValue, RemovalReason, ReportedValue } from './changes/change-listener.ts';
+import type { ChangeSink, PreviousValue, RemovalReason, ReportedValue } from './changes/change-listener.ts';
 import type { Effects } from './changes/effects.ts';
 import { isAbsent } from './record-expiry.ts';
 import type { SharedParts } from './shared-parts.ts';
@@ -155,7 +155,8 @@ export class RecordWriter {
     const { index: database } = storage;
     const { key, type } = record;
     const reason = removal === 'detached' ? 'deleted' : removal;
-    const previous = this.#previousOf(record) ?? '';
+    const sink = this.#sinkFor(key);
+    const previous = (sink && this.#previousOf(record)) ?? '';
     if (removal !== 'detached') storage.releaseElements(record);
     const revision = state.takeRevision();
     const existedAt = state.rules.revisionForWatch(record, revision);
@@ -169,7 +170,7 @@ export class RecordWriter {
       this.#effects.add({ kind, database, key, type });
     }
     if (type === 'stream') state.waits.noteChange(database, key);
-    this.#changes.sink?.removed(key, previous, revision, reason, type, database);
+    sink?.removed(key, previous, revision, reason, type, database);
     storage.records.remove(record.id, key);
   }
 
@@ -187,6 +188,11 @@ export class RecordWriter {
     });
     storage.replaceRecords();
     this.#changes.sink?.cleared(revision, storage.index);
+  }
+
+  /** The history includes the keys of a pending split, because a watch may continue on either side. */
+  #sinkFor(key: string): ChangeSink | undefined {
+    return this.#state.shard?.isForeign(this.#storage.index, key) === true ? undefined : this.#changes.sink;
   }
 
   /** Must be called before a record changes. */
@@ -245,7 +251,7 @@ export class RecordWriter {
     const { index: database } = this.#storage;
     if (this.#effects.recordsKeys) this.#effects.add({ kind: 'changed', database, key, type });
     const revision = this.#state.takeRevision();
-    this.#changes.sink?.put(
+    this.#sinkFor(key)?.put(
       key,
       value,
       previous,

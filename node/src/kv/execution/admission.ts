@@ -5,6 +5,7 @@ import { usersOf } from '../acl/users.ts';
 import type { AtomicUnits } from '../database/rollback/atomic-units.ts';
 import { OUT_OF_MEMORY } from '../error-replies.ts';
 import type { AdmissionChecks } from '../scope/store-scope.ts';
+import { refuseAtShard } from '../sharding/request-slot.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { databaseCountOf } from '../state/settings.ts';
 import { grownDatabases } from './grown-databases.ts';
@@ -32,7 +33,18 @@ export class Admission implements AdmissionChecks {
       : undefined;
   }
 
+  refuseHashSlots(code: number, args: readonly string[]): ErrorReply | undefined {
+    const { shard } = this.#state;
+    return shard && refuseAtShard(shard, code, args);
+  }
+
   refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined {
+    const refusal = this.#refuseSpace(code, args);
+    // A full shard must still redirect the requests for other shards, which it does when it executes them.
+    return refusal === undefined || this.refuseHashSlots(code, args) !== undefined ? undefined : refusal;
+  }
+
+  #refuseSpace(code: number, args: readonly string[]): ErrorReply | undefined {
     const { rules } = this.#state;
     const { growthRefusal, fullDatabases } = this.#units;
     if (growthRefusal !== undefined && growsData(knownCommand(code), args, rules, this.#units.refusesMoves))

@@ -10,6 +10,8 @@ import { STEP_COST } from '../limits.ts';
 import { HEAP_BYTES, refuseMemory } from '../work/budgets.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
+import type { OwnedSlots } from '../sharding/owned-slots.ts';
+import { RequestReach } from '../sharding/request-slot.ts';
 import { databaseCountOf } from '../state/settings.ts';
 import { LongWork, refuseCost, runAtOnce } from '../work/long-work.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';
@@ -17,7 +19,7 @@ import { NO_SUCH_DATABASE } from '../error-replies.ts';
 import { codeInDatabase, decodeInDatabase, namesDatabase } from '../wrappers/in-database.ts';
 import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
 import { decodeUploaded } from '../wrappers/uploaded-request.ts';
-import { clientCommand, isWrapper } from '../wrappers/wrapped-commands.ts';
+import { clientCommand, isWrapper, leadingArguments } from '../wrappers/wrapped-commands.ts';
 import { PausedRead, PausedWrite } from './paused-command.ts';
 import { knownCommand } from './registry.ts';
 import { textBytes } from '../work/reply-size.ts';
@@ -37,6 +39,8 @@ export class Executor implements NestedExecutor {
   #pausedBytes = 0;
   /** Set until the end of a request of a resumable connection. */
   #request: SessionRequest | undefined;
+  /** In a shard, what the current request has used so far. */
+  #reach: RequestReach | undefined;
 
   constructor(store: ExecutorScope) {
     this.#store = store;
@@ -62,6 +66,7 @@ export class Executor implements NestedExecutor {
   begin(code: number, args: readonly string[], context: Context): Begun {
     const { state, rules, work, effects, scripts } = this.#store;
     const command = knownCommand(code);
+    this.#reach = undefined;
     work.charge(1);
     if (effects.recordsKeys) effects.dropReads();
     const refusal = refuseArguments(command, args, rules);
@@ -87,6 +92,7 @@ export class Executor implements NestedExecutor {
     context: Context,
   ): Reply | PausedWrite {
     const store = this.#store;
+    this.#reach = undefined;
     store.work.charge(1);
     if (store.effects.recordsKeys) store.effects.dropReads();
     if (code === INTERNAL.runUpload) {
@@ -166,6 +172,10 @@ export class Executor implements NestedExecutor {
     // `command` and `storeCommand` guarantee that the function accepts the scope that they name.
     const scope = (command.scope === 'keyspace' ? store.keyspace : store) as never;
     if (store.rules.chargesBytes && !isWrapper(command.code)) store.work.charge(argumentWork(args));
+    if (store.state.shard !== undefined) {
+      const refusal = this.#refuseAtShard(store.state.shard, command.code, args);
+      if (refusal !== undefined) return refusal;
+    }
     if (store.usage.isActive) store.usage.noteCommand(command, args, context.nowMs, store.scripts.isReading);
     try {
       let reply =
@@ -186,6 +196,15 @@ export class Executor implements NestedExecutor {
       this.#noteExecuted(command, args, error.reply, undefined, context.spelling);
       return error.reply;
     }
+  }
+
+  /** A transaction is checked as a whole before it starts, and a script also at each of its calls. */
+  #refuseAtShard(shard: OwnedSlots, code: number, args: readonly string[]): ErrorReply | undefined {
+    // The command inside comes here too, unless its session already has the reply.
+    if (leadingArguments(code) > 0) return undefined;
+    this.#reach ??= new RequestReach();
+    this.#reach.isInScript = this.#store.units.isInScript;
+    return this.#reach.add(code, args, this.#store.storage.index).refusalAt(shard);
   }
 
   #performInDatabase(outerArgs: readonly string[], context: Context, mayPause: boolean): Begun {

@@ -9,6 +9,7 @@ import type { Effects } from '../database/changes/effects.ts';
 import { type Command, fitsArity } from '../declaration/command.ts';
 import { COPIED_BYTES } from '../limits.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
+import { isRerouted } from '../sharding/refusals.ts';
 import { KEPT_READ_BYTES_MAX, keptReplyBytesMax } from '../state/gateway-limits.ts';
 import type { ResumableSession } from '../state/gateways.ts';
 import { replyText, replyTextLength } from '../state/reply-text.ts';
@@ -129,6 +130,7 @@ export class SessionRequest {
   /** Updates the session. Returns the outcome that replaces the reply if the command must be rolled back. */
   #record(reply: Reply): ErrorReply | undefined {
     if (reply === UNKEPT_READ || reply instanceof NoRoom) return reply;
+    if (reply instanceof ErrorReply && isRerouted(reply)) return reply;
     if (reply === WAITING) {
       const { process, number, ticket } = this.#wait() as Wait;
       this.#session.wait = { position: this.#position, process, number, ticket };

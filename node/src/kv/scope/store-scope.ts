@@ -54,6 +54,8 @@ export interface CommandLookup {
 export interface AdmissionChecks {
   /** Checks the permissions of the user who sent the write. */
   refuseAccess(code: number, args: readonly string[]): ErrorReply | undefined;
+  /** Checks that this shard serves the keys that the request names. */
+  refuseHashSlots(code: number, args: readonly string[]): ErrorReply | undefined;
   /** Checks the quota and the disk if the write may enlarge the data. */
   refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined;
 }

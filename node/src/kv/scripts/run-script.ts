@@ -20,6 +20,7 @@ import { isGrowthRefusal, OVER_CEILING } from '../error-replies.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
 import type { Runaway, ScriptBudget } from '../scope/execution-rules.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
+import { isShardRefusal } from '../sharding/refusals.ts';
 import { oneLine, replyOfLua } from './conversions.ts';
 import { footprintBytesMax, stepsWithoutOverhead } from './memory-budget.ts';
 import { LimitReached, ScriptClient } from './script-client.ts';
@@ -151,6 +152,7 @@ export function withinBudget<Result extends Reply | object>(
   if (exceeded === undefined) return outcome as Result;
   // The script has run to its end, so it is not throttled as a runaway.
   if (exceeded === CEILING_REACHED) return OVER_CEILING;
+  if (exceeded instanceof LimitReached && isShardRefusal(exceeded.reply)) return exceeded.reply;
   const cause = exceeded instanceof LimitReached ? rolledBack(exceeded.reply) : exceeded;
   return rules.endRunaway(
     store,

@@ -1,5 +1,6 @@
 /** The replicated state that does not belong to one database. Only entries of the log change it. */
 import type { Rules } from '../keyspace/keyspace.ts';
+import type { OwnedSlots } from '../sharding/owned-slots.ts';
 import { Definitions } from './definitions.ts';
 import { Digest } from './digest.ts';
 import type { EvictionCandidates } from './eviction-candidates.ts';
@@ -17,6 +18,8 @@ export abstract class ClusterState {
   /** The log's time: the stamp of the newest batch that has been applied or is being applied. */
   timeMs = 0;
   growth: GrowthBounds = NO_BOUNDS;
+  /** Undefined unless the cluster is sharded. The applier sets it. */
+  shard: OwnedSlots | undefined;
   /** Defined from `kv.evict` to the end of its batch. */
   evictionCandidates: EvictionCandidates | undefined;
   /** Covers everything that has been applied so far. */

@@ -165,6 +165,11 @@ export class Waits {
   noteSwap(first: number, second: number): void {
     this.noteReplacement(first);
     this.noteReplacement(second);
+    this.retryReads();
+  }
+
+  /** Has this replica execute all its blocked reads again. */
+  retryReads(): void {
     for (const name of this.watched?.keys() ?? []) this.onChange?.(name);
   }
 

@@ -15,6 +15,7 @@ import { type LogPosition, type ReplicationState, withoutFigures } from '../../r
 import type { ApplierState } from '../../snapshot/format/header.ts';
 import { type ReadFailed, ReadGuard } from '../reads/read-guard.ts';
 import type { NotPrimary } from '../replica-api.ts';
+import { ownedSlotsOf } from '../sharding/shard-store.ts';
 import { AppliedLog } from './applied-log.ts';
 import { type ApplyFailure, applyFailure, type ApplyGate } from './apply-failure.ts';
 import { type AppliedBatch, BatchExecutor, type ExecutorOptions } from './batch-executor.ts';
@@ -28,8 +29,8 @@ export interface ApplierOptions {
   /** Records the digest at each slot. */
   readonly digests?: DigestHistory | undefined;
   /**
-   * Overrides how many expired keys one batch deletes. It must be equal on all replicas. The simulator uses a
-   * small number, so that keys are left for later batches.
+   * Overrides how many keys one batch expires or sweeps. It must be equal on all replicas. The simulator uses
+   * a small number, so that keys are left for later batches.
    */
   readonly expireKeysMax?: number | undefined;
   /** Each process chooses it at random. See `Store`. */
@@ -166,6 +167,7 @@ export class Applier {
     const historySlot = saved?.data.historySlot ?? state.applied;
     this.#executor = new BatchExecutor(store, historySlot, this.#steps, this.#executorOptions);
     store.state.timeMs = saved?.data.timeMs ?? state.stampMs;
+    store.state.shard = saved && ownedSlotsOf(saved);
     store.evictor.evictedKeys = previous.evictor.evictedKeys;
     store.scripts.onLog = previous.scripts.onLog;
     store.scripts.host = previous.scripts.host;

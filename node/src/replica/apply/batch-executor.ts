@@ -93,6 +93,11 @@ export class BatchExecutor {
     this.#hooks = options.hooks;
   }
 
+  /** See `ApplierOptions.expireKeysMax`. */
+  get sweepKeysMax(): number | undefined {
+    return this.#options.expireKeysMax;
+  }
+
   /** The step that is being applied. */
   get step(): ApplyStep {
     const command = this.#current && { code: this.#current.code, args: this.#current.args };

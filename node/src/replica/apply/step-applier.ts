@@ -4,11 +4,19 @@
  * The steps in those entries come back here, and are applied to what the standby knows of its primary.
  */
 import assert from 'node:assert/strict';
-import type { ReplicationProblem } from '../../../lib/admin-api/replication.ts';
+import { isSharded, type ReplicationProblem } from '../../../lib/admin-api/replication.ts';
 import { entryChecksum } from '../../codec/wal-record.ts';
+import type { Store } from '../../kv/store.ts';
 import type { Entry } from '../../paxos/entry.ts';
-import { historyProblem, versionProblem } from '../../replication/problems.ts';
+import { historyProblem, isPermanent, shardedProblem, versionProblem } from '../../replication/problems.ts';
+import type { Receipt } from '../../replication/receipt.ts';
 import { afterRun, entriesOf, refuseRun } from '../../replication/runs.ts';
+import { isShardStep, refuseShardStep } from '../../replication/sharding/shard-steps.ts';
+import {
+  afterBecomingShard,
+  afterShardStep,
+  afterSweep,
+} from '../../replication/sharding/shard-transitions.ts';
 import {
   type Following,
   initialState,
@@ -17,11 +25,12 @@ import {
   withFollowing,
   withStateOfPrimary,
 } from '../../replication/state.ts';
-import { decodeStep, type LoggedRun } from '../../replication/step-command.ts';
-import { refuseStep } from '../../replication/steps.ts';
+import { decodeStep, type LoggedRun, type LoggedStep } from '../../replication/step-command.ts';
+import { refuseStep, type StepOf } from '../../replication/steps.ts';
 import { afterResuming, afterStep, isResuming } from '../../replication/transitions.ts';
+import { clearOtherDatabases, enforceOwnership, sweepForeignKeys } from '../sharding/shard-store.ts';
 import { memoryProblem } from '../standby/memory-problem.ts';
-import { forgetProcesses, skipLostHistory } from '../standby/resume-store.ts';
+import { forgetGateways, forgetProcesses, skipLostHistory, skipRevisions } from '../standby/resume-store.ts';
 import { AppliedLog } from './applied-log.ts';
 import type { BatchExecutor, StepHandler } from './batch-executor.ts';
 
@@ -49,6 +58,7 @@ export class StepApplier implements StepHandler {
     const step = decodeStep(args);
     const before = this.#stateOf(log, step.cluster);
     if (step.step === 'follow') return yield* this.#follow(executor, before, step, log.version);
+    if (isShardStep(step) || isSharded(before)) return this.#applyInShard(executor, log, before, step);
     const refusal = refuseStep(before, step, {
       version: log.version,
       revision: executor.store.state.revision,
@@ -60,17 +70,60 @@ export class StepApplier implements StepHandler {
     return undefined;
   }
 
+  #applyInShard(
+    { store, sweepKeysMax }: BatchExecutor,
+    log: AppliedLog,
+    before: ReplicationState,
+    step: LoggedStep,
+  ): string | undefined {
+    const { version, stampMs } = log;
+    const refusal = refuseShardStep(before, step, { version, stampMs, revision: store.state.revision });
+    if (refusal !== undefined) return refusal;
+    if (!log.isOwn && this.#standby().target === null) {
+      // A standby keeps the data from just before `enable`, so the rest of the entry must have no effect.
+      log.setRole('fenced');
+      log.roleStep = step;
+      return this.#stop(shardedProblem(log.applied));
+    }
+    if (before.target !== null && makesShard(step)) {
+      log.roleStep = step;
+      return undefined;
+    }
+    // The target may have issued revisions for the range, and then lost its `take` in a forced recovery.
+    if (step.step === 'reclaim') skipRevisions(store, stampMs);
+    const after =
+      step.step === 'sweep'
+        ? afterSweep(before, sweepForeignKeys(store, before.sweepCursor, sweepKeysMax))
+        : afterShardStep(before, step, log);
+    this.#setStateOf(log, after);
+    if (after.ownership !== before.ownership) enforceOwnership(store, after);
+    return undefined;
+  }
+
+  #becomeShard(store: Store, log: AppliedLog, entry: Entry, step: StepOf<'take' | 'join'>): void {
+    log.stampMs = Math.max(log.stampMs, store.state.timeMs);
+    forgetProcesses(store);
+    forgetGateways(store);
+    clearOtherDatabases(store);
+    store.state.timeMs = log.stampMs;
+    store.state.agreedVersion = log.version;
+    const after = afterBecomingShard(this.#standby(), step, endOfBatch(store, log, entry));
+    this.#setStateOf(log, after);
+    enforceOwnership(store, after);
+  }
+
   endBatch({ store, isExact }: BatchExecutor, log: AppliedLog, entry: Entry): void {
     const step = log.roleStep;
     log.roleStep = undefined;
-    if (step === undefined || !isResuming(step)) return;
+    if (step === undefined) return;
     const before = this.#stateOf(log, step.cluster);
+    if (before.target !== null && makesShard(step)) return this.#becomeShard(store, log, entry, step);
+    if (!isResuming(step)) return;
     const frozenAtMs = store.state.timeMs;
     log.stampMs = Math.max(log.stampMs, frozenAtMs, before.following?.position.stampMs ?? 0);
     forgetProcesses(store);
     if (step.step === 'promote') skipLostHistory(store, log.stampMs);
-    const { position, version } = log;
-    const end = { position, version, checksum: entryChecksum(entry), digest: store.state.digest.text };
+    const end = endOfBatch(store, log, entry);
     const after = afterResuming(before, step, { ...end, frozenAtMs, isExact });
     const owner = after.following ?? end;
     store.state.timeMs = owner.position.stampMs;
@@ -114,6 +167,7 @@ export class StepApplier implements StepHandler {
       yield* this.#replay(executor, log, entry, run.primary);
       // After `drop`, the history continues in the log of another cluster.
       if (log.refusal?.role === 'standby') return undefined;
+      if (isPermanent(this.#standby().problem)) return this.#standby().problem?.detail;
     }
     if (log.applied < run.through) return this.#stop(versionProblem(log.applied + 1, ownVersion));
     this.state = afterRun(this.#standby(), run, executor.isExact);
@@ -142,6 +196,7 @@ export class StepApplier implements StepHandler {
         completeThroughMs: Math.max(standby.following.completeThroughMs, timeMs),
       });
     }
+    if (standby.following.primary === primary && isPermanent(standby.problem)) return;
     if (log.checkSlot === entry.slot) this.#listener.onReplayedCheck?.(primary, entry);
     this.#listener.onReplayed?.(primary, entry);
   }
@@ -150,4 +205,17 @@ export class StepApplier implements StepHandler {
     this.state = { ...this.#standby(), problem };
     return problem.detail;
   }
+}
+
+/** Whether the step turns the target of a split into a shard. It takes effect at the end of its batch. */
+function makesShard(step: LoggedStep): step is StepOf<'take' | 'join'> {
+  return step.step === 'take' || step.step === 'join';
+}
+
+function endOfBatch(
+  { state }: Store,
+  { position, version }: AppliedLog,
+  entry: Entry,
+): Omit<Receipt, 'cluster' | 'number'> {
+  return { position, version, checksum: entryChecksum(entry), digest: state.digest.text };
 }

@@ -1,12 +1,13 @@
 /** The log messages about changes of the replication state. */
-import { isSameTerm } from '../../../lib/admin-api/replication.ts';
+import { isSameTerm, isSharded, switchoverOf } from '../../../lib/admin-api/replication.ts';
 import type { NoticeName, ReplicaEvent } from '../../events/replica-events.ts';
 import type { ReplicationState } from '../../replication/state.ts';
 
 export function replicationNotices(before: ReplicationState, after: ReplicationState): ReplicaEvent[] {
   const notices: ReplicaEvent[] = [];
   const add = (name: NoticeName, text: string): void => void notices.push({ kind: 'notice', name, text });
-  const { handover, problem } = after;
+  const { problem } = after;
+  const handover = switchoverOf(after);
   if (
     handover !== null &&
     (handover.number !== before.handover?.number || handover.phase !== before.handover.phase)
@@ -17,7 +18,7 @@ export function replicationNotices(before: ReplicationState, after: ReplicationS
       `switchover ${number} from cluster ${from} to cluster ${to} is ${phase}${reason === null ? '' : `: ${reason}`}`,
     );
   }
-  if (before.role !== after.role || !isSameTerm(before.term, after.term))
+  if (!isSharded(after) && (before.role !== after.role || !isSameTerm(before.term, after.term)))
     add('cluster-role', roleText(before, after));
   if (problem !== null && problem.cause !== before.problem?.cause)
     add('replication-stopped', `replication has stopped (${problem.cause}): ${problem.detail}`);

@@ -2,11 +2,13 @@
 import {
   type FollowedRun,
   isSameTerm,
+  isSharded,
   type ReplicationProblem,
   type ReplicationStatus,
   type ReplicationStep,
   type StepOutcome,
 } from '../../../lib/admin-api/replication.ts';
+import type { Ownership, SplitTarget } from '../../../lib/sharding/ownership.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { MemoryPressure } from '../../memory/pressure.ts';
@@ -14,7 +16,7 @@ import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { isPermanent } from '../../replication/problems.ts';
-import { initialState, type ReplicationState } from '../../replication/state.ts';
+import { initialState, type ReplicationState, servedOwnership } from '../../replication/state.ts';
 import { replicationStatus } from '../../replication/status.ts';
 import { encodeRun, encodeStep } from '../../replication/step-command.ts';
 import type { Applier } from '../apply/applier.ts';
@@ -23,10 +25,12 @@ import type { PeerRegistry } from '../peers/peer-registry.ts';
 import {
   Failure,
   type Outcome,
+  type OwnershipChange,
   type ReplicaApi,
   type ReplicationApi,
   type RoleChange,
 } from '../replica-api.ts';
+import { shardNotices } from '../sharding/shard-notices.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 import type { MemoryAgreement } from '../writes/memory-agreement.ts';
 import { memoryProblem } from './memory-problem.ts';
@@ -68,6 +72,7 @@ export interface ReplicationServiceOptions {
 export class ReplicationService implements ReplicationApi {
   readonly #options: ReplicationServiceOptions;
   readonly #listeners: ((change: RoleChange) => void)[] = [];
+  readonly #ownershipListeners: ((change: OwnershipChange) => void)[] = [];
   /** The steps that have been applied while their slot is not complete yet. */
   readonly #applied: { readonly refusal: string | null; readonly done: StepDone }[] = [];
   /** The state at the end of the last complete slot. */
@@ -83,13 +88,27 @@ export class ReplicationService implements ReplicationApi {
     return this.#options.applier.isPrimary;
   }
 
+  get ownership(): Ownership | null {
+    return servedOwnership(this.#options.applier.replication);
+  }
+
+  get target(): SplitTarget | null {
+    return this.#options.applier.replication?.target ?? null;
+  }
+
+  get isSplitPending(): boolean {
+    return this.ownership !== null && this.#options.applier.replication?.handover?.phase === 'given';
+  }
+
   status(): ReplicationStatus | undefined {
     const { core, applier, peerRegistry, timeKeeper } = this.#options;
     const { cluster } = peerRegistry;
     // A new member does not know the role of its cluster until it has received the state.
     if (cluster === undefined || applier.applied === 0) return undefined;
-    // The store freezes in the middle of a slot, and the status must agree with `isPrimary`.
-    const state = applier.replication?.role === this.#settled?.role ? this.#settled : applier.replication;
+    // `isPrimary` and `ownership` change in the middle of a slot, and the status must agree with them.
+    const isSettled =
+      applier.replication?.role === this.#settled?.role && this.ownership === servedOwnership(this.#settled);
+    const state = isSettled ? this.#settled : applier.replication;
     const { version } = core.configurations;
     return replicationStatus(state ?? initialState(cluster), { cluster, version, timeMs: timeKeeper.nowMs });
   }
@@ -120,6 +139,10 @@ export class ReplicationService implements ReplicationApi {
     this.#listeners.push(listener);
   }
 
+  onOwnershipChange(listener: (change: OwnershipChange) => void): void {
+    this.#ownershipListeners.push(listener);
+  }
+
   /** Must be called after each slot, and after a snapshot has been installed. */
   review(): void {
     const state = this.#options.applier.replication;
@@ -136,8 +159,17 @@ export class ReplicationService implements ReplicationApi {
     const before = this.#settled ?? initialState(after.lineage);
     this.#settled = after;
     for (const notice of replicationNotices(before, after)) this.#options.observe(notice);
-    if (before.role === after.role && isSameTerm(before.term, after.term)) return;
-    for (const listener of this.#listeners) listener({ from: before.role, to: after.role });
+    if (before.role !== after.role || !isSameTerm(before.term, after.term))
+      for (const listener of this.#listeners) listener({ from: before.role, to: after.role });
+    if (isSharded(before) || isSharded(after)) this.#announceOwnership(before, after);
+  }
+
+  #announceOwnership(before: ReplicationState, after: ReplicationState): void {
+    const { ownership, handover, declined } = before;
+    if (ownership === after.ownership && handover === after.handover && declined === after.declined) return;
+    for (const notice of shardNotices(before, after)) this.#options.observe(notice);
+    const change = { from: servedOwnership(before), to: servedOwnership(after) };
+    for (const listener of this.#ownershipListeners) listener(change);
   }
 
   #refuseCluster(named: string): string | undefined {

@@ -1,7 +1,7 @@
 /** Prepares the store for its next primary. Every cluster does this at the same point of the history. */
 import { TOPIC_KINDS } from '../../kv/keyspace/channel-message.ts';
 import type { Store } from '../../kv/store.ts';
-import { revisionAfter } from '../../replication/revisions.ts';
+import { hasRevisionsAfter, revisionAfter } from '../../replication/revisions.ts';
 
 /** The writes that a forced promotion loses cannot have used this many numbers for resumable sessions. */
 const SESSION_NUMBERS_GAP = 2 ** 32;
@@ -14,13 +14,23 @@ export function forgetProcesses({ state, databases }: Store): void {
   for (const kind of TOPIC_KINDS) state.definitions.clear(kind);
 }
 
-/** Ensures that nothing that clients remember of lost writes is mistaken for a part of the new history. */
-export function skipLostHistory({ state, changes }: Store, nowMs: number): void {
-  const { gateways } = state;
+export function forgetGateways({ state: { gateways } }: Store): void {
   for (const { sessions } of gateways.all())
     for (const session of sessions.values()) gateways.remove(session);
-  gateways.lastNumber += SESSION_NUMBERS_GAP;
+}
+
+/** Ensures that nothing that clients remember of lost writes is mistaken for a part of the new history. */
+export function skipLostHistory(store: Store, nowMs: number): void {
+  const { state, changes } = store;
+  forgetGateways(store);
+  state.gateways.lastNumber += SESSION_NUMBERS_GAP;
+  skipRevisions(store, nowMs);
+  changes.reset(state.revision);
+}
+
+/** Raises the revision above all that another copy of the store can have issued, unless none are left. */
+export function skipRevisions({ state }: Store, nowMs: number): void {
+  if (!hasRevisionsAfter(state.revision)) return;
   state.restoreCounters(revisionAfter(state.revision, nowMs), state.createSequence);
   state.digest.mixInteger(state.revision);
-  changes.reset(state.revision);
 }

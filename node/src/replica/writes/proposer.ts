@@ -17,6 +17,7 @@ import type { Paxos } from '../../paxos/paxos.ts';
 import type { Subscriptions } from '../../pubsub/subscriptions.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { AppliedBatch } from '../apply/batch-executor.ts';
+import { SweepProposer } from '../sharding/sweep-proposer.ts';
 import { leaderBundle, type LeaderCommandSource, type NextBatch } from './leader-commands.ts';
 import { SpaceLimitProposer } from './space-limit-proposer.ts';
 import { SubscriberCountProposer } from './subscriber-count-proposer.ts';
@@ -129,7 +130,12 @@ export class Proposer {
     this.#outbox = outbox;
     this.#options = options;
     this.#spaceLimits = new SpaceLimitProposer(core, applier, options.dataQuotaBytes);
-    this.#sources = [this.#spaceLimits, options.memoryAgreement, new EvictionProposer(applier)];
+    this.#sources = [
+      this.#spaceLimits,
+      options.memoryAgreement,
+      new EvictionProposer(applier),
+      new SweepProposer(applier),
+    ];
     this.#subscriberCounts = new SubscriberCountProposer(options.subscriptions);
     this.#eagerBytes = options.batchEagerBytes ?? BATCH_EAGER_BYTES;
     this.#gathering = new Gathering(options.after, options.wake);

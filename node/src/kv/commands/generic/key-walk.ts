@@ -135,12 +135,14 @@ class KeyWalk {
   readonly #limits: MatchLimits;
   /** The walk reflects the moment at which it began. */
   readonly #expiryCutoffMs: number;
+  readonly #isForeign: (key: string) => boolean;
   #visited = 0;
   #work = 0;
 
   constructor(keyspace: Keyspace, pattern: string, limits: MatchLimits) {
     this.#keyspace = keyspace;
     this.#expiryCutoffMs = keyspace.expiryCutoffMs;
+    this.#isForeign = keyspace.foreignKeyTest();
     this.#limits = limits;
     this.#glob = new Glob(pattern);
     keyspace.chargeWork(matchingWork(this.#glob));
@@ -182,7 +184,7 @@ class KeyWalk {
         break;
       }
       this.#visited += 1;
-      if (this.#keyspace.isExpired(record, this.#expiryCutoffMs)) continue;
+      if (this.#keyspace.isExpired(record, this.#expiryCutoffMs) || this.#isForeign(record.key)) continue;
       glob.stepsMax = Math.min(walkStepsMax, glob.steps + keyStepsMax);
       const isMatch = glob.matches(record.key);
       if (glob.isSpent) return TOO_MANY_STEPS;

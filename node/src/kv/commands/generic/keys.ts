@@ -139,17 +139,18 @@ function countExisting(keyspace: Keyspace, keys: readonly string[]): Reply {
 }
 
 function randomKey(keyspace: Keyspace, _args: readonly string[], context: Context): Reply {
+  const isForeign = keyspace.foreignKeyTest();
   let { random } = context;
   for (let attempt = 0; attempt < RANDOM_KEY_ATTEMPTS; attempt += 1) {
     const record = keyspace.createdAt(Math.floor(random * keyspace.size));
     if (record === undefined) return null;
-    if (!keyspace.isExpired(record)) return record.key;
+    if (!keyspace.isExpired(record) && !isForeign(record.key)) return record.key;
     random = nextRandom(random);
   }
-  // Nearly all keys have expired at once. They are deleted within about a second, so this search is rare.
+  // Nearly all keys have expired or moved to another shard. They are deleted soon, so this search is rare.
   for (const record of keyspace.recordsFrom('')) {
     keyspace.chargeWork(1 / 16);
-    if (!keyspace.isExpired(record)) return record.key;
+    if (!keyspace.isExpired(record) && !isForeign(record.key)) return record.key;
   }
   return null;
 }

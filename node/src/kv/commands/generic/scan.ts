@@ -52,11 +52,13 @@ function scan(keyspace: Keyspace, args: readonly string[]): Reply {
   if (!isComplete) records.pop();
   const stepsMax = keyspace.rules.scanMatching.sliceStepsMax;
   const found: string[] = [];
+  const isForeign = keyspace.foreignKeyTest();
   let last = 0;
   for (const record of records) {
     last = record.createSequence;
     if ((type !== undefined && type !== record.type) || keyspace.isExpired(record)) continue;
     const { key } = record;
+    if (isForeign(key)) continue;
     const isMatch = glob === undefined || matchesInTime(keyspace, glob, key);
     if (isMatch === undefined) return TOO_MANY_STEPS;
     if (isMatch) found.push(key);

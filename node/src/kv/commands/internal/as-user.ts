@@ -9,6 +9,7 @@ import type { Command, Context } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import { isShardRefusal } from '../../sharding/refusals.ts';
 
 export function asUserCommands(commandOf: CommandOf): Command[] {
   const waiting: Command['waiting'] = (args) => {
@@ -42,7 +43,6 @@ export function asUserCommands(commandOf: CommandOf): Command[] {
 function executeAsUser(store: StoreScope, args: readonly string[], context: Context): Reply {
   const inner = decodeAsUser(args);
   const permissions = new ScriptPermissions(store.state, inner);
-  return permissions.withDenials(
-    store.executor.executeWithin(inner.code, inner.args, { ...context, permissions }),
-  );
+  const reply = store.executor.executeWithin(inner.code, inner.args, { ...context, permissions });
+  return isShardRefusal(reply) ? reply : permissions.withDenials(reply);
 }

@@ -17,6 +17,7 @@ import { textBytes } from '../../work/reply-size.ts';
 import { chargeTransaction } from './transaction-bounds.ts';
 import { command } from '../../declaration/declaration.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import { isShardRefusal } from '../../sharding/refusals.ts';
 
 // Whether it enlarges the data depends on the commands inside: see `growsData`.
 export const EXEC: Command = storeCommand({
@@ -136,7 +137,7 @@ function executeWhole(
       }
       const reply = store.executor.executeWithin(code, args, context);
       if (isLimitError(reply)) {
-        return isGrowthRefusal(reply)
+        return isGrowthRefusal(reply) || isShardRefusal(reply)
           ? reply
           : rolledBack(`one of its commands exceeded a limit: ${reply.limitText}`);
       }

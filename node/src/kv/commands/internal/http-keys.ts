@@ -143,13 +143,14 @@ function list(store: StoreScope, [prefix, after, limitText, content]: Arguments<
   if (limit === undefined || limit < 1 || limit > LIST_KEYS_MAX) return LIST_LIMIT;
   if (content !== 'keys' && content !== 'values' && content !== 'records') return SYNTAX_ERROR;
   const entries: Reply[] = [];
+  const isForeign = store.keyspace.foreignKeyTest();
   let bytes = 0;
   let counted = 0;
   for (const record of store.keyspace.recordsFrom(after > prefix ? after : prefix)) {
     const { key } = record;
     if (key === after && after !== '') continue;
     if (!key.startsWith(prefix)) break;
-    if (store.keyspace.isExpired(record)) {
+    if (store.keyspace.isExpired(record) || isForeign(key)) {
       store.work.charge(1 / 16);
       continue;
     }

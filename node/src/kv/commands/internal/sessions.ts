@@ -11,6 +11,7 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { SCANNED_BYTES } from '../../limits.ts';
 import { chargeWrapper } from '../../work/wrapper-work.ts';
+import { isShardRefusal } from '../../sharding/refusals.ts';
 
 export const SESSION_COMMANDS: readonly Command[] = [
   storeCommand({
@@ -67,8 +68,12 @@ function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
   const { sessions } = store.state;
   const errors = store.rules.sessionErrors;
   const session = sessions.touch(id);
-  if (session === undefined) return errors.noSession;
   const sequence = Number(sequenceText);
+  // Any shard may repeat a stored reply, but only the owner of the keys can tell that a request is invalid.
+  const isRepeated = session?.sequence === sequence && session.fingerprint === fingerprint;
+  const misplaced = isRepeated ? undefined : store.admission.refuseHashSlots(INTERNAL.once, args);
+  if (misplaced !== undefined) return misplaced;
+  if (session === undefined) return errors.noSession;
   if (sequence < session.sequence) return errors.oldSequence(sequence, session.sequence);
   if (sequence === session.sequence) {
     if (fingerprint !== session.fingerprint) return errors.otherRequest;
@@ -81,7 +86,7 @@ function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
   const refusal = store.admission.refuseGrowth(inner.code, inner.args);
   if (refusal !== undefined) return refusal;
   const reply = store.executor.executeWithin(inner.code, inner.args, context);
-  if (reply === OVER_CEILING) return reply;
+  if (reply === OVER_CEILING || isShardRefusal(reply)) return reply;
   // A transaction with a script detects a lack of space only while it runs, and is then rolled back.
   if (codeInDatabase(inner.code, inner.args) === INTERNAL.exec && isGrowthRefusal(reply)) return reply;
   const kept = replyText(reply, sessions.limits.replyBytesMax);

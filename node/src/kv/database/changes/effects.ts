@@ -7,6 +7,7 @@ import type { Reply } from '../../../redis/reply.ts';
 import type { ValueType } from '../../heap/value-type.ts';
 import type { ChannelMessage } from '../../keyspace/channel-message.ts';
 import type { EffectSink } from '../../keyspace/keyspace.ts';
+import type { ClusterState } from '../../state/cluster-state.ts';
 
 export interface KeyChange {
   /** `fieldsExpired` means that a hash was deleted because its last fields have expired. */
@@ -58,9 +59,11 @@ export class Effects {
   #bytes = 0;
   #hasOverflowed = false;
   readonly #bytesMax: () => number;
+  readonly #state: Pick<ClusterState, 'shard'>;
 
   /** Only some replicas record keys, so these effects need a limit that cannot change a command's result. */
-  constructor(bytesMax: () => number) {
+  constructor(state: Pick<ClusterState, 'shard'>, bytesMax: () => number) {
+    this.#state = state;
     this.#bytesMax = bytesMax;
   }
 
@@ -72,6 +75,9 @@ export class Effects {
   /** `textBytes` is the size of the texts that only this effect keeps in memory. */
   add(effect: Effect, textBytes = 0): void {
     if (this.listener === undefined || this.#hasOverflowed) return;
+    const { shard } = this.#state;
+    // A key that expires here may live on in another shard (invariant ForeignKeysAreHidden).
+    if (shard !== undefined && 'key' in effect && shard.mayBeForeign(effect.database, effect.key)) return;
     this.#bytes += EFFECT_BYTES + textBytes;
     this.#hasOverflowed = this.#bytes > EFFECTS_BYTES_MIN && this.#bytes > this.#bytesMax();
     this.#gathered.push(this.#hasOverflowed ? { kind: 'overflow' } : effect);

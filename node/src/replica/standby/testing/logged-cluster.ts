@@ -48,7 +48,13 @@ export class LoggedCluster {
     this.id = digit.repeat(32);
     if (typeof origin === 'number') this.configure(origin);
     else {
-      const seed = { cluster: this.id, configuration: configurationOf(VERSION), peerEndpoints: [origin.id] };
+      const shard = origin.state.handover?.phase === 'open' ? origin.state.handover.split?.shard : undefined;
+      const seed = {
+        shard,
+        cluster: this.id,
+        configuration: configurationOf(VERSION),
+        peerEndpoints: [origin.id],
+      };
       const rewriter = new SnapshotRewriter((header) => standbyHeader(header, seed));
       rewriter.push(origin.snapshot());
       load(this.applier, bytesOf(rewriter));

@@ -1,0 +1,28 @@
+/** What the store knows about its shard. It is derived from the replication state, and never changes. */
+import { containsSlot, type Ownership } from '../../../lib/sharding/ownership.ts';
+import { keySlot } from '../../redis/key-slot.ts';
+
+export class OwnedSlots {
+  readonly ownership: Ownership;
+  /** True from `give` until `drop` or `reclaim`. */
+  readonly isSplitPending: boolean;
+
+  constructor(ownership: Ownership, isSplitPending: boolean) {
+    this.ownership = ownership;
+    this.isSplitPending = isSplitPending;
+  }
+
+  ownsKey(key: string): boolean {
+    return containsSlot(this.ownership.slots, keySlot(key));
+  }
+
+  /** Whether a stored key belongs to another shard for good, and only waits for the sweep. */
+  isForeign(database: number, key: string): boolean {
+    return this.ownership.isSweeping && database === 0 && !this.ownsKey(key);
+  }
+
+  /** Like `isForeign`, but it includes the keys that have been given and may still return. */
+  mayBeForeign(database: number, key: string): boolean {
+    return (this.isSplitPending || this.ownership.isSweeping) && database === 0 && !this.ownsKey(key);
+  }
+}
