@@ -9,6 +9,7 @@ import type { Logger } from '../../lib/logging/logger.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Schedule } from '../../lib/schedule/schedule.ts';
 import type { Connections } from '../client/connections.ts';
+import { shardNumberOf } from '../cluster/cluster-shards.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, isExpected } from '../../lib/cli/failure.ts';
 import { bytesText } from '../../lib/cli/output.ts';
@@ -18,6 +19,7 @@ import { ClusterArchive, clustersAt } from './cluster-archive.ts';
 import type { Destination } from './destination.ts';
 import { LogFollower } from './log-follower.ts';
 import { findReplicas, type ReplicaReader } from './replica-reader.ts';
+import { shardFolder } from './shards/shard-folder.ts';
 import { takeBackup } from './take-backup.ts';
 
 /** Far shorter than the time in which a busy replica trims its log. */
@@ -200,12 +202,14 @@ export class Archiver {
     const known = this.#follower?.archive.cluster;
     const replicas = await findReplicas(connect(), known, abort);
     if (replicas[0].cluster === known) return replicas;
-    await this.#beginCluster(replicas[0].cluster);
+    const { replication } = await replicas[0].status();
+    await this.#beginCluster(replicas[0].cluster, shardNumberOf(replication) ?? 0);
     return [];
   }
 
-  async #beginCluster(cluster: string): Promise<void> {
-    const { destination, logger } = this.#options;
+  async #beginCluster(cluster: string, shard: number): Promise<void> {
+    const { logger } = this.#options;
+    const destination = shardFolder(this.#options.destination, shard);
     this.#otherClusters = (await clustersAt(destination)).filter((other) => other !== cluster);
     const others =
       this.#otherClusters.length === 0
@@ -231,6 +235,10 @@ export class Archiver {
       },
       damaged: (first) => this.requestBackup(`damage-at-slot-${first}`),
       superseded: (span) => this.#superseded.push(span),
+      sharded: () => {
+        const message = `this archiver covers only shard ${shard}: every shard needs its own, with the same --to`;
+        logger.log('info', 'archive-shard', message, { shard });
+      },
     });
   }
 

@@ -21,6 +21,7 @@ import {
   slotText,
 } from './format.ts';
 import { inOrder } from './in-order.ts';
+import { decodeShardRecord, type ShardRecord } from './shards/shard-record.ts';
 
 /** Called for each file that is skipped because it is damaged or missing. */
 export type Warn = (message: string) => void;
@@ -37,6 +38,7 @@ export class ClusterArchive {
   readonly #warn: Warn;
   readonly #backups: string;
   readonly #log: string;
+  readonly #records: string;
   #known: Catalog = { backups: [], log: [] };
   /** For each listing in progress, the changes that it may have missed. */
   readonly #changedMeanwhile = new Set<Change[]>();
@@ -47,6 +49,7 @@ export class ClusterArchive {
     this.#warn = warn;
     this.#backups = `${cluster}/backups/`;
     this.#log = `${cluster}/log/`;
+    this.#records = `${cluster}/shard/`;
   }
 
   /** The last listing plus this process's later changes, with the log spans merged. */
@@ -105,6 +108,23 @@ export class ClusterArchive {
 
   async removeLog(span: LogSpan): Promise<void> {
     await this.#destination.remove(this.#log + logName(span));
+  }
+
+  async writeShardRecord(slot: Slot, record: ShardRecord): Promise<void> {
+    await this.#destination.write(`${this.#records}${slotText(slot)}.json`, [
+      Buffer.from(`${JSON.stringify(record)}\n`),
+    ]);
+  }
+
+  /** Returns the newest intact record, or undefined if the cluster has never been a shard. */
+  async readShardRecord(): Promise<ShardRecord | undefined> {
+    for (const file of (await this.#destination.list(this.#records)).toSorted().toReversed()) {
+      const record = await this.#read(this.#records + file, async (chunks) =>
+        decodeShardRecord(await buffer(chunks)),
+      );
+      if (record !== undefined) return record;
+    }
+    return undefined;
   }
 
   /** The backup becomes part of the archive only after `publishBackup`. */

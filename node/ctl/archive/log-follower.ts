@@ -10,6 +10,7 @@ import type { Entry } from '../../src/paxos/entry.ts';
 import { isEmpty, type LogSpan } from './catalog.ts';
 import type { ClusterArchive } from './cluster-archive.ts';
 import type { LogPiece, ReplicaReader } from './replica-reader.ts';
+import { ShardRecorder } from './shards/shard-recorder.ts';
 
 /**
  * A log file ends with the piece that exceeds this size. While the destination is failing, further entries
@@ -27,6 +28,8 @@ export interface LogEvents {
   damaged(first: Slot): void;
   /** Reports an empty file that a later file has replaced. */
   superseded(span: LogSpan): void;
+  /** Reports that the cluster is one shard of a larger one. */
+  sharded(): void;
 }
 
 /** The cluster's history differs from that of its archive. */
@@ -47,6 +50,7 @@ export function stampOf({ value }: Entry): number {
 export class LogFollower {
   readonly archive: ClusterArchive;
   readonly #events: LogEvents;
+  readonly #recorder: ShardRecorder;
   /** The span of the next file. Undefined until the position to resume from is known. */
   #span: LogSpan | undefined;
   #records: Buffer[] = [];
@@ -63,6 +67,7 @@ export class LogFollower {
   constructor(archive: ClusterArchive, events: LogEvents) {
     this.archive = archive;
     this.#events = events;
+    this.#recorder = new ShardRecorder(archive, () => events.sharded());
   }
 
   /**
@@ -126,6 +131,7 @@ export class LogFollower {
       if (isNew) await this.#requireSameHistory(replica);
       const piece = await replica.read(span.last + 1);
       if (piece === undefined) return 'trimmed';
+      await this.#recorder.update(replica, span.last, piece);
       const isAtEnd = this.#add(span, piece);
       this.#source = replica;
       return isAtEnd;

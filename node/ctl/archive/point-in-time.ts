@@ -50,8 +50,7 @@ async function readState(
 ): Promise<PastState> {
   const listed = await archiveFor(destination, target, warn);
   const { archive, catalog } = listed;
-  const gap = isNewest(target) ? openGap(catalog) : undefined;
-  if (gap !== undefined) throw logEnds(gap.first, gap.timeMs);
+  if (isNewest(target)) requireWholeLog(catalog);
   for (const backup of startsFor(catalog, target)) {
     progress(`reading backup ${backup.name}`);
     const state = await archive.readBackup(backup.name, (chunks) =>
@@ -104,6 +103,12 @@ export async function archiveFor(
     `${timeText(target.timeMs)} is not in the archive: ${all.map(windowsText).join('; ')}`,
     'choose a --time in that range, or omit it to restore the latest state',
   );
+}
+
+/** Throws `CommandFailure` if the end of the log cannot be reached from the newest backup. */
+export function requireWholeLog(catalog: Catalog): void {
+  const gap = openGap(catalog);
+  if (gap !== undefined) throw logEnds(gap.first, gap.timeMs);
 }
 
 function isNewest({ timeMs, backup }: RestoreTarget): boolean {

@@ -2,9 +2,10 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { HttpResponse } from '../../lib/admin-api/http-client.ts';
 import { DIGEST_HEADER } from '../../lib/admin-api/log-headers.ts';
+import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
-import { survey } from '../cluster/cluster-status.ts';
+import { statusOf, survey } from '../cluster/cluster-status.ts';
 import type { Connections } from '../client/connections.ts';
 import { type ContentAnswer, contentDigestAt } from '../cluster/content-check.ts';
 import type { Endpoint } from '../client/endpoint.ts';
@@ -84,6 +85,12 @@ export class ReplicaReader {
     const end = (await this.read())?.end;
     if (end === undefined) throw withoutQuorum(this.endpoint);
     return end;
+  }
+
+  async status(): Promise<ReplicaStatus> {
+    const status = await statusOf(this.#connections, this.endpoint, this.#signal);
+    if (status.cluster !== this.cluster) throw refused(`${this.endpoint} has left cluster ${this.cluster}`);
+    return status;
   }
 
   async contentDigestAt(slot: Slot): Promise<ContentAnswer> {

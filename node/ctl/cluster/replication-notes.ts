@@ -1,16 +1,22 @@
 /** Describes the role of a cluster in a pair of a primary and a standby. */
-import type { ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { type Handover, type ReplicationStatus, switchoverOf } from '../../lib/admin-api/replication.ts';
 import { timeText } from '../archive/catalog.ts';
+import { shardNotes } from './shard-notes.ts';
 
 /** Returns nothing for a primary that has never taken part in a switchover or a promotion. */
 export function replicationNotes(status: ReplicationStatus | undefined): string[] {
   if (status === undefined) return [];
-  const { role, following, handover, promotion, problem } = status;
+  if (status.ownership !== null)
+    return [...shardNotes(status), problemText(status)].filter((note) => note !== null);
+  const { role, following, promotion, problem } = status;
+  const handover = switchoverOf(status);
   if (role === 'primary' && handover === null && promotion === null && problem === null) return [];
   const lag =
     following &&
     `Lag: ${lagText(following.lagMs)}. It has every write that was acknowledged before ${timeText(following.completeThroughMs)}.`;
-  return [roleText(status), lag, switchoverText(status), problemText(status)].filter((note) => note !== null);
+  return [roleText(status), lag, switchoverText(handover), problemText(status)].filter(
+    (note) => note !== null,
+  );
 }
 
 export function roleText({ role, following, handover, promotion }: ReplicationStatus): string {
@@ -39,7 +45,7 @@ function problemText({ problem }: ReplicationStatus): string | null {
   return problem && `Replication problem (${problem.cause}): ${problem.detail}`;
 }
 
-function switchoverText({ handover }: ReplicationStatus): string | null {
+function switchoverText(handover: Handover | null): string | null {
   if (handover?.phase === 'open') return `A switchover to cluster ${handover.to} is being prepared.`;
   if (handover?.phase !== 'aborted' && handover?.phase !== 'reclaimed') return null;
   return `The last switchover did not take place: ${handover.reason}`;

@@ -7,6 +7,8 @@ import { windowsOf } from '../archive/catalog.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { hasBackup, listArchives, type ListedArchive, windowsText } from '../archive/listed-archives.ts';
 import { ENCRYPTION_OPTIONS } from '../archive/s3/encryption.ts';
+import { shardFolder, shardsAt } from '../archive/shards/shard-folder.ts';
+import type { ShardRecord } from '../archive/shards/shard-record.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { bytesText, tableOf } from '../../lib/cli/output.ts';
@@ -16,7 +18,7 @@ export const ARCHIVE: Command = {
   operands: [],
   summary: 'Continuously archive backups and the log to a bucket or directory',
   notes:
-    'Runs until it is stopped, and retries after failures. Takes the first backup immediately. paxosctl restore --from can restore any point in time since the oldest backup. See docs/operate/backups.md.',
+    'Runs until it is stopped, and retries after failures. Takes the first backup immediately. paxosctl restore --from can restore any point in time since the oldest backup. In a sharded cluster, run one archiver for each shard, all with the same --to. See docs/operate/backups.md.',
   options: [
     { name: 'to', value: 'URL', help: 's3://BUCKET/PREFIX or a directory' },
     { name: 'schedule', value: 'CRON', help: 'when to make backups, in UTC', fallback: '0 0 * * *' },
@@ -48,32 +50,63 @@ export const ARCHIVE: Command = {
   },
 };
 
+/** Both fields are undefined for a cluster without shards. */
+interface ListedShard extends ListedArchive {
+  readonly shard: number | undefined;
+  readonly record: ShardRecord | undefined;
+}
+
 export const ARCHIVE_LIST: Command = {
   name: 'archive list',
   operands: [],
   summary: 'Show the backups and restorable time ranges of an archive',
-  notes: 'Does not need a running cluster. Exits with 1 if there is no backup.',
+  notes: 'Does not need a running cluster. Exits with 1 if there is no backup, or if a shard has none.',
   options: [{ name: 'from', value: 'URL', help: 's3://BUCKET/PREFIX or a directory' }, ...S3_OPTIONS],
   async run({ line, output, signal }: Invocation): Promise<ExitCode> {
     const destination = destinationOf(line, 'from', signal);
-    const all = await listArchives(destination, (message) => output.warn(message));
+    const all: ListedShard[] = [];
+    for (const folder of [0, ...(await shardsAt(destination))]) {
+      for (const listed of await listArchives(shardFolder(destination, folder), (text) =>
+        output.warn(text),
+      )) {
+        const record = await listed.archive.readShardRecord();
+        all.push({ ...listed, record, shard: folder === 0 ? record?.shard : folder });
+      }
+    }
     if (output.json) {
       output.value(
-        all.map(({ archive, catalog }) => ({
+        all.map(({ archive, catalog, shard }) => ({
           cluster: archive.cluster,
+          shard,
           backups: catalog.backups,
           windows: windowsOf(catalog),
         })),
       );
     } else output.print(all.map(archiveText).join('\n'));
-    if (all.some(hasBackup)) return EXIT.ok;
+    const missing = shardsWithoutBackup(all);
+    for (const shard of missing) output.warn(`shard ${shard} has no backup: run paxosctl archive for it`);
+    if (all.some(hasBackup)) return missing.size === 0 ? EXIT.ok : EXIT.no;
     output.note(`${destination.url} has no backup.`);
     return EXIT.no;
   },
 };
 
-function archiveText(listed: ListedArchive): string {
-  if (!hasBackup(listed)) return `${windowsText(listed)}\n`;
+function shardsWithoutBackup(all: readonly ListedShard[]): Set<number> {
+  const usable = all.filter(hasBackup);
+  return new Set(
+    all.flatMap(({ record }) =>
+      (record?.shards ?? [])
+        .map(({ shard }) => shard)
+        .filter(
+          (shard) => !usable.some((each) => each.shard === shard && each.record?.lineage === record?.lineage),
+        ),
+    ),
+  );
+}
+
+function archiveText(listed: ListedShard): string {
+  const heading = `${listed.shard === undefined ? '' : `shard ${listed.shard}: `}${windowsText(listed)}\n`;
+  if (!hasBackup(listed)) return heading;
   const table = tableOf(
     listed.catalog.backups.map((backup) => ({ ...backup, size: bytesText(backup.bytes) })),
     [
@@ -83,5 +116,5 @@ function archiveText(listed: ListedArchive): string {
       { field: 'size', align: 'right' },
     ],
   );
-  return `${windowsText(listed)}\n${table}`;
+  return heading + table;
 }

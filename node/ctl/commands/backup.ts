@@ -1,25 +1,14 @@
-/** `paxosctl backup FILE`: writes the whole state of one replica to a file, verifying it as it arrives. */
-import type { IncomingMessage } from 'node:http';
-import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
-import { Corruption, NewerData } from '../../lib/errors.ts';
-import { ReplicaReader } from '../archive/replica-reader.ts';
-import { WritePace } from '../archive/write-pace.ts';
-import type { Command, Invocation } from '../cli/command.ts';
+/** `paxosctl backup FILE`: writes all data of a running cluster to a file, or to one file for each shard. */
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
-import { CommandFailure, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
-import { openOutputFile, checkOutputFile, type OutputFile, printSummary } from '../../lib/cli/output-file.ts';
+import { refused } from '../../lib/cli/failure.ts';
+import { checkOutputFile, printSummary, STANDARD_STREAM } from '../../lib/cli/output-file.ts';
 import { bytesText } from '../../lib/cli/output.ts';
-import { problemOf, Refusal } from '../client/problem.ts';
-import { Progress } from '../../lib/cli/progress.ts';
-import { readBody } from '../../lib/admin-api/response-body.ts';
-import { stalenessNotes } from '../offline/replicated-data.ts';
-import { type Reached, survey } from '../cluster/cluster-status.ts';
-
-/**
- * A replica streams a backup continuously. It is considered dead if it sends nothing for this multiple of
- * `--timeout`.
- */
-const SILENT_TIMEOUTS = 6;
+import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
+import { type Download, downloadBackup, finishDownloads } from '../backup/download.ts';
+import { downloadAllShards, downloadSibling } from '../backup/shard-backups.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { replicationOf, shardNumberOf } from '../cluster/cluster-shards.ts';
+import { survey } from '../cluster/cluster-status.ts';
 
 export const BACKUP: Command = {
   name: 'backup',
@@ -28,181 +17,53 @@ export const BACKUP: Command = {
   notes:
     'The backup includes every write that was acknowledged before the command started. If that cannot be ' +
     'guaranteed, the command prints a warning. The backup is written to FILE.part, and renamed to FILE ' +
-    'once it is complete and synced to disk. If FILE is -, writes to standard output.',
+    'once it is complete and synced to disk. If FILE is -, writes to standard output.\n' +
+    'A sharded cluster is written to FILE.shard-0, FILE.shard-1 and so on. Each file is consistent, but ' +
+    'they are from different moments.',
   options: [
     {
       name: 'replica',
       value: 'ID',
       help: 'read from this replica (default: a follower)',
     },
+    { name: 'shard', value: 'N', help: 'write only this shard, to FILE' },
   ],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { operands, output } = invocation;
     const [file = ''] = operands;
     checkOutputFile(file);
-    const { source, hasLeader } = await sourceOf(invocation);
-    const doubt = hasLeader ? await whyUnconfirmed(invocation, source) : 'no leader responds';
-    if (doubt !== undefined)
-      output.warn(`${doubt}, so the backup from ${source.status.id} may lack acknowledged writes`);
-    const target = await openOutputFile(file);
-    const response = await open(invocation, source, target);
-    if (response.statusCode !== 200) {
-      await target.discard();
-      throw new Refusal(source.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
-    }
-    const summary = await receive(response, target, source, invocation);
-    const { header, bytes } = summary;
-    const { applied, replication } = header.applier;
-    for (const note of stalenessNotes(replication)) output.warn(note);
-    printSummary(
-      output,
-      file,
-      {
-        file,
-        replica: source.status.id,
-        cluster: header.cluster,
-        slot: applied,
-        revision: header.store.revision,
-        keys: header.store.keys,
-        bytes,
-      },
-      `${file}: ${header.store.keys} keys at slot ${applied} (revision ${header.store.revision}) of cluster ${header.cluster}, ` +
-        `${bytesText(bytes)}, from ${source.status.id}`,
+    const downloads = await download(invocation, file);
+    await finishDownloads(downloads);
+    const rows = downloads.map(rowOf);
+    const lines = rows.map(
+      (row) =>
+        `${row.file}: ${row.keys} keys at slot ${row.slot} (revision ${row.revision}) of cluster ${row.cluster}, ` +
+        `${bytesText(row.bytes)}, from ${row.replica}`,
     );
+    printSummary(output, file, rows.find((row) => row.file === file) ?? { shards: rows }, lines.join('\n'));
     return EXIT.ok;
   },
 };
 
-/**
- * Prefers a follower, which has less load. The replica must have applied every slot that the leader knows to
- * be chosen.
- */
-async function sourceOf({
-  line,
-  connections,
-  signal,
-}: Invocation): Promise<{ source: Reached; hasLeader: boolean }> {
-  const wanted = line.text('replica');
+async function download(invocation: Invocation, file: string): Promise<Download[]> {
+  const { line, connections, signal } = invocation;
+  const chosen = line.has('shard') ? line.integer('shard', 0, SHARDS_MAX - 1) : undefined;
   const found = await survey(connections, signal);
-  const target =
-    found.leader?.status.chosen ?? Math.max(...found.reached.map(({ status }) => status.applied));
-  const candidates = found.reached
-    .filter(({ status }) =>
-      wanted === undefined ? status.role !== 'stranger' : status.id.startsWith(wanted),
-    )
-    .toSorted((a, b) => Number(a === found.leader) - Number(b === found.leader));
-  const source = candidates.find(({ status }) => status.applied >= target) ?? candidates[0];
-  if (source === undefined) {
-    const ids = found.reached.map(({ status }) => status.id).join(', ');
-    throw refused(`no replica ${wanted ?? 'of a cluster'} responds`, `use one of ${ids}`);
-  }
-  const hasLeader = found.leader !== undefined;
-  if (!hasLeader || source.status.applied >= target) return { source, hasLeader };
-  // The requested replica lags: wait until it has caught up.
-  const deadline = performance.now() + connections.timeoutMs;
-  while (performance.now() < deadline && !signal.aborted) {
-    const again = (await survey(connections, signal)).reached.find(
-      ({ status }) => status.id === source.status.id,
+  const own = replicationOf(found);
+  const shard = shardNumberOf(own);
+  if (chosen === shard || chosen === (shard ?? 0)) return [await downloadBackup(invocation, found, file)];
+  if (own === undefined || shard === undefined) throw refused('the cluster is not sharded', 'omit --shard');
+  if (chosen !== undefined) return [await downloadSibling(invocation, own, chosen, file)];
+  if (file === STANDARD_STREAM || line.has('replica'))
+    throw refused(
+      `the cluster is sharded, and ${line.has('replica') ? 'a replica' : 'standard output'} can hold only one shard`,
+      'choose a shard with --shard',
     );
-    if (again !== undefined && again.status.applied >= target) return { source: again, hasLeader };
-  }
-  throw refused(
-    `replica ${source.status.id} has not caught up: it has applied slot ${source.status.applied} of ${target}`,
-    'use another replica, or repeat the command later',
-  );
+  return await downloadAllShards(invocation, own, file);
 }
 
-/**
- * Makes the replica catch up, as for a linearizable read. The leader's status is not sufficient: the leader
- * may have been deposed without knowing it, or may be too new to know every slot that its predecessor chose.
- */
-async function whyUnconfirmed(
-  { connections, signal }: Invocation,
-  { endpoint, status }: Reached,
-): Promise<string | undefined> {
-  try {
-    await new ReplicaReader(connections, endpoint, status.cluster ?? '', signal).end();
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof CommandFailure)) throw error;
-    throwIfInterrupted(signal);
-    return error.message;
-  }
-}
-
-async function open(
-  { connections, signal }: Invocation,
-  { endpoint }: Reached,
-  target: OutputFile,
-): Promise<IncomingMessage> {
-  try {
-    return await connections.open('admin', endpoint, { path: '/v1/backup', signal });
-  } catch (error) {
-    await target.discard();
-    throw error;
-  }
-}
-
-async function receive(
-  response: IncomingMessage,
-  target: OutputFile,
-  { endpoint }: Reached,
-  { output, connections }: Invocation,
-): Promise<SnapshotSummary> {
-  const estimatedBytes = Number(response.headers['paxoskv-estimated-bytes'] ?? 0);
-  const progress = new Progress(output.streams, 'backup');
-  const verifier = new SnapshotVerifier();
-  const silenceMs = SILENT_TIMEOUTS * connections.timeoutMs;
-  const watch = (): NodeJS.Timeout =>
-    setTimeout(() => response.destroy(new Error(`no data received for ${silenceMs} ms`)), silenceMs);
-  const pace = new WritePace();
-  let silence = watch();
-  let bytes = 0;
-  try {
-    for await (const chunk of response as AsyncIterable<Buffer>) {
-      clearTimeout(silence);
-      verifier.verify(chunk);
-      bytes += chunk.length;
-      const beganMs = performance.now();
-      await target.write(chunk);
-      pace.wrote(chunk.length, performance.now() - beganMs);
-      silence = watch();
-      progress.show(
-        estimatedBytes === 0 ? undefined : Math.min(0.99, bytes / estimatedBytes),
-        bytesText(bytes),
-      );
-    }
-    const summary = verifier.finish();
-    await target.finish();
-    return summary;
-  } catch (error) {
-    await target.discard();
-    throw failureOf(error as NodeJS.ErrnoException, endpoint, bytes, pace);
-  } finally {
-    clearTimeout(silence);
-    progress.end();
-  }
-}
-
-function failureOf(
-  cause: NodeJS.ErrnoException,
-  endpoint: string,
-  bytes: number,
-  { slowness }: WritePace,
-): Error {
-  if (cause instanceof NewerData || cause.syscall === 'write') return cause;
-  if (cause instanceof Corruption) {
-    const message = `the backup from ${endpoint} is damaged: ${cause.message}`;
-    return new CommandFailure(EXIT.no, message, 'use another replica', { cause });
-  }
-  if (slowness !== undefined) {
-    const message = `the output is too slow, so the backup was aborted after ${bytesText(bytes)}: ${slowness}`;
-    return new CommandFailure(EXIT.unreachable, message, 'write to a local file first', { cause });
-  }
-  return new CommandFailure(
-    EXIT.unreachable,
-    `the connection to ${endpoint} broke after ${bytesText(bytes)}: ${cause.message}`,
-    'repeat the command, or choose another replica with --replica; no file was written',
-    { cause },
-  );
+function rowOf({ file, replica, header: { cluster, applier, store }, bytes }: Download) {
+  const { revision, keys } = store;
+  const shard = shardNumberOf(applier.replication);
+  return { file, replica, cluster, shard, slot: applier.applied, revision, keys, bytes };
 }

@@ -3,12 +3,14 @@ import type { HttpRequest } from '../../lib/admin-api/http-client.ts';
 import { ResponseFields } from '../../lib/admin-api/response-fields.ts';
 import type { OptionSpec } from '../../lib/cli/command-line.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
-import { refused } from '../../lib/cli/failure.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { InvalidInput } from '../../lib/errors.ts';
 import { settingName } from '../../src/kv/state/settings.ts';
 import { Glob } from '../../src/redis/glob.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { sendToLeader } from '../client/admin-call.ts';
+import { replicationOf, shardNumberOf, visitShards } from '../cluster/cluster-shards.ts';
+import { survey } from '../cluster/cluster-status.ts';
 
 type SettingRow = Readonly<Record<'name' | 'value' | 'source', string>>;
 
@@ -45,7 +47,7 @@ export const CONFIG_SET: Command = {
   summary: 'Change settings of the cluster, as CONFIG SET does',
   notes:
     'You can give several name and value pairs, which take effect together. Sizes use the same units as ' +
-    'Redis, such as 512mb. See docs/operate/settings.md.',
+    'Redis, such as 512mb. In a sharded cluster, every shard gets the same values. See docs/operate/settings.md.',
   examples: ['databases 32', 'db1-maxmemory 256mb db1-maxmemory-policy allkeys-lru'],
   options: [FORCE],
   async run(invocation: Invocation): Promise<ExitCode> {
@@ -92,7 +94,32 @@ async function change(
   return EXIT.ok;
 }
 
-async function ask(
+/** In a sharded cluster, it asks every shard and returns the settings of shard 0. */
+async function ask(invocation: Invocation, request: Omit<HttpRequest, 'path'>): Promise<SettingRow[]> {
+  const { connections, signal, output } = invocation;
+  if (shardNumberOf(replicationOf(await survey(connections, signal))) === undefined)
+    return await askGroup(invocation, request);
+  const answers = new Map<number, SettingRow[]>();
+  await visitShards(connections, signal, async (each) => {
+    answers.set(each.shard, await askGroup({ ...invocation, connections: each.connections }, request));
+  }).catch((cause: unknown) => {
+    if (!(cause instanceof CommandFailure) || answers.size === 0 || request.method === 'GET') throw cause;
+    const message = `${cause.message}; the change has reached only these shards: ${[...answers.keys()].join(', ')}`;
+    throw new CommandFailure(EXIT.unknown, message, 'repeat the command', { cause });
+  });
+  const first = answers.get(0) ?? (await askGroup(invocation, request));
+  for (const [shard, rows] of answers) {
+    for (const name of new Set([...first, ...rows].map((row) => row.name))) {
+      const [usual, own] = [first, rows].map(
+        (list) => list.find((row) => row.name === name)?.value ?? 'unset',
+      );
+      if (own !== usual) output.warn(`${name} is ${own} on shard ${shard}, but ${usual} on shard 0`);
+    }
+  }
+  return first;
+}
+
+async function askGroup(
   { connections, signal }: Invocation,
   request: Omit<HttpRequest, 'path'>,
 ): Promise<SettingRow[]> {

@@ -17,6 +17,7 @@ import {
   type SlotValue,
 } from '../cluster/slot-source.ts';
 import { survey } from '../cluster/cluster-status.ts';
+import { warnOfOtherShards } from '../cluster/shard-notes.ts';
 
 const SLOT_MAX = 2 ** 48 - 1;
 
@@ -78,6 +79,7 @@ async function directorySources(names: readonly string[]) {
 
 async function runningSources({ connections, output, signal }: Invocation) {
   const found = await survey(connections, signal);
+  warnOfOtherShards(found, output);
   const sources: SlotSource[] = [];
   let isComplete = found.unreached.length === 0;
   for (const { endpoint, failure } of found.unreached)

@@ -122,7 +122,8 @@ export const EXPORT: Command = {
   notes:
     'Writes keys of all types and all databases to FILE or to standard output.\n' +
     'With --format rdb, the result is a point-in-time copy that Redis or Valkey can load, including functions. ' +
-    'It comes from the running cluster, or with --from from a backup or an archive.\n' +
+    'It comes from the running cluster, or with --from from a backup or an archive. The shards of a ' +
+    'running cluster are copied one after the other, through temporary backups next to FILE.\n' +
     'For the other formats, the command reads up to 1000 keys or ' +
     'elements at a time, so the result is not a point-in-time copy. For a consistent copy, use paxosctl ' +
     'backup. A change to a collection during the export can cause missing or repeated elements. If that ' +

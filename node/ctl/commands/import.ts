@@ -17,6 +17,7 @@ export const IMPORT: Command = {
     'strings in database 0. A collection from JSON or RDB is built under a temporary key paxosctl-import:… ' +
     'and renamed when it is complete. If the import is killed, its temporary keys expire after an hour.\n' +
     'All databases keep their numbers, unless --database or --to-database is given.\n' +
+    'In a sharded cluster, each key goes to the cluster port of its shard, and --from needs --once.\n' +
     'With --from, copies a Redis server into an empty cluster and replicates its writes until Ctrl-C. ' +
     'Running the command again resumes the copy. To complete the migration, run it with --switch. Until ' +
     'then, keys expire only when the source expires them. See docs/start/migration.md.',

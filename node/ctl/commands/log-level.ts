@@ -7,6 +7,7 @@ import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import type { Row } from '../../lib/cli/output.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
+import { warnOfOtherShards } from '../cluster/shard-notes.ts';
 
 export const LOG_LEVEL: Command = {
   name: 'log-level',
@@ -19,7 +20,9 @@ export const LOG_LEVEL: Command = {
     if (level !== undefined && !isLevel(level))
       throw new InvalidInput('LEVEL', level, `must be one of ${LEVELS.join(', ')}`);
     const wanted = line.text('replica');
-    const { reached } = await survey(connections, signal);
+    const found = await survey(connections, signal);
+    const { reached } = found;
+    if (wanted === undefined) warnOfOtherShards(found, output);
     const chosen = reached.filter(({ status }) => wanted === undefined || status.id.startsWith(wanted));
     if (chosen.length === 0) {
       throw refused(

@@ -54,7 +54,8 @@ export const RECOVER: Command = {
     'of the replica that got furthest in the log, because the others may lack acknowledged writes. ' +
     'paxosctl status names that replica.\n' +
     'A standby is recovered as a standby. A primary that was fenced or in a switchover is recovered as ' +
-    'fenced, and accepts writes only after paxosctl promote.',
+    'fenced, and accepts writes only after paxosctl promote. A shard is recovered on its own, and ' +
+    'serves again after paxosctl shards join.',
   options: [
     {
       name: 'dir',
@@ -232,7 +233,8 @@ export async function make(
   const member = newVoter(addresses);
   const { revision } = state.applier.store.state;
   // A cluster that does not serve has issued no revisions of its own. A promotion raises them.
-  const isExact = replication !== undefined && omissions.dropped.length === 0;
+  // The target of a split may have served, and forgotten it.
+  const isExact = replication?.ownership === null && omissions.dropped.length === 0;
   const seed = {
     replica: member.id,
     cluster,

@@ -8,11 +8,14 @@ import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import { Corruption, InvalidInput } from '../../lib/errors.ts';
 import type { Member } from '../../src/paxos/configuration.ts';
 import { DiskFiles } from '../../src/storage/files/disk-files.ts';
+import { timeText } from '../archive/catalog.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
+import { shardFolder } from '../archive/shards/shard-folder.ts';
+import { shardNumberOf } from '../cluster/cluster-shards.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
-import { CommandFailure } from '../../lib/cli/failure.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import {
   bootstrapConfiguration,
   DIRECTORY_OPTIONS,
@@ -24,6 +27,8 @@ import {
 } from '../offline/new-cluster.ts';
 import { STANDARD_STREAM } from '../../lib/cli/output-file.ts';
 import { revisionAfter } from '../../src/replication/revisions.ts';
+import { restoredState } from '../../src/replication/seeds.ts';
+import type { RestoredShards } from '../../lib/sharding/restored-shards.ts';
 import { restoreNotes } from '../offline/replicated-data.ts';
 import type { Omissions } from '../offline/omissions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
@@ -35,6 +40,12 @@ import {
   requireRestorable,
 } from '../offline/restore-directory.ts';
 import { writeSeed } from '../offline/seed.ts';
+import {
+  chosenShard,
+  requireChosenShard,
+  SHARD_RESTORE_OPTIONS,
+  shardRestoreNotes,
+} from '../offline/shard-restore.ts';
 import { SKIP_OPTIONS, skipRulesOf } from '../offline/skip-rules.ts';
 import { StreamedFile } from '../offline/streamed-file.ts';
 import { bytesText } from '../../lib/cli/output.ts';
@@ -48,7 +59,10 @@ export const RESTORE: Command = {
     'Reads standard input if FILE is -. Each directory must be empty or contain only what an interrupted ' +
     'restore left behind. The cluster and its replicas get new IDs, and all replicas are voters. Start ' +
     'each replica with the address that you gave in --address, and without --peers. The new cluster is ' +
-    'always an independent primary, even if the data comes from a standby.',
+    'always an independent primary, even if the data comes from a standby.\n' +
+    'Restore a sharded cluster one shard at a time, start all shards, and run paxosctl shards join. The ' +
+    'restore of shard 0 from an archive prints the number of shards and the --time for the others. ' +
+    '--cluster and --backup refer to shard 0, unless --alone is given.',
   options: [
     ...DIRECTORY_OPTIONS,
     {
@@ -57,6 +71,7 @@ export const RESTORE: Command = {
       help: 'archive to read instead of FILE: s3://BUCKET/PREFIX or a directory',
     },
     ...TARGET_OPTIONS,
+    ...SHARD_RESTORE_OPTIONS,
     ...SKIP_OPTIONS,
     ...S3_OPTIONS,
   ],
@@ -65,6 +80,7 @@ export const RESTORE: Command = {
     const directories = line.texts('dir');
     const addresses = memberAddresses(directories, line.texts('address'));
     const progress = new Progress(output.streams, 'restore');
+    const chosen = chosenShard(line);
     const read = line.has('from') ? archiveReader(invocation, progress) : fileReader(invocation, progress);
     if (line.has('if-empty') && directories.every(holdsReplica)) {
       if (output.json) output.value([]);
@@ -74,7 +90,10 @@ export const RESTORE: Command = {
     for (const directory of directories) requireRestorable(directory);
 
     // All data is checked before the first directory is created.
-    const { state, origin, time, omissions } = await read().finally(() => progress.end());
+    const { state, origin, time, omissions, whole } = await read().finally(() => progress.end());
+    requireChosenShard(state.applier.replication, chosen);
+    const replication = restoredState(state.applier.state.replication);
+    const shard = shardNumberOf(replication);
     const cluster = newClusterId();
     const members = addresses.map(newVoter);
     const configuration = bootstrapConfiguration(state.active, members);
@@ -91,7 +110,7 @@ export const RESTORE: Command = {
       signal.throwIfAborted();
       await writeSeed(
         new DiskFiles(directory),
-        { replica, cluster, configuration, round, revisions, omittedKeys },
+        { replica, cluster, configuration, round, revisions, omittedKeys, replication },
         state.applier,
         (bytes) => progress.show(undefined, `${directory} ${bytesText(bytes)}`),
       );
@@ -100,8 +119,9 @@ export const RESTORE: Command = {
     progress.end();
     const rows = memberRows(directories, members);
     const dropped = omissions?.dropped.length ? omissions.fields : {};
+    const place = shard === undefined ? {} : { shard, shards: whole?.count };
     output.rows(
-      rows.map((row) => ({ ...row, cluster, revision: revisions.next, time, ...dropped })),
+      rows.map((row) => ({ ...row, cluster, revision: revisions.next, time, ...dropped, ...place })),
       MEMBER_COLUMNS,
     );
     output.note(
@@ -110,6 +130,7 @@ export const RESTORE: Command = {
     );
     for (const paragraph of [...restoreNotes(state.applier.replication), ...(omissions?.report ?? [])])
       output.note(paragraph);
+    if (shard !== undefined) output.note(shardRestoreNotes(shard, whole).join('\n'));
     return EXIT.ok;
   },
 };
@@ -123,22 +144,42 @@ type Reader = () => Promise<{
   readonly origin: string;
   readonly time?: string;
   readonly omissions?: Omissions;
+  readonly whole?: RestoredShards | undefined;
 }>;
 
 function archiveReader({ line, operands: [file], output, signal }: Invocation, progress: Progress): Reader {
   if (file !== undefined) throw new InvalidInput('FILE', file, 'must not be given with --from');
   const [destination, target] = [destinationOf(line, 'from', signal), targetOf(line)];
   const rules = skipRulesOf(line);
+  const shard = chosenShard(line) ?? 0;
+  const warn = (message: string): void => output.warn(message);
   return async () => {
     const { stateAt } = await import('../archive/point-in-time.ts');
+    const { requireAllShards, shardSources } = await import('../archive/shards/archived-shards.ts');
+    const isWhole = line.has('shard') && !line.has('alone');
+    const sources = isWhole ? await shardSources(destination, target, warn) : undefined;
+    const source =
+      sources === undefined ? { destination: shardFolder(destination, shard), target } : sources[shard];
+    if (source === undefined)
+      throw refused(
+        `the archive has no shard ${shard} at that time`,
+        'restore only the shards that the restore of shard 0 reports',
+      );
     const { state, cluster, time, backup, omissions } = await stateAt(
-      destination,
-      target,
-      (message) => output.warn(message),
+      source.destination,
+      source.target,
+      warn,
       (text) => progress.show(undefined, text),
       rules,
     );
-    return { state, time, omissions, origin: `cluster ${cluster} as it was at ${time} (backup ${backup})` };
+    // A replay that stops at a failed command ends earlier, but the other shards need not.
+    const whole = sources && {
+      count: sources.length,
+      time: timeText(source.target.timeMs ?? Date.parse(time)),
+    };
+    if (whole !== undefined) requireAllShards(state.applier.replication, whole.count, time, warn);
+    const origin = `cluster ${cluster} as it was at ${time} (backup ${backup})`;
+    return { state, time, omissions, whole, origin };
   };
 }
 

@@ -5,6 +5,7 @@ import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import type { Row } from '../../lib/cli/output.ts';
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
+import { warnOfOtherShards } from '../cluster/shard-notes.ts';
 
 /** A gigabyte takes seconds, and much longer on a busy machine. */
 const SNAPSHOT_TIMEOUT_MS = 600_000;
@@ -17,6 +18,7 @@ export const SNAPSHOT: Command = {
   async run({ line, connections, output, signal }: Invocation): Promise<ExitCode> {
     const wanted = line.text('replica');
     const found = await survey(connections, signal);
+    warnOfOtherShards(found, output);
     const chosen = found.reached.filter(({ status }) => wanted === undefined || status.id.startsWith(wanted));
     if (chosen.length === 0) {
       throw refused(

@@ -8,6 +8,7 @@ import { CommandFailure } from '../../lib/cli/failure.ts';
 import type { Column, Row } from '../../lib/cli/output.ts';
 import { capacityNotes } from '../cluster/capacity-notes.ts';
 import { replicationNotes } from '../cluster/replication-notes.ts';
+import { showShards } from '../cluster/shard-summary.ts';
 import { type Reached, type Survey, survey, type Unreached } from '../cluster/cluster-status.ts';
 
 const WATCH_INTERVAL_MS = 1_000;
@@ -47,7 +48,9 @@ export const STATUS: Command = {
     'VERSION: the cluster version that the replicas have agreed on.\n' +
     'For a standby cluster, or a primary that has taken part in a switchover, further lines show the role ' +
     'of the cluster, the lag of a standby, and any problem that keeps it from following.\n' +
-    'If a database other than 0 has keys, the last line shows the number of keys in each database.',
+    'If a database other than 0 has keys, a line shows the number of keys in each database.\n' +
+    'In a sharded cluster, the replicas and the exit code are those of the shard at --endpoints, and a ' +
+    'second table shows all shards.',
   options: [{ name: 'watch', help: 'refresh every second until Ctrl-C' }],
   async run(invocation: Invocation): Promise<ExitCode> {
     if (!invocation.line.has('watch')) return await showOnce(invocation, '');
@@ -67,7 +70,8 @@ export const STATUS: Command = {
   },
 };
 
-async function showOnce({ connections, output, signal }: Invocation, before: string): Promise<ExitCode> {
+async function showOnce(invocation: Invocation, before: string): Promise<ExitCode> {
+  const { connections, output, signal } = invocation;
   const found = await survey(connections, signal);
   if (before !== '' && !output.json) output.streams.out(before);
   output.rows(rowsOf(found), COLUMNS);
@@ -79,6 +83,7 @@ async function showOnce({ connections, output, signal }: Invocation, before: str
   const progress = found.reached.map(({ status }) => ({ ...status, name: status.id }));
   const advice = haltAdvice(progress, found.unreached.length);
   if (advice !== undefined) output.note(advice);
+  await showShards(invocation, found);
   if (found.leader !== undefined) return EXIT.ok;
   output.note('No reachable replica is the leader.');
   return EXIT.no;

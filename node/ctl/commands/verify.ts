@@ -17,6 +17,7 @@ import { Progress } from '../../lib/cli/progress.ts';
 import { compareDigests, type DigestVerdict, DigestCollection } from '../cluster/digest-comparison.ts';
 import { digestsOf } from '../cluster/digests-call.ts';
 import { type Reached, type Survey, survey } from '../cluster/cluster-status.ts';
+import { warnOfOtherShards } from '../cluster/shard-notes.ts';
 import { contentDigestAt, startContentCheck } from '../cluster/content-check.ts';
 import { combined, compareContents, type ContentVerdict, outvoted } from '../cluster/content-comparison.ts';
 
@@ -57,6 +58,7 @@ export const VERIFY: Command = {
 async function verifyRunning(invocation: Invocation): Promise<ExitCode> {
   const { connections, output, signal } = invocation;
   const found = await survey(connections, signal);
+  warnOfOtherShards(found, output);
   const histories = await compareHistories(invocation, found);
   const { slot, verdicts } = await checkContents(invocation, found);
   const rows: Row[] = [

@@ -7,35 +7,73 @@ import { qualifiedKey } from '../../src/kv/keyspace/qualified-key.ts';
 import { itemsOfView } from '../../src/kv/rdb-items.ts';
 import { type FileItem, FileSurvey, FileWriter } from '../../src/redis/rdb/encoder/file.ts';
 import type { RdbTarget } from '../../src/redis/rdb/versions.ts';
+import { SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
 import type { PastState } from '../archive/point-in-time.ts';
 import { backupItems } from './backup-items.ts';
+import { type Batches, ownedItems, type Part } from './shard-parts.ts';
 
-type Batches = AsyncIterable<Iterable<FileItem>> | Iterable<Iterable<FileItem>>;
+/**
+ * `files` has the backup of each shard, in ascending order, or a single backup. All of them are verified
+ * before the first byte is yielded. Throws `CommandFailure`.
+ */
+export function rdbOfBackups(files: readonly string[], target: RdbTarget): AsyncGenerator<Buffer> {
+  const parts = files
+    .toReversed()
+    .map((file) => async () => ({ state: await stateOfBackup(file), batches: itemsOfBackup(file) }));
+  return encodeFile(() => ownedItems(parts), target);
+}
 
-/** The whole backup is verified before the first byte is yielded. Throws `CommandFailure`. */
-export async function* rdbOfBackup(file: string, target: RdbTarget): AsyncGenerator<Buffer> {
+/** Each function loads one shard, and is called twice. The shards are in ascending order. */
+export function rdbOfArchives(
+  shards: readonly (() => Promise<PastState>)[],
+  target: RdbTarget,
+): AsyncGenerator<Buffer> {
+  const parts = shards.toReversed().map((load) => async () => {
+    const past = await load();
+    return { state: past.state.applier.replication, batches: itemsOfState(past) };
+  });
+  return encodeFile(() => ownedItems(parts), target);
+}
+
+/** Reads only the beginning of the file. Throws `CommandFailure`. */
+export async function stateOfBackup(file: string): Promise<Part['state']> {
+  const verifier = new SnapshotVerifier();
   try {
-    yield* encodeFile(() => backupItems(createReadStream(file)), target);
-  } catch (cause) {
-    if (!(cause instanceof Corruption)) throw cause;
-    const message = `${file} is damaged or is not a backup: ${cause.message}`;
-    throw new CommandFailure(EXIT.no, message, 'copy it again, or use another backup', { cause });
+    for await (const chunk of createReadStream(file)) {
+      verifier.verify(chunk as Buffer);
+      if (verifier.header !== undefined) break;
+    }
+    return (verifier.header ?? verifier.finish().header).applier.replication;
+  } catch (error) {
+    throw explained(file, error);
   }
 }
 
-export function rdbOfArchive(
-  { state: { applier }, omissions: { omittedKeys } }: PastState,
-  target: RdbTarget,
-): AsyncGenerator<Buffer> {
+async function* itemsOfBackup(file: string): AsyncGenerator<FileItem[]> {
+  try {
+    yield* backupItems(createReadStream(file));
+  } catch (error) {
+    throw explained(file, error);
+  }
+}
+
+function explained(file: string, cause: unknown): unknown {
+  if (!(cause instanceof Corruption)) return cause;
+  const message = `${file} is damaged or is not a backup: ${cause.message}`;
+  return new CommandFailure(EXIT.no, message, 'copy it again, or use another backup', { cause });
+}
+
+function* itemsOfState({
+  state: { applier },
+  omissions: { omittedKeys },
+}: PastState): Generator<Iterable<FileItem>> {
   const isOmitted = (item: FileItem): boolean =>
     item !== undefined && 'key' in item && omittedKeys.has(qualifiedKey(item.database, item.key));
-  return encodeFile(function* () {
-    const view = applier.store.openView();
-    yield itemsOfView(view, applier.state.replication?.data.timeMs ?? applier.stampMs).filter(
-      (item) => !isOmitted(item),
-    );
-    view.close();
-  }, target);
+  const view = applier.store.openView();
+  yield itemsOfView(view, applier.state.replication?.data.timeMs ?? applier.stampMs).filter(
+    (item) => !isOmitted(item),
+  );
+  view.close();
 }
 
 /** Yields empty buffers during the survey, so that the caller can stop. */

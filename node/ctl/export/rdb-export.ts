@@ -1,5 +1,5 @@
 /** `paxosctl export --format rdb`: writes a point-in-time copy that Redis or Valkey can load. */
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { throwIfInterrupted } from '../../lib/cli/failure.ts';
@@ -10,12 +10,16 @@ import { InvalidInput } from '../../lib/errors.ts';
 import { rdbTargetOf } from '../../src/kv/dump/dump-format.ts';
 import { FILE_HEADER_BYTES } from '../../src/redis/rdb/encoder/file.ts';
 import { RDB_VERSION, type RdbTarget } from '../../src/redis/rdb/versions.ts';
-import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
-import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
+import { S3_OPTIONS } from '../archive/destination-options.ts';
+import { TARGET_OPTIONS } from '../archive/restore-target.ts';
+import { shardFile } from '../backup/shard-backups.ts';
 import type { Invocation } from '../cli/command.ts';
-import { stalenessNotes } from '../offline/replicated-data.ts';
-import { SKIP_OPTIONS, skipRulesOf } from '../offline/skip-rules.ts';
+import { RetryingClient } from '../client/retrying-client.ts';
+import { replicationOf } from '../cluster/cluster-shards.ts';
+import { survey } from '../cluster/cluster-status.ts';
+import { SKIP_OPTIONS } from '../offline/skip-rules.ts';
 import { rdbOfCluster } from './live-rdb.ts';
+import type { RdbSource } from './stored-sources.ts';
 
 const ARCHIVE_OPTIONS = [...TARGET_OPTIONS, ...SKIP_OPTIONS, ...S3_OPTIONS];
 
@@ -50,7 +54,7 @@ export async function exportRdb(invocation: Invocation, file: string): Promise<E
     throw new InvalidInput('--target', line.text('target'), 'must be redis or valkey');
   checkOutputFile(file);
   const progress = new Progress(output.streams, 'export');
-  const { chunks, origin, time } = await openSource(invocation, target, progress).finally(() =>
+  const { chunks, origin, time } = await openSource(invocation, file, target, progress).finally(() =>
     progress.end(),
   );
   const written = await openOutputFile(file);
@@ -88,41 +92,36 @@ export function refuseOptions(line: CommandLine, options: readonly OptionSpec[],
   if (given !== undefined) throw new InvalidInput(`--${given.name}`, line.text(given.name), rule);
 }
 
-interface Source {
-  readonly chunks: AsyncIterable<Buffer>;
-  readonly origin: string;
-  /** The moment of an archive. */
-  readonly time?: string;
-}
-
 /** The store is imported on demand, because it would slow down the start of every other command. */
-async function openSource(invocation: Invocation, target: RdbTarget, progress: Progress): Promise<Source> {
-  const { line, output, signal } = invocation;
+async function openSource(
+  invocation: Invocation,
+  file: string,
+  target: RdbTarget,
+  progress: Progress,
+): Promise<RdbSource> {
+  const { line, connections, signal } = invocation;
   const from = line.text('from');
   const isArchive = from !== undefined && namesArchive(from);
   if (!isArchive) refuseOptions(line, ARCHIVE_OPTIONS, 'needs an archive, given with --from');
-  if (from === undefined)
-    return { chunks: rdbOfCluster(invocation.connections, target, signal), origin: 'the cluster' };
-  const { rdbOfBackup, rdbOfArchive } = await import('./offline-rdb.ts');
-  if (!isArchive) return { chunks: rdbOfBackup(from, target), origin: from };
-  const { stateAt } = await import('../archive/point-in-time.ts');
-  const past = await stateAt(
-    destinationOf(line, 'from', signal),
-    targetOf(line),
-    (message) => output.warn(message),
-    (text) => progress.show(undefined, text),
-    skipRulesOf(line),
+  if (from !== undefined) {
+    const { archiveSource, backupSource } = await import('./stored-sources.ts');
+    return await (isArchive
+      ? archiveSource(invocation, target, progress)
+      : backupSource(invocation, from, target));
+  }
+  const own = replicationOf(
+    await new RetryingClient(connections, signal).repeat(() => survey(connections, signal)),
   );
-  const { cluster, time, omissions } = past;
-  for (const paragraph of [...stalenessNotes(past.state.applier.replication), ...omissions.report])
-    output.warn(paragraph);
-  return { chunks: rdbOfArchive(past, target), origin: `cluster ${cluster} as it was at ${time}`, time };
+  if (own === undefined || own.ownership === null)
+    return { chunks: rdbOfCluster(connections, target, signal), origin: 'the cluster' };
+  const { rdbOfShards } = await import('./stored-sources.ts');
+  return { chunks: rdbOfShards(invocation, own, file, target), origin: 'all shards' };
 }
 
 /** A backup is read twice, so it cannot come from a pipe. */
 function namesArchive(from: string): boolean {
   const found = statSync(from, { throwIfNoEntry: false });
-  if (found?.isFile() === true) return false;
+  if (found?.isFile() === true || (found === undefined && existsSync(shardFile(from, 0)))) return false;
   if (found?.isDirectory() === true || /^\w+:/.test(from)) return true;
   throw new InvalidInput(
     '--from',

@@ -5,14 +5,14 @@
  */
 import { randomBytes } from 'node:crypto';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
-import { executeAll } from '../redis/batch-execution.ts';
 import { commandIn, type DatabaseCommand } from '../redis/database-commands.ts';
 import { type CollectionPart, CollectionSteps, digitsOf, type Step, VARIADIC } from './collection-line.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { identityOf, type ImportedKey, originOf } from './import-lines.ts';
 import { bytesOf } from './key-commands.ts';
-import type { RedisSession } from '../redis/redis-session.ts';
+import type { ImportSessions } from './import-sessions.ts';
+import { hashTagFor } from './sharding/slot-tags.ts';
 
 /**
  * With these limits, a transaction delays other clients by only milliseconds, and a session can keep its
@@ -43,7 +43,7 @@ interface Draft {
 }
 
 export class CollectionImporter {
-  readonly #session: RedisSession;
+  readonly #sessions: ImportSessions;
   readonly #replaces: boolean;
   readonly #counts: ImportCounts;
   /** The collection that the next line continues. */
@@ -54,8 +54,8 @@ export class CollectionImporter {
   #steps = 0;
   #bytes = 0;
 
-  constructor(session: RedisSession, replaces: boolean, counts: ImportCounts) {
-    this.#session = session;
+  constructor(sessions: ImportSessions, replaces: boolean, counts: ImportCounts) {
+    this.#sessions = sessions;
     this.#replaces = replaces;
     this.#counts = counts;
   }
@@ -66,8 +66,9 @@ export class CollectionImporter {
   }
 
   async add(imported: ImportedKey, part: CollectionPart): Promise<void> {
+    const tag = this.#sessions.isSharded ? hashTagFor(imported.key) : '';
     this.#open ??= {
-      key: `paxosctl-import:${randomBytes(8).toString('hex')}`,
+      key: `paxosctl-import:${tag}${randomBytes(8).toString('hex')}`,
       steps: new CollectionSteps(),
       imported,
     };
@@ -95,7 +96,7 @@ export class CollectionImporter {
 
   /** Deletes the remaining temporary keys. */
   async close(): Promise<void> {
-    await this.#session.close(
+    await this.#sessions.close(
       this.#drafts.map(({ key, imported }) => commandIn(imported.database, ['DEL', key])),
     );
   }
@@ -123,7 +124,7 @@ export class CollectionImporter {
     const drafts = [...new Set(batch.map(({ draft }) => draft))];
     const continued = drafts.filter(({ exists }) => exists === true);
     const writtenAtMs = Date.now();
-    const replies = await executeAll(this.#session, [
+    const replies = await this.#sessions.executeAll([
       ...continued.map(({ key, imported }) => commandIn(imported.database, ['EXISTS', key])),
       ...batch.map(({ imported, words }) => commandIn(imported.database, words)),
       ...drafts.map(({ key, imported }) =>
@@ -152,7 +153,7 @@ export class CollectionImporter {
           ['DEL', key],
         ].map((words) => commandIn(database, words)),
     );
-    const replies = await executeAll(this.#session, commands);
+    const replies = await this.#sessions.executeAll(commands);
     for (const [index, draft] of drafts.entries()) {
       const { imported } = draft;
       const [dated, existed, renamed] = replies.slice(4 * index, 4 * index + 3);

@@ -8,41 +8,75 @@ import {
   UnitRefused,
 } from '../redis/batch-execution.ts';
 import { CommandBatch } from '../redis/command-batch.ts';
-import { databasesUsedBy } from '../redis/database-commands.ts';
+import { type DatabaseCommand, databasesUsedBy } from '../redis/database-commands.ts';
 import { ClusterDatabases } from '../keys/cluster-databases.ts';
 import type { FileCommand } from './command-file.ts';
 import type { Invocation } from '../cli/command.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { Progress } from '../../lib/cli/progress.ts';
-import { RedisSession } from '../redis/redis-session.ts';
-import { RetryingClient } from '../client/retrying-client.ts';
+import { ImportSessions } from './import-sessions.ts';
+import { badLine } from './line-fields.ts';
+import { type Route, routeOf } from './sharding/command-route.ts';
 
 interface FailedLine {
   readonly line: number;
   readonly message: string;
 }
 
-/**
- * Executes the commands and prints the result. It does not begin unless the cluster has `highestDatabase`.
- * Throws a `CommandFailure` that says how far the import got.
- */
-export async function importCommands(
-  transactions: AsyncIterable<readonly FileCommand[]>,
-  highestDatabase: number,
-  policy: SplitPolicy,
-  { connections, signal, output }: Invocation,
-): Promise<void> {
-  const session = new RedisSession(connections, new RetryingClient(connections, signal));
-  const databases = new ClusterDatabases((database) => session.hasDatabase(database));
-  const progress = new Progress(output.streams, 'import');
-  let batch = new CommandBatch();
-  let lines: number[] = [];
-  let executed = 0;
-  let lastLine = 0;
-  const failures: FailedLine[] = [];
-  const apply = async (part: Part): Promise<void> => {
-    const own = lines.slice(part.start, part.end);
+class CommandImporter {
+  executed = 0;
+  lastLine = 0;
+  readonly #sessions: ImportSessions;
+  readonly #policy: SplitPolicy;
+  readonly #failures: FailedLine[] = [];
+  #batch = new CommandBatch();
+  #lines: number[] = [];
+  /** All commands of a batch go to the same place. */
+  #route: Route = 'home';
+
+  constructor(sessions: ImportSessions, policy: SplitPolicy) {
+    this.#sessions = sessions;
+    this.#policy = policy;
+  }
+
+  hasRoomFor(unit: readonly DatabaseCommand[], route: Route): boolean {
+    return this.#lines.length === 0 || (route === this.#route && this.#batch.hasRoomFor(unit));
+  }
+
+  add(commands: readonly FileCommand[], route: Route): void {
+    this.#route = route;
+    // The cluster port has no other databases, and a command for all shards does not depend on its database.
+    this.#batch.add(commands.map(({ words }) => (route === 'everywhere' ? [...words] : words)));
+    for (const { line } of commands) this.#lines.push(line);
+  }
+
+  /** The whole batch is executed even if a line fails, and even if it takes several transactions. */
+  async flush(): Promise<void> {
+    const [failures, before] = [this.#failures, this.executed];
+    for (const session of this.#sessions.sessionsFor(this.#route)) {
+      // A command for all shards counts once.
+      this.executed = before;
+      await executeBatch(session, this.#batch, this.#policy, (part) => this.#apply(part)).catch(
+        (error: unknown) => {
+          const cause = error instanceof UnitRefused ? refusedTransaction(this.#lines, error) : error;
+          if (failures.length === 0 || !(cause instanceof CommandFailure)) throw cause;
+          throw new CommandFailure(
+            cause.exitCode,
+            `${describe(failures)}; then ${cause.message}`,
+            cause.hint,
+          );
+        },
+      );
+    }
+    if (failures.length > 0) throw new CommandFailure(EXIT.no, describe(failures));
+    if (this.#route === 'everywhere') await this.#sessions.requireSameShards();
+    this.#batch = new CommandBatch();
+    this.#lines = [];
+  }
+
+  async #apply(part: Part): Promise<void> {
+    const own = this.#lines.slice(part.start, part.end);
     const replies = await repliesTo(part).catch((error: unknown) => {
       if (!(error instanceof CommandFailure) || error.exitCode === EXIT.refused) throw error;
       throw new CommandFailure(
@@ -52,35 +86,53 @@ export async function importCommands(
     });
     for (const [index, line] of own.entries()) {
       const reply = replies[index];
-      if (reply instanceof ErrorReply) failures.push({ line, message: reply.message });
-      else executed += 1;
-      lastLine = line;
+      if (!(reply instanceof ErrorReply)) this.executed += 1;
+      else if (this.#route !== 'everywhere' || !this.#failures.some((each) => each.line === line))
+        this.#failures.push({ line, message: reply.message });
+      this.lastLine = line;
     }
-  };
+  }
+}
+
+export interface CommandFile {
+  readonly transactions: AsyncIterable<readonly FileCommand[]>;
+  /** The import does not begin unless the cluster has this database. */
+  readonly highestDatabase: number;
+  /** Reads the file once more. It is undefined for a pipe. */
+  readonly reread: (() => AsyncIterable<readonly FileCommand[]>) | undefined;
+}
+
+/** Executes the commands and prints the result. Throws a `CommandFailure` that says how far the import got. */
+export async function importCommands(
+  { transactions, highestDatabase, reread }: CommandFile,
+  policy: SplitPolicy,
+  { connections, signal, output }: Invocation,
+): Promise<void> {
+  const sessions = await ImportSessions.open({ connections, signal });
+  const databases = new ClusterDatabases((database) => sessions.home.hasDatabase(database));
+  const progress = new Progress(output.streams, 'import');
+  const importer = new CommandImporter(sessions, policy);
   const flush = async (): Promise<void> => {
     throwIfInterrupted(signal);
-    // The whole batch is executed even if a line fails, and even if it takes several transactions.
-    await executeBatch(session, batch, policy, apply).catch((error: unknown) => {
-      const cause = error instanceof UnitRefused ? refusedTransaction(lines, error) : error;
-      if (failures.length === 0 || !(cause instanceof CommandFailure)) throw cause;
-      throw new CommandFailure(cause.exitCode, `${describe(failures)}; then ${cause.message}`, cause.hint);
-    });
-    if (failures.length > 0) throw new CommandFailure(EXIT.no, describe(failures));
-    batch = new CommandBatch();
-    lines = [];
-    progress.show(undefined, `${executed} commands`);
+    await importer.flush();
+    progress.show(undefined, `${importer.executed} commands`);
   };
   try {
     await databases.require(highestDatabase);
+    for await (const commands of (sessions.isSharded ? reread?.() : undefined) ?? []) {
+      throwIfInterrupted(signal);
+      requireRoute(commands);
+    }
     for await (const commands of transactions) {
       const unit = commands.map(({ words }) => words);
+      const route = sessions.isSharded ? requireRoute(commands) : 'home';
       for (const database of new Set(unit.flatMap(databasesUsedBy))) await databases.require(database);
-      if (!batch.hasRoomFor(unit)) await flush();
-      batch.add(unit);
-      for (const { line } of commands) lines.push(line);
+      if (!importer.hasRoomFor(unit, route)) await flush();
+      importer.add(commands, route);
     }
     await flush();
   } catch (error) {
+    const { executed, lastLine } = importer;
     if (!(error instanceof CommandFailure) || lastLine === 0) throw error;
     const exitCode = error.exitCode === EXIT.refused ? EXIT.no : error.exitCode;
     throw new CommandFailure(
@@ -90,9 +142,16 @@ export async function importCommands(
     );
   } finally {
     progress.end();
-    await session.close([]);
+    await sessions.close([]);
   }
-  output.result({ commands: executed }, `${executed} commands executed`);
+  output.result({ commands: importer.executed }, `${importer.executed} commands executed`);
+}
+
+function requireRoute(commands: readonly FileCommand[]): Route {
+  const route = routeOf(commands.map(({ words }) => words));
+  if (route instanceof ErrorReply)
+    throw badLine(commands[0]?.line ?? 0, `the cluster is sharded: ${route.message}`);
+  return route;
 }
 
 function describe([first, ...others]: readonly FailedLine[]): string {

@@ -1,7 +1,6 @@
 /** Imports the keys of a file or of a Redis server, each atomically, and keeps the cluster's other keys. */
 import { KeyApi } from '../../client/key-api.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
-import { executeAll } from '../redis/batch-execution.ts';
 import { checkReply, CollectionImporter, type ImportCounts } from './collection-importer.ts';
 import { CommandBatch } from '../redis/command-batch.ts';
 import type { Invocation } from '../cli/command.ts';
@@ -12,7 +11,8 @@ import { commandIn } from '../redis/database-commands.ts';
 import { identityOf, type ImportedKey } from './import-lines.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import { loadCommand, setCommand } from './key-commands.ts';
-import { RedisSession } from '../redis/redis-session.ts';
+import { ImportSessions } from './import-sessions.ts';
+import type { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 import { Refusal } from '../client/problem.ts';
 import { Progress } from '../../lib/cli/progress.ts';
@@ -47,9 +47,9 @@ class JsonImporter {
   #bytes = 0;
   #failure: unknown;
 
-  constructor(server: RetryingClient, session: RedisSession, replaces: boolean, counts: ImportCounts) {
+  constructor(server: RetryingClient, sessions: ImportSessions, replaces: boolean, counts: ImportCounts) {
     this.#server = server;
-    this.#collections = new CollectionImporter(session, replaces, counts);
+    this.#collections = new CollectionImporter(sessions, replaces, counts);
     this.#counts = counts;
     this.#replaces = replaces;
   }
@@ -135,16 +135,16 @@ class JsonImporter {
  * so the order does not matter.
  */
 class RdbImporter {
-  readonly #session: RedisSession;
+  readonly #sessions: ImportSessions;
   readonly #collections: CollectionImporter;
   readonly #replaces: boolean;
   readonly #counts: ImportCounts;
   #batch = new CommandBatch();
   #strings: ImportedKey[] = [];
 
-  constructor(session: RedisSession, replaces: boolean, counts: ImportCounts) {
-    this.#session = session;
-    this.#collections = new CollectionImporter(session, replaces, counts);
+  constructor(sessions: ImportSessions, replaces: boolean, counts: ImportCounts) {
+    this.#sessions = sessions;
+    this.#collections = new CollectionImporter(sessions, replaces, counts);
     this.#replaces = replaces;
     this.#counts = counts;
   }
@@ -172,11 +172,15 @@ class RdbImporter {
     await this.#collections.flush();
     const strings = this.#strings;
     if (strings.length === 0) return;
-    const count = commandIn(strings[0]?.database, ['EXISTS', ...strings.map(({ key }) => key)]);
-    const [existing, ...replies] = await executeAll(this.#session, [count, ...this.#batch.commands]);
+    const keys = strings.map(({ key }) => key);
+    const counts = (this.#sessions.isSharded ? keys.map((key) => [key]) : [keys]).map((group) =>
+      commandIn(strings[0]?.database, ['EXISTS', ...group]),
+    );
+    const replies = await this.#sessions.executeAll([...counts, ...this.#batch.commands]);
+    const existing = (replies.splice(0, counts.length) as number[]).reduce((sum, count) => sum + count, 0);
     for (const [index, imported] of strings.entries()) checkReply(imported, replies[index]);
-    this.#counts.created += strings.length - (existing as number);
-    this.#counts[this.#replaces ? 'replaced' : 'skipped'] += existing as number;
+    this.#counts.created += strings.length - existing;
+    this.#counts[this.#replaces ? 'replaced' : 'skipped'] += existing;
     this.#batch = new CommandBatch();
     this.#strings = [];
   }
@@ -194,12 +198,12 @@ export async function importKeys(
 ): Promise<void> {
   const counts: ImportCounts = { created: 0, replaced: 0, skipped: 0, expired: 0 };
   const server = new RetryingClient(connections, signal);
-  const session = new RedisSession(connections, server);
+  const sessions = await ImportSessions.open({ connections, signal });
   const importer =
     format === 'json'
-      ? new JsonImporter(server, session, replaces, counts)
-      : new RdbImporter(session, replaces, counts);
-  const cluster = new ClusterDatabases((database) => session.hasDatabase(database));
+      ? new JsonImporter(server, sessions, replaces, counts)
+      : new RdbImporter(sessions, replaces, counts);
+  const cluster = new ClusterDatabases((database) => sessions.home.hasDatabase(database));
   const progress = new Progress(output.streams, 'import');
   const summary = (): string =>
     `${counts.created} keys created, ${counts.replaced} replaced, ${counts.skipped} skipped, ${counts.expired} expired`;
@@ -214,7 +218,9 @@ export async function importKeys(
       progress.show(undefined, summary());
     }
     await importer.finish();
-    for (const library of libraries) await loadLibrary(session, library, replaces);
+    for (const session of sessions.sessionsFor('everywhere'))
+      for (const library of libraries) await loadLibrary(session, library, replaces);
+    if (libraries.length > 0) await sessions.requireSameShards();
     await importer.close();
   } catch (error) {
     await importer.close();

@@ -6,8 +6,10 @@ import type { SplitPolicy } from '../redis/batch-execution.ts';
 import { importCommands } from './command-importer.ts';
 import type { Invocation } from '../cli/command.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
-import { CommandFailure, Interrupted, throwIfInterrupted } from '../../lib/cli/failure.ts';
-import { databaseChoiceOf } from './database-choice.ts';
+import { CommandFailure, Interrupted, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
+import { shardsOf } from '../cluster/cluster-shards.ts';
+import type { FileCommand } from './command-file.ts';
+import { type DatabaseChoice, databaseChoiceOf } from './database-choice.ts';
 import { databasesUsedBy } from '../redis/database-commands.ts';
 import { TargetDatabases } from '../migration/target-databases.ts';
 import { type ImportFile, openImportFile } from './import-file.ts';
@@ -69,6 +71,7 @@ async function importFile(file: string, replaces: boolean, invocation: Invocatio
   const highestDatabase = isReadTwice
     ? await checkFile(await openImportFile(createReadStream(file), warnings.add, choice), invocation.signal)
     : 0;
+  const reread = isReadTwice ? () => commandsIn(file, choice) : undefined;
   const chunks = file === STANDARD_STREAM ? process.stdin : createReadStream(file);
   // A read from a terminal or a pipe could otherwise block forever.
   invocation.signal.addEventListener('abort', () => chunks.destroy(new Interrupted()));
@@ -79,12 +82,21 @@ async function importFile(file: string, replaces: boolean, invocation: Invocatio
     if (content.format !== 'commands')
       await importKeys({ ...content, highestDatabase }, replaces, invocation);
     else if (replaces)
-      await importCommands(content.items, highestDatabase, splitPolicy(invocation), invocation);
+      await importCommands(
+        { transactions: content.items, highestDatabase, reread },
+        splitPolicy(invocation),
+        invocation,
+      );
     else throw usage('--existing skip needs JSON lines or an RDB file: commands are executed as they are');
   } finally {
     chunks.destroy();
     warnings.end();
   }
+}
+
+async function* commandsIn(file: string, choice: DatabaseChoice): AsyncGenerator<readonly FileCommand[]> {
+  const content = await openImportFile(createReadStream(file), () => undefined, choice);
+  if (content.format === 'commands') yield* content.items;
 }
 
 /** Reads the whole file, which throws at its first flaw. Returns the highest database that it needs. */
@@ -113,6 +125,11 @@ async function migrate(source: Source | undefined, invocation: Invocation): Prom
   const reporter = new Reporter(output);
   const switches = line.has('switch');
   try {
+    if ((await shardsOf(connections, signal)).length > 0)
+      throw refused(
+        'the cluster is sharded, and so it cannot follow a Redis',
+        'stop the writes and copy with --once; or import into a cluster without shards, and split it afterwards',
+      );
     await targets.requireExisting(home);
     const checkpoint = await (source === undefined
       ? copy.takeOver('if the copy was begun with --to-database, pass that option again')

@@ -3,6 +3,7 @@ import { isInProgress } from '../../lib/admin-api/replication.ts';
 import { recoveredState } from '../../src/replication/seeds.ts';
 import type { ReplicationState, SavedReplication } from '../../src/replication/state.ts';
 import { timeText } from '../archive/catalog.ts';
+import { shardNumberOf } from '../cluster/cluster-shards.ts';
 
 const DROPPED =
   "the data differs from the primary's, because paxosctl recover dropped commands. Promote this standby, or seed a new one";
@@ -15,6 +16,7 @@ export function stateAfterRecovery(
   state: SavedReplication | undefined,
   droppedAtMs: number | undefined,
 ): SavedReplication | undefined {
+  if (shardNumberOf(state) !== undefined) return recoveredState(state);
   // The survivors may have missed the step with which the cluster gave its data away.
   const mayHaveGiven = state?.role === 'primary' && isInProgress(state.handover);
   const recovered = recoveredState(mayHaveGiven ? { ...state, role: 'giving' } : state);
@@ -36,6 +38,10 @@ export function recoveryNotes(
     return [
       'The new cluster is an independent primary. Make sure that no standby has taken over. Seed its standby again.',
     ];
+  if (after.ownership !== null)
+    return [
+      `The new cluster is shard ${shardNumberOf(after)}, and may have forgotten a split. It serves database 0 only after paxosctl shards join.`,
+    ];
   if (after.following === null) {
     return [
       'The new cluster is fenced and serves only stale reads, because another cluster may have become the primary. If none has, stop the others and run paxosctl promote.',
@@ -50,7 +56,7 @@ export function recoveryNotes(
 }
 
 export function restoreNotes(state: ReplicationState | undefined): string[] {
-  if (state === undefined) return [];
+  if (state === undefined || state.ownership !== null) return [];
   const independent = 'The new cluster is an independent primary. To create a standby, use paxosctl seed.';
   return [...stalenessNotes(state), independent];
 }

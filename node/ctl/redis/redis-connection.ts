@@ -35,12 +35,14 @@ export class RedisConnection {
   database = 0;
   readonly #connections: Connections;
   readonly #endpoint: ClientEndpoint;
+  readonly #port: number;
   #socket: Socket | undefined;
   #replies: Reply[] = [];
   #expected = 0;
   #settle: ((replies: Reply[] | undefined) => void) | undefined;
 
-  constructor(connections: Connections, endpoint: ClientEndpoint) {
+  constructor(connections: Connections, endpoint: ClientEndpoint, port = endpoint.addresses.redisPort) {
+    this.#port = port;
     this.#connections = connections;
     this.#endpoint = endpoint;
   }
@@ -97,11 +99,11 @@ export class RedisConnection {
   }
 
   async #connect(isSecure: boolean): Promise<Socket | undefined> {
-    const { host, redisPort } = this.#endpoint.addresses;
+    const { host } = this.#endpoint.addresses;
     const { tls, timeoutMs, allowsPlaintext } = this.#connections;
     const socket = isSecure
-      ? connectSecurely({ host, port: redisPort, ...tls })
-      : connect({ host, port: redisPort });
+      ? connectSecurely({ host, port: this.#port, ...tls })
+      : connect({ host, port: this.#port });
     socket.setNoDelay(true);
     socket.setTimeout(timeoutMs, () => socket.destroy());
     let failure: Error | undefined;

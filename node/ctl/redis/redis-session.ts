@@ -35,15 +35,23 @@ export class TransactionAborted extends CommandFailure {
   }
 }
 
+export interface ShardAccess {
+  /** Throws if the hash slot has left the shard. Otherwise, the shard has merely changed its leader. */
+  explainRedirection(): Promise<void>;
+}
+
 export class RedisSession {
   readonly #connections: Connections;
   readonly #client: RetryingClient;
+  readonly #shard: ShardAccess | undefined;
   #current: { readonly endpoint: ClientEndpoint; readonly connection: RedisConnection } | undefined;
   #id: string | undefined;
   #sequence = 0;
   #canRollBack = false;
 
-  constructor(connections: Connections, client: RetryingClient) {
+  /** With `shard`, the session uses the cluster port, and so only database 0. */
+  constructor(connections: Connections, client: RetryingClient, shard?: ShardAccess) {
+    this.#shard = shard;
     this.#connections = connections;
     this.#client = client;
   }
@@ -131,7 +139,7 @@ export class RedisSession {
           EXIT.unknown,
           `${address} did not report whether it executed ${command[0]}, which is too large to be repeated safely`,
         );
-      return TRANSIENT.test(message)
+      return (await this.#isTransient(message))
         ? new CommandFailure(EXIT.unknown, `${address} replied: ${message}`)
         : reply;
     });
@@ -150,16 +158,24 @@ export class RedisSession {
     connection?.close();
   }
 
+  async #isTransient(message: string): Promise<boolean> {
+    if (this.#shard === undefined || !message.startsWith('MOVED ')) return TRANSIENT.test(message);
+    await this.#shard.explainRedirection();
+    return true;
+  }
+
   async #connectTo(
     endpoint: ClientEndpoint,
     database = 0,
   ): Promise<{ connection: RedisConnection; address: string; isOpen: boolean }> {
+    const { host, redisPort, clusterPort } = endpoint.addresses;
+    const port = this.#shard === undefined ? redisPort : clusterPort;
     if (this.#current?.endpoint !== endpoint) {
       this.#current?.connection.close();
-      this.#current = { endpoint, connection: new RedisConnection(this.#connections, endpoint) };
+      this.#current = { endpoint, connection: new RedisConnection(this.#connections, endpoint, port) };
     }
     const { connection } = this.#current;
-    const address = `the Redis port ${hostAndPort(endpoint.addresses.host, endpoint.addresses.redisPort)}`;
+    const address = `the ${this.#shard === undefined ? 'Redis' : 'cluster'} port ${hostAndPort(host, port)}`;
     const reason = await connection.open();
     if (reason === WRONG_PASSWORD)
       throw new CommandFailure(EXIT.refused, `${address} refused: ${reason}`, PASSWORD_HINT);
@@ -187,7 +203,8 @@ export class RedisSession {
       if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not respond`);
       const message = replies.find((reply) => reply instanceof ErrorReply)?.message;
       if (message === undefined) return replies.at(-1) as Reply;
-      if (TRANSIENT.test(message)) return new CommandFailure(EXIT.unknown, `${address} replied: ${message}`);
+      if (await this.#isTransient(message))
+        return new CommandFailure(EXIT.unknown, `${address} replied: ${message}`);
       const last = replies.at(-1);
       if (last instanceof ErrorReply && ABORTED.test(last.message) && !NOT_ABOUT_SIZE.test(message))
         throw new TransactionAborted(message);

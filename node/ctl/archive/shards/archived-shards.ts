@@ -1,0 +1,94 @@
+/** Finds the archives of all shards of a cluster, for one point in time. */
+import { rangeText } from '../../../lib/sharding/ownership.ts';
+import type { ShardState } from '../../cluster/cluster-shards.ts';
+import { timeText } from '../catalog.ts';
+import type { Warn } from '../cluster-archive.ts';
+import type { Destination } from '../destination.ts';
+import { listArchives, type ListedArchive } from '../listed-archives.ts';
+import { archiveFor, requireWholeLog, startsFor } from '../point-in-time.ts';
+import type { RestoreTarget } from '../restore-target.ts';
+import {
+  archivesAt,
+  commonTimeMs,
+  currentArchives,
+  missingFromArchive,
+  type ShardArchive,
+} from './common-time.ts';
+import { shardFolder, shardsAt } from './shard-folder.ts';
+
+/** The arguments of `stateAt` for one shard. */
+export interface ShardSource {
+  readonly destination: Destination;
+  readonly target: RestoreTarget;
+}
+
+/**
+ * Returns a source for each shard, by number. A cluster without shards has one. The cluster and the backup of
+ * `target` are those of shard 0. Throws `CommandFailure`.
+ */
+export async function shardSources(
+  destination: Destination,
+  target: RestoreTarget,
+  warn: Warn,
+): Promise<ShardSource[]> {
+  const folders = await shardsAt(destination);
+  const first =
+    folders.length === 0 ? undefined : await withRecord(await archiveFor(destination, target, warn));
+  if (first === undefined) return [{ destination, target }];
+  const others: ShardArchive[] = [];
+  for (const shard of folders) {
+    for (const listed of await listArchives(shardFolder(destination, shard), warn)) {
+      const other = await withRecord(listed);
+      if (other?.record.lineage === first.record.lineage) others.push(other);
+    }
+  }
+  const timeMs = target.timeMs ?? defaultTimeMs(first, others, target, warn);
+  return archivesAt(first, others, timeMs).map(({ cluster }, shard) => ({
+    destination: shardFolder(destination, shard),
+    target: shard === 0 && target.backup !== undefined ? target : { cluster, timeMs },
+  }));
+}
+
+/** The data of a shard may name another one that was not archived. Throws `CommandFailure`. */
+export function requireAllShards(
+  state: ShardState | undefined,
+  count: number,
+  time: string,
+  warn: Warn,
+): void {
+  const missing = state?.ownership?.shards.find(({ shard }) => shard >= count);
+  if (missing !== undefined) throw missingFromArchive(missing.shard, time);
+  const given = state?.handover?.phase === 'given' ? state.handover.split : null;
+  if (given !== null && given.shard >= count)
+    warn(
+      `the hash slots ${rangeText(given.slots)} were moving to shard ${given.shard} at ${time}. The archive has no ` +
+        `write of that shard before then, so their keys come from shard ${state?.ownership?.shard}`,
+    );
+}
+
+/** Archivers write a log file every few seconds, so a longer delay means that one of them had stopped. */
+const USUAL_LAG_MS = 60_000;
+
+function defaultTimeMs(
+  first: ShardArchive,
+  others: readonly ShardArchive[],
+  target: RestoreTarget,
+  warn: Warn,
+): number {
+  if (target.backup !== undefined) return Date.parse(startsFor(first.catalog, target)[0]?.time ?? '');
+  const current = currentArchives(first, others);
+  for (const { catalog } of current) requireWholeLog(catalog);
+  const timeMs = commonTimeMs(current);
+  const slowest = current.find((archive) => commonTimeMs([archive]) === timeMs);
+  if (current.some((archive) => commonTimeMs([archive]) > timeMs + USUAL_LAG_MS))
+    warn(
+      `the archive of shard ${slowest?.record.shard} ends at ${timeText(timeMs)}, so the later writes of the ` +
+        'other shards are left out. To keep them, restore each shard with --alone',
+    );
+  return timeMs;
+}
+
+async function withRecord({ archive, catalog }: ListedArchive): Promise<ShardArchive | undefined> {
+  const record = await archive.readShardRecord();
+  return record && { cluster: archive.cluster, catalog, record };
+}

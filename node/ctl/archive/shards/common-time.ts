@@ -1,0 +1,76 @@
+/**
+ * Chooses the archives from which all shards of a cluster are restored to one time. The steps of a split are
+ * ordered in log time, so no hash slot is lost between them (invariant SplitIsOrderedInTime).
+ */
+import { refused } from '../../../lib/cli/failure.ts';
+import { backupsFor, type Catalog, timeText, windowsOf } from '../catalog.ts';
+import type { ShardRecord } from './shard-record.ts';
+
+/** A shard has several archives after a failed split or a forced recovery. */
+export interface ShardArchive {
+  readonly cluster: string;
+  readonly catalog: Catalog;
+  readonly record: ShardRecord;
+}
+
+/** Returns the newest archive of each shard that may own hash slots. `first` is that of shard 0. */
+export function currentArchives(first: ShardArchive, others: readonly ShardArchive[]): ShardArchive[] {
+  const current = new Map([[0, first]]);
+  for (const { record } of current.values()) {
+    for (const { shard } of record.shards) {
+      const [newest] = archivesOf(shard, others);
+      if (newest !== undefined && !current.has(shard)) current.set(shard, newest);
+    }
+    const target = others.find(({ cluster }) => cluster === record.givenTo?.cluster);
+    if (target !== undefined && !current.has(target.record.shard)) current.set(target.record.shard, target);
+  }
+  return [...current.values()];
+}
+
+/** The newest time that all of these archives have reached. */
+export function commonTimeMs(current: readonly ShardArchive[]): number {
+  return Math.min(...current.map(reachMs));
+}
+
+/** Returns an archive for each shard that existed at that time, by number. Throws `CommandFailure`. */
+export function archivesAt(
+  first: ShardArchive,
+  others: readonly ShardArchive[],
+  timeMs: number,
+): ShardArchive[] {
+  const ownersOf = (shard: number): ShardArchive[] =>
+    shard === 0 ? [first] : archivesOf(shard, others).filter((archive) => ownerSinceMs(archive) <= timeMs);
+  const shards = currentArchives(first, others).map(({ record }) => record.shard);
+  const highest = Math.max(...shards.filter((shard) => ownersOf(shard).length > 0));
+  return Array.from({ length: highest + 1 }, (_, shard) => {
+    const archive = ownersOf(shard).find(({ catalog }) => backupsFor(catalog, timeMs).length > 0);
+    if (archive !== undefined) return archive;
+    throw missingFromArchive(shard, timeText(timeMs));
+  });
+}
+
+export function missingFromArchive(shard: number, time: string): Error {
+  return refused(
+    `shard ${shard} existed at ${time}, but the archive cannot restore it to that time`,
+    'choose a --time that all shards cover: paxosctl archive list shows their time ranges',
+  );
+}
+
+/** Owners come first, and the newest of them before the others. */
+function archivesOf(shard: number, all: readonly ShardArchive[]): ShardArchive[] {
+  return all
+    .filter(({ record }) => record.shard === shard)
+    .toSorted((a, b) => Number(b.record.isOwner) - Number(a.record.isOwner) || reachMs(b) - reachMs(a));
+}
+
+/** A target that was promoted after a forced recovery has no `take`. */
+function ownerSinceMs({ record, catalog }: ShardArchive): number {
+  if (!record.isOwner) return Infinity;
+  return record.takenAtMs ?? Date.parse(catalog.backups[0]?.time ?? '');
+}
+
+/** An archive without a backup counts as far as its log goes, so that a restore reports what it lacks. */
+function reachMs({ catalog }: ShardArchive): number {
+  const end = windowsOf(catalog).at(-1)?.to;
+  return end === undefined ? (catalog.log.at(-1)?.timeMs ?? 0) : Date.parse(end);
+}

@@ -1,0 +1,189 @@
+/** Writes the whole state of one replica to a file, verifying it as it arrives. */
+import type { IncomingMessage } from 'node:http';
+import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
+import { Corruption, NewerData } from '../../lib/errors.ts';
+import { ReplicaReader } from '../archive/replica-reader.ts';
+import { WritePace } from '../archive/write-pace.ts';
+import type { Invocation } from '../cli/command.ts';
+import { EXIT } from '../../lib/cli/exit-code.ts';
+import { CommandFailure, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
+import { openOutputFile, type OutputFile } from '../../lib/cli/output-file.ts';
+import { bytesText } from '../../lib/cli/output.ts';
+import { problemOf, Refusal } from '../client/problem.ts';
+import { Progress } from '../../lib/cli/progress.ts';
+import { readBody } from '../../lib/admin-api/response-body.ts';
+import { stalenessNotes } from '../offline/replicated-data.ts';
+import { type Reached, type Survey, survey } from '../cluster/cluster-status.ts';
+
+/**
+ * A replica streams a backup continuously. It is considered dead if it sends nothing for this multiple of
+ * `--timeout`.
+ */
+const SILENT_TIMEOUTS = 6;
+
+export interface Download extends SnapshotSummary {
+  readonly file: string;
+  readonly replica: string;
+  /** The caller finishes or discards it. */
+  readonly target: OutputFile;
+}
+
+/** `found` describes the replicas at the endpoints of the invocation. */
+export async function downloadBackup(invocation: Invocation, found: Survey, file: string): Promise<Download> {
+  const { output } = invocation;
+  const { source, hasLeader } = await sourceOf(invocation, found);
+  const doubt = hasLeader ? await whyUnconfirmed(invocation, source) : 'no leader responds';
+  if (doubt !== undefined)
+    output.warn(`${doubt}, so the backup from ${source.status.id} may lack acknowledged writes`);
+  const target = await openOutputFile(file);
+  const response = await open(invocation, source, target);
+  if (response.statusCode !== 200) {
+    await target.discard();
+    throw new Refusal(source.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
+  }
+  const summary = await receive(response, target, source, invocation);
+  for (const note of stalenessNotes(summary.header.applier.replication)) output.warn(note);
+  return { ...summary, file, replica: source.status.id, target };
+}
+
+/** Gives the files their final names. */
+export async function finishDownloads(downloads: readonly Download[]): Promise<void> {
+  for (const [index, { target }] of downloads.entries()) {
+    try {
+      await target.finish();
+    } catch (error) {
+      for (const unfinished of downloads.slice(index)) await unfinished.target.discard();
+      throw error;
+    }
+  }
+}
+
+/**
+ * Prefers a follower, which has less load. The replica must have applied every slot that the leader knows to
+ * be chosen.
+ */
+async function sourceOf(
+  { line, connections, signal }: Invocation,
+  found: Survey,
+): Promise<{ source: Reached; hasLeader: boolean }> {
+  const wanted = line.text('replica');
+  const target =
+    found.leader?.status.chosen ?? Math.max(...found.reached.map(({ status }) => status.applied));
+  const candidates = found.reached
+    .filter(({ status }) =>
+      wanted === undefined ? status.role !== 'stranger' : status.id.startsWith(wanted),
+    )
+    .toSorted((a, b) => Number(a === found.leader) - Number(b === found.leader));
+  const source = candidates.find(({ status }) => status.applied >= target) ?? candidates[0];
+  if (source === undefined) {
+    const ids = found.reached.map(({ status }) => status.id).join(', ');
+    throw refused(`no replica ${wanted ?? 'of a cluster'} responds`, `use one of ${ids}`);
+  }
+  const hasLeader = found.leader !== undefined;
+  if (!hasLeader || source.status.applied >= target) return { source, hasLeader };
+  // The requested replica lags: wait until it has caught up.
+  const deadline = performance.now() + connections.timeoutMs;
+  while (performance.now() < deadline && !signal.aborted) {
+    const again = (await survey(connections, signal)).reached.find(
+      ({ status }) => status.id === source.status.id,
+    );
+    if (again !== undefined && again.status.applied >= target) return { source: again, hasLeader };
+  }
+  throw refused(
+    `replica ${source.status.id} has not caught up: it has applied slot ${source.status.applied} of ${target}`,
+    'use another replica, or repeat the command later',
+  );
+}
+
+/**
+ * Makes the replica catch up, as for a linearizable read. The leader's status is not sufficient: the leader
+ * may have been deposed without knowing it, or may be too new to know every slot that its predecessor chose.
+ */
+async function whyUnconfirmed(
+  { connections, signal }: Invocation,
+  { endpoint, status }: Reached,
+): Promise<string | undefined> {
+  try {
+    await new ReplicaReader(connections, endpoint, status.cluster ?? '', signal).end();
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof CommandFailure)) throw error;
+    throwIfInterrupted(signal);
+    return error.message;
+  }
+}
+
+async function open(
+  { connections, signal }: Invocation,
+  { endpoint }: Reached,
+  target: OutputFile,
+): Promise<IncomingMessage> {
+  try {
+    return await connections.open('admin', endpoint, { path: '/v1/backup', signal });
+  } catch (error) {
+    await target.discard();
+    throw error;
+  }
+}
+
+async function receive(
+  response: IncomingMessage,
+  target: OutputFile,
+  { endpoint }: Reached,
+  { output, connections }: Invocation,
+): Promise<SnapshotSummary> {
+  const estimatedBytes = Number(response.headers['paxoskv-estimated-bytes'] ?? 0);
+  const progress = new Progress(output.streams, 'backup');
+  const verifier = new SnapshotVerifier();
+  const silenceMs = SILENT_TIMEOUTS * connections.timeoutMs;
+  const watch = (): NodeJS.Timeout =>
+    setTimeout(() => response.destroy(new Error(`no data received for ${silenceMs} ms`)), silenceMs);
+  const pace = new WritePace();
+  let silence = watch();
+  let bytes = 0;
+  try {
+    for await (const chunk of response as AsyncIterable<Buffer>) {
+      clearTimeout(silence);
+      verifier.verify(chunk);
+      bytes += chunk.length;
+      const beganMs = performance.now();
+      await target.write(chunk);
+      pace.wrote(chunk.length, performance.now() - beganMs);
+      silence = watch();
+      progress.show(
+        estimatedBytes === 0 ? undefined : Math.min(0.99, bytes / estimatedBytes),
+        bytesText(bytes),
+      );
+    }
+    return verifier.finish();
+  } catch (error) {
+    await target.discard();
+    throw failureOf(error as NodeJS.ErrnoException, endpoint, bytes, pace);
+  } finally {
+    clearTimeout(silence);
+    progress.end();
+  }
+}
+
+function failureOf(
+  cause: NodeJS.ErrnoException,
+  endpoint: string,
+  bytes: number,
+  { slowness }: WritePace,
+): Error {
+  if (cause instanceof NewerData || cause.syscall === 'write') return cause;
+  if (cause instanceof Corruption) {
+    const message = `the backup from ${endpoint} is damaged: ${cause.message}`;
+    return new CommandFailure(EXIT.no, message, 'use another replica', { cause });
+  }
+  if (slowness !== undefined) {
+    const message = `the output is too slow, so the backup was aborted after ${bytesText(bytes)}: ${slowness}`;
+    return new CommandFailure(EXIT.unreachable, message, 'write to a local file first', { cause });
+  }
+  return new CommandFailure(
+    EXIT.unreachable,
+    `the connection to ${endpoint} broke after ${bytesText(bytes)}: ${cause.message}`,
+    'repeat the command, or choose another replica with --replica; no file was written',
+    { cause },
+  );
+}

@@ -1,0 +1,35 @@
+/** Describes the place of one shard in its cluster. */
+import { isInProgress, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import type { Output } from '../../lib/cli/output.ts';
+import { rangeText } from '../../lib/sharding/ownership.ts';
+import { replicationOf, shardNumberOf } from './cluster-shards.ts';
+import type { Survey } from './cluster-status.ts';
+
+export function shardNotes({ ownership, target, handover }: ReplicationStatus): string[] {
+  if (ownership === null) return [];
+  const { shard, slots } = target ?? ownership;
+  if (ownership.needsJoin)
+    return [
+      `Shard ${shard} was restored or recovered. It serves database 0 only after paxosctl shards join.`,
+    ];
+  if (target !== null)
+    return [
+      `Shard ${shard} is a copy of shard ${ownership.shard}, and has not taken the hash slots ${rangeText(slots)}.`,
+    ];
+  const notes = [`Shard ${shard} serves the hash slots ${rangeText(slots)}.`];
+  if (isInProgress(handover) && handover.split !== null)
+    notes.push(
+      `The hash slots ${rangeText(handover.split.slots)} are moving to shard ${handover.split.shard}.`,
+    );
+  if (ownership.isSweeping) notes.push('It is deleting the keys of other shards.');
+  return notes;
+}
+
+/** For the commands that work on the replicas of one group. */
+export function warnOfOtherShards(found: Survey, output: Output): void {
+  const status = replicationOf(found);
+  if ((status?.ownership?.shards.length ?? 0) < 2) return;
+  output.warn(
+    `this covers only shard ${shardNumberOf(status)}: repeat the command with the --endpoints of each other shard`,
+  );
+}

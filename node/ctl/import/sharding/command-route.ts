@@ -1,0 +1,35 @@
+/** Decides where a command or transaction of an import runs in a sharded cluster. */
+import { RequestReach } from '../../../src/kv/sharding/request-slot.ts';
+import { ErrorReply } from '../../../src/redis/reply.ts';
+import { commandEntry } from '../../../src/resp/dispatch/command-table.ts';
+import type { DatabaseCommand } from '../../redis/database-commands.ts';
+
+/** A number is a hash slot of database 0. `home` is the Redis port of shard 0, which has the other databases. */
+export type Route = number | 'home' | 'everywhere';
+
+const SCRIPT_CALL = /^(?:EVAL|EVALSHA|FCALL)(?:_RO)?$/;
+const WITHOUT_DATA = /^(?:SELECT|PING|ECHO|PUBLISH)$/;
+
+/** Returns an error if no shard can execute the unit as a whole. */
+export function routeOf(unit: readonly DatabaseCommand[]): Route | ErrorReply {
+  const routes = new Set(unit.map(routeOfCommand).filter((route) => route !== undefined));
+  const [route = 'home'] = routes;
+  if (routes.size < 2) return route;
+  return new ErrorReply(
+    'a transaction must stay within one hash slot of database 0, or outside of database 0',
+  );
+}
+
+/** Returns undefined for a command that can run anywhere. */
+function routeOfCommand(command: DatabaseCommand): Route | ErrorReply | undefined {
+  const [name = '', ...args] = command;
+  const { database = 0 } = command;
+  if (name === 'FUNCTION' || name === 'SCRIPT' || name === 'FLUSHALL') return 'everywhere';
+  const code = commandEntry(name)?.data?.code;
+  const reach = code === undefined ? undefined : new RequestReach().add(code, args, database);
+  const found = reach?.conflict ?? reach?.slot;
+  if (found !== undefined) return found;
+  if (database !== 0 || name === 'SWAPDB') return 'home';
+  if (SCRIPT_CALL.test(name)) return new ErrorReply('a script in database 0 must declare its keys');
+  return WITHOUT_DATA.test(name) ? undefined : 'everywhere';
+}

@@ -1,0 +1,46 @@
+/** The options and checks of `paxosctl restore` for one shard of a cluster. */
+import type { CommandLine, OptionSpec } from '../../lib/cli/command-line.ts';
+import { refused } from '../../lib/cli/failure.ts';
+import { InvalidInput } from '../../lib/errors.ts';
+import { SHARDS_MAX } from '../../lib/sharding/layout.ts';
+import { type RestoredShards, restoredShardsText } from '../../lib/sharding/restored-shards.ts';
+import { shardNumberOf, type ShardState } from '../cluster/cluster-shards.ts';
+
+export const SHARD_RESTORE_OPTIONS: readonly OptionSpec[] = [
+  { name: 'shard', value: 'N', help: 'restore this shard of a sharded cluster; begin with 0' },
+  { name: 'alone', help: 'with --shard: ignore the archives of the other shards, to replace a lost one' },
+];
+
+/** Throws `InvalidInput`. */
+export function chosenShard(line: CommandLine): number | undefined {
+  if (line.has('alone') && !(line.has('shard') && line.has('from')))
+    throw new InvalidInput('--alone', true, 'needs --shard and --from');
+  if (!line.has('shard')) return undefined;
+  const shard = line.integer('shard', 0, SHARDS_MAX - 1);
+  // The latest time advances while the archivers run.
+  if (shard > 0 && line.has('from') && !['time', 'backup', 'alone'].some((name) => line.has(name)))
+    throw new InvalidInput('--time', undefined, 'must be the time that the restore of shard 0 has printed');
+  return shard;
+}
+
+/** Throws `CommandFailure`. A cluster without shards counts as shard 0. */
+export function requireChosenShard(state: ShardState | undefined, chosen: number | undefined): void {
+  const shard = shardNumberOf(state);
+  if (chosen === undefined && shard !== undefined)
+    throw refused(
+      `the data is only shard ${shard} of a sharded cluster`,
+      'restore each shard with --shard. On Kubernetes, set spec.shards',
+    );
+  if ((shard ?? 0) !== (chosen ?? 0))
+    throw refused(
+      `the data belongs to ${shard === undefined ? 'a cluster without shards' : `shard ${shard}`}, not to shard ${chosen}`,
+      'check --shard',
+    );
+}
+
+/** `whole` is undefined unless all shards come from one time of an archive. */
+export function shardRestoreNotes(shard: number, whole: RestoredShards | undefined): string[] {
+  const join = `Shard ${shard} serves database 0 only after paxosctl shards join, which needs all shards to be running.`;
+  if (whole === undefined) return [join];
+  return [join, `${restoredShardsText(whole)} Each shard must be restored with this --time.`];
+}
