@@ -114,10 +114,15 @@ function planForAbsentTarget(groups: readonly Group[], isTargetGone: boolean): J
       return { kind: 'steps', steps: [{ group, cluster, step }] };
     }
     const mayHaveGiven = phase === 'given' || ownership?.needsJoin === true;
-    // A restore has removed the addresses.
-    if (!isTargetGone && mayHaveGiven && split.endpoints.length > 0)
+    // A restore removes the addresses. The original's target does not matter to a copy of all shards.
+    const isOriginal =
+      split.endpoints.length > 0 ||
+      groups.some(
+        (other) => other.status.lineage === status.lineage && other.status.ownership?.needsJoin === false,
+      );
+    if (!isTargetGone && mayHaveGiven && isOriginal)
       throw refused(
-        `shard ${split.shard} at ${split.endpoints.join(',')} may own the hash slots ${rangeText(split.slots)}`,
+        `shard ${split.shard}, the target of an unfinished split, may own the hash slots ${rangeText(split.slots)}`,
         'name it with --group. If it will never run again, pass --without-target, which loses its writes',
       );
   }

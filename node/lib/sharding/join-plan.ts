@@ -21,7 +21,7 @@ export interface JoinStep {
 }
 
 export type JoinPlan =
-  /** The caller submits these steps, reads all groups again, and asks for the next plan. */
+  /** The caller submits these steps in order, reads all groups again, and asks for the next plan. */
   | { readonly kind: 'steps'; readonly steps: readonly JoinStep[] }
   | { readonly kind: 'blocked'; readonly reason: string }
   /** `discard` has the indexes of the targets that will never own anything. */
@@ -49,13 +49,13 @@ export function planJoin(all: readonly JoinGroup[]): JoinPlan {
   }
   const owners = ownersAmong(groups);
   const targets = groups.filter((group) => !owners.includes(group));
-  const problem = missingShard(owners, groups) ?? foreignGroup(owners, groups) ?? rangeProblem(owners);
+  const problem = missingShard(owners) ?? foreignGroup(owners, groups) ?? rangeProblem(owners);
   if (problem !== undefined) return blocked(problem);
   // Each kind of step relies on having seen the effects of the kinds before it.
   const steps = [
     targets.flatMap((target) => declineSteps(target, owners)),
     owners.flatMap((source) => closingSteps(source, groups)),
-    joinSteps(owners),
+    [...owners.flatMap((owner) => learnSteps(owner, owners)), ...joinSteps(owners)],
   ].find(({ length }) => length > 0);
   if (steps !== undefined) return { kind: 'steps', steps };
   const isUseless = (target: Group): boolean =>
@@ -75,19 +75,12 @@ function ownersAmong(groups: readonly Group[]): Group[] {
   return [...shards, ...groups.filter(isHeir)];
 }
 
-function missingShard(owners: readonly Group[], groups: readonly Group[]): string | undefined {
+function missingShard(owners: readonly Group[]): string | undefined {
   const known = [{ shard: 0, firstSlot: 0 }, ...owners.flatMap(({ ownership }) => ownership.shards)];
   const missing = known.find((each) => !owners.some((owner) => isSameShard(owner, each)));
-  if (missing !== undefined)
-    return `shard ${missing.shard}, which begins at hash slot ${missing.firstSlot}, is not among the groups`;
-  // The target of the original cluster cannot take anything from a complete copy.
-  if (isCopy(owners)) return undefined;
-  const source = owners.find(
-    (owner) => owner.handover?.phase === 'given' && !groups.some((group) => isSplittingTo(owner, group)),
-  );
   return (
-    source &&
-    `shard ${source.shard} has given hash slots to shard ${source.handover?.split?.shard}, which is not among the groups`
+    missing &&
+    `shard ${missing.shard}, which begins at hash slot ${missing.firstSlot}, is not among the groups`
   );
 }
 
@@ -152,12 +145,30 @@ function closingSteps(source: Group, groups: readonly Group[]): JoinStep[] {
   ];
 }
 
+/** A shard that kept running cannot find a sibling that has come back at other addresses. */
+function learnSteps(group: Group, owners: readonly Group[]): JoinStep[] {
+  const hasMoved = ({ shard, endpoints }: Group): boolean => {
+    const known = group.ownership.shards.find((each) => each.shard === shard)?.endpoints.map(withoutScheme);
+    return !endpoints.some((endpoint) => known?.includes(withoutScheme(endpoint)) === true);
+  };
+  const shards = owners.filter((owner) => owner.ownership.needsJoin && hasMoved(owner)).map(knownShard);
+  return group.ownership.needsJoin || shards.length === 0 ? [] : [stepAt(group, { step: 'learn', shards })];
+}
+
+function withoutScheme(endpoint: string): string {
+  return endpoint.replace(/^https?:\/\//, '');
+}
+
+function knownShard({ shard, firstSlot, endpoints }: KnownShard): KnownShard {
+  return { shard, firstSlot, endpoints };
+}
+
 /** Shard 0 joins last, because until then it shows both the old lineage and the new one of a copy. */
 function joinSteps(owners: readonly Group[]): JoinStep[] {
   const first = firstOf(owners);
   const lineage = isCopy(owners) ? first.cluster : first.lineage;
   const ranges = withRanges(owners);
-  const shards = ranges.map(({ shard, firstSlot, endpoints }) => ({ shard, firstSlot, endpoints }));
+  const shards = ranges.map(knownShard);
   const waiting = ranges.filter(({ ownership }) => ownership.needsJoin);
   return waiting
     .filter(({ shard }) => shard !== 0 || waiting.length === 1)
