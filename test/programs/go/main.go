@@ -14,6 +14,7 @@ var address = "127.0.0.1:" + os.Getenv("REDIS_PORT")
 
 var applications = map[string]func() (request, error){
 	"asynq":     startAsynq,
+	"cluster":   startClusterClient,
 	"counter":   startCounter,
 	"redsync":   startRedsync,
 	"rueidis":   startRueidis,
