@@ -403,6 +403,10 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The servers for clients and operators.
   'node/src/resp': [
+    'node/lib/sharding/',
+    'node/lib/admin-api/shards.ts',
+    'type node/lib/admin-api/replication.ts',
+    'type node/src/sharding/shard-directory.ts',
     'node/src/replica/resumable/sessions-api.ts',
     'node/src/replica/space-failures.ts',
     'node/src/gateway-protocol/',

@@ -24,10 +24,14 @@ export type CutReason =
 /** The limits that cause an HTTP request to be rejected with status 503. */
 export type ServerLimit = 'calls' | 'bodies' | 'unread-answers';
 
+/** Why a sharded cluster refuses a request. */
+export type ShardingRefusal = 'redis-port' | 'cross-slot' | 'cross-database';
+
 export type ClientEvent =
   | { readonly kind: 'clientOpened'; readonly door: ClientPort }
   | { readonly kind: 'clientClosed'; readonly door: ClientPort }
   | { readonly kind: 'clientCut'; readonly reason: CutReason }
+  | { readonly kind: 'shardingRefusals'; readonly reason: ShardingRefusal; readonly requests: number }
   | { readonly kind: 'refusedForLimit'; readonly limit: ServerLimit };
 
 /** Rare events, which carry a message instead of structured fields. */

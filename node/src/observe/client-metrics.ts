@@ -2,7 +2,13 @@
  * Metrics about clients: open connections, and connections that were refused or closed because of a limit.
  */
 import { Counter, Gauge, type Registry } from 'prom-client';
-import type { ClientPort, ClientEvent, CutReason, ServerLimit } from '../events/replica-events.ts';
+import type {
+  ClientPort,
+  ClientEvent,
+  CutReason,
+  ServerLimit,
+  ShardingRefusal,
+} from '../events/replica-events.ts';
 
 /** Every series starts at 0, because an alert on an increase needs an initial sample. */
 const CLIENT_PORTS: readonly ClientPort[] = ['redis', 'cluster', 'http', 'admin'];
@@ -19,11 +25,13 @@ const REASONS: readonly CutReason[] = [
   'password-revoked',
 ];
 const LIMITS: readonly ServerLimit[] = ['calls', 'bodies', 'unread-answers'];
+const SHARDING_REFUSALS: readonly ShardingRefusal[] = ['redis-port', 'cross-slot', 'cross-database'];
 
 export class ClientMetrics {
   readonly #clients: Gauge;
   readonly #cut: Counter;
   readonly #refused: Counter;
+  readonly #shardingRefusals: Counter;
 
   constructor(registry: Registry) {
     const registers = [registry];
@@ -45,6 +53,13 @@ export class ClientMetrics {
       labelNames: ['limit'],
       registers,
     });
+    this.#shardingRefusals = new Counter({
+      name: 'paxoskv_sharding_refusals_total',
+      help: `Redis requests that sharding refuses, or would refuse if it were enabled, by reason (${SHARDING_REFUSALS.join(', ')})`,
+      labelNames: ['reason'],
+      registers,
+    });
+    for (const reason of SHARDING_REFUSALS) this.#shardingRefusals.inc({ reason }, 0);
     for (const door of CLIENT_PORTS) this.#clients.set({ door }, 0);
     for (const reason of REASONS) this.#cut.inc({ reason }, 0);
     for (const limit of LIMITS) this.#refused.inc({ limit }, 0);
@@ -60,6 +75,9 @@ export class ClientMetrics {
         return;
       case 'clientCut':
         this.#cut.inc({ reason: event.reason });
+        return;
+      case 'shardingRefusals':
+        this.#shardingRefusals.inc({ reason: event.reason }, event.requests);
         return;
       case 'refusedForLimit':
         this.#refused.inc({ limit: event.limit });

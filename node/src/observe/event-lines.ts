@@ -86,6 +86,7 @@ export const LINE_LEVELS = {
   'client-closed': 'debug',
   'client-cut': 'debug',
   'refused-for-limit': 'debug',
+  'sharding-refusals': 'debug',
   'dropped-for-disk': 'debug',
 
   sent: 'trace',
@@ -119,6 +120,7 @@ export const LINE_NAMES = {
   clientOpened: 'client-opened',
   clientClosed: 'client-closed',
   clientCut: 'client-cut',
+  shardingRefusals: 'sharding-refusals',
   refusedForLimit: 'refused-for-limit',
   droppedForDisk: 'dropped-for-disk',
   commandDone: 'command-done',

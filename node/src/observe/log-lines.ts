@@ -48,6 +48,8 @@ function sentenceOf(event: ReplicaEvent): string {
       return `client disconnected from the ${event.door} port`;
     case 'clientCut':
       return `closed a client connection: ${event.reason}`;
+    case 'shardingRefusals':
+      return `requests that a sharded cluster refuses (${event.reason}): ${event.requests}`;
     case 'refusedForLimit':
       return `refused an HTTP request: limit of ${event.limit}`;
     case 'droppedForDisk':
@@ -122,6 +124,7 @@ function fieldsOf(event: ReplicaEvent): Fields {
     case 'clientOpened':
     case 'clientClosed':
     case 'clientCut':
+    case 'shardingRefusals':
     case 'refusedForLimit':
     case 'caughtUp':
     case 'retired': {

@@ -239,6 +239,7 @@ export class ReplicaMetrics {
       case 'clientOpened':
       case 'clientClosed':
       case 'clientCut':
+      case 'shardingRefusals':
       case 'refusedForLimit':
         this.#clients.observe(event);
         return;

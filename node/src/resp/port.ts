@@ -28,6 +28,9 @@ import { type ConnectionOwner, DirectConnection, GatewayConnection } from './por
 import type { RdbTransfers } from './rdb-transfers.ts';
 import type { Saves } from './saves.ts';
 import type { Mode, Statistics } from './server-context.ts';
+import { displaceClients } from './sharding/displaced-clients.ts';
+import { type PortSharding, PortShards } from './sharding/port-shards.ts';
+import { type RefusalCounts, refusalCounts } from './sharding/refusal-counts.ts';
 import { Topology, type TopologyOptions } from './topology.ts';
 import { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
 import { CLIENTS_BYTES_DEFAULT } from '../flow/memory/limits.ts';
@@ -53,6 +56,8 @@ export interface RespPortOptions extends TopologyOptions {
   readonly rdbTransfers: RdbTransfers;
   /** Undefined when clients need no password. */
   readonly passwords: SecretFile | undefined;
+  /** By default the cluster is never sharded. */
+  readonly sharding?: PortSharding;
   /** Without it, the port does not accept the links of gateways. */
   readonly gateways?: { readonly sessions: SessionsApi; readonly routing: RoutingApi };
 }
@@ -76,6 +81,8 @@ export class RespPort implements ConnectionOwner, LinkHost {
   readonly atEndOfTurn: (callback: () => void) => void;
   readonly links: GatewayLinks | undefined;
   readonly topology: Topology;
+  readonly sharding: PortShards | undefined;
+  readonly shardingRefusals: RefusalCounts;
   readonly memory: ClientMemory;
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;
@@ -118,6 +125,11 @@ export class RespPort implements ConnectionOwner, LinkHost {
     this.clusterClients = options.clusterClients ?? new ClusterClients(options.clock);
     this.observer = options.observer;
     this.topology = new Topology(options);
+    this.sharding = options.sharding && new PortShards(options.sharding, this.topology, this.loop);
+    this.sharding?.replication.onOwnershipChange((change) =>
+      this.atEndOfTurn(() => displaceClients(this, change)),
+    );
+    this.shardingRefusals = refusalCounts(this.loop, this.observer);
     this.passwords = options.passwords;
     this.passwords?.onChange((current) => this.#closeRevokedClients(current));
     this.replica.definitions.onChange('user', () => this.#reviewAccess());

@@ -13,6 +13,8 @@ import type { ClientMemory } from '../flow/memory/client-memory.ts';
 import type { Diagnostics } from './diagnostics/diagnostics.ts';
 import type { RdbTransfers } from './rdb-transfers.ts';
 import type { Saves } from './saves.ts';
+import type { PortShards } from './sharding/port-shards.ts';
+import type { RefusalCounts } from './sharding/refusal-counts.ts';
 import type { Topology } from './topology.ts';
 import type { StartingSubscriptions } from './client/starting-subscriptions.ts';
 import type { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
@@ -41,6 +43,9 @@ export interface ServerContext {
   readonly loop: EventLoop;
   readonly observer: Observer | undefined;
   readonly topology: Topology;
+  /** Undefined if the cluster can never be sharded, as in most tests. */
+  readonly sharding: PortShards | undefined;
+  readonly shardingRefusals: RefusalCounts;
   readonly statistics: Statistics;
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;

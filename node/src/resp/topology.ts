@@ -1,11 +1,12 @@
 /**
  * The members of the cluster as the Redis port and the cluster port describe them.
  *
- * `CLUSTER` replies and redirections show one shard that owns every slot, with the leader as its master and
- * the other members as its replicas, each at its announced host and cluster port. The roles on the Redis port
- * are chosen in `sentinel/master-agreement.ts`.
+ * The cluster port shows the leader as the master and the other members as its replicas, each at its
+ * announced host and cluster port. `sharding/cluster-map.ts` adds the other shards. The roles on the Redis
+ * port are chosen in `sentinel/master-agreement.ts`.
  */
 import { hash } from 'node:crypto';
+import { shardOf } from '../../lib/admin-api/shards.ts';
 import { replicaText } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaApi, ReplicaStatus } from '../replica/replica-api.ts';
@@ -22,7 +23,11 @@ const NO_LEADER = new ErrorReply(
 
 /** Redis Cluster node ids have forty hexadecimal digits, so the replica's id is padded with zeros. */
 export function nodeId(replica: ReplicaId): string {
-  return replicaText(replica).padStart(NODE_ID_DIGITS, '0');
+  return paddedId(replicaText(replica));
+}
+
+export function paddedId(replica: string): string {
+  return replica.padStart(NODE_ID_DIGITS, '0');
 }
 
 /** The leader, if this replica knows it and its addresses. */
@@ -41,8 +46,10 @@ export function isHealthy(status: ReplicaStatus, member: PeerStatus): boolean {
 /** One address that leads to the cluster port of any replica. */
 export type LoadBalancer = Pick<PeerStatus['addresses'], 'host' | 'clusterPort'>;
 
-/** All replicas use this id, so that clients always see the same node behind a load balancer. */
-const BALANCED_ID = 1 as ReplicaId;
+/** All replicas of a shard use this id, so that clients always see the same node behind a load balancer. */
+export function balancedId(shard = 0): ReplicaId {
+  return (shard + 1) as ReplicaId;
+}
 
 /** An id in the same format that all replicas of a cluster share. */
 export function sharedId({ cluster, id }: ReplicaStatus): string {
@@ -81,11 +88,10 @@ export class Topology {
   }
 
   /** The status with the members that clients can reach: behind a load balancer, a single master. */
-  announced(): ReplicaStatus {
-    const status = this.status();
+  announced(status = this.status()): ReplicaStatus {
     const [member] = status.members;
     if (this.#loadBalancer === undefined || member === undefined) return status;
-    const id = BALANCED_ID;
+    const id = balancedId(status.replication && shardOf(status.replication));
     const addresses = { ...member.addresses, ...this.#loadBalancer };
     const leader = status.leader === undefined ? undefined : id;
     return { ...status, id, leader, members: [{ ...member, id, addresses, voter: true }] };
@@ -96,7 +102,10 @@ export class Topology {
     let arrangement = this.#arrangement(status);
     if (needsReplicas && arrangement.kind === 'standalone' && this.#loadBalancer === undefined)
       arrangement = { kind: 'multi-master' };
-    return rolesOf(arrangement, status, this.#isClusterPort ? 'clusterPort' : 'redisPort');
+    if (!this.#isClusterPort) return rolesOf(arrangement, status, 'redisPort');
+    // The target of a split is a standby, but the map already names its leader as a master.
+    const isTarget = (status.replication?.target ?? null) !== null;
+    return rolesOf(arrangement, isTarget ? { ...status, replication: undefined } : status, 'clusterPort');
   }
 
   /** Clients such as Nchan compare this id to learn whether two connections lead to the same server. */

@@ -29,6 +29,7 @@ export const EVENT_EXAMPLES: readonly ReplicaEvent[] = [
   { kind: 'clientOpened', door: 'redis' },
   { kind: 'clientClosed', door: 'http' },
   { kind: 'clientCut', reason: 'memory' },
+  { kind: 'shardingRefusals', reason: 'cross-slot', requests: 3 },
   { kind: 'refusedForLimit', limit: 'calls' },
   { kind: 'droppedForDisk', peer: PEER },
   { kind: 'sent', peer: PEER, bytes: 20, text: () => 'accept 7.3f9a00c1d2e4 slots 5-6' },

@@ -54,9 +54,11 @@ function subcommandsOf(pages: () => Pages): Subcommand[] {
     subcommand({
       syntax: 'INFO [command-name ...]',
       summary: 'Return details about the named commands, or about all',
-      run: (_caller, args) =>
+      run: ({ server }, args) =>
         describe(pages(), args, (named) =>
-          named.map((page) => (page === undefined ? null : infoReply(page))),
+          named.map((page) =>
+            page === undefined ? null : infoReply(page, server.sharding?.isSharded === true),
+          ),
         ),
     }),
     subcommand({

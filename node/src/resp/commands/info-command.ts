@@ -12,6 +12,7 @@ import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
 import { isInPrimary, type ListedServer, mayBeLettuce } from '../replication-roles.ts';
 import { sharedId } from '../topology.ts';
 import type { ServerContext } from '../server-context.ts';
+import { rangeText } from '../../../lib/sharding/ownership.ts';
 import { PAXOSKV_VERSION, REDIS_VERSION } from '../../../lib/release.ts';
 import type { Caller } from './connection-command.ts';
 import { connectionCommand } from './connection-command.ts';
@@ -395,7 +396,7 @@ function keyspaceFields(server: ServerContext, { databases }: ReplicaStatus): Fi
   );
 }
 
-function paxoskvFields(_service: ServerContext, status: ReplicaStatus): Fields {
+function paxoskvFields(server: ServerContext, status: ReplicaStatus): Fields {
   return {
     replica_id: replicaText(status.id),
     cluster_id: status.cluster ?? '',
@@ -407,5 +408,19 @@ function paxoskvFields(_service: ServerContext, status: ReplicaStatus): Fields {
     revision: status.revision,
     members: status.members.length,
     ready: status.ready ? 1 : 0,
+    ...shardFields(server),
+  };
+}
+
+/** These fields also tell the reader that all other figures describe only one shard. */
+function shardFields({ sharding }: ServerContext): Fields {
+  if (sharding === undefined) return {};
+  const { ownership, target } = sharding.replication;
+  const shard = (target ?? ownership)?.shard;
+  if (shard === undefined) return {};
+  return {
+    shard,
+    shards: sharding.directory.shards.length,
+    shard_slots: ownership === null || ownership.needsJoin ? '' : rangeText(ownership.slots),
   };
 }

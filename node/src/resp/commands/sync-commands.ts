@@ -11,6 +11,7 @@ import type { RdbTarget } from '../../redis/rdb/versions.ts';
 import { ErrorReply, OK } from '../../redis/reply.ts';
 import type { Client } from '../client/client.ts';
 import { NO_REPLICATION_STREAM } from '../dispatch/missing-commands.ts';
+import { SYNC_OF_FOREIGN_KEYS, SYNC_OF_ONE_SHARD } from '../sharding/port-refusals.ts';
 import { type ClientReply, type CommandResult, LaterReply, RawReply } from '../wire/client-reply.ts';
 import { logDenial } from './acl-log.ts';
 import { type Caller, type ConnectionCommand, connectionCommand } from './connection-command.ts';
@@ -104,6 +105,8 @@ function beginTransfer(caller: Caller, { filter, target }: SyncOptions): ClientR
     logDenial(caller, client.login.user, denial, 'toplevel');
     return denialError(client.login.user, denial);
   }
+  if (server.sharding?.isSharded === true && server.mode === 'plain') return SYNC_OF_ONE_SHARD;
+  if (server.sharding?.mayHoldForeignKeys === true) return SYNC_OF_FOREIGN_KEYS;
   const reply = server.rdbTransfers.begin({
     target: target ?? rdbTargetOf(settingOf(server.replica.definitions, DUMP_FORMAT_SETTING)) ?? 'redis',
     filter,

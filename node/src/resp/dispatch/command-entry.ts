@@ -3,6 +3,7 @@ import type { Command } from '../../kv/declaration/command.ts';
 import type { ErrorReply, Status } from '../../redis/reply.ts';
 import type { ClientReply, CommandResult } from '../wire/client-reply.ts';
 import type { Caller, CommandFacts, ConnectionCommand, Run } from '../commands/connection-command.ts';
+import type { Reach } from '../sharding/command-reach.ts';
 import type { QueuedCommand } from './command-queue.ts';
 import type { Transaction } from './transaction.ts';
 
@@ -50,6 +51,7 @@ interface Entry<Kind> {
   readonly arity: number;
   readonly flags: readonly string[];
   readonly keys: Command['keys'];
+  readonly reach: Reach;
   /** The names in lower case. Empty for a state machine command, whose subcommands share its statistics. */
   readonly subcommands: readonly string[];
   /** The description that the reference and `COMMAND` show. */

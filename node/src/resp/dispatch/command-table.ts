@@ -16,6 +16,7 @@ import { SAVE_COMMANDS } from '../commands/save-commands.ts';
 import { SCRIPT_CONTAINERS } from '../commands/script-commands.ts';
 import { SERVER_COMMANDS } from '../commands/server-commands.ts';
 import { SYNC_COMMANDS } from '../commands/sync-commands.ts';
+import { reachOf } from '../sharding/command-reach.ts';
 import { SELECT_COMMAND } from './select-command.ts';
 import { SESSION_COMMANDS } from './session-commands.ts';
 import { COMMANDS } from '../../kv/commands/client-commands.ts';
@@ -82,6 +83,7 @@ function entryOf(command: TableCommand): CommandEntry {
     arity: command.arity,
     flags,
     keys: command.keys ?? { first: 0, last: 0, step: 0 },
+    reach: reachOf(command.name, data),
     subcommands: data === undefined ? command.subcommands.map(({ name }) => name.toLowerCase()) : [],
     data,
     run: command.run,

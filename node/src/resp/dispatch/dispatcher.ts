@@ -15,6 +15,10 @@ import { type Caller, fullName } from '../commands/connection-command.ts';
 import type { StreamSetup } from '../resumable/session-holder.ts';
 import { ResumableConnection } from '../resumable/resumable-connection.ts';
 import type { ServerContext } from '../server-context.ts';
+import type { PortShards } from '../sharding/port-shards.ts';
+import { RedirectingResponder } from '../sharding/redirecting-responder.ts';
+import { RefusalSurvey } from '../sharding/refusal-survey.ts';
+import { ShardGate } from '../sharding/shard-gate.ts';
 import { admissionKind, mayUseLog } from './admission-kind.ts';
 import type { CommandEntry } from './command-entry.ts';
 import {
@@ -43,6 +47,9 @@ export class Dispatcher implements Caller {
   readonly resumable: ResumableConnection | undefined;
   readonly #parts: ConnectionParts;
   readonly #router: RequestRouter;
+  readonly #survey: RefusalSurvey;
+  /** Undefined until the connection sends a request to a sharded cluster. */
+  #shardGate: ShardGate | undefined;
   /** Set while CLIENT PAUSE holds the current request. It withdraws the client from the pause. */
   #leavePause: (() => void) | undefined;
   /** The last known command, as the client spelled it. Pipelines often repeat a command. */
@@ -61,7 +68,11 @@ export class Dispatcher implements Caller {
     this.access = new ClientAccess(parts);
     this.resumable = setup && new ResumableConnection(setup, this, parts);
     if (this.resumable !== undefined) this.access.writeThrough(this.resumable.submit.bind(this.resumable));
-    this.responder = new Responder(parts, this.resumable);
+    this.responder =
+      setup === undefined && server.sharding !== undefined
+        ? new RedirectingResponder(parts, server.sharding)
+        : new Responder(parts, this.resumable);
+    this.#survey = new RefusalSurvey(parts);
     this.#router = new RequestRouter(this, parts);
   }
 
@@ -125,7 +136,33 @@ export class Dispatcher implements Caller {
       const verdict = this.access.check(entry, args, this.responder.arrivedMs);
       if (verdict !== undefined) return verdict !== 'later' && this.#refuse(entry, verdict);
     }
+    const { sharding } = this.server;
+    return sharding?.isSharded === true ? this.#runInShard(entry, args, sharding) : this.#run(entry, args);
+  }
+
+  #runInShard(entry: CommandEntry, args: readonly string[], shards: PortShards): boolean {
+    const { responder } = this;
+    this.#shardGate ??= new ShardGate(this, this.#parts, shards);
+    const verdict = this.#shardGate.check(entry, args, responder.arrivedMs);
+    if (verdict === 'later') return false;
+    if (verdict instanceof ErrorReply) {
+      this.#survey.note(entry, args);
+      return this.#refuse(entry, verdict);
+    }
+    if (verdict === 'alone') this.#parts.wait.begin('outcome');
+    if (responder instanceof RedirectingResponder) {
+      responder.forbidRepetition();
+      // Scripts and transactions may use all keys too.
+      if (entry.reach !== 'key') this.#router.repeater = responder;
+    }
+    this.#run(entry, args);
+    this.#router.repeater = undefined;
+    return true;
+  }
+
+  #run(entry: CommandEntry, args: readonly string[]): true {
     this.server.statistics.commandsProcessed += 1;
+    this.#survey.note(entry, args);
     if (this.server.mode === 'cluster') {
       const error = refuseInClusterMode(entry, args) ?? this.#redirectionOf(entry, args);
       if (error !== undefined) return this.#refuse(entry, error);
@@ -202,8 +239,10 @@ export class Dispatcher implements Caller {
   /** Stops waiting because the client has closed or half-closed the connection. */
   leave(): void {
     this.responder.leave();
-    // A blocking command that is held until the replica has started must not take an element later.
-    if (this.#leavePause === undefined && !(this.server.isStarting && this.isBlockingPop)) return;
+    // A blocking command that is held until the replica or its shard serves must not take an element later.
+    const isHeld =
+      this.server.isStarting || (this.resumable === undefined && this.#parts.wait.reason === 'shard');
+    if (this.#leavePause === undefined && !(isHeld && this.isBlockingPop)) return;
     this.#parts.connection.kill();
     this.#endPause();
   }

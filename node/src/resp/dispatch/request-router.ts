@@ -14,6 +14,7 @@ import type { Caller, Run } from '../commands/connection-command.ts';
 import { asSetUser, requirepassReply } from '../commands/requirepass.ts';
 import { isInPrimary } from '../replication-roles.ts';
 import type { ResumableConnection } from '../resumable/resumable-connection.ts';
+import type { RedirectingResponder } from '../sharding/redirecting-responder.ts';
 import { type ClientReply, Confirmations, NO_REPLY } from '../wire/client-reply.ts';
 import type { CommandEntry, QueuedEntry, Submit, TransactionEntry } from './command-entry.ts';
 import { commandEntry } from './command-table.ts';
@@ -28,6 +29,8 @@ interface RouterOwner extends Caller {
 }
 
 export class RequestRouter {
+  /** Set while a request is routed that a pending split may refuse. */
+  repeater: RedirectingResponder | undefined;
   readonly #caller: Caller;
   readonly #parts: ConnectionParts;
   readonly #access: ClientAccess;
@@ -74,7 +77,6 @@ export class RequestRouter {
   /** Passes a data command to the replica. */
   #execute(name: string, command: Command, args: readonly string[], database: number): void {
     const { access, waiting, watching } = command;
-    const { replica } = this.#access;
     const plan = watching?.(args);
     const resolved = plan && this.#resumable?.withResolvedIds(args, plan.keys.length);
     const sent = inDatabase(database, access, command.code, resolved ?? args);
@@ -87,7 +89,7 @@ export class RequestRouter {
     } else if (asRead && this.#parts.server.replica.handovers.involves(args[0] ?? '')) {
       this.#readAfterHandover(name, args[0] ?? '', sent.code, sent.args);
     } else if (asRead) {
-      replica.read(sent.code, sent.args, this.#responder, this.#responder.open(name, 'read').token);
+      this.#read(sent.code, sent.args, this.#responder.open(name, 'read').token);
     } else {
       const route = access === 'read' ? 'readInLog' : 'write';
       this.#write(sent.code, sent.args, this.#responder.open(name, route).token);
@@ -114,7 +116,17 @@ export class RequestRouter {
       this.#awaitOutcome();
       this.#responder.beginLargeWrite(token);
     }
-    this.#access.replica.write(code, args, this.#responder, token);
+    if (this.repeater === undefined) this.#access.replica.write(code, args, this.#responder, token);
+    else this.#sendRepeatable('write', code, args, token);
+  }
+
+  #read(code: number, args: readonly string[], token: number): void {
+    if (this.repeater === undefined) this.#access.replica.read(code, args, this.#responder, token);
+    else this.#sendRepeatable('read', code, args, token);
+  }
+
+  #sendRepeatable(way: 'read' | 'write', code: number, args: readonly string[], token: number): void {
+    this.repeater?.sendRepeatable(token, () => this.#access.replica[way](code, args, this.#responder, token));
   }
 
   #readAfterHandover(name: string, key: string, code: number, args: readonly string[]): void {

@@ -6,6 +6,7 @@ import type { Request } from '../../kv/acl/selector.ts';
 import { isPublish, messageOf } from '../../kv/commands/pubsub/publish.ts';
 import { VERSION_3_COMMAND_KEYS_MAX } from '../../kv/limits.ts';
 import { qualifiedKey } from '../../kv/keyspace/qualified-key.ts';
+import { isRerouted, isShardRefusal } from '../../kv/sharding/refusals.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { encodeTransaction, type Watch } from '../../kv/wrappers/multi-exec.ts';
 import { ErrorReply, NULL_ARRAY, NullArray, OK } from '../../redis/reply.ts';
@@ -170,7 +171,8 @@ export class Transaction {
         this.#watchBytes += bytes;
         return OK;
       }
-      this.#watchFailed = true;
+      // The transaction follows its WATCH to another shard, so the next one here must not fail.
+      if (!isRerouted(outcome)) this.#watchFailed = true;
       return outcome;
     };
   }
@@ -255,7 +257,8 @@ function combine(
   firstDatabase: number,
 ): CommandResult {
   if (outcome === null) return NULL_ARRAY;
-  if (outcome instanceof ErrorReply) return aborted(outcome);
+  // As in Redis, the errors that concern hash slots keep their codes, by which clients recognize them.
+  if (outcome instanceof ErrorReply) return isShardRefusal(outcome) ? outcome : aborted(outcome);
   if (!Array.isArray(outcome)) return outcome;
   // The array is too short if a gateway has repeated another transaction than the one that ran.
   const executed = outcome as readonly Reply[];

@@ -11,7 +11,7 @@ export function statuses(words: readonly string[]): SetReply {
 }
 
 /** Name, arity, flags, first key, last key, step, ACL categories, tips, key specifications, subcommands. */
-export function infoReply({ name, arity, entry, subcommands }: ManualPage): Reply {
+export function infoReply({ name, arity, entry, subcommands }: ManualPage, isSharded: boolean): Reply {
   const specs = keySpecsOf(name);
   const flags = new Set(entry.flags);
   const categories = categoriesOf(name);
@@ -33,9 +33,9 @@ export function infoReply({ name, arity, entry, subcommands }: ManualPage): Repl
     statuses([...flags]),
     ...(name === entry.name ? [first, last, step] : keyOfSubcommand),
     statuses(categories.map((category) => `@${category}`)),
-    new SetReply(tipsOf(name)),
+    new SetReply(tipsOf(name, isSharded)),
     lastChannel === undefined ? specs.map(keySpecReply) : [channelSpecReply(lastChannel)],
-    subcommands.map(infoReply),
+    subcommands.map((page) => infoReply(page, isSharded)),
   ];
 }
 

@@ -2,8 +2,8 @@
 
 /**
  * Full command names by their tips, which have the meaning that Redis gives them. `MGET`, `MSET`, `DEL` and
- * the like lack Redis's `multi_shard`: they are atomic across hash slots here, unless a client splits them.
- * `TOUCH` keeps it, because it only marks each key as used.
+ * the like have Redis's `multi_shard` only in a sharded cluster. In another one, they are atomic across hash
+ * slots unless a client splits them. `TOUCH` always has it, because it only marks each key as used.
  */
 const NAMES_BY_TIPS: Readonly<Record<string, string>> = {
   nondeterministic_output: `client|info client|list cluster|getkeysinslot cluster|info cluster|links
@@ -39,9 +39,20 @@ const TIPS: ReadonlyMap<string, readonly string[]> = new Map(
   ),
 );
 
+const MULTI_SHARD = 'request_policy:multi_shard';
+
+/** `MSETNX` and `MSETEX` are missing, because their conditions would no longer cover all of their keys. */
+const SHARDED_TIPS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['mget', [MULTI_SHARD]],
+  ['mset', [MULTI_SHARD, 'response_policy:all_succeeded']],
+  ['del', [MULTI_SHARD, 'response_policy:agg_sum']],
+  ['exists', [MULTI_SHARD, 'response_policy:agg_sum']],
+  ['unlink', [MULTI_SHARD, 'response_policy:agg_sum']],
+]);
+
 /** Takes a full name, such as `get` or `script|load`. */
-export function tipsOf(name: string): readonly string[] {
-  return TIPS.get(name) ?? [];
+export function tipsOf(name: string, isSharded: boolean): readonly string[] {
+  return (isSharded ? SHARDED_TIPS.get(name) : undefined) ?? TIPS.get(name) ?? [];
 }
 
 /**

@@ -1,0 +1,91 @@
+/** What the connections of one port share in a sharded cluster: the addresses of shards, and held requests. */
+import { containsSlot, type Ownership } from '../../../lib/sharding/ownership.ts';
+import type { EventLoop } from '../../flow/event-loop.ts';
+import { AWAITS_JOIN } from '../../kv/sharding/refusals.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import type { ReplicationApi } from '../../replica/replica-api.ts';
+import type { ShardDirectory } from '../../sharding/shard-directory.ts';
+import type { Topology } from '../topology.ts';
+import { masterOfReport, ownShard } from './cluster-map.ts';
+import { useClusterPort } from './port-refusals.ts';
+
+export interface PortSharding {
+  readonly replication: Pick<
+    ReplicationApi,
+    'ownership' | 'target' | 'isSplitPending' | 'onOwnershipChange' | 'status'
+  >;
+  readonly directory: ShardDirectory;
+}
+
+export class PortShards implements PortSharding {
+  readonly replication: PortSharding['replication'];
+  readonly directory: ShardDirectory;
+  readonly #topology: Topology;
+  readonly #loop: EventLoop;
+  /** Each belongs to a request of a connection, and ends by its deadline. */
+  readonly #waiters = new Set<() => void>();
+
+  constructor({ replication, directory }: PortSharding, topology: Topology, loop: EventLoop) {
+    this.replication = replication;
+    this.directory = directory;
+    this.#topology = topology;
+    this.#loop = loop;
+    // The replica must not be called from within its own turn.
+    const changed = (): void => loop.defer(() => Array.from(this.#waiters).forEach((wake) => wake()));
+    replication.onOwnershipChange(changed);
+    directory.onChange(changed);
+  }
+
+  /** Whether this replica belongs to a shard, or to the target of a split. */
+  get isSharded(): boolean {
+    return this.replication.ownership !== null || this.replication.target !== null;
+  }
+
+  /** Whether the store may contain keys that this shard does not serve. */
+  get mayHoldForeignKeys(): boolean {
+    const { ownership, target, isSplitPending } = this.replication;
+    return ownership === null
+      ? target !== null
+      : isSplitPending || ownership.isSweeping || ownership.needsJoin;
+  }
+
+  /** Calls `wake` once, when the ownership or the map has changed or at `deadlineMs`, whichever is first. */
+  whenChanged(deadlineMs: number, wake: () => void): void {
+    const waiter = (): void => {
+      this.#waiters.delete(waiter);
+      cancelTimer();
+      wake();
+    };
+    const cancelTimer = this.#loop.after(Math.max(1, deadlineMs - this.#loop.nowMs()), waiter);
+    this.#waiters.add(waiter);
+  }
+
+  /**
+   * Returns the reply that sends a cluster client to the owner of a hash slot, or undefined while its address
+   * is unknown. The owner is this shard if it has reclaimed the slot since it refused the request.
+   */
+  redirectionTo(slot: number): ErrorReply | undefined {
+    const { ownership, target } = this.replication;
+    if (ownership?.needsJoin === true) return AWAITS_JOIN;
+    const owner = this.directory.ownerOf(slot);
+    const report = owner?.shard === (target ?? ownership)?.shard ? undefined : owner?.report;
+    const master = servesSlot(ownership, slot)
+      ? ownShard(this.#announced()).master
+      : report && masterOfReport(report);
+    return master ? new ErrorReply(`MOVED ${slot} ${master.host}:${master.clusterPort}`) : undefined;
+  }
+
+  /** Returns the error that sends a client of the Redis port to the cluster port. */
+  redisPortRefusal(what?: string): ErrorReply {
+    const { id, members } = this.#announced();
+    return useClusterPort(members.find((member) => member.id === id)?.addresses.clusterPort, what);
+  }
+
+  #announced(): ReturnType<Topology['announced']> {
+    return this.#topology.announced(this.#topology.recentStatus(this.#loop.nowMs()));
+  }
+}
+
+export function servesSlot(ownership: Ownership | null, slot: number): boolean {
+  return ownership !== null && !ownership.needsJoin && containsSlot(ownership.slots, slot);
+}

@@ -1,0 +1,63 @@
+/**
+ * Counts the requests of one connection that a sharded cluster refuses. It also runs in a cluster without
+ * shards, to show whether the applications are ready. A command with one key is not hashed unless it is part
+ * of a transaction.
+ */
+import { CROSS_DATABASE, CROSS_SLOT } from '../../kv/sharding/refusals.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import type { Client } from '../client/client.ts';
+import type { CommandEntry } from '../dispatch/command-entry.ts';
+import type { ConnectionParts } from '../dispatch/connection-parts.ts';
+import { innerRequestOf } from './inner-request.ts';
+import type { RefusalCounts } from './refusal-counts.ts';
+import { type Place, placeOf, subscribesToShardedEvents } from './request-place.ts';
+
+export class RefusalSurvey {
+  readonly #client: Client;
+  readonly #transaction: ConnectionParts['transaction'];
+  readonly #counts: RefusalCounts;
+  readonly #isRedisPort: boolean;
+  /** Where the watched and queued keys belong. */
+  #transactionPlace: number | 'otherDatabase' | 'several' | undefined;
+
+  constructor({ connection, server, transaction }: ConnectionParts) {
+    this.#client = connection.client;
+    this.#transaction = transaction;
+    this.#counts = server.shardingRefusals;
+    this.#isRedisPort = server.mode === 'plain';
+  }
+
+  /** Must be called once for each request, before it takes effect. */
+  note(entry: CommandEntry, args: readonly string[]): void {
+    const hasOneKey = entry.reach === 'key' || (args.length === 1 && entry.data?.keys.first === 1);
+    if (!hasOneKey || this.#transaction.open) this.#examine(entry, args);
+    else if (this.#client.database === 0) this.#noteShardedData();
+  }
+
+  #noteShardedData(): void {
+    if (this.#isRedisPort && !this.#client.isBehindGateway) this.#counts.redisPort.add();
+  }
+
+  #examine(entry: CommandEntry, args: readonly string[]): void {
+    const inner = innerRequestOf(entry, args);
+    if (inner !== undefined) return this.note(...inner);
+    const { open, isWatching, selected } = this.#transaction;
+    if (!open && !isWatching) this.#transactionPlace = undefined;
+    const own = placeOf(entry, args, selected ?? this.#client.database);
+    const place = open || entry.transaction === 'watch' ? this.#addToTransaction(own) : own;
+    if (place === CROSS_DATABASE) this.#counts.crossDatabase.add();
+    else if (place instanceof ErrorReply) this.#counts.crossSlot.add();
+    else if (place !== undefined && place !== 'otherDatabase') this.#noteShardedData();
+    else if (this.#isRedisPort && (entry.name === 'sync' || subscribesToShardedEvents(entry, args)))
+      this.#counts.redisPort.add();
+  }
+
+  /** Returns an error for the first command that belongs elsewhere than the earlier ones. */
+  #addToTransaction(place: Place): Place {
+    if (typeof place !== 'number' && place !== 'otherDatabase') return place;
+    const earlier = (this.#transactionPlace ??= place);
+    if (earlier === place || earlier === 'several') return place;
+    this.#transactionPlace = 'several';
+    return earlier === 'otherDatabase' || place === 'otherDatabase' ? CROSS_DATABASE : CROSS_SLOT;
+  }
+}
