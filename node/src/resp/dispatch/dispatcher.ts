@@ -149,12 +149,7 @@ export class Dispatcher implements Caller {
       this.#survey.note(entry, args);
       return this.#refuse(entry, verdict);
     }
-    if (verdict === 'alone') this.#parts.wait.begin('outcome');
-    if (responder instanceof RedirectingResponder) {
-      responder.forbidRepetition();
-      // Scripts and transactions may use all keys too.
-      if (entry.reach !== 'key') this.#router.repeater = responder;
-    }
+    if (verdict === 'alone' && responder instanceof RedirectingResponder) this.#router.repeater = responder;
     this.#run(entry, args);
     this.#router.repeater = undefined;
     return true;

@@ -22,7 +22,7 @@ interface Repeatable {
 export class RedirectingResponder extends Responder {
   readonly #parts: ConnectionParts;
   readonly #shards: PortShards;
-  #last: Repeatable | undefined;
+  #repeatable: Repeatable | undefined;
 
   constructor(parts: ConnectionParts, shards: PortShards) {
     super(parts, undefined);
@@ -30,21 +30,17 @@ export class RedirectingResponder extends Responder {
     this.#shards = shards;
   }
 
-  /** Calls `send` now, and again if a pending split refuses the request before a later one has begun. */
+  /** Calls `send` now, and again if a pending split refuses the request. Later requests wait for it. */
   sendRepeatable(token: number, send: () => void): void {
-    this.#last = { token, send, deadlineMs: undefined };
+    this.#repeatable = { token, send, deadlineMs: undefined };
+    this.#parts.wait.begin('outcome');
     send();
   }
 
-  /** Called when a later request begins, after which a repetition would be out of order. */
-  forbidRepetition(): void {
-    this.#last = undefined;
-  }
-
   override settle(token: number, outcome: Outcome, endMs?: number): void {
-    if (this.#last?.token === token) {
-      if (outcome === SPLIT_PENDING && this.#holds(this.#last)) return;
-      this.#last = undefined;
+    if (this.#repeatable?.token === token) {
+      if (outcome === SPLIT_PENDING && this.#holds(this.#repeatable)) return;
+      this.#repeatable = undefined;
     }
     super.settle(token, outcome, endMs);
   }
@@ -55,15 +51,13 @@ export class RedirectingResponder extends Responder {
   }
 
   #holds(request: Repeatable): boolean {
-    const { server, wait, replies } = this.#parts;
+    const { server, replies } = this.#parts;
     const deadlineMs = (request.deadlineMs ??= server.loop.nowMs() + STALL_MS_MAX);
-    // A later request that waits for another reason would continue before the repetition.
-    if (server.loop.nowMs() >= deadlineMs || (wait.reason ?? 'outcome') !== 'outcome') return false;
-    wait.begin('outcome');
+    if (server.loop.nowMs() >= deadlineMs) return false;
     server.loop.defer(() =>
       this.#tryUntil(deadlineMs, (isLast) => {
         if (isLast || replies.isClosed) {
-          this.#last = undefined;
+          this.#repeatable = undefined;
           super.settle(request.token, SPLIT_PENDING);
         } else if (this.#shards.replication.isSplitPending) return false;
         else request.send();

@@ -7,6 +7,7 @@ import { containsSlot, type SplitTarget } from '../../../lib/sharding/ownership.
 import { catchUp } from '../../auth/replica-as-user.ts';
 import { STALL_MS_MAX } from '../../flow/limits.ts';
 import { SPLIT_PENDING } from '../../kv/sharding/refusals.ts';
+import { databaseCountOf } from '../../kv/state/settings.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import type { Caller } from '../commands/connection-command.ts';
 import type { CommandEntry } from '../dispatch/command-entry.ts';
@@ -47,7 +48,7 @@ export class ShardGate {
       this.#hasCaughtUp = false;
       this.#deadlineMs = undefined;
     }
-    const place = placeOf(entry, args, this.#parts.transaction.selected ?? client.database);
+    const place = placeOf(entry, args, this.#database());
     if (server.mode === 'plain') return this.#onRedisPort(entry, place);
     if (place instanceof ErrorReply) return place;
     const { target } = this.#shards.replication;
@@ -55,6 +56,13 @@ export class ShardGate {
     if (typeof place === 'number') return this.#forSlotAtTarget(place, target);
     const usesStore = entry.kind === 'session' || (entry.data ?? entry.delegate?.(this.#caller, args));
     return usesStore === undefined ? undefined : this.#hold(NOT_TAKEN);
+  }
+
+  /** A queued `SELECT` that fails may leave the transaction in database 0. */
+  #database(): number {
+    const { selected } = this.#parts.transaction;
+    if (selected === undefined) return this.#caller.client.database;
+    return selected > 0 && selected < databaseCountOf(this.#parts.server.replica.definitions) ? selected : 0;
   }
 
   #onRedisPort({ name, reach }: CommandEntry, place: Place): Verdict {
