@@ -23,6 +23,7 @@ const SPECS: readonly OptionSpec[] = [
     help: 'run only the simulation of gateways (default: replicas and gateways, with a quarter of the seeds for gateways)',
   },
   { name: 'standby', help: 'run the simulation of standby clusters instead' },
+  { name: 'shards', help: 'run the simulation of shards instead' },
   { name: 'threads', value: 'N', help: 'parallel runs (default: one per processor)' },
   { name: 'quiet', help: 'print only the totals' },
   ...HELP_OPTIONS,
@@ -38,6 +39,7 @@ const LABELS: Readonly<Record<Subject, string>> = {
   replicas: '',
   gateways: ' with gateways',
   standby: ' with standbys',
+  shards: ' with shards',
 };
 
 interface Options extends SeedRange {
@@ -56,8 +58,10 @@ function parse(argv: readonly string[]): Options | string {
     'Simulates one cluster per seed: npm run simulate -- [options]',
   );
   if (answer !== undefined) return answer;
-  if (line.has('gateways') && line.has('standby'))
-    throw new InvalidInput('--standby', true, 'cannot be combined with --gateways');
+  const [subject = 'replicas', other] = (['gateways', 'standby', 'shards'] as const).filter((name) =>
+    line.has(name),
+  );
+  if (other !== undefined) throw new InvalidInput(`--${other}`, true, `cannot be combined with --${subject}`);
   const one = line.has('seed');
   return {
     first: line.integer(one ? 'seed' : 'first-seed', 0, SEED_MAX),
@@ -65,7 +69,7 @@ function parse(argv: readonly string[]): Options | string {
     threads: line.has('threads')
       ? Math.max(1, line.integer('threads', 0, THREADS_MAX))
       : availableParallelism(),
-    subject: (['gateways', 'standby'] as const).find((name) => line.has(name)) ?? 'replicas',
+    subject,
     one,
     quiet: line.has('quiet'),
   };

@@ -622,7 +622,13 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'operator/plugin': ['operator/src/', 'node/ctl/', 'node/src/', 'node/lib/', 'node:'],
 
   // Never shipped, and imported by nothing that is.
-  'node/simulation': ['node/src/', 'node/gateway/core/', 'node/lib/', 'node:'],
+  'node/simulation': [
+    'node/src/',
+    'node/ctl/offline/new-revisions.ts',
+    'node/gateway/core/',
+    'node/lib/',
+    'node:',
+  ],
   // Programs of their own, shipped with the replica.
   'node/local': ['node/bin/program-file.mjs', 'node/ctl/', 'node/src/', 'node/lib/', 'node:'],
   // The gateway loads little of the replica and no package, so that it stays small.

@@ -18,7 +18,7 @@ import type { Random } from '../random.ts';
 import type { Group } from './group.ts';
 import type { World } from './world.ts';
 
-/** Long enough for a message to arrive during the next switchover. */
+/** Long enough for a message to arrive during the next handover. */
 const LATE_MEAN_MS = 120;
 const READ_BYTES_CHOICES = [1_000, 100_000, 100_000, 100_000];
 
@@ -75,11 +75,14 @@ export class AdminLink {
 
   /** `cluster` is the ID of the group that the sender believes to have reached. */
   submit(group: Group, step: ReplicationStep, done: () => void = () => undefined, cluster = group.id): void {
-    const text = JSON.stringify(step);
-    this.#sentTo(group).steps.set(text, step);
+    this.#sentTo(group).steps.set(JSON.stringify(step), step);
+    this.#deliver(group, cluster, step, done);
+  }
+
+  #deliver(group: Group, cluster: string, step: ReplicationStep, done: () => void): void {
     this.#request(group, done, ({ replication }, respond) =>
       replication.submit(cluster, step, (outcome) => {
-        this.#note(group, step.step, text, outcome);
+        this.#note(group, step.step, JSON.stringify(step), outcome);
         respond(undefined);
       }),
     );
@@ -96,9 +99,10 @@ export class AdminLink {
   }
 
   /** Delivers some of the steps and runs that were ever sent to the group once more. */
-  repeat(group: Group): void {
+  repeat(group: Group, receiver = group): void {
     const { steps, runs } = this.#sentTo(group);
-    for (const step of this.#random.shuffle([...steps.values()]).slice(0, 3)) this.submit(group, step);
+    for (const step of this.#random.shuffle([...steps.values()]).slice(0, 3))
+      this.#deliver(receiver, group.id, step, () => undefined);
     if (runs.length > 0) this.follow(group, this.#random.pick(runs));
   }
 

@@ -44,6 +44,10 @@ export class Group implements MachineOwner {
   /** The status of the replica that has come furthest. Movers cannot see it. */
   status: ReplicationStatus | undefined;
   isDestroyed = false;
+  /** The snapshot from which the group began, unless it began empty. */
+  seed: Uint8Array | undefined;
+  /** Called after a replica has applied entries, while it still has them in memory. */
+  onApplied: ((replica: AssembledReplica) => void) | undefined;
   /** The slot of `status`, plus a half if the next slot was partly applied. */
   #progress = 0;
   readonly #world: World;
@@ -125,6 +129,7 @@ export class Group implements MachineOwner {
     return (event) => {
       switch (event.kind) {
         case 'applied':
+          this.onApplied?.(machine.replica as AssembledReplica);
           return this.#note(machine);
         case 'leaderChanged':
           return event.leader === machine.id ? report('election') : undefined;

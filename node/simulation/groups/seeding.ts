@@ -1,5 +1,6 @@
-/** Writes the disks of a new standby from a backup, which is read while its source keeps serving. */
+/** Writes the disks of a new group. A backup is read while its source keeps serving. */
 import { VERSION } from '../../src/paxos/cluster-version.ts';
+import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { OpenBackup } from '../../src/snapshot/backup.ts';
 import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import { SnapshotRewriter, standbyHeader } from '../../src/snapshot/format/standby-seed.ts';
@@ -10,15 +11,11 @@ import { Process } from '../cluster/process.ts';
 import type { Time } from '../cluster/time.ts';
 import type { Group } from './group.ts';
 
-/** Closes the backup, and starts the group once all of its disks are written. */
-export function seedGroup(group: Group, backup: OpenBackup, time: Time): void {
-  const idAt = (place: number): number => Number(group.id) * 10 + place;
-  const configuration = group.configurationOf(
-    group.machines.map(({ place }) => idAt(place)),
-    VERSION,
-  );
+/** Closes the backup, and starts the group as a standby, or as the target that is to become `shard`. */
+export function seedGroup(group: Group, backup: OpenBackup, time: Time, shard?: number): void {
+  const configuration = seededConfiguration(group);
   const rewriter = new SnapshotRewriter((source) =>
-    standbyHeader(source, { cluster: group.id, configuration, peerEndpoints: [] }),
+    standbyHeader(source, { cluster: group.id, configuration, peerEndpoints: [], shard }),
   );
   const chunks: Buffer[] = [];
   for (let input = backup.next(); input !== undefined; input = backup.next()) {
@@ -28,12 +25,28 @@ export function seedGroup(group: Group, backup: OpenBackup, time: Time): void {
   }
   rewriter.finish();
   backup.close();
-  const header = rewriter.header as SnapshotHeader;
+  startFromSnapshot(group, rewriter.header as SnapshotHeader, Buffer.concat(chunks), time);
+}
+
+export function seededConfiguration(group: Group): Configuration {
+  return group.configurationOf(
+    group.machines.map(({ place }) => idAt(group, place)),
+    VERSION,
+  );
+}
+
+function idAt({ id }: Group, place: number): number {
+  return Number(id) * 10 + place;
+}
+
+/** Starts the group once all of its disks are written. */
+export function startFromSnapshot(group: Group, header: SnapshotHeader, bytes: Uint8Array, time: Time): void {
+  group.seed = bytes;
   let unwritten = group.machines.length;
   for (const { disk, place } of group.machines) {
     const files = disk.mount(new Process(time));
-    writeLog(files, header, idAt(place), () =>
-      writeSnapshot(files, header.applier.applied, Buffer.concat(chunks), () => {
+    writeLog(files, header, idAt(group, place), () =>
+      writeSnapshot(files, header.applier.applied, bytes, () => {
         disk.crash('kill');
         unwritten -= 1;
         if (unwritten === 0) group.start();

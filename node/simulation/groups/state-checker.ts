@@ -21,7 +21,9 @@ export class StateChecker {
   }
 
   /** The replica must be between two slots. */
-  check(group: Group, replica: AssembledReplica, { following, problem }: ReplicationStatus): void {
+  check(group: Group, replica: AssembledReplica, { following, problem, ownership }: ReplicationStatus): void {
+    // A target that was recovered by force has new revisions, and no longer follows.
+    if (following !== null && ownership?.needsJoin === true) return;
     const { applied, digest, store, historySlot } = replica.applier;
     const slot = following?.slot ?? applied;
     const position = `slot ${slot} of G${Number(following?.primary ?? group.id)}`;

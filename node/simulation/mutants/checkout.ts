@@ -7,7 +7,7 @@ import { type Mutant, mutate } from './mutant.ts';
 
 const NODE_FOLDER = path.join(import.meta.dirname, '..', '..');
 /** The parts of `node/` that a simulation or a unit test needs. */
-const COPIED = ['package.json', 'src', 'lib', 'gateway', 'simulation'];
+const COPIED = ['package.json', 'src', 'lib', 'gateway', 'ctl/offline', 'simulation'];
 
 export class Checkout {
   /** The root of the copy. It holds `node/` and a link to the installed packages. */

@@ -12,6 +12,7 @@ import type { Mutant } from './mutant.ts';
 import { QUARANTINE_MUTANTS } from './quarantine.ts';
 import { SNAPSHOT_MUTANTS } from './snapshots.ts';
 import { SESSION_MUTANTS } from './sessions.ts';
+import { SHARD_MUTANTS } from './shards.ts';
 import { STANDBY_MUTANTS } from './standby.ts';
 import { STORAGE_MUTANTS } from './storage.ts';
 import { TRANSACTION_MUTANTS } from './transactions.ts';
@@ -38,4 +39,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...VERSION_MUTANTS,
   ...GATEWAY_MUTANTS,
   ...STANDBY_MUTANTS,
+  ...SHARD_MUTANTS,
 ];

@@ -199,8 +199,8 @@ const REPLAY: readonly Mutant[] = [
   {
     name: 'reversal omits the cleanup',
     file: STEP_APPLIER,
-    replace: 'forgetProcesses(store);',
-    by: "if (step.step !== 'drop') forgetProcesses(store);",
+    replace: 'forgetProcesses(store);\n    if (step.step',
+    by: "if (step.step !== 'drop') forgetProcesses(store);\n    if (step.step",
     why: 'the former primary keeps waits and uploads that its successor has removed',
   },
   {

@@ -70,8 +70,8 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
   {
     name: 'expiry not reported to watchers',
     file: 'src/kv/database/record-writer.ts',
-    replace: 'this.#changes.sink?.removed(key, previous, revision, reason, type, database);',
-    by: "if (reason !== 'expired') this.#changes.sink?.removed(key, previous, revision, reason, type, database);",
+    replace: 'sink?.removed(key, previous, revision, reason, type, database);',
+    by: "if (reason !== 'expired') sink?.removed(key, previous, revision, reason, type, database);",
     why: 'a cache keeps an expired key',
   },
   {

@@ -1,0 +1,285 @@
+/** Mutants of shards. */
+import type { Mutant } from './mutant.ts';
+
+const STEPS = 'src/replication/sharding/shard-steps.ts';
+const TRANSITIONS = 'src/replication/sharding/shard-transitions.ts';
+const PLAN = 'src/replication-plan/next-split-step.ts';
+const JOIN_PLAN = 'lib/sharding/join-plan.ts';
+const STEP_APPLIER = 'src/replica/apply/step-applier.ts';
+const STORE = 'src/replica/sharding/shard-store.ts';
+const REACH = 'src/kv/sharding/request-slot.ts';
+const EXECUTOR = 'src/kv/execution/executor.ts';
+
+const SPLITS: readonly Mutant[] = [
+  {
+    name: 'give without its condition',
+    file: STEPS,
+    replace: "refuseHandover(state, 'open', number)",
+    by: "(state.handover?.phase === 'aborted' ? undefined : refuseHandover(state, 'open', number))",
+    why: 'a late give hands the range to a target that is discarded',
+  },
+  {
+    name: 'take without give',
+    file: STEPS,
+    replace: "refuseHandover(state, 'given', number, cluster)",
+    by: "(state.handover?.phase === 'aborted' ? undefined : refuseHandover(state, 'given', number, cluster))",
+    why: 'both groups serve the range after an abort',
+  },
+  {
+    name: 'take before give is replayed',
+    file: STEPS,
+    replace: "refuseHandover(state, 'given', number, cluster)",
+    by: "(state.handover?.phase === 'open' ? undefined : refuseHandover(state, 'given', number, cluster))",
+    why: 'the last writes of the source are lost',
+  },
+  {
+    name: 'take ignores its target',
+    file: STEPS,
+    replace: "refuseHandover(state, 'given', number, cluster)",
+    by: "refuseHandover(state, 'given', number)",
+    why: 'two targets take the same range',
+  },
+  {
+    name: 'take after decline',
+    file: STEPS,
+    replace: 'if (number <= declined)',
+    by: 'if (false)',
+    why: 'the source reclaims a range that the target serves',
+  },
+  {
+    name: 'take forgets sessions',
+    file: STEP_APPLIER,
+    replace: 'clearOtherDatabases(store);',
+    by: 'clearOtherDatabases(store); for (const { id } of store.state.sessions.image()) store.state.sessions.end(id);',
+    why: 'a client cannot learn the outcome of its last write',
+  },
+  {
+    name: 'decline after take',
+    file: STEP_APPLIER,
+    replace: 'const { version, stampMs } = log;',
+    by: "const { version, stampMs } = log;\nif (step.step === 'decline' && step.number === before.taken?.number && step.number === before.handover.number) this.state = { ...before, declined: step.number, taken: null, target: { ...before.handover.split, number: step.number } };",
+    why: 'the source reclaims a range that the target serves',
+  },
+  {
+    name: 'abort after give',
+    file: STEPS,
+    replace: "    case 'abort':\n",
+    by: "    case 'abort':\nif (refuseUnlessGiven(state, step) === undefined) return undefined;\n",
+    why: 'the groups disagree about the outcome of a split',
+  },
+  {
+    name: 'reclaim by timeout',
+    file: PLAN,
+    replace: 'const { number, to } = handover;',
+    by: "const { number, to } = handover;\nif (target.taken === null && source.timeMs - handover.openedAtMs > 50) return { step: 'reclaim', number, to, reason: '' };",
+    why: 'a slow target may still take the range',
+  },
+  {
+    name: 'reclaim ignores its target',
+    file: PLAN,
+    replace: 'target?.cluster !== handover.to',
+    by: 'target === undefined',
+    why: 'the decline of one target undoes the split to another',
+  },
+  {
+    name: 'no reclaim',
+    file: PLAN,
+    replace: 'target.declined >= number',
+    by: 'false',
+    why: 'no group serves the range after a decline',
+  },
+  {
+    name: 'drop before take',
+    file: STEP_APPLIER,
+    replace: 'afterShardStep(before, step, log);',
+    by: "(step.step === 'give' ? [step, { step: 'drop' }] : [step]).reduce((state, each) => afterShardStep(state, each, log), before);",
+    why: 'the source deletes keys that the target may never serve',
+  },
+  {
+    name: 'steps ignore their number',
+    file: 'src/replication/steps.ts',
+    replace: 'if (handover?.number !== number)',
+    by: 'if (handover === null)',
+    why: 'a late step decides the next split',
+  },
+  {
+    name: 'target is reused',
+    file: PLAN,
+    replace: 'target.number === source.handover?.number',
+    by: 'true',
+    why: 'the range is given to a target that is being discarded',
+  },
+  {
+    name: 'discard by timeout',
+    file: PLAN,
+    replace: 'export function mayDiscard(source: ReplicationStatus, target: ReplicationStatus): boolean {',
+    by: "export function mayDiscard(source: ReplicationStatus, target: ReplicationStatus): boolean {\nif (source.handover?.phase === 'open' && source.timeMs - source.handover.openedAtMs > 50) return true;",
+    why: 'a late give names a target that no longer exists',
+  },
+  {
+    name: 'discard on decline',
+    file: PLAN,
+    replace: 'export function mayDiscard(source: ReplicationStatus, target: ReplicationStatus): boolean {',
+    by: 'export function mayDiscard(source: ReplicationStatus, target: ReplicationStatus): boolean {\nif (target.declined > 0 && !target.ownership.needsJoin) return true;',
+    why: 'the source never learns that it may reclaim the range',
+  },
+  {
+    name: 'follow skips entries',
+    file: 'src/replication/runs.ts',
+    replace: '(first > next ?',
+    by: '(first > next + 1 ?',
+    why: 'the target lacks a write',
+  },
+  {
+    name: 'follow after take',
+    file: 'src/replication/transitions.ts',
+    replace: "role: 'primary', following: null,",
+    by: "role: 'primary',",
+    why: 'a late run changes the store of a shard',
+  },
+  {
+    name: 'give ignores the clocks',
+    file: 'src/replication-plan/readiness.ts',
+    replace: '  const differenceMs =',
+    by: '  if (following.verifiedSlot === following.slot) return undefined;\n  const differenceMs =',
+    why: 'a target whose clock is ahead ends locks early',
+  },
+];
+
+const REQUESTS: readonly Mutant[] = [
+  {
+    name: 'write checked only at the port',
+    file: EXECUTOR,
+    replace: 'if (store.state.shard !== undefined) {',
+    by: "if (store.state.shard !== undefined && !(store.state.shard.isSplitPending && command.name === 'RPUSH')) {",
+    why: 'a write that follows give in the log is acknowledged and lost',
+  },
+  {
+    name: 'read checked only at the port',
+    file: EXECUTOR,
+    replace: 'if (store.state.shard !== undefined) {',
+    by: "if (store.state.shard !== undefined && !(store.state.shard.isSplitPending && command.name === 'LRANGE')) {",
+    why: 'a read at the source misses the writes of the target',
+  },
+  {
+    name: 'read without a position',
+    file: 'src/replica/client-service.ts',
+    replace: 'const { admission, flow, pendingReads, waitingReads, turn } = this.#options;',
+    by: 'const { admission, flow, pendingReads, waitingReads, turn } = this.#options;\nif (this.#options.applier.isPrimary && args.length > 0) return sink.settle(token, this.readStale(code, args));',
+    why: 'a replica that has not applied give yet returns outdated data',
+  },
+  {
+    name: 'flush while given',
+    file: REACH,
+    replace: "name !== 'DBSIZE'",
+    by: "name !== 'DBSIZE' && !name.startsWith('FLUSH')",
+    why: 'the source deletes keys that it has given away',
+  },
+  {
+    name: 'scan while given',
+    file: REACH,
+    replace: "name !== 'DBSIZE'",
+    by: "name !== 'DBSIZE' && name !== 'SCAN'",
+    why: 'a shard lists keys that another one may have deleted',
+  },
+  {
+    name: 'scan lists foreign keys',
+    file: 'src/kv/commands/generic/scan.ts',
+    replace: 'if (isForeign(key)) continue;',
+    by: '',
+    why: 'two shards list the same key',
+  },
+  {
+    name: 'script changes its hash slot',
+    file: EXECUTOR,
+    replace: 'this.#reach ??= new',
+    by: 'this.#reach = new',
+    why: 'a script works only until the next split',
+  },
+  {
+    name: 'session keeps a redirection',
+    file: 'src/kv/commands/internal/sessions.ts',
+    replace: ' || isShardRefusal(reply)',
+    by: '',
+    why: 'a repeated request is never executed',
+  },
+  {
+    name: 'give leaves clients blocked',
+    file: STORE,
+    replace: 'state.waits.end(wait, refusal);',
+    by: ';',
+    why: 'a client waits at a shard that gets no more pushes',
+  },
+  {
+    name: 'sweep ends early',
+    file: STORE,
+    replace: 'return createSequence;',
+    by: 'return 0;',
+    why: 'keys of other shards become visible again',
+  },
+  {
+    name: 'snapshot forgets the hash slots',
+    file: 'src/replica/apply/applier.ts',
+    replace: 'store.state.shard = saved && ownedSlotsOf(saved);',
+    by: '',
+    why: 'a restarted replica serves all hash slots',
+  },
+];
+
+const RECOVERY: readonly Mutant[] = [
+  {
+    name: 'recovery only compares ranges',
+    file: JOIN_PLAN,
+    replace: 'targets.flatMap((target) => declineSteps(target, owners)),',
+    by: '',
+    why: 'a delayed take follows the join of a source that has forgotten its give',
+  },
+  {
+    name: 'steps ignore their cluster',
+    file: 'src/replica/standby/replication-service.ts',
+    replace: 'return named === cluster ?',
+    by: 'return true ?',
+    why: 'a step for another group, or for the group before a recovery, takes effect',
+  },
+  {
+    name: 'recovered target is promoted before drop',
+    file: JOIN_PLAN,
+    replace: 'known.some((each) => isSameShard(each, group)) &&',
+    by: '',
+    why: 'the source reclaims a range that the target claims too',
+  },
+  {
+    name: 'recovered shard serves at once',
+    file: 'src/replication/seeds.ts',
+    replace: 'needsJoin: true',
+    by: 'needsJoin: false',
+    why: 'it serves a range that it has forgotten giving away',
+  },
+  {
+    name: 'reclaim reuses revisions',
+    file: STEP_APPLIER,
+    replace: "if (step.step === 'reclaim') skipRevisions(store, stampMs);",
+    by: '',
+    why: 'the source repeats the fencing tokens of a target that has forgotten its take',
+  },
+  {
+    name: 'take is earlier than give',
+    file: STEPS,
+    replace: "refuseEarly(stampMs, 'give', givenAt.stampMs)",
+    by: 'undefined',
+    why: 'a restore finds two owners of the range',
+  },
+  {
+    name: 'drop is earlier than take',
+    file: STEPS,
+    replace: "refuseEarly(stampMs, 'take', taken.position.stampMs)",
+    by: 'undefined',
+    why: 'a restore finds no owner of the range',
+  },
+];
+
+export const SHARD_MUTANTS: readonly Mutant[] = [...SPLITS, ...REQUESTS, ...RECOVERY].map((mutant) => ({
+  ...mutant,
+  name: `shards: ${mutant.name}`,
+  subject: 'shards',
+}));

@@ -1,0 +1,165 @@
+/** Does what the operator does: it opens splits, seeds and discards targets, and joins recovered shards. */
+import { type Handover, type ReplicationStatus } from '../../lib/admin-api/replication.ts';
+import { planJoin } from '../../lib/sharding/join-plan.ts';
+import { nextSplit } from '../../lib/sharding/layout.ts';
+import { mayDiscard, splittingStep } from '../../src/replication-plan/next-split-step.ts';
+import type { AdminLink } from '../groups/admin-link.ts';
+import type { Group } from '../groups/group.ts';
+import { seedGroup } from '../groups/seeding.ts';
+import type { Random } from '../random.ts';
+import { endpointsOf, type Shards } from './shards.ts';
+import { SplitMover } from './split-mover.ts';
+import type { ShardWorld } from './world.ts';
+
+const REVIEW_MEAN_MS = 8;
+const BACKUP_MEAN_MS = 5;
+/** A mover or a useless target may stay long enough to disturb the next split. */
+const LINGER_MEAN_MS = 40;
+
+export class Driver {
+  /** Why the last plan for joining was blocked, if it was. */
+  obstacle: string | undefined;
+  readonly #random: Random;
+  readonly #world: ShardWorld;
+  readonly #shards: Shards;
+  readonly #link: AdminLink;
+  readonly #movers = new Map<Group, SplitMover[]>();
+  /** The number of targets that each split still gets. */
+  readonly #seedsLeft = new Map<string, number>();
+  readonly #condemned = new Set<Group>();
+  #isSeeding = false;
+
+  constructor(random: Random, world: ShardWorld, shards: Shards, link: AdminLink) {
+    this.#random = random;
+    this.#world = world;
+    this.#shards = shards;
+    this.#link = link;
+  }
+
+  get isDone(): boolean {
+    const { isSettled, owners, running } = this.#shards;
+    const { shards } = this.#world.options;
+    return isSettled && !this.#isSeeding && owners.length === shards && running.length === shards;
+  }
+
+  start(): void {
+    this.#world.time.schedule(this.#random.exponential(REVIEW_MEAN_MS), () => {
+      this.#review();
+      this.start();
+    });
+  }
+
+  #review(): void {
+    const { running, targets, source, isSettled } = this.#shards;
+    for (const target of targets) if (this.#isUseless(target)) this.#discard(target);
+    if (running.some((group) => this.#needsJoin(group))) return this.#join(running);
+    if (source?.status?.handover?.phase === 'open') this.#seed(source, source.status.handover);
+    if (!isSettled) return;
+    this.#stopMovers();
+    this.#open();
+  }
+
+  #open(): void {
+    const { owners } = this.#shards;
+    const starts = owners
+      .flatMap(({ status }) => status?.ownership ?? [])
+      .map(({ shard, slots }) => ({ shard, firstSlot: slots.first }));
+    if (starts.length === 0)
+      return this.#link.submit(owners[0] as Group, { step: 'enable', endpoints: endpointsOf(0) });
+    const split = nextSplit(starts, this.#world.options.shards);
+    const source = split && this.#shards.ownerOf(split.firstSlot);
+    if (split !== undefined && source?.status !== undefined)
+      this.#link.submit(source, splittingStep(source.status, split, endpointsOf(split.shard)));
+  }
+
+  #seed(source: Group, { number, split }: Handover): void {
+    const { time, options, count, isCalm } = this.#world;
+    const name = `${source.name}/${number}`;
+    const left =
+      this.#seedsLeft.get(name) ?? (!isCalm && this.#random.chance(options.duplicateShare) ? 2 : 1);
+    const machine = this.#random.pick(source.machines);
+    const { replica } = machine;
+    if (left === 0 || this.#isSeeding || replica?.backups.mustWait !== false) return;
+    if (replica.applier.replication?.handover?.number !== number) return;
+    let isAborted = false;
+    const backup = replica.backups.openBackup(() => (isAborted = true));
+    if (backup === undefined) return;
+    this.#isSeeding = true;
+    time.schedule(this.#random.exponential(BACKUP_MEAN_MS), () => {
+      this.#isSeeding = false;
+      if (isAborted || machine.replica !== replica) return;
+      count(this.#seedsLeft.has(name) ? 'second target seeded' : 'target seeded');
+      this.#seedsLeft.set(name, left - 1);
+      const target = this.#shards.add();
+      seedGroup(target, backup, time, split?.shard);
+      this.#startMovers(target);
+    });
+  }
+
+  #startMovers(target: Group): void {
+    const movers = Array.from({ length: this.#world.options.moversPerGroup }, (_, index) => {
+      const random = this.#random.fork(`mover ${index} of ${target.name}`);
+      return new SplitMover(target, random, this.#world, this.#shards, this.#link);
+    });
+    for (const mover of movers) mover.start();
+    this.#movers.set(target, movers);
+  }
+
+  #stopMovers(): void {
+    for (const group of this.#shards.owners) {
+      for (const mover of this.#movers.get(group) ?? []) this.#afterLingering(() => mover.stop());
+      this.#movers.delete(group);
+    }
+  }
+
+  #sourceOf({ status }: Group): Group | undefined {
+    const id = status?.following?.primary;
+    return id === undefined ? undefined : this.#shards.byId(id);
+  }
+
+  #isUseless(target: Group): boolean {
+    const source = this.#sourceOf(target);
+    const { status } = target;
+    if (source?.status === undefined || source.isDestroyed || status === undefined) return false;
+    // A target that was seeded late may never see its source between two splits.
+    const isOutdated = (source.status.handover?.number ?? 0) > (status.target?.number ?? Infinity);
+    return mayDiscard(source.status, status) || (isOutdated && !this.#needsJoin(target));
+  }
+
+  #discard(target: Group): void {
+    if (this.#condemned.has(target)) return;
+    this.#condemned.add(target);
+    this.#afterLingering(() => this.#shards.discard(target));
+  }
+
+  #afterLingering(act: () => void): void {
+    const lingers = !this.#world.isCalm && this.#random.chance(0.5);
+    this.#world.time.schedule(lingers ? this.#random.exponential(LINGER_MEAN_MS) : 0, act);
+  }
+
+  #needsJoin(group: Group): boolean {
+    return group.status?.ownership?.needsJoin === true || this.#sourceOf(group)?.isDestroyed === true;
+  }
+
+  /** The groups are read at different times, and several of these rounds may overlap. */
+  #join(groups: readonly Group[]): void {
+    const statuses = new Map<Group, ReplicationStatus | undefined>();
+    const act = (): void => {
+      const plan = planJoin(
+        groups.map((group) => {
+          const status = statuses.get(group);
+          return { status, endpoints: endpointsOf((status?.target ?? status?.ownership)?.shard ?? 0) };
+        }),
+      );
+      this.obstacle = plan.kind === 'blocked' ? plan.reason : undefined;
+      if (plan.kind === 'done') for (const index of plan.discard) this.#discard(groups[index] as Group);
+      if (plan.kind !== 'steps') return;
+      for (const { group, step, cluster } of plan.steps)
+        this.#link.submit(groups[group] as Group, step, undefined, cluster);
+    };
+    for (const group of groups)
+      this.#link.status(group, (status) => {
+        if (statuses.set(group, status).size === groups.length) act();
+      });
+  }
+}

@@ -1,0 +1,147 @@
+/**
+ * Runs one simulation of a cluster that grows to several shards. A run is short and dense: most faults and
+ * requests directly follow a step of a split.
+ */
+import { containsSlot } from '../../lib/sharding/ownership.ts';
+import { VERSION } from '../../src/paxos/cluster-version.ts';
+import { AdminLink } from '../groups/admin-link.ts';
+import { Faults } from '../groups/faults.ts';
+import type { Group } from '../groups/group.ts';
+import { eventually, runInWorld } from '../groups/world.ts';
+import { Random } from '../random.ts';
+import type { CountedResult } from '../run.ts';
+import { Disaster, type Loss } from './disaster.ts';
+import { Driver } from './driver.ts';
+import { HASH_TAGS } from './hash-tags.ts';
+import { ListingClients } from './listing-clients.ts';
+import { Shards } from './shards.ts';
+import { SlotClients } from './slot-clients.ts';
+import { StraySteps } from './stray-steps.ts';
+import { drawShardRunOptions, type ShardWorld } from './world.ts';
+
+/** The faults end earlier if all splits have finished. */
+const FAULTS_MS_MAX = 400;
+/** Late messages and clients get this much time after the last split. */
+const AFTERMATH_MS = 30;
+/** The probability that a change of a group's replication state is followed by a fault in that group. */
+const FAULT_AT_STEP_SHARE = 0.08;
+
+/** Throws if a checker or an assertion fails. `readable` receives the trace, line by line. */
+export function runShardsSeed(seed: number, readable?: (line: string) => void): CountedResult {
+  const random = new Random(seed).fork('shards');
+  const result = runInWorld(drawShardRunOptions(random.fork('options')), readable, (world) => {
+    const run = new ShardsRun(random, world);
+    run.prepare();
+    run.injectFaults();
+    run.recover();
+    run.checkOutcome();
+  });
+  return { seed, ...result };
+}
+
+class ShardsRun {
+  readonly #random: Random;
+  readonly #world: ShardWorld;
+  readonly #shards: Shards;
+  readonly #slots: readonly SlotClients[];
+  readonly #listings: ListingClients;
+  readonly #faults: Faults;
+  readonly #driver: Driver;
+  readonly #straySteps: StraySteps;
+  readonly #disaster: Disaster | undefined;
+
+  constructor(random: Random, world: ShardWorld) {
+    const { theme } = world.options;
+    const shards = new Shards(random.fork('groups'), world);
+    const link = new AdminLink(random.fork('link'), world);
+    // The lowest hash slots move rarely or never, and the highest ones up to twice.
+    const tags = theme === 'flushes' ? [] : [random.pick(HASH_TAGS.slice(0, -1)), ...HASH_TAGS.slice(-1)];
+    this.#random = random;
+    this.#world = world;
+    this.#shards = shards;
+    this.#slots = tags.map((tag) => new SlotClients(tag, random.fork(tag), world, shards));
+    this.#listings = new ListingClients(random.fork('listings'), world, shards);
+    this.#faults = new Faults(random.fork('faults'), world, shards);
+    this.#driver = new Driver(random.fork('driver'), world, shards, link);
+    this.#straySteps = new StraySteps(random.fork('stray steps'), world, shards, link);
+    if (theme === 'recovery' || theme === 'restore')
+      this.#disaster = new Disaster(random.fork('disaster'), world, shards, link, (loss) =>
+        this.#allow(loss),
+      );
+  }
+
+  /** The cluster has data and sessions before it is sharded. */
+  prepare(): void {
+    const first = this.#shards.bootstrap(VERSION);
+    eventually(this.#world, () => this.#listings.prepare());
+    for (const { workload } of this.#slots) eventually(this.#world, () => workload.prepareSession(first));
+    for (const { workload } of this.#slots) workload.start();
+  }
+
+  injectFaults(): void {
+    const { time } = this.#world;
+    const endMs = time.now + FAULTS_MS_MAX;
+    this.#shards.onChange = (group) => this.#disturb(group);
+    this.#driver.start();
+    this.#faults.start();
+    while (time.now < endMs && !this.#driver.isDone) time.runUntil(time.now + AFTERMATH_MS);
+    this.#disaster?.strike();
+    time.runUntil(time.now + AFTERMATH_MS);
+  }
+
+  /** Once the faults have ended, all splits must finish. */
+  recover(): void {
+    const world = this.#world;
+    const driver = this.#driver;
+    world.trace.event('the faults end');
+    world.isCalm = true;
+    this.#faults.end();
+    eventually(world, () =>
+      driver.isDone ? undefined : this.#shards.stuck(driver.obstacle ?? 'the splits do not finish'),
+    );
+    this.#listings.stop();
+    for (const { workload } of this.#slots) workload.stop();
+    for (const { workload } of this.#slots) eventually(world, () => workload.drain());
+  }
+
+  checkOutcome(): void {
+    const { running, checker } = this.#shards;
+    for (const clients of this.#slots) {
+      eventually(this.#world, () => clients.workload.audit());
+      clients.checkLosses();
+    }
+    for (const group of running) {
+      eventually(this.#world, () => this.#lagging(group) ?? this.#listings.audit(group));
+      for (const { replica } of group.machines.length > 1 ? group.machines : [])
+        if (replica !== undefined) checker.checkContents(group, replica, `the end of ${group.name}`);
+    }
+  }
+
+  #disturb(group: Group): void {
+    const { time, isCalm } = this.#world;
+    const random = this.#random;
+    if (group.isDestroyed) return;
+    this.#listings.burst(group);
+    for (const clients of this.#slots) {
+      if (random.chance(0.4)) clients.workload.burst(group);
+      if (random.chance(0.05)) clients.crossSlots(group);
+    }
+    if (isCalm) return;
+    this.#straySteps.follow(group);
+    this.#disaster?.follow(group);
+    if (random.chance(FAULT_AT_STEP_SHARE))
+      time.schedule(random.exponential(2), () => this.#faults.strike(group));
+  }
+
+  #allow({ slots, completeThroughMs }: Loss): void {
+    this.#listings.beginBranch();
+    for (const clients of this.#slots)
+      if (containsSlot(slots, clients.slot)) clients.beginBranch(completeThroughMs);
+  }
+
+  #lagging({ machines, applied }: Group): string | undefined {
+    return machines.every(({ replica }) => replica?.applier.applied === applied && !replica.backups.mustWait)
+      ? undefined
+      : this.#shards.stuck('a replica does not catch up');
+  }
+}

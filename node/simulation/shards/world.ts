@@ -1,0 +1,40 @@
+/** The parameters of a run with shards. */
+import type { RunOptions, World } from '../groups/world.ts';
+import type { Random } from '../random.ts';
+
+/**
+ * What a run has besides splits and faults. Each of these weakens some checks, so a run has at most one:
+ * `rehearsal` also disables sharding, `flushes` deletes the keys of shards, `recovery` recovers one group by
+ * force, and `restore` replaces all groups by their states at one earlier time.
+ */
+const THEMES = ['splits', 'splits', 'rehearsal', 'flushes', 'recovery', 'recovery', 'restore'] as const;
+
+export interface ShardRunOptions extends RunOptions {
+  readonly theme: (typeof THEMES)[number];
+  /** The number of shards at the end. */
+  readonly shards: number;
+  /** The probability that a split gets a second target. */
+  readonly duplicateShare: number;
+  /** The probability that a person cancels a split after one of its steps. */
+  readonly cancelShare: number;
+}
+
+export type ShardWorld = World<ShardRunOptions>;
+
+export function drawShardRunOptions(random: Random): ShardRunOptions {
+  return {
+    theme: random.pick(THEMES),
+    shards: random.pick([2, 2, 2, 3, 3, 4]),
+    duplicateShare: random.pick([0, 0, 0.6]),
+    cancelShare: random.pick([0, 0.1, 0.3]),
+    largeGroupShare: random.chance(0.2) ? 0.5 : 0,
+    moversPerGroup: random.pick([1, 1, 2]),
+    delayMeanMs: random.pick([0.3, 1, 2]),
+    messageFaultShare: random.pick([0, 0.02, 0.08]),
+    faultGapMeanMs: random.pick([100, 250, 1_000]),
+    skewMs: random.pick([0, 0, 0, 0, 30, 30, 95, 95, 3_000]),
+    stepsClocks: random.chance(0.15),
+    strayStepShare: random.pick([0, 0.3, 0.7]),
+    expireKeysMax: random.pick([1, 2_500]),
+  };
+}
